@@ -221,8 +221,8 @@ fn read_for_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<Chose
         None => format!("{name}: {text}"),
     };
     notes.extend(latencies.notes.iter().chain(&models.notes).map(format_note));
-    // `Legs` means that the file gives one-way delays directly. The options that describe how round trips were measured
-    // then have no effect, so add a note for each of them that was given.
+    // `LatencyData::Legs` means that the file gives one-way delays directly. The options that describe how round trips
+    // were measured then have no effect, so add a note for each such option that the user has given.
     if matches!(latencies.content, LatencyData::Legs(_)) {
         let round_trip_options = [
             (Setting::RoundTrip, setup.rtt.is_some()),
@@ -269,7 +269,6 @@ fn read_file(name: &str, options: &LatencyOptions, tag: Option<&str>) -> Result<
     let path = Path::new(name);
     let bytes = match BuiltIn::find(name) {
         Some(built_in) => built_in.json().as_bytes().to_vec(),
-        // `is_standard` is true for `-`, which means stdin.
         None if input::is_standard(path) || path.exists() => {
             input::read_bytes(path).map_err(|error| anyhow!("--latency {error:#}"))?
         }

@@ -1,7 +1,7 @@
 //! Messages: all inputs that the user or the browser can send to the viewer.
 //!
-//! Ann and Ben are the two people as whom the user makes requests. A *mark* is a notable event on the timeline, such as
-//! a stale read. A *part* is a piece of the app's code that is downloaded on demand.
+//! The user makes each request as one of two people, Ann or Ben. A *mark* is a notable event on the timeline, such as a
+//! stale read. A *part* is a piece of the app's code that is downloaded on demand.
 
 use ringside_lab::guarantees::{Invariant, Violation};
 use ringside_lab::staleness::Timescale;
@@ -47,8 +47,8 @@ pub enum Message {
     RequestThrough(Verb, NodeId),
     /// Like `Request`, but as Ben, who is on the other side of a partition.
     RequestAcross(Verb),
-    /// Executes a command. If the run was rewound, the command starts a branch. It also starts time, unless the user
-    /// has chosen a fixed speed.
+    /// Executes a command. If the run was rewound, the command starts a new branch. Playback then starts, unless the
+    /// user has chosen a fixed speed.
     Command(Command),
     /// Partitions these nodes from the others. The two points define the line that the user has drawn across the ring.
     DrawPartition(Vec<NodeId>, [Point; 2]),
@@ -56,12 +56,12 @@ pub enum Message {
     Plan(Command, Option<Duration>),
     /// Switches a mechanism of the store on or off. Switching it on also switches on its prerequisites.
     Switch(Mechanism, bool),
-    /// Adds a node to the cluster. If necessary, it first switches gossip on and adds keys, so that the join has
-    /// something to show. Those extra steps are left out in a lesson's graded challenge.
+    /// Adds a node to the cluster. If necessary, the viewer first switches gossip on and adds keys, so that the join
+    /// has something to show. Those extra steps are left out in a lesson's graded challenge.
     AddNode,
     /// Performs an action that the caption offers.
     TakeOffer(Offer),
-    /// Undoes the last action. If the run has no action to undo, it returns to the previous run.
+    /// Undoes the last action, or returns to the previous run if the current run has no action to undo.
     Undo,
     /// Ends the tour. The run stays as it is.
     CloseTour,
@@ -118,7 +118,7 @@ pub enum Message {
 }
 
 impl Message {
-    /// Returns the part whose feature handles the message, or `None` if the session handles it.
+    /// Returns the part that contains the feature for this message, or `None` if the session handles the message.
     pub(crate) const fn part(&self) -> Option<Part> {
         Some(match self {
             Self::Request(_)
@@ -263,7 +263,7 @@ pub enum LayoutMessage {
     SetKeySettings(KeySettings),
     /// Sets whether SLOs are evaluated over their full time windows, or over shortened windows that suit a class.
     SetTimescale(Timescale),
-    /// Sets the time after a write for which the staleness curve shows its exact value, in milliseconds.
+    /// Chooses the point at which the staleness curve shows its exact value, in milliseconds after a write.
     SetReadOut(f64),
     /// Chooses the chart of the Staleness view.
     ShowChart(StalenessChart),
@@ -301,7 +301,7 @@ pub enum TimeMessage {
     ToColumn(Option<Column>),
     /// Seeks to a moment and selects an operation there.
     ToOperation(Instant, RequestId),
-    /// Seeks to the event that broke an invariant, and explains it.
+    /// Seeks to the event that broke an invariant, and explains the violation.
     ToEvidence(Invariant, Violation),
     /// Seeks to a mark and explains its operation there.
     ExplainAt(Mark),
@@ -334,7 +334,7 @@ pub enum BrowserMessage {
     ReducedMotion(bool),
 }
 
-/// The action of a keyboard shortcut. It works anywhere in the app, unless the focused element uses the key itself.
+/// The action of a keyboard shortcut. Shortcuts work anywhere in the app, unless the focused element uses that key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Shortcut {
     /// Starts or stops time.
@@ -344,8 +344,9 @@ pub enum Shortcut {
         /// Whether the direction is forward.
         forward: bool,
     },
-    /// The forward or back key of a presenter's remote. It moves through the open lesson, story, example or tour.
-    /// Otherwise it steps by the chosen `RemoteKey`, except that the forward key takes an offered action if there is one.
+    /// The forward or back key of a presenter's remote. The key moves through the open lesson, story, example or tour.
+    /// If none is open, the forward key takes the caption's offered action, if any. Otherwise the key steps by the
+    /// chosen `Stride`.
     RemoteKey {
         /// Whether the direction is forward.
         forward: bool,

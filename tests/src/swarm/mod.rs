@@ -1,11 +1,14 @@
 //! The swarm test. Each seed determines a random cluster with its settings, workload and faults, which together are the
 //! seed's *plan*. The test runs the plan, heals all faults, and waits for the cluster to converge.
 //!
-//! The swarm checks three kinds of property, as the model checker Stateright does. *Always*: no journal entry may break
-//! a rule in [`rules`], and the checks in [`accounts`], [`checkers`], [`proofs`] and [`data_types`] must pass.
-//! *Eventually*: after the faults, the cluster must reach [`quiescence`], which means that all replicas agree and no
-//! repair is pending. *Sometimes*: each rare situation (*case*) in [`sometimes`] must occur for at least one of many
-//! seeds, because otherwise the swarm covers less than it should.
+//! Like the model checker Stateright, the swarm checks three kinds of property:
+//!
+//! - *Always*: no journal entry may break a rule in [`rules`], and the checks in [`accounts`], [`checkers`], [`proofs`]
+//!   and [`data_types`] must pass.
+//! - *Eventually*: after the faults, the cluster must reach [`quiescence`], which means that all replicas agree and no
+//!   repair is pending.
+//! - *Sometimes*: each rare situation (*case*) in [`sometimes`] must occur for at least one of many seeds. Otherwise
+//!   the swarm covers less than it should.
 
 pub mod accounts;
 pub mod checkers;
@@ -145,8 +148,8 @@ impl SwarmRun<'_> {
         self.accounts.check(&mut self.lab)
     }
 
-    /// Executes a command, and checks the resulting journal entries. The cluster may refuse the command in its current
-    /// state. That changes nothing, and is not a failure.
+    /// Executes a command, and checks the resulting journal entries. The cluster may refuse a command that does not fit
+    /// its current state. A refused command changes nothing, and does not fail the test.
     fn execute(&mut self, execute: Command) -> Result<()> {
         let first_entry = self.lab.entries_written();
         let _ = self.lab.command(execute);

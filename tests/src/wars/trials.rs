@@ -19,12 +19,12 @@ use ringside_store::{
     RequestId, Response, Value,
 };
 
-/// The number of nodes. It is large enough that most nodes are not replicas of a given key, and is a multiple of the
-/// WAN preset's three regions.
+/// The number of nodes. It is large enough that most nodes are not replicas of a given key, and it divides evenly among
+/// the WAN preset's three regions.
 pub const NODES: u16 = 9;
 /// The number of regions in the WAN preset.
 const REGIONS: u16 = 3;
-/// The maximum number of trials in one cluster, because each trial leaves a key in memory.
+/// The maximum number of trials in one cluster. The limit bounds memory, because each trial leaves a key behind.
 const BATCH_SIZE: u32 = 1_000;
 /// A timeout that is longer than any operation takes, so that no trial fails.
 const NO_TIMEOUT: Duration = Duration::from_secs(1_000_000_000);
@@ -145,8 +145,8 @@ impl<'setup> TrialBatch<'setup> {
     fn write_all(&mut self, trials: u32) {
         let names = (0_u32..).map(|number| Key::new(&format!("k{number}")));
         let is_suitable = |key: &Key| {
-            // The WAN preset assumes that each replica is in a different region, so skip the keys for which that is not
-            // true.
+            // The WAN preset assumes that each replica is in a different region, so skip any key that has two replicas
+            // in one region.
             let list = self.cluster.preference_list(key);
             let regions: BTreeSet<u16> = list.iter().map(|node| node.0 % REGIONS).collect();
             self.setup.preset != Preset::Wan || regions.len() == list.len()
@@ -186,8 +186,8 @@ impl<'setup> TrialBatch<'setup> {
         self.process_journal(measured, sink);
         while !self.pending.is_empty() || !self.scheduled_reads.is_empty() {
             let next_read_time = self.scheduled_reads.peek().map(|Reverse((at, ..))| *at);
-            // `step` returns `false` if the cluster has nothing to report before the next scheduled read. That read
-            // then begins.
+            // `step` returns `false` if the cluster has nothing to report before the next scheduled read. In that case,
+            // advance to the read's time and begin the read.
             if !self.cluster.step(next_read_time.unwrap_or(Instant::from_us(u64::MAX))) {
                 let Some(Reverse((at, key_index, time_index))) = self.scheduled_reads.pop() else {
                     panic!("{} operations never return", self.pending.len());
@@ -199,8 +199,8 @@ impl<'setup> TrialBatch<'setup> {
         }
     }
 
-    /// Processes the new journal entries: schedules the reads of each write that has met its quorum, and records each
-    /// operation that has returned.
+    /// Processes the new journal entries. When a write meets its quorum, schedules the reads of its key. When an
+    /// operation returns, records the result.
     fn process_journal(&mut self, measured: &mut Measured, sink: &mut dyn FnMut(&Entry)) {
         let written = self.cluster.journal().written();
         for entry in self.cluster.journal().since(self.entries_read) {

@@ -1,16 +1,17 @@
 //! Checks two session guarantees across keys: *monotonic writes* and *writes follow reads*.
 //!
-//! A session is one client process. Monotonic writes orders a write after the earlier writes of its session, on any
-//! key. Writes follow reads orders it after the writes that its session had read. Call those earlier writes its
-//! *predecessors*. A session that sees a write must see its predecessors too. Here process 1 does not:
+//! A session is one client process. Each guarantee orders a write W after certain earlier writes, on any key, which are
+//! called W's *predecessors*. Under *monotonic writes*, the predecessors are the earlier writes of W's session. Under
+//! *writes follow reads*, they are the writes that W's session had read. A session that sees W must see W's
+//! predecessors too. In this example, process 1 breaks that rule:
 //!
 //! ```text
 //! 0  |-write x=1-| |-write y=2-|
 //! 1                               |-read y=2-| |-read x: nothing-|
 //! ```
 //!
-//! Process 1 has seen `y=2`, and `x=1` is a predecessor of that write. So its read of `x` must return 1 or a newer
-//! value. A value counts as older than 1 only if its write ended before the write of 1 began.
+//! Process 1 has seen `y=2`, and `x=1` is a predecessor of that write. So process 1 must read `x=1` or a newer value. A
+//! value counts as older than `x=1` only if the write of that value ended before the write of `x=1` began.
 //!
 //! This argument assumes that the reads of process 1 are monotonic. So a violation shows only that either the checked
 //! guarantee or *monotonic reads* is broken.
@@ -30,7 +31,7 @@ use crate::{Completion, History, OperationId};
 /// writes.
 #[derive(Clone, Copy)]
 struct Predecessor {
-    /// The position from which the version is a predecessor, because the operation has returned.
+    /// The position at which the operation returned. The version is a predecessor of the writes that begin later.
     returned: u32,
     /// The position at which the write of the version began.
     write_invoked: u32,
@@ -40,7 +41,7 @@ struct Predecessor {
     write: OperationId,
 }
 
-/// Another session's write that a session has seen, and the read that returned it.
+/// A write that a session has seen from another session, together with the read that returned the write.
 #[derive(Clone, Copy)]
 struct SeenWrite {
     key_index: usize,
@@ -97,12 +98,14 @@ impl<'keys, K: Display + Clone> AcrossKeysChecker<'keys, K> {
         Self { keys, guarantee, writers, predecessors }
     }
 
-    /// Finds the first read that misses a predecessor of a write which its session had seen on another key.
+    /// Finds the first read that violates the guarantee: the read's session has seen a write on another key, but the
+    /// read misses a predecessor of that write.
     pub(super) fn find_violation<V: Display>(
         &self,
         history: &History<K, V>,
     ) -> Option<SessionWitness<K>> {
-        // Visit each read twice, in order of time. When it begins, check it. When it returns, record what it saw.
+        // Visit each read twice, in order of time: check the read at its invocation, and record its result at its
+        // return.
         let mut boundaries: Vec<(u32, usize, &SessionOp)> = Vec::new();
         for (key_index, (_, key)) in self.keys.iter().enumerate() {
             for op in key.ops.iter().filter(|op| op.read.is_some() && op.returned != u32::MAX) {
@@ -164,8 +167,8 @@ impl<'keys, K: Display + Clone> AcrossKeysChecker<'keys, K> {
         let ended_count = predecessors
             .partition_point(|predecessor| predecessor.returned < seen_write.write.invoked);
         let predecessor = predecessors[..ended_count].last()?;
-        // The interval in which the version that `op` read was written. `source_span` is set if several writes could
-        // have written it, and covers all of them.
+        // `op` read some version, and `write_span` is the interval in which that version was written. If several writes
+        // could have produced the version, `source_span` is set and covers all of those writes.
         let write_span = op.source_span.or(self.keys[key_index].1.write_spans[op.read? as usize])?;
         (write_span.end < predecessor.write_invoked).then_some((*predecessor, *seen_write))
     }

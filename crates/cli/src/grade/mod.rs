@@ -47,7 +47,8 @@ pub(crate) struct Grade {
 
 /// A student's submission.
 struct Submission {
-    /// The student's name. If the name is unknown, this is the name of the file or the submission's position, from 1.
+    /// The student's name. If that is unknown, this is the file's name, or else the submission's number, counted from
+    /// 1.
     name: String,
     /// `None` if the student's entry in the class list has no link.
     link: Option<String>,
@@ -121,14 +122,13 @@ fn collect_submissions(argument: &str, submissions: &mut Vec<Submission>) -> Res
     let looks_like_file_name = path.extension().is_some()
         && !argument.contains('#')
         && class_list::link_score(argument) == 0;
-    // `is_standard` is true for `-`, which means stdin.
     if !input::is_standard(path) && !path.exists() && !looks_like_file_name {
         submissions
             .push(Submission { name: next_number(submissions), link: Some(argument.to_owned()) });
         return Ok(());
     }
     let entries = class_list::read(&input::read_whole(path)?);
-    // A file with a single entry is probably named after its student, so its name is used if the entry has no name.
+    // A file with a single entry is probably named after its student, so the file's name serves for an unnamed entry.
     let is_single_entry_file = entries.len() == 1 && !input::is_standard(path);
     let file_stem = path
         .file_stem()
@@ -172,7 +172,7 @@ fn format_result((submission, result): &(Submission, GradeResult)) -> String {
                 let status = if criterion.met { "met    " } else { "NOT MET" };
                 format!("  {status}  {} ({})", criterion.description, moment(criterion.at))
             }));
-            // Some challenges also have a score, which rates a solution apart from whether it passes.
+            // Some challenges also have a score, which rates a solution independently of whether it passes.
             lines.extend(grading.score.iter().map(|score| format!("           {score}")));
         }
         Err(refusal) => lines.push(format!("  {refusal}")),

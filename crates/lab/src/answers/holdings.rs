@@ -1,4 +1,4 @@
-//! The values that each node stores for a key, and their description. This is the result of a `show` command.
+//! The result of a `show` command: the values that each node stores for a key, as data and as sentences.
 
 use ringside_language::{count, text};
 use ringside_store::NodeId;
@@ -13,7 +13,7 @@ use crate::lab::Lab;
 /// The replicas of a key, and the values that each node holds for the key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KeyHoldings {
-    /// Whether the key is a counter or a set, or `None` if it holds ordinary values.
+    /// The key's type if the key is a counter or a set, or `None` if the key holds ordinary values.
     pub data_type: Option<DataType>,
     /// The replicas, in the order of the ring.
     pub replicas: Vec<NodeId>,
@@ -142,7 +142,7 @@ pub(super) fn describe_clocks(lab: &Lab, key: &str) -> Vec<String> {
         // vector, plus any dots `beyond` that vector.
         let Dot { actor, counter } = version.dot;
         let mut clock = version.past.to_vector();
-        // Only counters and sets have a `state`. They are merged, so their timestamps decide nothing.
+        // Only counters and sets have a `state`. Their versions are merged, so timestamps decide nothing for them.
         let sentence = if cluster.settings().versions.order == Order::LastWriteWins
             && version.state.is_none()
         {
@@ -151,8 +151,8 @@ pub(super) fn describe_clocks(lab: &Lab, key: &str) -> Vec<String> {
             clock.raise(actor, counter);
             text!("The clock of {name} is {clock}.", clock = format_vector_clock(clock.iter()))
         } else {
-            // There is a gap, so list the dots separately. If the write A3 has seen only A1, the clock `[(A,3)]` would
-            // wrongly claim that it has seen A2.
+            // The clock has a gap, which a vector cannot express, so list the dots separately. For example, if the
+            // write A3 has seen only A1, the vector `[(A,3)]` would wrongly claim that A3 has also seen A2.
             let beyond = version.past.beyond().iter().map(|dot| (dot.actor, dot.counter));
             let dots = beyond.chain([(actor, counter)]);
             text!(

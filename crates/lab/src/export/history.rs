@@ -37,10 +37,11 @@ const EXPIRY_PROCESS: u64 = 1 << 16;
 /// - If a value has a time to live, process 65536 writes `null` at an unknown time after the put.
 /// - A read-modify-write is a read followed by a write. The write's `modifies` field names the read.
 /// - A result is `partial` if the read found a tombstone beside a value.
-/// - A result is `unordered` if the versions that it read or wrote do not include or replace every version of the key
-///   that its client had seen. A write that got no answer is also `unordered` if its client had seen any version.
+/// - A result is `unordered` if the client had seen a version of the key that the operation's own versions (read or
+///   written) neither include nor replace. A write that got no answer is `unordered` if its client had seen any version
+///   of the key.
 ///
-/// A transcript does not keep the lines that it has written. It keeps only the state that it needs for later lines.
+/// A transcript does not keep the lines that it has written, only the state that it needs for later lines.
 #[derive(Clone, Debug)]
 pub struct Transcript {
     next_operation_id: u32,
@@ -58,8 +59,8 @@ pub struct Transcript {
     seen_versions: BTreeMap<(ClientId, Key), Vec<Arc<Version>>>,
     /// Whether a key keeps only one version, regardless of which versions its writer had seen.
     latest_wins: bool,
-    /// The latest read that ended. The put of a read-modify-write directly follows its read, so one read is enough to
-    /// fill in `modifies`.
+    /// The latest read that ended. In a read-modify-write, the put directly follows the read, so remembering one read
+    /// is enough to fill in `modifies`.
     last_read: Option<(RequestId, OperationId)>,
 }
 
@@ -133,7 +134,7 @@ impl Transcript {
                     process,
                     key,
                     call,
-                    // The position is not written to the file, so any number will do.
+                    // `invoked` is a position in the history. It is not written to the file, so any number will do.
                     invoked: 0,
                     end,
                     modifies,
@@ -180,7 +181,7 @@ impl Transcript {
         Ok(())
     }
 
-    /// Returns a unique name for a put's value. If the user made the put, it also records the name in
+    /// Returns a unique name for a put's value. If the user made the put, the name is also recorded in
     /// `names_by_request`.
     fn unique_value_name(&mut self, request: RequestId, text: &str) -> String {
         if !ClientId::of(request).is_user() {
@@ -231,7 +232,7 @@ impl Transcript {
         open.seen_versions.iter().all(is_replaced)
     }
 
-    /// Writes the line that ends an operation, and the line that ends its expiry if it has one.
+    /// Writes the line that ends an operation. For a put with an expiry, also writes the line that ends the expiry.
     fn write_completion(
         &mut self,
         request: RequestId,

@@ -13,8 +13,8 @@ use super::start::StartState;
 use super::{ModelCheckError, ModelSetup, Replay, Script};
 use crate::lab::Lab;
 
-/// The maximum number of states that one call of [`OutcomeSearch::advance`] explores. The limits on all explorers
-/// together are checked between calls.
+/// The maximum number of states that one call of [`OutcomeSearch::advance`] explores. This cap is needed because the
+/// explorers' total states and memory are compared with the [`Limits`] only once per call.
 const MAX_STATES_PER_CALL: u32 = 2_000;
 
 /// The result of one call of [`OutcomeSearch::advance`].
@@ -35,8 +35,8 @@ pub enum SearchProgress {
 /// There can be several starting states, such as different partitions, and each has its own breadth-first explorer. The
 /// explorer with the smallest depth always goes next, so the outcomes with the shortest runs are found first.
 ///
-/// If the explorers together reach a limit, all but the first are abandoned. The first continues until it reaches the
-/// limit by itself.
+/// If the explorers' total states or memory reach the [`Limits`], only the first explorer in the list is kept. That
+/// explorer continues until it finishes or reaches a limit on its own.
 #[derive(Debug)]
 pub struct OutcomeSearch {
     setup: ModelSetup,
@@ -45,7 +45,7 @@ pub struct OutcomeSearch {
     /// The starting states that have no explorer yet, as a stack. It is `None` until the first call of `advance`.
     pending_starts: Option<Vec<StartState>>,
     searches: Vec<StartSearch>,
-    /// If some searches were abandoned at a limit, the length up to which all runs had been checked.
+    /// If some searches were abandoned at a limit, the depth up to which all runs had been checked by then.
     abandoned_at_depth: Option<u32>,
     /// The number of states that the ended searches explored.
     finished_states: u32,
@@ -57,7 +57,7 @@ pub struct OutcomeSearch {
 #[derive(Debug)]
 struct StartSearch {
     start: StartState,
-    /// A run that is in the starting state.
+    /// A simulated cluster in the starting state.
     lab: Lab,
     explorer: Explorer,
 }
@@ -97,8 +97,8 @@ impl OutcomeSearch {
         self.finished_steps + self.explorers().map(Explorer::steps_tried).sum::<u64>()
     }
 
-    /// Whether a run of `step_count` steps is known to be the shortest. It is not known if an abandoned search might
-    /// have found a shorter run.
+    /// Whether a run of `step_count` steps is known to be a shortest run to its outcome. Returns `false` if an
+    /// abandoned search might have found a shorter run.
     pub fn is_shortest(&self, step_count: u32) -> bool {
         self.abandoned_at_depth.is_none_or(|depth| step_count <= depth + 1)
     }

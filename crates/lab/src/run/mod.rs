@@ -38,14 +38,14 @@ pub(crate) struct Run {
     pub(crate) latency: LatencyModel,
     /// Separate delays for the four legs of an operation (write, acknowledgement, read and answer), if any are set.
     pub(crate) legs: Option<Legs>,
-    /// The regions that were set explicitly. If this is `None` and `legs` is a preset with regions, those regions
-    /// apply.
+    /// The regions that were set explicitly. If this is `None` and `legs` is a preset with regions, the preset's
+    /// regions apply.
     pub(crate) regions: Option<Regions>,
     /// The time that a node takes per message, and the size of its mailbox.
     pub(crate) service: Service,
     /// The scenario's commands and the user's planned commands that are still to be executed.
     pub(crate) schedule: Schedule,
-    /// The journal describes planned and refused commands in English. This holds the translations of those texts.
+    /// The translations of the English texts with which the journal describes planned and refused commands.
     pub(crate) journal_translations: JournalTranslations,
     /// The user's commands with their times. After a rewind, or when a link was just opened, the list includes future
     /// commands that are still to be replayed.
@@ -106,7 +106,8 @@ impl Run {
     pub(crate) fn open_link(link: &str) -> Result<(Self, Instant), LinkError> {
         let LinkContent { scenario, commands, copied_at: moment } = LinkContent::unpack(link)?;
         // A command may name a node that joins later, so `node_count` includes the nodes that join through the schedule
-        // or through earlier commands. If a command runs before its node has joined, the cluster refuses it then.
+        // or through earlier commands. A command that runs before its node has joined passes this check, but the
+        // cluster refuses that command during the replay.
         let scheduled = scenario.events.iter().map(|event| &event.command);
         let mut node_count = scheduled
             .fold(scenario.cluster.nodes, |node_count, command| command.nodes_after(node_count));
@@ -173,8 +174,8 @@ impl Run {
         scenario
     }
 
-    /// Returns a clone from which the run can continue. Its journal has only the entries from `first_entry` on. `self`
-    /// is borrowed mutably, but is unchanged afterwards.
+    /// Returns a clone from which the run can continue. The clone's journal has only the entries from `first_entry` on.
+    /// `self` is borrowed mutably, but is unchanged afterwards.
     pub(crate) fn clone_with_journal_from(&mut self, first_entry: u64) -> Self {
         // Take the journal out before cloning, because it is the largest part of a run.
         let journal = std::mem::take(self.cluster.journal_mut());
@@ -219,8 +220,8 @@ impl Run {
         scheduled_at.into_iter().chain(user_at).min()
     }
 
-    /// Executes the next command. Returns it if it came from the user and was not refused. At the same instant,
-    /// scheduled commands come before the user's commands.
+    /// Executes the next command, and returns that command if it came from the user and was not refused. At the same
+    /// instant, scheduled commands come before the user's commands.
     pub(crate) fn execute_next(&mut self) -> Option<UserCommand> {
         let (scheduled_at, user_at) = self.next_due_times();
         let is_scheduled =

@@ -39,7 +39,7 @@ pub struct TimedStep {
     /// The virtual time at which the step's condition is met.
     pub at: Instant,
     /// The virtual time from which the run is played slowly to show the step's operation. This is the start of the
-    /// operation, but not before the previous step.
+    /// operation or the time of the previous step, whichever is later.
     pub follow_from: Instant,
     /// The virtual time at which the caption appears while the story plays. This is usually `at`, but a caption that
     /// introduces a write appears when the write begins.
@@ -155,8 +155,9 @@ impl StepSearch {
         TimedStory { steps: self.steps, unreached }
     }
 
-    /// Adds the steps that are triggered by a journal entry or by its marks. A mark has the number of the last entry
-    /// before it, and may have a later time than that entry. `marks` is sorted by that number.
+    /// Adds the steps that are triggered by a journal entry or by its marks. A mark belongs to the last entry before
+    /// it: `mark.number` is that entry's number, although `mark.at` may be later than the entry's time. `marks` must be
+    /// sorted by `number`.
     fn add_steps_triggered_by(&mut self, entry: &Entry, marks: &[Mark]) {
         self.add_steps_due_by(entry.at);
         let request = self.operations.observe(entry);
@@ -170,7 +171,8 @@ impl StepSearch {
         let mut now = entry.at;
         let first_mark = marks.partition_point(|mark| mark.number < entry.number);
         for mark in marks[first_mark..].iter().take_while(|mark| mark.number == entry.number) {
-            // An entry and its marks trigger at most one step. Only a mark with a later time can trigger another step.
+            // An entry and its marks together trigger at most one step per instant. So a mark can trigger a further
+            // step only if its time is later.
             if mark.at > now {
                 now = mark.at;
                 self.add_steps_due_by(now);
@@ -210,7 +212,7 @@ impl StepSearch {
     }
 
     /// Records that the story's next step happens at `at`. `request` and `key` belong to the operation that triggered
-    /// it.
+    /// the step.
     fn add_step(&mut self, at: Instant, request: Option<RequestId>, key: Option<String>) {
         let step = self.story.steps[self.steps.len()].clone();
         let operation_start = request.and_then(|request| self.operations.start_time(request));
@@ -226,8 +228,8 @@ impl StepSearch {
     /// Whether a step is about a successful write that no earlier step mentions. The caption of such a step can appear
     /// as soon as the write begins, because it gives away no surprising outcome.
     ///
-    /// The result is `false` if the story stops at this step or at the previous step. A stop may ask the user to
-    /// predict the outcome, and an early caption would reveal the answer.
+    /// The result is `false` if the story pauses at this step or at the previous step. At a pause, the user may be
+    /// asked to predict the outcome, and an early caption would reveal the answer.
     fn introduces_write(&self, step: &Step, request: Option<RequestId>) -> bool {
         let is_write = self
             .operations

@@ -13,8 +13,8 @@ pub struct AdviceRow {
     pub facts: QuorumFacts,
     /// The predicted figures with all replicas up.
     pub all_up: Figures,
-    /// The predicted figures while [`Advice::down`](super::Advice::down) replicas are down. `None` if that number is
-    /// zero, or if reads or writes would then fail.
+    /// The predicted figures while some replicas are down; [`Advice::down`](super::Advice::down) says how many. `None`
+    /// if that number is zero, or if reads or writes would then fail.
     pub degraded: Option<Figures>,
     /// The number of messages between nodes for one read and for one write.
     pub messages: PerOperation,
@@ -32,7 +32,7 @@ pub struct AdviceRow {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Figures {
     /// The chance that a read returns the last write. There is one entry for a read right after the write's
-    /// acknowledgement, and one for each delay that the SLO names, such as 500 ms in `95% fresh after 500ms`.
+    /// acknowledgement, and one for each waiting time that the SLO names, such as 500 ms in `95% fresh after 500ms`.
     pub p_fresh: Vec<FreshAfter>,
     /// The share of all reads that are stale.
     pub p_stale: Band,
@@ -95,7 +95,8 @@ pub enum Failure {
         /// The requirement that is missed.
         requirement: Requirement,
         /// The predicted value, in the requirement's unit: a share from 0 to 1, a number of replicas, or milliseconds.
-        /// For a time, `value.high` is infinite if it depends on latencies above the highest measured percentile.
+        /// A predicted time has an infinite `value.high` if the prediction needs latencies above the highest measured
+        /// percentile.
         value: Band,
         /// The number of replicas that are down when the requirement is missed, which may be zero.
         down: u16,
@@ -141,8 +142,8 @@ impl AdviceRow {
         self.failures.is_empty()
     }
 
-    /// Whether it is unknown if the choice meets the SLO: no requirement is certainly missed, but the measurements are
-    /// not enough to decide at least one requirement.
+    /// Whether the measurements leave open if the choice meets the SLO. This is so when no requirement is certainly
+    /// missed, but at least one requirement cannot be decided.
     pub fn is_undecided(&self) -> bool {
         !self.meets() && self.failures.iter().all(Failure::is_unknown)
     }

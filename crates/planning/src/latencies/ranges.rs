@@ -5,14 +5,14 @@
 //! four one-way delays (`Legs`) from *samples*, which are estimates of the true times. To get bounds, several
 //! predictions are run with different samples.
 //!
-//! Slower round trips to the replicas never make an operation faster. So its latency lies between two predictions: one
-//! with every round trip at the lower end of its bucket, and one with every round trip at the upper end. If the second
-//! result depends on an unmeasured time, the latency has no upper bound.
+//! Slower round trips to the replicas never make an operation faster. So an operation's latency lies between two
+//! predictions: one with every round trip at the lower end of its bucket, and one with every round trip at the upper
+//! end. If the upper prediction depends on an unmeasured time, the latency has no upper bound.
 //!
-//! That method does not work for freshness, because a slower write makes a fresh read less likely, but a slower read
-//! makes it more likely. So freshness is predicted once with the unmeasured writes as fast as possible, and once with
-//! them as slow as possible. The bounds are then widened, as if all delays were shorter or longer by the relative width
-//! of a bucket.
+//! That method does not work for freshness, because a slower write makes a read less likely to be fresh, but a slower
+//! read is more likely to be fresh. So freshness is predicted twice: with the unmeasured writes as fast as possible,
+//! and as slow as possible. The bounds are then widened to allow for the unknown positions within the buckets. For
+//! example, if a true time may be 20% above its sample, the bounds also cover delays that are all 20% longer.
 
 use ringside_staleness::pbs::{Delay, Legs, Quantile};
 
@@ -73,8 +73,8 @@ pub(crate) struct Ranges {
     pub(crate) models: Vec<ModelRanges>,
 }
 
-/// The inputs for one model's ranges. A prediction is identified by its index in [`Ranges::legs`]. The `results` that
-/// the methods take must be in the same order.
+/// The inputs for one model's ranges. A prediction is identified by its index in [`Ranges::legs`]. The `results`
+/// argument of each method must list the predictions in that same order.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct ModelRanges {
     /// The predictions in which the unmeasured writes are as fast as possible, and as slow as possible.
@@ -135,8 +135,8 @@ impl Ranges {
         })
     }
 
-    /// Given the times after a write at which the caller wants a range of freshness, returns all times at which
-    /// freshness must be predicted. These are `times_to_predict_ms` and their [`ModelRanges::equivalent_times`].
+    /// Returns all times after a write at which freshness must be predicted, so that the caller can get a range of
+    /// freshness at each of `times_ms`. The result contains `times_ms` and their [`ModelRanges::equivalent_times`].
     pub(crate) fn times_to_predict_ms(&self, times_ms: &[f64]) -> Vec<f64> {
         let scaled = self
             .models
@@ -196,7 +196,7 @@ impl ModelRanges {
     /// fresh as a predicted read after 5 ms.
     fn equivalent_times(&self, ms: f64) -> [f64; 2] {
         let [min, max] = self.ratios;
-        // `min` may be zero. The cap then avoids an infinite time, and the test of `ms` avoids 0 / 0.
+        // `min` may be zero. Capping at `FOREVER_MS` then avoids an infinite time, and testing `ms > 0.0` avoids 0 / 0.
         [ms / max, if ms > 0.0 { (ms / min).min(FOREVER_MS.max(ms)) } else { ms }]
     }
 
@@ -209,7 +209,7 @@ impl ModelRanges {
     }
 
     /// Returns the range of a share that grows with the delays, such as the share of stale reads. `share(index, ratio)`
-    /// must return that share for the prediction `index`, with all delays multiplied by `ratio`.
+    /// must return that share for the prediction at `index`, with all delays multiplied by `ratio`.
     pub(crate) fn range_of_increasing_share(
         &self,
         share: impl Fn(usize, f64) -> Option<f64>,
@@ -242,7 +242,7 @@ impl ModelRanges {
         };
         // If the quantile is near the edge of a bucket, sampling error can move a result into the neighbouring bucket,
         // which would widen the range by that whole bucket. To prevent this, `low` is read at a slightly higher
-        // quantile, and `high` at a slightly lower quantile. The two may then cross, so they are ordered at the end.
+        // quantile, and `high` at a slightly lower quantile. `low` may then exceed `high`, so the two are sorted below.
         let trials = f64::from(results[lower_index].trials());
         let slack = SLACK_DEVIATIONS * (quantile * (1.0 - quantile) / trials).sqrt();
         let value_at = |index: usize, offset: f64| {

@@ -137,15 +137,15 @@ impl RecordedSeries {
 fn recording_rules(plan: &RulesPlan, sli: &Sli) -> Vec<Yaml> {
     let part = plan.part_text();
     // Prometheus's `increase` only estimates: it extrapolates, and misses changes between consecutive ranges. Detecting
-    // one stale read in a thousand needs exact counts, so subtract the counter's value of one part ago.
+    // one stale read in a thousand needs exact counts, so subtract the value that the counter had one part earlier.
     let exact_increase = |metric: &str| {
         let difference = format!("clamp_min(\n  {metric}\n  - {metric} offset {part}, 0)");
         if metric != SCYLLA_REPAIRS {
             return format!("sum({difference})");
         }
-        // Scylla's repair counter is absent until the first repair, so there may be no earlier value to subtract. Its
-        // whole value then counts as the increase. That is only right if the node was already being scraped one part
-        // ago, which the presence of its read counter shows.
+        // Scylla's repair counter is absent until the first repair, so there may be no earlier value to subtract. The
+        // counter's whole value then counts as the increase. This is right only if Prometheus was already scraping the
+        // node one part earlier, so the query also requires that the node's read counter existed then.
         let new_counter = format!("({metric}\n  and on (instance) {SCYLLA_READS} offset {part})");
         format!("sum({difference}\nor {new_counter})")
     };
@@ -183,7 +183,8 @@ fn alert_rules(plan: &RulesPlan, target: &ExportedTarget, condition: &AlertCondi
     let limit = decimal(condition.allowed_share);
     let Alert { name, labels, annotations } = alert(plan, target, condition);
     // A range as long as the window would hold one more sample in Prometheus 2 than in Prometheus 3, because only
-    // version 2 includes the start of a range. Shortening the range by half a part gives the same samples in both.
+    // version 2 includes the start of a range. Shortening the range by half a part gives the same samples in both
+    // versions.
     let window = duration(plan.window_ms() - plan.part_ms() / 2);
     let over_window = |series: &str| format!("sum_over_time({series}[{window}])");
     let part_exceeds_query =
@@ -234,7 +235,7 @@ pub(super) fn alert(
     condition: &AlertCondition,
 ) -> Alert {
     let severity = severity_label(condition.severity);
-    // Only an indicator over a real store's metrics has a `proxy_caveat`.
+    // An indicator has a `proxy_caveat` only if it uses a real store's metrics instead of the `ringside_*` metrics.
     let source = if condition.sli.proxy_caveat.is_some() { plan.store.id() } else { "ringside" };
     let mut annotations = vec![("summary", Yaml::text(plan.describe(condition)))];
     annotations

@@ -15,11 +15,11 @@ use ringside_lab::Scenario;
 use ringside_lab::staleness::{AlertMetrics, COMPRESSION, SECOND_US};
 use ringside_staleness::slo::Timescale;
 
-/// [`promtool_values`] abbreviates values that change by the same amount at least this many times in a row.
+/// [`promtool_values`] abbreviates a sequence of values if it has at least this many equal steps in a row.
 const MIN_EQUAL_STEPS: usize = 4;
 
-/// A test of a scenario's Prometheus rules. It contains the metrics of a run, and expects each alert exactly when
-/// Ringside's own SLO monitor raised it.
+/// A test of a scenario's Prometheus rules. The test contains the metrics of a run, and expects each alert at exactly
+/// the times at which Ringside's own SLO monitor had that alert active.
 ///
 /// Prometheus evaluates the rules once per *part* of the SLO's sliding window, such as once a minute for a one-hour
 /// window. The run is replayed from its beginning, and each of its seconds becomes one part in the test. So one minute
@@ -93,7 +93,8 @@ impl RulesTest {
             if !self.lab.advance(last_instant, max_entries) {
                 return false;
             }
-            // The monitor evaluates a second only after it has ended. So these are the alerts of the previous second.
+            // The monitor evaluates a second of the run only after that second has ended. The current second has not
+            // quite ended, so this records the alerts of the previous one.
             if sampled_seconds > 0 {
                 self.record_alerts();
             }
@@ -274,7 +275,8 @@ impl RulesTest {
             sample.extend(&buckets.within);
             sample.push(buckets.count);
         }
-        // A pending write is acknowledged, but not yet on all replicas. Its buckets use the limits for convergence.
+        // A pending write is acknowledged, but not yet on all replicas. The histogram of pending writes has the same
+        // bucket limits as the histogram of convergence times.
         let pending =
             self.bucket_limits_ms[1].iter().map(|limit| self.lab.pending_within(*limit, end));
         sample.extend(pending);
@@ -286,7 +288,7 @@ impl RulesTest {
     fn record_alerts(&mut self) {
         let slo_status = self.lab.slo_status(Timescale::Compressed);
         let is_active = |target_index: usize, severity: Severity| {
-            // An alert is active if it has no end time. `objective` is the index of its SLO target.
+            // An alert is active if it has no end time. `alert.objective` is the index of the alert's SLO target.
             slo_status.alerts.iter().any(|alert| {
                 alert.until_ms.is_none()
                     && alert.objective == target_index
@@ -304,9 +306,9 @@ impl RulesTest {
     }
 }
 
-/// Rescales an SLO's durations for the replay, so that the monitor evaluates one part of the window in each second. On
-/// the compressed timescale, the monitor divides all durations by `COMPRESSION`, so they are multiplied by it here. An
-/// SLO with a one-hour window is unchanged.
+/// Rescales an SLO's durations for the replay, so that the monitor evaluates one part of the window in each second. The
+/// replay uses the compressed timescale, on which the monitor divides all durations by `COMPRESSION`. To cancel that
+/// division, the durations are multiplied by `COMPRESSION` here. An SLO with a one-hour window is unchanged.
 fn with_one_second_parts(slo: &Slo, parts: WindowParts) -> Slo {
     let scale_ms = |ms: f64| ms * COMPRESSION / (parts.part_s as f64 * parts.compression);
     let scale_rule = |rule: AlertRule| AlertRule {

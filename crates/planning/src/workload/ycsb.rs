@@ -79,10 +79,14 @@ impl<'text> Properties<'text> {
         }
     }
 
-    /// Checks that Ringside can run the workload, and returns the names of the properties that it ignores.
+    /// Checks that Ringside can run the workload, and returns the names of the properties that Ringside ignores.
     ///
-    /// Fails if the workload's class is not `CoreWorkload`, if it has scans or unknown operations, if a name looks like
-    /// a misspelling of a supported property, or if every property would be ignored.
+    /// Fails in any of these cases:
+    ///
+    /// - The workload's class is not `CoreWorkload`.
+    /// - The workload has scans or unknown operations.
+    /// - A name looks like a misspelling of a supported property.
+    /// - Every property would be ignored.
     fn check_and_list_ignored(&self) -> Result<Vec<&'text str>, WorkloadError> {
         if let Some(&(line, class)) = self
             .0
@@ -146,7 +150,7 @@ impl<'text> Properties<'text> {
     }
 }
 
-/// Whether a text sets a supported YCSB property outside its comments.
+/// Whether `text` sets a supported YCSB property. Comment lines do not count.
 pub(super) fn has_supported_property(text: &str) -> bool {
     let mut names =
         text.lines().filter_map(|line| line.trim_start().split(['=', ' ', '\t']).next());

@@ -19,8 +19,8 @@ pub(super) enum State {
 #[derive(Clone, Debug)]
 pub(super) struct Host {
     pub(super) state: State,
-    /// The time of the earliest queued call of the node's timeout handler. It is kept to avoid queueing the same call
-    /// twice.
+    /// The earliest time for which a call of the node's timeout handler is queued. Remembering this time avoids
+    /// queueing the same call twice.
     pub(super) next_wake: Option<Instant>,
     /// The messages that have reached the node and are not handled yet. Pausing the node pauses its mailbox.
     pub(super) mailbox: Mailbox<Packet>,
@@ -29,7 +29,7 @@ pub(super) struct Host {
     pub(super) clock: Clock,
     /// Whether the settings changed while the node was paused. If so, the node gets them when it resumes.
     pub(super) has_missed_settings: bool,
-    /// What the observers last saw of the node. It is updated only after `Cluster::watch` has been called.
+    /// What the observers last saw of the node. This field is updated only after `Cluster::watch` has been called.
     pub(super) last_observed: LastObserved,
 }
 
@@ -45,8 +45,8 @@ pub(super) struct Hosts {
 
 impl Hosts {
     pub(super) fn get(&self, id: NodeId) -> Option<&Host> {
-        // The IDs of people's nodes lie above those of all members. `person` turns such an ID into an index into
-        // `people`.
+        // The IDs of people's nodes lie above the IDs of all members. `NodeId::person` converts the ID of a person's
+        // node to an index into `people`.
         self.members.get(id.index()).or_else(|| self.people.get(id.person()?))
     }
 
@@ -93,19 +93,19 @@ pub struct NodeView<'a> {
     pub id: NodeId,
     /// Whether the node is running. A paused node counts as running.
     pub up: bool,
-    /// Whether it is paused.
+    /// Whether the node is paused.
     pub paused: bool,
     /// The extra time that the node takes to handle each message.
     pub slow_by: Duration,
-    /// The number of messages that wait in its mailbox.
+    /// The number of messages that wait in the node's mailbox.
     pub waiting: u32,
-    /// Whether the node is in the middle of handling a message. That takes time if nodes have a service time.
+    /// Whether the node is in the middle of handling a message. Handling is instant unless nodes have a service time.
     pub serving: bool,
-    /// Its wall clock.
+    /// The node's wall clock.
     pub clock: Clock,
-    /// Its disk.
+    /// The node's disk.
     pub disk: &'a Disk,
-    /// The number of operations that it is coordinating now.
+    /// The number of operations that the node is coordinating now.
     pub coordinating: usize,
     /// The node itself, or `None` if it is stopped.
     pub node: Option<&'a Node>,

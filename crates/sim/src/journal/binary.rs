@@ -128,8 +128,8 @@ fn write_event(event: &Event, buffer: &mut Buffer) {
     }
 }
 
-/// Appends the `counts` field of an answer, which says whether the answer counts towards the quorum. The field's serde
-/// attribute skips it when it is `true`, so this function does the same.
+/// Appends the `counts` field of a replica's answer, which says whether the answer counts towards the quorum. Serde
+/// skips this field when it is `true`, so this function does the same.
 #[inline]
 fn write_counts_flag(counts: bool, buffer: &mut Buffer) {
     if !counts {
@@ -172,7 +172,7 @@ fn write_with_serde(value: &impl Serialize, buffer: &mut Buffer) {
 struct BinarySerializer<'a>(&'a mut Buffer);
 
 impl BinarySerializer<'_> {
-    /// Appends a number. It is never inlined, because only rare entries use it, and inlining it for every field would
+    /// Appends a number. This method is never inlined: only rare entries use it, and inlining it for every field would
     /// noticeably enlarge the app's download.
     #[inline(never)]
     fn write_number(&mut self, write_number: u64) {

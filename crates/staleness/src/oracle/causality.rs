@@ -1,9 +1,9 @@
-//! Tracks which writes each writer of a key had seen, according to what its client received.
+//! Tracks which writes each writer of a key had seen, based on the versions that the store returned to that client.
 //!
-//! The oracle, which observes a run and checks the store's results, needs this to detect lost writes. It cannot use the
-//! store's vector clocks, because they are under test. A version vector without dots can claim writes that the writer
-//! had not seen, and a truncated clock omits writes that the writer had seen. So the oracle keeps its own graph, with
-//! an edge from each write to the writes that its client had received before:
+//! The oracle, which observes a run and checks the store's results, needs this information to detect lost writes. The
+//! oracle cannot use the store's vector clocks, because they are under test. A version vector without dots can claim
+//! writes that the writer had not seen, and a truncated clock omits writes that the writer had seen. So the oracle
+//! keeps its own graph. Each write has an edge to every write that its client had received beforehand:
 //!
 //! ```text
 //!   w1 <── w2 <── w4      The client of w2 had read w1, and the client of w4 had read w2.
@@ -11,8 +11,8 @@
 //!    └──── w3             The client of w3 had read only w1, so w3 had seen neither w2 nor w4.
 //! ```
 //!
-//! Edges point to older vertices only. A write is *open* while the oracle may still have to check whether it was lost.
-//! The oracle asks only about open writes, so all vertices before the oldest open write are forgotten.
+//! Edges point to older vertices only. A write is *open* while the oracle may still have to check whether that write
+//! was lost. The oracle asks only about open writes, so all vertices before the oldest open write are forgotten.
 //!
 //! `S::Copy` is a set of versions of the key, such as the answer to a read.
 
@@ -37,7 +37,7 @@ pub(super) struct Causality<S: StoreModel> {
     first_id: u64,
     /// The value of `first_id` when forgotten vertices were last removed from `ids_by_name` and `received`.
     cleaned_at_id: u64,
-    /// The vertex ID of each write, by the name that its coordinator gave it (`S::Announced`).
+    /// The vertex ID of each write, keyed by the name (`S::Announced`) that the coordinator gave to the write.
     ids_by_name: SortedMap<S::Announced, u64>,
     /// For each client, the vertex IDs of the writes that it has received, in ascending order.
     received: SortedMap<S::Client, VertexIds>,
@@ -48,12 +48,14 @@ pub(super) struct Causality<S: StoreModel> {
 struct Vertex {
     /// The request of the write, or `None` for a summary.
     request: Option<u64>,
-    /// The vertices that the writer had received when it began this write, or the vertices that a summary stands for.
+    /// For a write, the vertices that its client had received when the write began. For a summary, the summarised
+    /// vertices.
     parents: VertexIds,
     is_open: bool,
 }
 
-/// The causal past of a set of versions: their own writes, and the writes that their writers had seen.
+/// The causal past of a set of versions: the writes that created the versions, and all writes that those writers had
+/// seen.
 #[derive(Debug)]
 pub(super) struct Past {
     /// The ID of the oldest vertex that the search covered.
@@ -150,8 +152,8 @@ impl<S: StoreModel> Causality<S> {
         self.ids_by_name.get(&S::announced(write)).copied().filter(|id| *id >= self.first_id)
     }
 
-    /// Returns the causal past of `versions`, back to the vertex `first_id`, which must not be forgotten. The cost is
-    /// linear in the number of writes since that vertex.
+    /// Returns the causal past of `versions`, searching back as far as the vertex `first_id`. That vertex must still be
+    /// in the graph. The cost is linear in the number of writes since that vertex.
     pub(super) fn past(&self, versions: &S::Copy, first_id: u64) -> Past {
         let skipped = (first_id - self.first_id) as usize;
         let mut is_in_past = vec![false; self.vertices.len() - skipped];
@@ -204,8 +206,8 @@ impl<S: StoreModel> Causality<S> {
             self.vertices.pop_front();
             self.first_id += 1;
         }
-        // Cleaning scans both maps, so wait until the number of newly forgotten vertices exceeds half the number of
-        // their entries. The amortized cost for each vertex is then constant.
+        // Cleaning scans both maps. So clean only when the vertices forgotten since the last cleaning outnumber half of
+        // the maps' entries. The amortized cost for each vertex is then constant.
         let first_id = self.first_id;
         if 2 * (first_id - self.cleaned_at_id)
             > (self.ids_by_name.len() + self.received.len()) as u64

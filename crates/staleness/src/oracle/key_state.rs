@@ -7,7 +7,8 @@
 //!   are kept in *chains*, in which each write replaces the previous write.
 //! - The *frontier* is the set of acknowledged writes that no other acknowledged write replaces. An intended replica
 //!   *diverges* while it lacks a write of the frontier. The *backlog* counts the divergent replicas of all keys.
-//! - A value *vanishes* when it is deleted or expires. From then on, an empty replica counts as having its write.
+//! - A value *vanishes* when it is deleted or expires. From then on, an empty replica counts as having the write of
+//!   that value.
 //! - The `Ledger` keeps the totals over all keys, and collects the findings that the oracle reports.
 //!
 //! A parameter `at` is the current virtual time, in microseconds.
@@ -87,8 +88,8 @@ impl<S: StoreModel> KeyState<S> {
         }
     }
 
-    /// Lists the intended replicas in ring order, each with its versions and the time since which it has diverged, if
-    /// it has.
+    /// Lists the intended replicas in ring order. Each comes with its versions and with the time at which it began to
+    /// diverge, or `None` if it does not diverge.
     pub(super) fn replicas(&self) -> impl Iterator<Item = (S::Node, &S::Copy, Option<u64>)> {
         self.nodes[..self.n]
             .iter()
@@ -125,8 +126,8 @@ impl<S: StoreModel> KeyState<S> {
         let has_collected_tombstones =
             sibling_count == 0 && old_sibling_count > 0 && !S::has_value(&old_versions);
         if has_collected_tombstones {
-            // The node has garbage-collected its tombstones. This shows that the delete took effect, even if its client
-            // never got an answer, so the deleted writes vanish now.
+            // The node has garbage-collected its tombstones. This shows that the delete took effect, even if the
+            // deleting client never got an answer, so the deleted writes vanish now.
             self.chains.iter_mut().for_each(|chain| chain.vanish(&old_versions, at));
             self.frontier.vanish(&old_versions, at);
         }
@@ -190,8 +191,8 @@ impl<S: StoreModel> KeyState<S> {
         had_versions || had_hints
     }
 
-    /// Records an acknowledged write. `committed_at` is the time at which its coordinator had its quorum, and
-    /// `versions` contains only the write's own version.
+    /// Records an acknowledged write. `committed_at` is the time at which the write reached its quorum at the
+    /// coordinator. `versions` contains only the write's own version.
     pub(super) fn acknowledge(
         &mut self,
         request: S::Request,
@@ -250,11 +251,11 @@ impl<S: StoreModel> KeyState<S> {
     }
 
     /// Returns the index of the chain to which a new write is appended. `versions` contains only that write's version.
-    /// A chain qualifies if it is empty, or if the new write replaces its last write. Among these chains, the chain
-    /// with the newest last write is chosen.
+    /// A chain qualifies if it is empty, or if the new write replaces the chain's last write. If several chains
+    /// qualify, the one with the newest last write is chosen.
     ///
-    /// If no chain qualifies, a new chain is started. At `CHAINS_MAX`, the oracle first stops tracking the oldest
-    /// chain.
+    /// If no chain qualifies, a new chain is started. If there are already `CHAINS_MAX` chains, the oracle first stops
+    /// tracking the oldest chain.
     fn find_or_start_chain(&mut self, versions: &S::Copy, ledger: &mut Ledger) -> usize {
         let chains = self.chains.iter().enumerate();
         let candidates = chains.filter(|(_, chain)| chain.can_append(versions));
@@ -301,8 +302,8 @@ impl<S: StoreModel> KeyState<S> {
         self.reexamine_all(at, ledger);
     }
 
-    /// Re-examines the empty replicas at a time that `next_wake` returned. A value vanishes at that time, so they may
-    /// now count as having its write.
+    /// Re-examines the empty replicas at a time that `next_wake` returned. A value vanishes at that time, so an empty
+    /// replica may now count as having the write of that value.
     pub(super) fn advance_to(&mut self, at: u64, ledger: &mut Ledger) {
         for slot in 0..self.n {
             if is_empty::<S>(&self.nodes[slot].versions) {
@@ -331,16 +332,15 @@ impl<S: StoreModel> KeyState<S> {
         self.drop_empty_chains();
     }
 
-    /// Updates how many writes of each chain the intended replica in `slot` has. `is_merge` is true if the replica's
-    /// versions have just changed from one nonempty set to another. A write that it no longer has was then dropped by
-    /// the merge, and not lost with a disk.
+    /// Updates, for each chain, how many of its writes the intended replica in `slot` has. `is_merge` is true if the
+    /// replica's versions have just changed from one nonempty set to another. In that case, any write that the replica
+    /// no longer has was dropped by the merge, and not lost with a disk.
     fn compare_chains(&mut self, slot: usize, at: u64, is_merge: bool) {
         let versions = &self.nodes[slot].versions;
         self.chains.iter_mut().for_each(|chain| chain.update_replica(slot, versions, at, is_merge));
     }
 
-    /// Updates whether the intended replica in `slot` diverges, and updates the backlog. `is_new` is whether the
-    /// replica has just received its versions.
+    /// Updates whether the intended replica in `slot` diverges, and updates the backlog.
     fn compare_frontier(&mut self, slot: usize, at: u64, ledger: &mut Ledger, is_new: bool) {
         let holder = &mut self.nodes[slot];
         let diverges = self.frontier.is_lacked_by(&holder.versions, at);
@@ -348,8 +348,7 @@ impl<S: StoreModel> KeyState<S> {
             return;
         }
         holder.diverged_since = diverges.then_some(at);
-        // The replica enters the backlog (`accrue`), leaves it because it was repaired (`pay`), or leaves it without a
-        // repair (`write_off`).
+        // A replica that stops diverging counts as repaired only if it has just received a nonempty set of versions.
         match (diverges, is_new && !is_empty::<S>(&holder.versions)) {
             (true, _) => ledger.accrue(),
             (false, true) => ledger.pay(),
@@ -372,7 +371,7 @@ impl<S: StoreModel> KeyState<S> {
 
     /// A cheaper form of `reexamine_all` for a change at one node. Removes converged and lost writes, and updates the
     /// backlog. `changed_slot` is the slot of the intended replica whose versions have changed, or `None` if the change
-    /// was elsewhere. The other replicas are compared with the frontier only if writes were removed from it.
+    /// was elsewhere. The other replicas are compared with the frontier only if the frontier has shrunk.
     fn reexamine_changed(&mut self, at: u64, changed_slot: Option<usize>, ledger: &mut Ledger) {
         let has_lost_writes = self.remove_converged_and_lost(at, ledger);
         let mut replicas = self.nodes[..self.n].iter().enumerate();
@@ -392,8 +391,8 @@ impl<S: StoreModel> KeyState<S> {
         }
     }
 
-    /// Removes the pending writes that have converged or are lost. Returns whether `remove_lost` removed any, which
-    /// changes the frontier.
+    /// Removes the pending writes that have converged or are lost. Returns whether any write was lost according to
+    /// `remove_lost`, in which case the frontier has changed.
     fn remove_converged_and_lost(&mut self, at: u64, ledger: &mut Ledger) -> bool {
         if self.chains.iter().any(WriteChain::replicas_differ) && self.replicas_agree() {
             // Replicas with equal versions have the same writes, even if a truncated clock hides some of them. So
@@ -401,7 +400,7 @@ impl<S: StoreModel> KeyState<S> {
             self.chains.iter_mut().for_each(WriteChain::equalize);
         }
         self.remove_converged(at, ledger);
-        // `has_unheld` is whether the chain has a write that no intended replica has. Only such a write can be lost.
+        // Only a write that no intended replica has (an *unheld* write) can be lost.
         self.chains.iter().any(WriteChain::has_unheld) && self.remove_lost(ledger)
     }
 
@@ -413,9 +412,9 @@ impl<S: StoreModel> KeyState<S> {
             .is_none_or(|first| version_sets.all(|versions| S::same_versions(first, versions)))
     }
 
-    /// Removes the pending writes that all intended replicas have. A write counts as lost instead of converged if the
-    /// replicas hold a version that should not have replaced it. [`WriteOrder`](super::WriteOrder) defines which
-    /// versions may replace a write.
+    /// Removes the pending writes that all intended replicas have. If the replicas have a write only through a version
+    /// that was not allowed to replace it, the write counts as lost instead of converged.
+    /// [`WriteOrder`](super::WriteOrder) defines which versions may replace a write.
     fn remove_converged(&mut self, at: u64, ledger: &mut Ledger) {
         let Self { nodes, n, chains, overwrites, history, .. } = self;
         let version_sets = nodes[..*n]
@@ -443,8 +442,9 @@ impl<S: StoreModel> KeyState<S> {
         self.drop_empty_chains();
     }
 
-    /// Removes the writes that the store should have kept as siblings, but replaced by a write whose writer had not
-    /// seen them. Reports them as lost, and returns whether there were any.
+    /// Removes the overwritten writes, reports them as lost, and returns whether there were any. A write W is
+    /// overwritten if the store replaced W with a write whose writer had not seen W, instead of keeping both as
+    /// siblings.
     fn remove_overwritten(&mut self, at: u64, ledger: &mut Ledger) -> bool {
         let hints = self.hints.iter().map(|(_, versions)| versions);
         let version_sets = self.nodes.iter().map(|holder| &holder.versions).chain(hints);
@@ -452,7 +452,7 @@ impl<S: StoreModel> KeyState<S> {
         while let Some(lost) = self.overwrites.pop_overwritten(at, &version_sets) {
             match self.chains.iter_mut().find_map(|chain| chain.remove(lost.number)) {
                 Some(pending) => ledger.lost(&pending),
-                // The write is no longer pending, so it is reported as lost after it had converged.
+                // The write had already converged, and so is in no chain.
                 None => ledger.gone(lost.request),
             }
             self.frontier.remove(lost.write);
@@ -484,8 +484,9 @@ impl<S: StoreModel> KeyState<S> {
         found_any
     }
 
-    /// Removes the writes of the frontier that no node has and no hint can restore, because no repair can ever bring
-    /// them back. Reports them as lost, unless their values have vanished anyway. Returns whether any were removed.
+    /// Removes a write from the frontier if no node has it and no hint can restore it, because no repair can ever bring
+    /// that write back. The write is reported as lost, unless its value has vanished anyway. Returns whether any write
+    /// was removed.
     fn forget_unrecoverable(&mut self, at: u64, ledger: &mut Ledger) -> bool {
         let Self { nodes, hints, frontier, is_lost, .. } = self;
         let is_gone = |write, has_vanished| {

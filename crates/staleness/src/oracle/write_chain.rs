@@ -30,7 +30,7 @@ pub(super) struct PendingWrite<W> {
 /// A list of pending writes in the order of their acknowledgement, in which each write replaces the previous write.
 ///
 /// Because causality is transitive, the writes that a replica has are a prefix of the chain. So a replica's state is a
-/// single count, and its new versions usually need to be compared with only two writes:
+/// single count. When a replica's versions change, they usually need to be compared with only two writes:
 ///
 /// ```text
 ///   writes    w1 ─> w2 ─> w3 ─> w4        each follows the previous one
@@ -42,8 +42,8 @@ pub(super) struct WriteChain<S: StoreModel> {
     writes: VecDeque<PendingWrite<S::Write>>,
     /// The length of the prefix that each intended replica has, in the order of the replicas.
     prefix_lengths: SmallVec<[u32; 4]>,
-    /// The writes that will vanish, as pairs of write number and time, ascending in both. The pair `(7, t)` means that
-    /// from time `t` on, an empty replica counts as having the writes up to number 7.
+    /// The writes that will vanish, as pairs of write number and time. Both the numbers and the times ascend. The pair
+    /// `(7, t)` means that from time `t` on, an empty replica counts as having the writes up to number 7.
     vanishing: VecDeque<(u64, u64)>,
     /// The write number up to which an empty replica currently counts as having the writes.
     vanished_up_to: u64,
@@ -63,7 +63,7 @@ impl<S: StoreModel> WriteChain<S> {
         self.writes.is_empty()
     }
 
-    /// Whether the chain is empty and will stay so while time passes.
+    /// Whether the chain has no pending writes and no entries in `vanishing` that still have to be applied.
     pub(super) fn is_idle(&self) -> bool {
         self.writes.is_empty() && self.vanishing.is_empty()
     }
@@ -89,7 +89,8 @@ impl<S: StoreModel> WriteChain<S> {
         self.writes.push_back(write);
     }
 
-    /// Records that from time `at` on, an empty replica counts as having every write of the chain that `versions` has.
+    /// Records that writes vanish at `at`. From then on, an empty replica counts as having the same writes of the chain
+    /// as `versions` has.
     pub(super) fn vanish(&mut self, versions: &S::Copy, at: u64) {
         let prefix_len = self.writes.partition_point(|pending| S::has(versions, pending.write));
         let Some(last) = prefix_len.checked_sub(1) else { return };
@@ -97,9 +98,9 @@ impl<S: StoreModel> WriteChain<S> {
         if number <= self.vanished_up_to {
             return;
         }
-        // Insert `(number, at)` and keep `vanishing` ascending in both fields. Do nothing if an entry already covers
-        // this write by the time `at`. Otherwise remove the entries that become redundant: they cover no more writes
-        // than the new entry, and are not due earlier.
+        // Insert `(number, at)` and keep `vanishing` ascending in both fields. An entry is redundant if another entry
+        // has at least as high a number and is due no later. If the new entry is redundant, do nothing. Otherwise
+        // remove the entries that the new entry makes redundant.
         let index = self.vanishing.partition_point(|entry| entry.0 < number);
         let mut end = index;
         if let Some(next) = self.vanishing.get(index) {

@@ -1,9 +1,9 @@
-//! Draws the coordinators of a trial: whether each is itself a replica, and which replicas are in its region.
+//! Randomly draws the coordinators of a trial: whether each is itself a replica, and which replicas are in its region.
 //!
-//! A *trial* of a prediction simulates one write and one read after it, and is numbered by its *ordinal*. A *region* is
-//! a data centre. A *layout* lists the region of each node, in ring order starting from a key, so its first N nodes are
-//! the key's replicas. Keys in different parts of the ring can have different layouts, and each trial draws one. A
-//! model without layouts has all replicas in one region, or each replica in its own region.
+//! A *trial* of a prediction simulates one write and one later read. A trial's number is called its *ordinal*. A
+//! *region* is a data centre. A *layout* lists the region of each node, in ring order starting from a key, so the first
+//! N nodes of a layout are the key's replicas. Keys in different parts of the ring can have different layouts, and each
+//! trial draws one. A model without layouts has all replicas in one region, or each replica in its own region.
 //!
 //! Sets of replicas are bit masks, in which bit i stands for replica i.
 
@@ -61,8 +61,8 @@ pub(super) struct Topology {
     through: Through,
     /// Whether message delays or consistency levels depend on the coordinators' positions.
     affects_results: bool,
-    /// For the write and for the read, whether its coordinator must be in a region that has a replica. This is so at a
-    /// local consistency level, such as `LOCAL_QUORUM`.
+    /// Whether the coordinator must be in a region that has a replica, as `[write, read]`. A local consistency level,
+    /// such as `LOCAL_QUORUM`, requires this.
     need_local: [bool; 2],
     /// Whether the write and the read come from the same region.
     clients: Clients,
@@ -153,7 +153,7 @@ impl Topology {
         let candidate_count = wars.coordinator().candidate_count(n);
         let [is_read_local, is_write_local] = wars.needed().map(Needed::is_local);
         // If the write and the read come from the same region and either needs a local replica, then both coordinators
-        // must be in a region that has one.
+        // must be in a region that has a replica.
         let both_need_local = clients == Clients::SameRegion && (is_write_local || is_read_local);
         Self {
             n,
@@ -225,8 +225,8 @@ impl Topology {
         &self.layouts[index.min(self.layouts.len() - 1)]
     }
 
-    /// Draws the index of the node that coordinates an operation. For the read, `writer` is the index of the write's
-    /// coordinator. For the write, it is `None`.
+    /// Draws the index of the node that coordinates an operation. When drawing for the read, `writer` is the index of
+    /// the write's coordinator. When drawing for the write, `writer` is `None`.
     fn draw_coordinator(&self, node_count: u16, writer: Option<u64>, draws: &mut Draws) -> u64 {
         let node_count = u64::from(node_count);
         match (writer, self.through) {
@@ -264,8 +264,8 @@ impl Topology {
             if self.clients == Clients::SameRegion {
                 region = *shared_region.get_or_insert(region);
             }
-            // Replica i is in region i. So a coordinator that is a replica is the replica of its region, even if
-            // `SameRegion` has changed that region.
+            // Replica i is in region i. `SameRegion` may have moved the read's coordinator to the write's region. If
+            // that coordinator is a replica, it must then be the replica of the new region, so its index is `region`.
             CoordinatorSite::new(own_replica.map(|_| region), self.region_masks[region])
         })
     }

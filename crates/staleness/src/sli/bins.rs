@@ -1,16 +1,18 @@
-//! A compact histogram of delays. It is small enough to keep one for each of hundreds of time windows.
+//! A compact histogram of delays, small enough that each of hundreds of time windows can have its own.
 
 /// The number of bins in an octave: a range from one power of two to the next, such as 128 to 255 microseconds.
 const BINS_PER_OCTAVE: usize = 64;
-/// The index of the last bin. It starts one bin below 2^37 us (38 hours), and also counts all longer delays.
+/// The index of the last bin. This bin ends at 2^37 us (38 hours), but also counts all longer delays.
 const LAST_BIN: usize = 32 * BINS_PER_OCTAVE - 1;
 
 /// A histogram of delays in microseconds. Histograms can be added and subtracted without loss.
 ///
-/// Each delay below 128 us has its own bin. Above that, a bin's width is at most 1/64 of its lower bound, and its
-/// midpoint represents its delays, so a quantile is accurate to 0.8%. Zeros are counted outside the bins, so a
-/// histogram of only zeros (such as the staleness ages of fresh reads) allocates no memory. Only the octaves between
-/// the shortest and the longest delay are stored, which takes at most 8 KB.
+/// Each delay below 128 us has its own bin. Above that, a bin's width is at most 1/64 of its lower bound. A delay is
+/// represented by the midpoint of its bin, so a quantile is accurate to 0.8%.
+///
+/// Zeros are counted outside the bins, so a histogram of only zeros (such as the staleness ages of fresh reads)
+/// allocates no memory. Only the octaves between the shortest and the longest delay are stored, which takes at most 8
+/// KB.
 ///
 /// The totals of a whole run use the more precise [`Histogram`](crate::Histogram) instead. That type would take twice
 /// as much memory at a precision of two significant digits, and ten times as much at three.
@@ -59,7 +61,7 @@ pub(crate) fn rank(quantile: f64, count: u64) -> u64 {
 /// Returns the bin of a delay above zero.
 const fn bin(us: u64) -> usize {
     // Keep the seven leading bits of the delay. If any bits are shifted out, `us >> shift` is between 64 and 127, and
-    // each further shift moves on by one octave of bins.
+    // so selects one of the 64 bins of an octave. `shift` selects the octave.
     let shift = us.ilog2().saturating_sub(6) as usize;
     let bin = shift * BINS_PER_OCTAVE + (us >> shift) as usize;
     if bin < LAST_BIN { bin } else { LAST_BIN }
@@ -67,7 +69,8 @@ const fn bin(us: u64) -> usize {
 
 /// Returns the middle of a bin, in microseconds.
 const fn middle_us(bin: usize) -> u64 {
-    // Invert `bin`: restore the shift and the leading bits. Then add half the bin's width, which is `1 << shift`.
+    // Undo the function `bin`: restore the shift and the leading bits. The bin is `1 << shift` wide, so add half of
+    // that.
     let shift = (bin / BINS_PER_OCTAVE).saturating_sub(1);
     let leading_bits = (bin - shift * BINS_PER_OCTAVE) as u64;
     (leading_bits << shift) + ((1 << shift) >> 1)

@@ -1,7 +1,7 @@
 //! Parses histories in the notation of textbooks. A history lists the reads and writes of several processes.
 //!
 //! Each process has one line. `P1: W(x)a R(x)b` means that process P1 writes `a` to the key `x`, and then reads `b`
-//! from it. Operations have no timestamps. A key without a value reads as `NIL`.
+//! from `x`. Operations have no timestamps. A key without a value reads as `NIL`.
 
 use ringside_lab::checker::{Call, Datum, History, RecordedHistory};
 use ringside_language::text;
@@ -42,8 +42,8 @@ impl TextbookHistory {
         (self.initial.clone().unwrap_or_default(), None)
     }
 
-    /// Whether `text` looks like a textbook history. It does if its first line starts like `P1: W(`, with a process name,
-    /// a colon and an operation. Lines with a title or initial values are skipped.
+    /// Whether `text` looks like a textbook history: its first line starts with a process name, a colon and an
+    /// operation, as in `P1: W(`. Lines with a title or initial values are skipped.
     pub fn looks_like_history(text: &str) -> bool {
         let mut lines = text
             .lines()
@@ -185,8 +185,8 @@ fn initial_assignments(line: &str) -> Option<&str> {
         .or_else(|| (line.contains('=') && !line.contains([':', '('])).then_some(line))
 }
 
-/// Whether the keys appear to have the initial value 0: no read returns `NIL`, and some read returns a 0 that nobody
-/// wrote to its key.
+/// Whether the keys appear to have the initial value 0: no read returns `NIL`, and some read returns 0 for a key to
+/// which nobody wrote 0.
 fn keys_appear_to_start_at_zero(history: &History<Datum, Datum>) -> bool {
     let operations = history.operations();
     let zero = Some(&Datum::Int(0));

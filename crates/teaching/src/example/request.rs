@@ -1,7 +1,7 @@
 //! Parses the request lines of a typed example, such as `Ann writes x = v1 via C, lost to A`.
 //!
 //! After its key and value, a request can have clauses, such as `via C` and `lost to A`. A `Token` is a word of the
-//! line. Lists of keywords are strings in which spaces separate the alternatives.
+//! line. A set of alternative keywords is written as one space-separated string, such as `"via through"`.
 
 use ringside_lab::Operation;
 use ringside_language::text;
@@ -22,7 +22,7 @@ pub(super) struct Request {
     pub(super) person: Token,
     pub(super) operation: Operation,
     pub(super) key: Token,
-    /// The value of a write, or the amount or set member of an update. It is `None` for a read or a delete.
+    /// The value of a write, the amount for a counter, or the member for a set. It is `None` for a read or a delete.
     pub(super) value: Option<Token>,
     /// The coordinator, if the line names one with `via C`.
     pub(super) via: Option<Token>,

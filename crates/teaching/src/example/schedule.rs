@@ -1,5 +1,5 @@
 //! Assigns times to the lines of a typed example. Each line starts when the previous line has ended. The only way to
-//! know that time is to simulate the line, so this module runs the whole example and records when it issues each command.
+//! know when a line ends is to simulate it, so this module runs the whole example and records the time of each command.
 //!
 //! An example begins with setup lines, such as `nodes A B C` and `x = v0`. The lines after the setup are its actions.
 
@@ -35,12 +35,12 @@ pub(super) struct Scheduler<'script> {
     event_lines: Vec<u32>,
     /// The line that is being run.
     current_line: Option<&'script ParsedLine>,
-    /// The requests that may still be in progress, and that the next line may therefore have to wait for.
+    /// The requests that may still be in progress. The next line may have to wait for them.
     open_requests: Vec<RequestId>,
 }
 
 /// Runs the lines, starting from the scenario `setup`. Returns the compiled example, whose scenario has the lines'
-/// commands as timed events. `cast` holds the example's names, and `text` is its source text.
+/// commands as timed events. `cast` holds the names that the example uses, and `text` is the example's source text.
 pub(super) fn schedule(
     lines: &[ParsedLine],
     cast: &Cast,
@@ -70,8 +70,8 @@ pub(super) fn schedule(
                 .command(Command::Preload { key: cast.key(key), value: value.text.clone() })?;
         }
     }
-    // Under last write wins, a write through a clock that is behind could lose against a starting value. To prevent
-    // that, wait for as long as the slowest clock is behind, so that the starting values have the oldest timestamps.
+    // Under last write wins, a write whose coordinator's clock is behind could lose against a starting value. So wait
+    // out the largest lag of any clock, which leaves the starting values with the oldest timestamps.
     let clock_lags_us = lines.iter().map(|parsed| match parsed.statement {
         Statement::Clock(_, skew) if setup.store.versions.order == Order::LastWriteWins => {
             skew.0.min(0).unsigned_abs()
@@ -175,8 +175,8 @@ impl Scheduler<'_> {
         ))
     }
 
-    /// Runs until all messages have arrived and all requests have ended. It does not wait for a request with a `late to`
-    /// clause, whose messages are held back until a `deliver` line.
+    /// Runs until all messages have arrived and all requests have ended. Does not wait for a request with a `late to`
+    /// clause, because that request's messages are held back until a `deliver` line.
     pub(super) fn wait_for_messages(&mut self) -> Result<(), ExampleError> {
         while self.is_busy()
             && let Some(due) = self.lab.cluster().next_due()
@@ -241,9 +241,9 @@ impl Scheduler<'_> {
     }
 }
 
-/// Whether node `id` suspects exactly those ring members that are down or cut off from it. It is also `true` if the
-/// node itself is down or has left the ring. The hidden node that coordinates a person's requests is not a member of the
-/// ring, but is checked all the same.
+/// Whether node `id` suspects exactly the ring members that are down or cut off from `id`. Also returns `true` if `id`
+/// itself is down or has left the ring. A person's hidden coordinator node is never a member of the ring, but does not
+/// count as having left.
 fn is_detector_accurate(lab: &Lab, id: NodeId) -> bool {
     let cluster = lab.cluster();
     let running =

@@ -34,7 +34,7 @@ pub type Flaw = ScenarioError;
 pub struct Report {
     /// The number of questions.
     pub questions: usize,
-    /// The real time that it takes to play all stories at the default speed, in milliseconds, without the questions.
+    /// The real time that all stories take at the default speed, in milliseconds. Pauses at questions are not counted.
     pub stories_ms: f64,
     /// The problems that were found.
     pub flaws: Vec<Flaw>,

@@ -1,8 +1,9 @@
 //! Lessons: narrated runs with multiple-choice questions, and optionally a challenge at the end.
 //!
-//! A lesson plays scenarios, each with a story: a list of steps, each of which shows a caption when a certain event
-//! happens. At a question the run pauses, and the student predicts what happens next. The correct choice is not stored.
-//! Instead, each choice has a condition, and a [`Trial`] simulates the run ahead to find out which condition holds.
+//! A lesson plays scenarios, each with a story. A story is a list of steps, and each step shows a caption when a
+//! certain event happens. At a question the run pauses, and the student predicts what happens next. The correct choice
+//! is not stored. Instead, each choice has a condition, and a [`Trial`] simulates the run ahead to find out which
+//! condition holds.
 //!
 //! In a challenge, the student gives commands to meet some goals, and hands in a link to the run. [`grade`] replays that
 //! run and checks the goals.
@@ -121,7 +122,7 @@ pub struct Challenge {
     pub set: Map<String, Value>,
     /// The virtual time for which the student's run must last.
     pub lasts: Duration,
-    /// The virtual time at which the student takes over. It is above zero if the scenario has to set something up first.
+    /// The virtual time at which the student takes over. It is above zero if the scenario must set something up first.
     #[serde(default, skip_serializing_if = "is_default")]
     pub begins: Duration,
     /// The names of the allowed commands. An empty list allows all commands.
@@ -132,7 +133,8 @@ pub struct Challenge {
     /// The metric that scores a solution, if any. Lower values are better.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub score: Option<Figure>,
-    /// Commands that meet the criteria. They are the teacher's answer key, and prove that the challenge can be solved.
+    /// Commands that meet the criteria. These commands are the teacher's answer key, and prove that the challenge can
+    /// be solved.
     pub solution: Vec<Event>,
 }
 
@@ -168,14 +170,13 @@ impl LessonRun {
         // texts for both, so drop those of the story.
         (story.rules, story.suggestion) = (Vec::new(), String::new());
         for question in &self.questions {
-            // `question.index()` is the index of the step at which the question is asked.
             if let Some(step) = story.steps.get_mut(question.index()) {
                 step.stop = true;
                 step.look.view = question.look.view.or(step.look.view);
                 step.look.nodes.extend(&question.look.nodes);
             }
             // If the question selects a key of the store, select that key both at the question's step and at the step
-            // that shows the answer (`shown_index`).
+            // that shows the answer.
             for index in [question.index()].into_iter().chain(question.shown_index()) {
                 if let (Some(step), Some(key)) = (story.steps.get_mut(index), &question.look.key) {
                     step.look.key = Some(key.clone());
@@ -221,10 +222,10 @@ impl Challenge {
         match command {
             Command::Inform { .. } | Command::InformPeople { .. } | Command::Cancel(_) => true,
             Command::Plan(planned) => self.allows(&planned.command),
-            // A `Request` can set its own quorum and lose messages, which is more powerful than a plain read or write. It
-            // must therefore be allowed by its own name, even if `put` or `get` is allowed.
+            // `Command::Request` can set its own quorum and lose messages, so it is more powerful than a plain read or
+            // write. The list must therefore name this command explicitly; allowing `put` or `get` is not enough.
             Command::Request(_) => self.allowed.is_empty() || is_allowed(command.name()),
-            // Any other request is named by its operation, such as `put` or `get`.
+            // Any other command that sends a request is listed by its operation, such as `put` or `get`.
             command => {
                 let operation = command.request().map(|request| request.operation.to_string());
                 let name = operation.as_deref().unwrap_or_else(|| command.name());

@@ -17,7 +17,7 @@ use crate::{Change, Feature, Mechanism, Message, Session, Snapshot, ViewFrame, f
 /// The virtual time for which the picture draws a line between two nodes after they have gossiped.
 const GOSSIP_SHOWN_FOR: Duration = Duration::from_ms(200);
 
-/// A choice in the details panel of the Gossip view. It lasts until the panel is closed.
+/// A choice in the details panel of the Gossip view. The choice lasts until the panel is closed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum GossipMessage {
     /// Chooses the node that the picture is about.
@@ -86,7 +86,7 @@ pub struct GossipFrame {
     pub opinions: Vec<(NodeId, Opinion)>,
     /// The sender and the receiver of each gossip message that arrived within the last `GOSSIP_SHOWN_FOR`.
     pub recent_gossip: Vec<(NodeId, NodeId)>,
-    /// The observer's suspicion of the subject over time. It is recorded only while the details panel is open.
+    /// The observer's suspicion of the subject over time. The trace is recorded only while the details panel is open.
     pub phi_trace: Option<PhiTrace>,
 }
 
@@ -135,7 +135,7 @@ pub struct Gossip {
     /// The subject that the user has chosen in the details panel, if any.
     chosen_subject: Option<NodeId>,
     chosen_observer: Option<NodeId>,
-    /// The subject of the previous picture. `choose_subject` prefers it among equal candidates, to keep the picture steady.
+    /// The subject of the previous picture. `choose_subject` uses it to break ties, which keeps the picture steady.
     shown_subject: Option<NodeId>,
 }
 
@@ -158,8 +158,11 @@ impl Gossip {
         }
         // The sides of a network partition, largest first. The list is empty if there is no partition.
         let sides = session.lab().sides();
-        // Prefer, in this order: a node that is crashed or paused; a node that is cut off or that a peer does not
-        // consider up; the previous subject; and the middle node of the list, as an arbitrary default.
+        // Prefer, in this order:
+        // - a node that is crashed or paused;
+        // - a node that is cut off by a partition or, without a partition, a node that some peer does not consider up;
+        // - the previous subject;
+        // - the middle node of `members`, as an arbitrary default.
         let interest_rank = |node: &NodeId| {
             let mut opinions = peer_views
                 .rows
@@ -209,8 +212,8 @@ impl Feature for Gossip {
         for node in [&mut self.chosen_subject, &mut self.shown_subject] {
             node.take_if(|node| change == Change::Run || node.index() >= node_count);
         }
-        // A seek records phi only for the time that it replays, which may leave a gap in the chart. `watch_phi` replays the
-        // recent past to record it again.
+        // A seek records phi only for the time that the seek replays, which may leave a gap in the chart. `watch_phi`
+        // fills the gap by replaying the recent past.
         let pair = self.charted_pair(session);
         session.run.timeline.watch_phi(pair);
     }
@@ -273,8 +276,8 @@ fn recent_gossip(lab: &Lab) -> Vec<(NodeId, NodeId)> {
     gossip.collect()
 }
 
-/// Returns the action that the caption offers as a button, if any. It leads the user through crashing the subject and
-/// restarting it, and waits after each action until all nodes have noticed.
+/// Returns the action that the caption offers as a button, if any. The offers lead the user through crashing and
+/// restarting the subject. Each of these two is offered only once all nodes have noticed the subject's current state.
 fn offer(frame: &GossipFrame, lab: &Lab) -> Option<Offer> {
     let truth = frame.peer_views.truths[frame.subject.index()];
     let is_unanimous = |opinion| frame.nodes_with_opinion(opinion).len() == frame.opinions.len();

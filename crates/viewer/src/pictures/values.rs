@@ -81,7 +81,7 @@ impl Hue {
     /// All hues, in declaration order.
     pub const ALL: [Self; 8] = [Blue, Red, Green, Yellow, Orange, Violet, Pink, Teal];
 
-    /// Returns the CSS class that sets this colour, and the colour of text on it.
+    /// Returns the CSS class that sets this colour and a matching text colour.
     pub const fn class(self) -> &'static str {
         match self {
             Blue => "value-blue",
@@ -151,7 +151,7 @@ impl ValueMarks {
             .map(|(_, mark)| mark)
     }
 
-    /// Whether all these values of a key have an assigned mark.
+    /// Whether these marks belong to `key`, and each of `values` has an assigned mark.
     pub(crate) fn has_all(&self, key: &str, values: &[&str]) -> bool {
         self.key == key && values.iter().all(|value| self.find(value).is_some())
     }
@@ -187,8 +187,8 @@ impl ValueMarks {
         let marks = || self.assigned_marks.iter().map(|(_, mark)| mark);
         let word = value.trim().to_lowercase();
         let is_colour = NAMED_COLOURS.iter().any(|named| named.0 == word);
-        // The user may write one of `VALUES` at any time, and it should then get its usual shape. So a value that is
-        // not a colour's name takes one of those shapes only if no other shape is free.
+        // The user may write one of `VALUES` at any time, and that value should then get its usual shape. So the shapes
+        // of `VALUES` are reserved: a value that is not a colour's name takes one only if no other shape is free.
         let is_reserved = |outline| {
             !is_colour
                 && VALUES.iter().any(|value| ValueMark::default_for(value).outline == outline)

@@ -57,7 +57,7 @@ impl Session {
         self.store(StorageKey::View, view.name());
     }
 
-    /// Opens a view without storing it as the user's choice. It closes a panel that shows details of the previous view.
+    /// Opens a view without storing it as the user's choice. Closes any panel that shows details of the previous view.
     pub(crate) fn set_view(&mut self, view: ViewKind) {
         let has_details =
             matches!(self.layout.panel, Some(SidePanel::Details | SidePanel::Measurements));
@@ -79,13 +79,14 @@ impl Session {
         self.layout.view == ViewKind::Messages && self.shows_details()
     }
 
-    /// Opens a panel in place of the open one, or closes it.
+    /// Opens `panel` in place of the open panel, or closes the open panel if `panel` is `None`.
     pub(crate) fn show_panel(&mut self, panel: Option<SidePanel>) {
         // `time.why` is the explanation of an operation's outcome. Only the Operation panel shows it.
         if panel != Some(SidePanel::Operation) && self.time.why.is_some() {
             self.close_explanation();
         }
-        // Disclosures are stored, so mirror the Mechanisms panel in one. The panel then reopens at the next visit.
+        // The browser stores which disclosures are open, but not which panel. So record the state of the Mechanisms
+        // panel as a disclosure, which makes the panel reopen at the next visit.
         let shows_mechanisms = panel == Some(SidePanel::Mechanisms);
         if self.layout.disclosures.is_open(Disclosure::Mechanisms) != shows_mechanisms {
             self.toggle_disclosure(Disclosure::Mechanisms);
@@ -99,7 +100,7 @@ impl Session {
         self.store(StorageKey::Disclosures, &self.layout.disclosures.written());
     }
 
-    /// Closes the explanation of an operation's outcome, and clears the nodes that it highlighted.
+    /// Closes the explanation of an operation's outcome, and clears the nodes that the explanation highlighted.
     pub(crate) fn close_explanation(&mut self) {
         self.time.why = None;
         self.selection.highlighted = Rc::default();
@@ -110,8 +111,8 @@ impl Session {
         // A lesson closes the editor of a typed example.
         self.example.take_if(|_| position.is_some());
         self.lesson = position;
-        // Clear the lesson's graded exercise and its open question. The lessons feature sets both again if the new
-        // position has them.
+        // Clear the lesson's graded exercise (`challenge`) and its open question (`slide`). The lessons feature sets
+        // both again if the new position has them.
         self.challenge = None;
         self.slide = None;
     }
@@ -132,8 +133,8 @@ impl Session {
         }
     }
 
-    /// Requests each required part that has never been requested. A failed download is not retried here, but only when
-    /// the user asks for it.
+    /// Requests each required part that has never been requested. A failed download is retried only when the user asks
+    /// for a retry.
     pub(crate) fn load_required_parts(&mut self) {
         for part in self.required_parts() {
             for part in part.needs().iter().chain([&part]) {
@@ -158,7 +159,7 @@ impl Session {
         if self.embedding().is_some() {
             return parts;
         }
-        // Once the user has moved the pointer or pressed a key, preload the parts that she is likely to need soon.
+        // Once the user has moved the pointer or pressed a key, preload the parts that are likely to be needed soon.
         if self.has_input {
             parts.extend([Part::Url, Part::Overlays, Part::Proofs]);
         }

@@ -72,8 +72,8 @@ impl Run {
         operation.filter(|operation| operation.request == request)
     }
 
-    /// Returns the key of a client's operation. Returns `None` for a background task, or if `operation` finds no
-    /// details.
+    /// Returns the key of a client's operation. Returns `None` for a background task, or if [`Self::operation`] finds
+    /// no details.
     pub(crate) fn key_of(&self, request: RequestId) -> Option<String> {
         if ClientId::of(request).is_background() {
             return None;
@@ -83,8 +83,8 @@ impl Run {
 }
 
 impl Session {
-    /// Shows another run, paused. If `replay` is given, the run is replayed to the position in a link. Returns the
-    /// previous run, with its unfinished replay if it had one.
+    /// Shows another run, paused. If `replay` is given, the new run is replayed up to the position that its link names.
+    /// Returns the previous run, together with that run's unfinished replay, if any.
     pub(crate) fn replace_run(
         &mut self,
         run: Run,
@@ -119,8 +119,8 @@ impl Session {
 
     /// Adapts the user's choices, such as the selection and the form, to the run that has just replaced `previous`.
     fn reset_choices(&mut self, previous: &Run) {
-        // Replacing the run ends the lesson, with one exception: the lesson's challenge (its graded exercise) stays
-        // open if the same scenario is restarted. `is_lesson_shown` is false during a challenge.
+        // Replacing the run ends the lesson. The exception is a restart of the same scenario during the lesson's
+        // challenge (its graded exercise). `is_lesson_shown` is false during a challenge, so the lesson then stays.
         let is_same_scenario = previous.scenario == self.run.scenario;
         if self.is_lesson_shown() || !is_same_scenario {
             self.set_lesson(None);
@@ -129,7 +129,8 @@ impl Session {
         self.selection.reset(node_count);
         self.form.through.take_if(|node| node.index() >= node_count);
         self.twin.take_if(|twin| !twin.exists_in_every_run());
-        // Tasks that are already done in the new run must not count for the user's checklist of things to try.
+        // The user has a checklist of things to try. Do not credit the user with tasks that the new run already
+        // contains.
         self.checklist.open_run(self.run.timeline.lab().tasks_done());
         self.last_shown.forget_run(self.run.timeline.lab());
 
@@ -174,7 +175,7 @@ impl Session {
     /// Discards the state that a change to the run has invalidated, and queues the change for the features.
     pub(super) fn record_change(&mut self, change: Change) {
         if change != Change::Seek {
-            // The summary of the last jump in time describes the run as it was before the change.
+            // Forget the summary of the last jump in time, because it describes the run as it was before the change.
             self.jump_start = None;
             self.time.jump = None;
             self.close_explanation();

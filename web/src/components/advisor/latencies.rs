@@ -1,5 +1,5 @@
-//! The selector for the latencies from which the advisor recommends N, R and W. They come from a preset, from the
-//! current run's network, or from a file of measurements.
+//! The selector for the latencies from which the advisor recommends N, R and W. The latencies come from a preset, from
+//! the current run's network, or from a file of measurements.
 
 use std::rc::Rc;
 
@@ -42,7 +42,7 @@ pub(super) fn LatencyChoice(props: &LatencyChoiceProps) -> Html {
     let mut choices = vec![Choice::new("", text!("Choose\u{2026}"))];
     choices.extend(Preset::ALL.into_iter().map(|preset| Choice::new(preset.name(), preset.name())));
     choices.push(Choice::new(NETWORK_CHOICE, text!("This run\u{2019}s network")));
-    // A file's `job` is the request that parsed it. It holds the file's name and the settings that the user has given.
+    // `file.job` is the request to parse the file, with the file's name and the settings that the user has given.
     choices.extend(state.file.iter().map(|file| Choice::new(FILE_CHOICE, file.job.name.clone())));
     let value = match &state.latencies {
         None => "",

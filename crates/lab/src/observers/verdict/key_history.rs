@@ -1,4 +1,4 @@
-//! The history of one key: the clients' operations on it. It is rebuilt from the records that [`Histories`] has logged.
+//! The history of the clients' operations on one key, rebuilt from the records that [`Histories`] has logged.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -47,8 +47,8 @@ pub(crate) struct KeyOperation<'log> {
     pub(crate) latest_wins: bool,
     pub(crate) invoked: Instant,
     pub(crate) returned: Option<Instant>,
-    /// The number of the journal entry in which the operation ended. Until then, the number of the entry in which it
-    /// began.
+    /// The number of the journal entry that ended the operation. While the operation is in progress, this is the number
+    /// of the entry that began it.
     pub(crate) entry_number: u64,
     pub(crate) answer: OperationResult<'log>,
 }
@@ -136,8 +136,8 @@ impl Histories {
 }
 
 impl<'log> KeyHistory<'log> {
-    /// Adds a record to the history. A request starts a new operation, and any other record updates an existing
-    /// operation. `operation_indices` maps each request ID to its index in `self.operations`.
+    /// Adds a record to the history. A `Requested` record starts a new operation, and any other record updates an
+    /// existing operation. `operation_indices` maps each request ID to the operation's index in `self.operations`.
     fn add_record(
         &mut self,
         record: &'log HistoryRecord,

@@ -44,7 +44,7 @@ pub enum Narration {
     WithoutRepairs,
 }
 
-/// What a caption is about, for the app.
+/// The summary of a caption's subject that the app receives.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Topic {
     /// The state of the replicas while nothing happens, or a change to the cluster that has no more specific topic.

@@ -59,8 +59,8 @@ pub struct HolderFrame {
     pub versions: Vec<VersionFrame>,
     /// The replica for which this node keeps a hint, or `None` if this node is itself a replica.
     pub fallback_for: Option<NodeId>,
-    /// If the selected operation is a write, whether the node has that write. If it is a read, whether the node had the
-    /// latest write at the time of the read.
+    /// If the selected operation is a write, whether the node has that write. If the operation is a read, whether the
+    /// node had the latest write at the time of the read.
     pub is_written: bool,
     /// Whether the node's answer counted towards the read's quorum.
     pub is_read: bool,
@@ -94,8 +94,8 @@ impl Lab {
 
         let mut holders = self.key_holders(key);
         let (answer, caption) = if let Some(operation) = subject.operation() {
-            // The earlier operations on the key explain this operation, for example by naming the write that a read
-            // missed.
+            // The earlier operations on the key help to explain the selected operation. For example, they include the
+            // write that a read missed.
             let earlier_operations = self.history(operation, &replica_versions.key);
             self.mark_operation(operation, &earlier_operations, &mut holders);
             let request = RequestContext {
@@ -119,7 +119,7 @@ impl Lab {
         }
     }
 
-    /// Lists the replicas of a key, followed by the other nodes that keep a hint for it.
+    /// Lists the replicas of a key, followed by the other nodes that keep a hint for the key.
     fn key_holders(&self, key: &KeyFrame) -> Vec<HolderFrame> {
         let store_key = self.key(&key.key);
         let mut replicas = Vec::new();
@@ -155,8 +155,8 @@ impl Lab {
             return;
         }
         let stale = replica_versions.stale();
-        // Rank the running replicas, with the up-to-date replicas before the stale ones. The write gets the first W of
-        // them, and the read gets the last R.
+        // Rank the running replicas, with the up-to-date replicas before the stale ones. The first W replicas are
+        // marked as having the write, and the last R as answering the read.
         let (stale_indices, mut ranked_indices): (Vec<usize>, Vec<usize>) =
             (0..replica_versions.replicas.len())
                 .partition(|index| stale.contains(&holders[*index].node));
@@ -194,8 +194,8 @@ impl Lab {
         }
     }
 
-    /// Marks the replicas that answered a read, and the replicas that had the latest write. If the read was stale, its
-    /// answers evidently lacked that write, so no replica gets both marks.
+    /// Marks the replicas that answered a read, and the replicas that had the latest write. If the read was stale, none
+    /// of the answering replicas can have had that write, so no replica gets both marks.
     fn mark_read(
         &self,
         read: &OperationFrame,

@@ -36,12 +36,12 @@ const OPERATION_LABELS: [&str; 11] = [
     "request",
     "verb",
 ];
-/// Words in the name of a metric that does not measure the latency of operations.
+/// A metric whose name contains one of these words does not measure the latency of operations.
 const NON_LATENCY_WORDS: [&str; 7] = ["gc", "bytes", "size", "rows", "count", "cells", "batch"];
 
 /// The label by which `ScyllaDB` distinguishes client requests from its own background work.
 const SCYLLA_GROUP_LABEL: &str = "scheduling_group_name";
-/// The prefixes of that label's values for client requests.
+/// For client requests, the value of `SCYLLA_GROUP_LABEL` begins with one of these prefixes.
 const SCYLLA_CLIENT_GROUPS: [&str; 3] = ["statement", "sl:", "service_level"];
 
 /// The tolerance for rounding errors in a sum of rates.
@@ -66,7 +66,7 @@ struct Histogram {
 }
 
 impl Histogram {
-    /// Returns the buckets with non-cumulative counts. Despite their names, `lower_bound` and `to_ms` are still in the
+    /// Returns the buckets with non-cumulative counts. Despite their names, `from_ms` and `to_ms` are still in the
     /// file's unit. [`combined_distribution`] converts them to milliseconds.
     fn buckets(&self) -> Result<Vec<Bucket>, BucketError> {
         let mut classic = self.classic.clone();
@@ -196,7 +196,7 @@ fn latencies_from_histograms(
         .collect();
     let count_text = count!(candidates.len() as u64, "# histogram", "# histograms");
     // Several histograms may cover the same operations, so keep only the most suitable ones. For each drawback in
-    // order, drop the candidates that have it. If that would drop all remaining candidates, skip the drawback.
+    // order, drop the candidates that have it, unless all remaining candidates have it.
     let drawbacks: [fn(&Candidate<'_>) -> bool; 5] = [
         |candidate| candidate.kind == SeriesKind::Unknown,
         |candidate| candidate.is_summary(),
@@ -228,8 +228,8 @@ fn latencies_from_histograms(
             let metrics = group.iter().map(|candidate| candidate.metric);
             return Err(selection::ambiguity(metrics).into());
         }
-        // A group without measurements gives `None`. `unscaled` is only for the error about a missing unit, which shows
-        // the median.
+        // A group without measurements gives `None`. `unscaled` is needed only if the unit turns out to be missing,
+        // because that error message quotes the median.
         let Some(unscaled) = combined_distribution(&group, 1.0, has_counts)? else { continue };
         let Candidate { metric, histogram, .. } = group[0];
         let stated_unit = histogram.unit.or_else(|| Unit::in_name(metric));
@@ -278,8 +278,8 @@ fn differing_labels(group: &[Candidate<'_>]) -> Vec<String> {
     selection::distinct(differing.map(|((label, _), _)| &**label))
 }
 
-/// Returns a short name for a histogram that is left out. This is normally its metric. If a used histogram has the same
-/// metric, the name is the labels that tell the two apart, such as `{op="scan"}`.
+/// Returns a short name for a histogram that is left out, normally the name of its metric. If a histogram in `used` has
+/// the same metric, returns the labels that tell the two histograms apart, such as `{op="scan"}`.
 fn describe_left_out(left_out: &Candidate<'_>, used: &[Candidate<'_>]) -> String {
     let Some(same_metric) = used.iter().find(|candidate| candidate.metric == left_out.metric)
     else {
@@ -318,8 +318,8 @@ fn combined_distribution(
             to_ms: bucket.to_ms * unit_ms,
             ..bucket
         }));
-        // These stores report a quantile as the upper bound of an internal bucket, so the true time may be lower by
-        // this ratio. The quantiles of other stores are taken as exact.
+        // Cassandra and ScyllaDB report a quantile as the upper bound of an internal bucket, so the true time may be
+        // lower by a factor of up to `bucket_ratio`. The quantiles of other stores are taken as exact.
         let bucket_ratio = if has_word(candidate.metric, &["cassandra", "scylla"]) {
             CASSANDRA_BUCKET_RATIO
         } else {

@@ -1,5 +1,5 @@
-//! Parses loosely formatted tables from programs, spreadsheets and people. It splits the text into rows, finds the
-//! header, and reads the times in the cells.
+//! Parses loosely formatted tables from programs, spreadsheets and people. This module splits the text into rows, finds
+//! the header, and reads the times in the cells.
 
 mod number;
 mod separator;
@@ -24,7 +24,7 @@ pub(super) struct Sheet {
     table: String,
     /// For each line of `table`, its line number in the file.
     line_numbers: Vec<u32>,
-    /// The byte between the cells in `table`. If the file separates its cells with spaces, they have become tabs.
+    /// The byte between the cells in `table`. If the file separates its cells with spaces, `table` uses tabs instead.
     pub(super) separator: u8,
     /// The number of the file's last line.
     pub(super) last_line: u32,
@@ -32,7 +32,7 @@ pub(super) struct Sheet {
 
 /// A row that is not empty.
 pub(super) struct SheetRow {
-    /// The number of its line in the file.
+    /// The row's line number in the file.
     pub(super) line: u32,
     cells: StringRecord,
 }
@@ -100,8 +100,9 @@ impl Sheet {
         records.map(row).filter(|row| row.non_empty_cells().next().is_some())
     }
 
-    /// Returns the first possible header whose column names `is_known` accepts. A header is normally a row without
-    /// numbers directly above a row with numbers. It may have titles above it, and a row of units below it.
+    /// Returns the first possible header for which `is_known` accepts the column names. A header is normally a row
+    /// without numbers directly above a row with numbers. There may be titles above the header, and a row of units
+    /// below it.
     pub(super) fn header(&self, is_known: impl Fn(&[String]) -> bool) -> Option<SheetHeader> {
         let first_rows: Vec<SheetRow> = self.rows().take(HEADER_SEARCH_ROWS).collect();
         let rows_before_numbers =
@@ -135,8 +136,8 @@ impl Sheet {
                     rows_before_data: index + 1,
                 }
             });
-            // The candidate row may be a data row whose times are missing, such as `read,,`. So if it has fewer values
-            // than the next row, also try the nearest row above it that has a name in every column.
+            // The candidate row may be a data row whose times are missing, such as `read,,`. So if the candidate has
+            // fewer values than the next row, also try the nearest earlier row that has a name in every column.
             let width = first_rows[index + 1].width();
             let earlier_rows = (0..index).rev().take_while(|earlier| !has_number(*earlier));
             let is_header = |earlier: &usize| {
@@ -185,7 +186,7 @@ impl SheetRow {
         self.cells.iter().map(trim_cell).enumerate().filter(|(_, cell)| !cell.is_empty())
     }
 
-    /// Whether every non-empty cell is a time.
+    /// Whether every non-empty cell is a number, with or without a time unit.
     pub(super) fn has_only_numbers(&self) -> bool {
         self.non_empty_cells().all(|(_, cell)| is_number(cell))
     }
@@ -219,7 +220,7 @@ pub(super) fn is_comment(line: &str) -> bool {
 
 /// Whether a cell is a non-negative number, with a decimal point or a decimal comma, and with or without a unit.
 pub(super) fn is_number(cell: &str) -> bool {
-    // `delay_ms` rejects very long times. A unit of 1e-6 ms, the smallest there is, lets large numbers pass.
+    // `delay_ms` rejects very long times. So assume the smallest unit, nanoseconds (1e-6 ms), to accept large numbers.
     [DecimalMark::Point, DecimalMark::Comma]
         .into_iter()
         .any(|mark| delay_ms(cell, mark, 1e-6).is_ok())
@@ -241,14 +242,14 @@ pub(super) fn detect_decimal_mark(
     let [mut needs_comma, mut needs_point, mut ambiguous] = [const { None }; 3];
     for row in rows {
         for (_, cell) in row.non_empty_cells().filter(|(column, _)| is_time_column(*column)) {
-            // To save time, skip cells that cannot change the result: cells without any mark, and cells such as `1.5`
-            // once a point is known to be needed. In most tables, that is nearly every cell.
+            // To save time, skip the cells that cannot change the result, which in most tables is nearly every cell. A
+            // cell without any mark is always skipped. A cell such as `1.5` is skipped once `needs_point` is set.
             if !cell.contains(',')
                 && (needs_point.is_some() && cell.matches('.').count() < 2 || !cell.contains('.'))
             {
                 continue;
             }
-            // As in `is_number`, the unit of 1e-6 ms lets large numbers pass.
+            // As in `is_number`, assume nanoseconds (1e-6 ms), so that large numbers are accepted.
             let first_example = match [DecimalMark::Point, DecimalMark::Comma]
                 .map(|mark| delay_ms(cell, mark, 1e-6))
             {
@@ -278,7 +279,7 @@ pub(super) fn detect_decimal_mark(
     }
 }
 
-/// Trims spaces from a cell, and any quotes that the CSV reader kept because a space came before them.
+/// Trims spaces and surrounding quotes from a cell. The CSV reader keeps the quotes if a space precedes them.
 fn trim_cell(cell: &str) -> &str {
     let cell = cell.trim();
     let quoted = cell.strip_prefix('"').and_then(|rest| rest.strip_suffix('"'));

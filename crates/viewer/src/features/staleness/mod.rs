@@ -1,4 +1,4 @@
-//! The detailed measurements of staleness and their predictions, for the Staleness and Compare views.
+//! The detailed measurements and predictions of staleness, for the Staleness and Compare views.
 //!
 //! *Readings* are the measurements of the run at one moment. A *live chart* shows the last minute, and scrolls. The
 //! *staleness curve* shows the chance of a stale read against the time since a write. The Compare view is a table with
@@ -214,8 +214,8 @@ impl Feature for Staleness {
 
 fn details(lab: &Lab, timescale: Timescale) -> Details {
     let current_quorum = lab.cluster().quorum();
-    // Consistency levels, such as `LOCAL_QUORUM`, can override R and W. They apply only to the row of the current N, R
-    // and W: `guarantee` takes them into account, and `guarantee_under` does not.
+    // Consistency levels, such as `LOCAL_QUORUM`, can override R and W. The levels apply only to the row of the current
+    // N, R and W, so that row uses `Lab::guarantee`. The other rows use `Lab::guarantee_under`, which ignores levels.
     let guarantees = rows(current_quorum).into_iter().map(|quorum| {
         let is_current = quorum == current_quorum;
         (quorum, if is_current { lab.guarantee() } else { lab.guarantee_under(quorum) })
@@ -254,7 +254,7 @@ fn curve_caption(frame: &Frame, predictions: &Predictions) -> Option<Caption> {
     let forecast = predictions.row(frame.quorum)?;
     // The first entry of `fresh` is the chance of a fresh read at 0 ms after a write.
     let stale_share = 1.0 - forecast.fresh.first()?.1.value;
-    // The first entry is the time after which 99% of the reads are fresh.
+    // The first entry of `t_visibility_ms` is the time after which 99% of the reads are fresh.
     let visibility = forecast.t_visibility_ms.first()?;
     Some(Caption::new(
         text!(

@@ -37,7 +37,7 @@ pub enum Invariant {
     MonotonicWrites,
     /// Each client's writes are ordered after the versions that it has read.
     WritesFollowReads,
-    /// The writers of two siblings had not seen each other's version.
+    /// Siblings are concurrent: of any two siblings, neither was written by a client that had seen the other.
     Siblings,
     /// The key behaves as if it were stored on a single server.
     Linearizable,
@@ -135,7 +135,7 @@ pub enum Finding {
     Differs {
         /// The number of keys.
         keys: u64,
-        /// One of the keys. This is the selected key if its replicas differ.
+        /// One of those keys: the selected key if it is among them.
         key: String,
     },
     /// It is unknown whether the invariant has held. The string gives the reason.
@@ -223,7 +223,8 @@ impl InvariantStatus {
 
 impl Lab {
     /// Lists the current status of each invariant, in the order of [`Invariant::ALL`]. `verdict` is the result of
-    /// checking one key's operations. It decides the per-key invariants, which are left out if `verdict` is `None`.
+    /// checking one key's operations. The per-key invariants are taken from `verdict`, and are left out if it is
+    /// `None`.
     ///
     /// The call visits every key once, which takes a few tenths of a millisecond for a few thousand keys.
     pub fn invariants(&self, verdict: Option<&Verdict>) -> Vec<InvariantStatus> {
@@ -239,8 +240,8 @@ impl Lab {
         listed.map(status_of).collect()
     }
 
-    /// Counts the invariants that [`Lab::invariants`] would list as broken. This is cheaper than that call, because it
-    /// visits no keys.
+    /// Counts the invariants that [`Lab::invariants`] would list as broken. Counting is cheaper than listing, because
+    /// it visits no keys.
     pub fn broken_invariants(&self, verdict: Option<&Verdict>) -> usize {
         let listed = Invariant::ALL
             .into_iter()

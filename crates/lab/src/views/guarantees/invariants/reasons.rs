@@ -103,8 +103,8 @@ impl Lab {
             );
             return Some(reason.to_owned());
         }
-        // `grace` is the time after which tombstones are dropped. With W < N, a replica can miss a delete, and later
-        // bring the deleted value back.
+        // `grace` is the time after which tombstones are dropped. With W < N, a replica can miss a delete. Once the
+        // tombstones are gone, that replica can bring the deleted value back.
         if let Some(grace) = settings.deletes.grace
             && quorum.w() < quorum.n()
         {
@@ -178,13 +178,13 @@ impl Lab {
     fn why_reads_are_not_monotonic(&self) -> Option<String> {
         let settings = self.run.cluster.settings();
         let quorum = self.run.cluster.quorum();
-        // Some request has chosen a smaller R for itself than the cluster's R.
+        // Some request has overridden the cluster's R with a smaller value.
         if self.run.min_request_r < quorum.r() {
             return Some(Exception::PerRequestQuorums.describe());
         }
         let reads_all_replicas = |quorum: Quorum| quorum.r() == quorum.n();
-        // With blocking read repair, a read updates the replicas that it asked before it replies. The next read is sure
-        // to ask one of those replicas only if any two read quorums overlap.
+        // With blocking read repair, a read replies only after updating the replicas that it asked. The next read is
+        // sure to ask one of those replicas only if every two read quorums overlap.
         let has_blocking_repair =
             settings.read_repair == ReadRepair::Blocking && self.reads_overlap(quorum);
         let reason = if !settings.quorum.register
@@ -200,8 +200,8 @@ impl Lab {
                  progress during the move, even after a read has seen it."
             )
         } else {
-            // A read can see a delete that failed and reached only some replicas, however high W is. If tombstones are
-            // dropped after a grace period, a later read can then return the deleted value again.
+            // Whatever W is, a failed delete can reach only some replicas, and a read can still see that delete. If
+            // tombstones are dropped after a grace period, a later read can then return the deleted value again.
             return settings.deletes.grace.map(|grace| Exception::Tombstones(grace).describe());
         };
         Some(reason.to_owned())
@@ -225,7 +225,7 @@ impl Lab {
         let Some(placement) = self.run.cluster.placement() else {
             return 2 * quorum.r() > quorum.n();
         };
-        // What a read needs depends on the data centre of its coordinator, so compare every pair of data centres.
+        // The replies that a read needs depend on its coordinator's data centre, so compare every pair of data centres.
         let reads = self.needed_by_centre(placement, Operation::Get);
         let overlaps_all =
             |read: &Needed| reads.iter().all(|other| read.overlap(other, &placement.replicas) > 0);
@@ -244,8 +244,8 @@ impl Lab {
         })
     }
 
-    /// Returns the reason why a write's context, the record of the versions that its writer had seen, can be
-    /// incomplete.
+    /// Returns the reason why a write's context can be incomplete. The context records which versions the writer had
+    /// seen.
     fn why_contexts_are_incomplete(&self) -> Option<String> {
         if let Some(rule) = self.run.cluster.settings().versions.truncation {
             return Some(count!(
@@ -263,7 +263,6 @@ impl Lab {
 
     /// Returns the reason why timestamps can put writes in the wrong order.
     fn why_clocks_misorder(&self) -> Option<String> {
-        // `clocks_off` lists the nodes whose wall clocks are wrong.
         let wrong_clocks = self.clocks_off();
         let is_last_write_wins = self.run.cluster.settings().versions.order == Order::LastWriteWins;
         (is_last_write_wins && !wrong_clocks.is_empty())
