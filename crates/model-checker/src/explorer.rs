@@ -174,8 +174,8 @@ impl Explorer {
         let state = state.clone();
         let sleeping_messages =
             state.in_flight.iter().zip(0..32).filter(|(_, index)| sleep_set >> index & 1 == 1);
-        // The deliveries that need no further try: those in the sleep set, and then those that the loop below has tried
-        // and found invisible. A delivery is invisible if it changes neither the history nor the time.
+        // The deliveries that need not be tried again. At first these are the deliveries in the sleep set. The loop
+        // below adds each *invisible* delivery that it tries: one that changes neither the history nor the time.
         let mut tried_deliveries: SmallVec<[u32; 8]> =
             sleeping_messages.map(|(message, _)| *message).collect();
         for step in self.space.steps(&state) {
@@ -188,8 +188,8 @@ impl Explorer {
             let invisible_delivery = message.filter(|_| {
                 (successor.history, successor.elapsed_us) == (state.history, state.elapsed_us)
             });
-            // After an invisible delivery, the successor's sleep set holds the tried deliveries that commute with it.
-            // After any other step, the sleep set is empty.
+            // After an invisible delivery, the successor's sleep set holds those of `tried_deliveries` that commute
+            // with that delivery. After any other step, the sleep set is empty.
             let sleep_set = invisible_delivery.map_or(0, |message| {
                 let commutes = |other: u32| {
                     tried_deliveries.contains(&other)
@@ -222,9 +222,9 @@ impl Explorer {
             self.record_outcome(&state, &origin, true);
         }
         if let Some((index, _, known_origin)) = self.states.get_full_mut(&state) {
-            // The state is already known. If it lies at the next depth, this path is as short as the first path to it,
-            // so a delivery may be skipped only if both paths allow that. If it lies at a lower depth, this path is
-            // longer and cannot be part of a shortest run, so the sleep set stays.
+            // The state is already known. If it lies at the next depth, the new path is as short as the first path, so
+            // a delivery may be skipped only if both paths allow that. If the state was found at a smaller depth, the
+            // new path is longer and cannot be part of a shortest run, so the sleep set does not change.
             if index >= self.next_depth_start {
                 known_origin.sleep_set &= origin.sleep_set;
             }
@@ -268,7 +268,8 @@ impl Explorer {
         }
         let mut steps = Vec::new();
         let mut history = 0;
-        // Every message sent so far. The first element is its interned ID while it is in flight, and `None` after that.
+        // One pair for every message sent so far. The `Option` holds the message's interned ID while the message is in
+        // flight, and `None` after that.
         let mut messages: Vec<(Option<u32>, MessageRef)> = Vec::new();
         for (parent, step) in path.into_iter().rev() {
             let mut take_in_flight = |message: u32, stays_in_flight: bool| {

@@ -21,7 +21,7 @@ pub struct Channels {
     pub legs: Legs,
     /// The regions, or `None` if all nodes are near each other.
     pub regions: Option<Regions>,
-    /// The latency of messages between a client and a node. These messages are never lost, because such faults would
+    /// The latency of messages between a client and a node. These messages are never lost, because losing them would
     /// obscure the behaviour of the store.
     pub client_latency: Latency,
     /// The share of messages between nodes that are lost, from 0 to 1.
@@ -143,7 +143,7 @@ impl Identity {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Fate {
     pub(crate) delay: Duration,
-    /// Whether it is lost on its way.
+    /// Whether the message is lost on its way.
     pub(crate) lost: bool,
     /// Whether the network also sends a duplicate. A duplicate is never duplicated again.
     pub(crate) duplicated: bool,
@@ -179,8 +179,7 @@ impl Network {
         }
     }
 
-    /// Draws the fate of a message. It depends on the message's identity, and on nothing that
-    /// happened before.
+    /// Draws the fate of a message. The random draws depend on the message's identity, and not on earlier messages.
     pub(crate) fn fate(&self, message: &Identity) -> Fate {
         let seed = message.seed(self.seed);
         let mut draws = seed.draws();

@@ -12,7 +12,8 @@ use crate::Names;
 /// Most nodes are members of the cluster. In addition, each person in a typed example (such as Ann or Ben) can have a
 /// hidden node, which stores no keys and only coordinates that person's requests.
 ///
-/// It is displayed with its [name](Names), or as letters, counted like the columns of a spreadsheet: A to Z, then AA.
+/// A `NodeId` is displayed as the node's [name](Names). The default names are letters, counted like the columns of a
+/// spreadsheet: A to Z, then AA.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct NodeId(pub u16);
 
@@ -71,7 +72,8 @@ impl NodeId {
 
 impl fmt::Display for NodeId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // `of_texts` lends the closure the names that this thread currently uses to display nodes.
+        // Display uses the names that this thread has set for texts shown to the user. Serialization and parsing use a
+        // separate set: the names of the current file.
         f.pad(&Names::of_texts(|names| names.of(*self)))
     }
 }
@@ -109,8 +111,8 @@ impl FromStr for NodeId {
     type Err = ParseNodeIdError;
 
     fn from_str(text: &str) -> Result<Self, ParseNodeIdError> {
-        // `of_file` lends the closure the names defined by the file that is being read or written. Outside a file, only
-        // the default names apply.
+        // Look the text up among the node names of the file that is being read or written. Outside a file, only the
+        // default names apply.
         Names::of_file(|names| {
             names.find(text).ok_or_else(|| ParseNodeIdError {
                 text: text.chars().take(40).collect(),

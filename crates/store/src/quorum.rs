@@ -150,8 +150,8 @@ impl Needed {
         was_needed
     }
 
-    /// Returns how many of the needed answers the replicas in both lists together would provide. Answers beyond the
-    /// number that a data centre needs are not counted. There are two lists so that callers need not concatenate them.
+    /// Returns how many of the needed answers the replicas in `lists` would provide. A data centre contributes at most
+    /// the number of answers that is needed from it. There are two lists so that callers need not concatenate them.
     fn answers_from(&self, lists: [&[NodeId]; 2]) -> u16 {
         let answers_in_group = |(group, needed): (usize, &u16)| {
             let count_in_group = |list: &[NodeId]| match self {

@@ -1,6 +1,6 @@
 //! The view model: everything that the app draws, as plain data.
 //!
-//! Ann and Ben are the two people as whom the user makes requests. A *part* is a piece of the app's code that is
+//! The user makes each request as one of two people, Ann or Ben. A *part* is a piece of the app's code that is
 //! downloaded on demand.
 
 use std::rc::Rc;
@@ -90,7 +90,7 @@ pub struct ViewModel {
     pub can_undo: bool,
     /// The position in the lesson, if a lesson is open.
     pub lesson: Option<LessonPosition>,
-    /// The guided mode that the keys of a presenter's remote step through, if any.
+    /// The active guided mode, if any. The buttons of a presenter's remote control step through this mode.
     pub guide: Option<Guide>,
     /// A text that is shown in place of the caption, such as a lesson's question.
     pub slide: Option<Slide>,
@@ -113,7 +113,7 @@ impl ViewModel {
         self.snapshot.lesson.as_ref().is_none_or(|lesson| lesson.has_picture)
     }
 
-    /// Whether the keys of a presenter's remote work even inside a text field or in a document that scrolls.
+    /// Whether the buttons of a presenter's remote control work even inside a text field or in a document that scrolls.
     pub fn uses_remote_keys(&self) -> bool {
         self.guide.is_some() || self.presentation == Presentation::Stage
     }
@@ -157,7 +157,8 @@ pub struct Snapshot {
     pub ring: Rc<RingFrame>,
     /// Whether the cluster holds more than one key.
     pub has_several_keys: bool,
-    /// For each node, the number of keys for which it has been stale for longer than the request timeout.
+    /// For each node, the number of keys whose versions on that node have been stale for longer than the request
+    /// timeout.
     pub overdue_keys: Vec<u32>,
     /// The members of the ring, sorted by node id.
     pub members: Vec<NodeId>,
@@ -167,7 +168,7 @@ pub struct Snapshot {
     /// The sides of the partition: Ann's, Ben's, and any others. It is empty unless the cut links divide the nodes into
     /// separate groups.
     pub sides: Vec<Vec<NodeId>>,
-    /// Two points on the line that the user drew, if she drew the partition.
+    /// Two points on the dividing line, if the user created the partition by drawing a line.
     pub drawn_line: Option<[Point; 2]>,
     /// The command that the Partition button executes, or `None` if one side would be empty.
     pub partition: Option<Command>,
@@ -179,7 +180,7 @@ pub struct Snapshot {
     pub opening: Option<OpeningStage>,
     /// The counts `(stale reads, all reads)` under the current N, R and W.
     pub read_counts: (u64, u64),
-    /// What the person who is chosen in the request form has read of the selected key, while that form is open.
+    /// The reads of the selected key by the person chosen in the request form, while that form is open.
     pub reader: Option<ClientReads>,
     /// The messages that the user can act on: the held messages and, while paused, the next messages to arrive.
     pub flights: Vec<InFlight>,
@@ -191,7 +192,8 @@ pub struct Snapshot {
     pub skipped_time: Option<Passed>,
     /// The position of the run on its timeline.
     pub position: TimelinePosition,
-    /// The share of a link's run that has been replayed, from 0 to 1, or `None` if there is no replay.
+    /// The progress in replaying a run that was opened from a shared link, from 0 to 1, or `None` if there is no
+    /// replay.
     pub replay_progress: Option<f64>,
     /// The last lines of the event log, oldest first.
     pub log: Rc<Vec<LogLine>>,

@@ -1,8 +1,9 @@
 //! The state machine: it routes messages, advances time frame by frame, and builds the view model.
 //!
-//! The screen is updated in two ways. A *snapshot* of the run goes into a new view model, which is costly and happens
-//! only a few times a second. A *paint* redraws only what moves, and can happen in every animation frame. A *part* is a
-//! piece of the app's code that is downloaded on demand, and it may contain a `Feature`.
+//! The screen is updated in two ways. Building a new view model from a *snapshot* of the run is costly, and happens
+//! only a few times a second. A *paint* redraws only what moves, and can happen in every animation frame.
+//!
+//! A *part* is a piece of the app's code that is downloaded on demand. It may contain a `Feature`.
 
 use std::any::Any;
 use std::rc::Rc;
@@ -31,8 +32,8 @@ const MAX_SHARED_FRAME_MS: f64 = 1.5;
 /// The minimum time between two paints if the user's system asks for reduced motion, in milliseconds.
 const REDUCED_MOTION_PAINT_MS: f64 = 400.0;
 
-/// The minimum time between two view models in the second window, in milliseconds. That window gets a message from the
-/// first window in every frame, and building a view model for each would be too slow.
+/// The minimum time between two view models in the app's second window, in milliseconds. That window gets a message
+/// from the main window in every frame, and building a view model for each message would be too slow.
 const SECOND_WINDOW_REFRESH_MS: u32 = 100;
 
 /// The whole app as a state machine, without a browser.
@@ -106,7 +107,7 @@ impl Viewer {
     }
 
     /// Does the work of the animation frame at `now_ms`, advancing the run for at most about `budget_ms` of real time.
-    /// A few frames a second also build a new view model. Call it once for each [`Effect::RequestFrame`].
+    /// Several times a second, this also builds a new view model. Call it once for each [`Effect::RequestFrame`].
     pub fn tick(&mut self, now_ms: f64, budget_ms: f64) {
         self.animation.is_requested = false;
         if self.session.playback.is_paused() {
@@ -240,8 +241,9 @@ impl Viewer {
         } else {
             if matches!(message, Message::Run(RunMessage::UrlChanged { .. })) {
                 self.session.url_state.is_navigation_pending = true;
-                // The user has navigated with the browser, so drop the queued requests to open a run. They would add
-                // history entries on top of the one that she went to. Only `Start` is kept.
+                // The user has navigated with the browser, so drop the queued messages that would open a run. They
+                // would add history entries on top of the entry that the user went to. Only `RunMessage::Start` is
+                // kept.
                 self.waiting_messages.retain(|earlier| match earlier {
                     Message::Run(earlier) => matches!(earlier, RunMessage::Start(_)),
                     _ => true,
@@ -263,7 +265,8 @@ impl Viewer {
         if is_story_waiting {
             self.session.close_story();
         }
-        // A failure to save the URL gets no notice: the user did not ask for it, and the next change tries again.
+        // `Part::Url` only saves the run in the URL, so its failure gets no notice: the user did not ask for the save,
+        // and the next change of the run tries again.
         if is_story_waiting || (self.waiting_messages.len() < count_before && part != Part::Url) {
             let text =
                 text!("Part of the app could not be loaded. Check the network and try again.");

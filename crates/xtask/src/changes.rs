@@ -43,8 +43,8 @@ const APP: [&str; 8] = [
     "tests/playwright",
 ];
 
-/// The files that build the static site. A change here can break the app in just one browser, or break just the build
-/// that packs the app into one HTML file.
+/// The files that build the static site. A change here can cause a failure that shows in only one browser, or only in
+/// the single-file build of the app.
 const SITE_BUILD_FILES: [&str; 6] = [
     "index.html",
     "crates/xtask/src/trunk.rs",

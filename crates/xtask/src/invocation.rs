@@ -1,7 +1,7 @@
 //! Runs other programs, and echoes (prints) each command line first.
 //!
 //! The `xshell` crate is not used, for two reasons. Its echo omits the environment variables and the working folder, so
-//! it cannot be pasted into a shell. It also cannot both show and return a program's output, as
+//! the echoed line cannot be pasted into a shell. And `xshell` cannot both show and return a program's output, as
 //! [`Invocation::run_and_read`] does.
 
 use std::env;
@@ -66,8 +66,8 @@ impl Invocation {
         self.quiet_env(name, value)
     }
 
-    /// Sets an environment variable, but leaves it out of the echo. Use this for variables that nobody needs in order
-    /// to repeat the command by hand.
+    /// Sets an environment variable, but leaves it out of the echo. Use this if the command can be repeated by hand
+    /// without the variable.
     pub(crate) fn quiet_env(mut self, name: &str, value: impl AsRef<OsStr>) -> Self {
         self.command.env(name, value);
         self

@@ -56,8 +56,8 @@ pub(super) enum KeyLocation {
     Value,
     /// The event has no key field, and its value is not a pair.
     NotInValue,
-    /// The event is a read or a delete with neither a key field nor a value. In a file with its keys inside the values,
-    /// even a read would have `[key nil]`, so this file is not of that kind.
+    /// The event is a read or a delete with neither a key field nor a value. This shows that the file does not keep its
+    /// keys inside the values, because then even a read would have the value `[key nil]`.
     NoValue,
 }
 
@@ -102,8 +102,8 @@ pub(super) struct EventFields {
     pub(super) modifies: Option<Datum>,
     /// Whether this read found a tombstone as a sibling of its value.
     pub(super) is_partial: bool,
-    /// Whether the store may treat this operation's version as concurrent with, or older than, a version that the same
-    /// process had already seen.
+    /// Whether the store is allowed to treat this operation's version as no newer than a version that the same process
+    /// had already seen. The two versions may then be concurrent, or in reverse order.
     pub(super) is_unordered: bool,
     pub(super) time: Option<Time>,
     /// The names of the unrecognised fields, if this is an invocation without a key. One of them may be the key.

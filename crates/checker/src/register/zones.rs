@@ -6,9 +6,10 @@
 //! beginning* is the latest time at which one of them began. Times are positions in the list of all events.
 //!
 //! The value was certainly written by the first end, and was certainly not overwritten before the last beginning. The
-//! interval between these two times is the cluster's *zone*. If the first end comes first, the register holds the value
-//! throughout the zone (a forward zone). Otherwise it holds the value at some time in the zone (a backward zone). It is
-//! a violation if two forward zones overlap, or if a backward zone lies within a forward zone:
+//! interval between these two times is the cluster's *zone*. If the first end is earlier than the last beginning, the
+//! register holds the value throughout the zone (a *forward zone*). Otherwise the register holds the value at some time
+//! in the zone (a *backward zone*). There is a violation if two forward zones overlap, or if a backward zone lies
+//! within a forward zone:
 //!
 //! ```text
 //!   |--write 1--|                        |--read 1--|
@@ -117,8 +118,8 @@ impl Cluster {
     }
 }
 
-/// Checks operations to which the zone check [`applies`]. Returns the operations of the smallest contradiction found,
-/// or `None` if they are linearizable.
+/// Runs the zone check on `ops`, for which [`applies`] must be true. Returns the operations of the smallest
+/// contradiction found, or `None` if `ops` is linearizable.
 pub(super) fn check(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>> {
     let clusters = match group_into_clusters(ops) {
         Ok(clusters) => clusters,
@@ -181,9 +182,9 @@ fn bounding_ops(a: &Cluster, b: &Cluster) -> Vec<RegisterOp> {
 /// Runs the zone check on only those values that were written at most once and never by a cas. This works even if the
 /// zone check does not apply to the operations as a whole.
 ///
-/// The operations on those values must be linearizable by themselves: if all other operations are removed from a valid
-/// order, each read still follows its write. So a contradiction among them is a violation of the whole history. Finding
-/// no contradiction proves nothing.
+/// If the whole history is linearizable, so are the operations on those values alone: after all other operations are
+/// removed from a valid order, each read still follows its write. A contradiction among these operations is therefore a
+/// violation of the whole history. Finding no contradiction proves nothing.
 pub(super) fn check_unique_values(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>> {
     let is_unique = unique_values(ops);
     let has_unique_value = |op: &&RegisterOp| {

@@ -55,7 +55,7 @@ pub(super) enum Ambiguity {
     TombstoneSibling(OperationId),
 }
 
-/// The write that a read is assumed to have returned, when its value could come from several writes.
+/// The rule for choosing the write that a read saw, when the read's value could come from several writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum SourceAssumption {
     /// No assumption. The read gets a placeholder version, written at some time within the span of those writes.
@@ -70,7 +70,7 @@ pub(super) enum SourceAssumption {
 #[derive(Debug)]
 pub(super) struct KeyOps {
     pub(super) ops: Vec<SessionOp>,
-    /// Why the write that some read saw cannot be identified, or `None` if every read's write is known.
+    /// The reason why some read's version cannot be identified, or `None` if the versions of all reads are known.
     pub(super) ambiguity: Option<Ambiguity>,
     /// For each version, the IDs of its values, which `add_writes` assigns. A version has one value, except that the
     /// placeholder for a read of siblings has the values of all the siblings.
@@ -120,8 +120,9 @@ impl KeyOps {
                 sibling_values.push(initial);
             }
             let is_written = |value: &&V| writes.contains_key(value);
-            // If a value was written several times, but only after the read returned, it counts as never written. A
-            // value with a single write always gets that write's version.
+            // Whether the read can be matched to a write of its value. A value with a single write is always matched to
+            // that write. A value with several writes needs one that began before the read returned, and otherwise
+            // counts as never written.
             let has_source = |(_, writes): &&(u32, Vec<Write>)| {
                 writes.len() == 1 || possible_sources(writes, &op).next().is_some()
             };
@@ -183,6 +184,7 @@ impl KeyOps {
         add_write(self, initial, Span { begin: 0, end: 0 });
         for &id in ids {
             let operation = &history.operations()[id.0 as usize];
+            // Skip an operation that certainly had no effect.
             if !operation.may_count() {
                 continue;
             }
@@ -220,8 +222,8 @@ impl KeyOps {
     }
 
     /// Records an ambiguity, unless the key already has one. As an exception, any other kind of ambiguity replaces
-    /// `RepeatedValue`. A [`SourceAssumption`] can resolve only repeated values, so the caller must learn of the other
-    /// kinds.
+    /// `RepeatedValue`. This is because a [`SourceAssumption`] can resolve only repeated values, so the caller must
+    /// learn of any ambiguity that would remain.
     fn record_ambiguity(&mut self, ambiguity: Ambiguity) {
         let is_replaceable = matches!(self.ambiguity, None | Some(Ambiguity::RepeatedValue(_)));
         if self.ambiguity.is_none()
@@ -305,8 +307,8 @@ fn covering_span(spans: impl Iterator<Item = Span>) -> Option<Span> {
     })
 }
 
-/// Returns the operations that took effect. These are the successful operations, plus each write of unknown outcome
-/// whose version was read by an operation that took effect.
+/// Returns the operations that took effect. All successful operations took effect. A write of unknown outcome took
+/// effect if an operation that took effect has read its version.
 pub(super) fn effective_ops(ops: &[SessionOp]) -> Vec<SessionOp> {
     let uncertain_ops = ops.iter().enumerate().filter(|(_, op)| op.returned == u32::MAX);
     let writers: BTreeMap<VersionId, usize> =

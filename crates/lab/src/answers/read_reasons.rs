@@ -39,7 +39,7 @@ impl<'run> ReadExplainer<'run> {
         result: &'run Siblings,
         earlier_requests: &'run [&'run RequestRecord],
     ) -> Self {
-        // `frame` returns the state of the request at the time of its answer.
+        // `record.frame()` is the state of the request at the time when the client got its result.
         let voters = record.frame().counted_votes.iter().map(|vote| vote.node).collect();
         Self { record, result, earlier_requests, voters, result_context: result.context() }
     }
@@ -79,7 +79,8 @@ impl<'run> ReadExplainer<'run> {
             (!anomalies.is_empty())
                 .then(|| format!("{}.", capitalised(&describe_anomalies(anomalies))))
         });
-        // The updates that the result includes. `surprise_among` describes one whose effect a user would not expect.
+        // These are the updates that the result includes. `surprise_among` describes one of them, if its effect would
+        // surprise a user.
         let applied_writes: Vec<&RequestRecord> = self
             .writes()
             .filter(|write| write.dot.is_some_and(|dot| self.result_context.contains(dot)))
@@ -206,8 +207,8 @@ impl<'run> ReadExplainer<'run> {
         let is_retry = ClientId::of(later.request) == ClientId::of(earlier.request)
             && later.value == earlier.value;
         Some(match later.value.as_ref().map(|value| describe_value(value.as_str())) {
-            // Only with dotted version vectors do siblings prove that one writer had not seen the other write. In any
-            // other case, just say what the clocks show.
+            // Siblings prove that one writer had not seen the other write only if the store uses dotted version
+            // vectors. In any other case, just say what the clocks show.
             _ if later.order != Some(Order::Dotted) => {
                 text!(
                     "Siblings: the clock of {write} does not cover the clock of {other}.",
@@ -238,8 +239,8 @@ impl<'run> ReadExplainer<'run> {
         })
     }
 
-    /// Under last write wins, names an acknowledged write that lost to another write, although the winning writer had
-    /// not seen it.
+    /// Under last write wins, names an acknowledged write that was dropped in favour of another write whose writer had
+    /// not seen the dropped write.
     fn explain_dropped_write(&self) -> Option<String> {
         let winning_version = self
             .result

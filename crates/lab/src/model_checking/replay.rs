@@ -1,7 +1,7 @@
 //! Replays an interleaving that the model checker's explorer has found, as an ordinary simulated run.
 //!
 //! The explorer has no clock, and delivers messages in any order. To get the same order in the simulator, the replay
-//! holds each message between nodes when it is halfway to its receiver, and releases it when its step comes.
+//! holds each message between nodes halfway to its receiver, and releases the message at the step that delivers it.
 
 use ringside_model_checker::{Answer, MessageRef, Run, RunStep};
 use ringside_sim::{
@@ -91,8 +91,8 @@ impl Replay {
         };
         self.steps.push((self.lab.now(), text::of_move(script, step, has_held_write)));
         self.has_faults |= !matches!(step, RunStep::Begin { .. } | RunStep::Deliver(_));
-        // The number of half delays to wait until the step has had its effect. Messages are held halfway, so a released
-        // message needs half a delay to arrive. A new request or a duplicate needs a whole delay.
+        // Each arm gives the time until the step has had its effect, in units of half a message delay. Messages are
+        // held halfway, so a released message needs one unit to arrive. A new request or a duplicate needs two.
         let half_delays = match step {
             RunStep::Begin { operation, through } => {
                 let scripted = &script.operations[operation];

@@ -162,8 +162,8 @@ fn describe_faults(faults: Faults, loses_disks: bool) -> Vec<String> {
     clauses
 }
 
-/// Describes the starting states. No time passes during a search, so whatever depends on time, such as the effect of
-/// clock skew, is covered by beginning in several states.
+/// Describes the starting states. No time passes during a search, so the search covers effects of time, such as clock
+/// skew, by beginning in several different states.
 fn describe_starting_states(setup: &ModelSetup, script: &Script) -> Vec<String> {
     let store = &setup.store;
     let mut clauses = vec![match script.initial_value {

@@ -28,8 +28,8 @@ pub struct Mechanisms {
     /// Digest reads and speculative reads.
     #[serde(rename = "asking")]
     pub read_strategies: ReadStrategyCounters,
-    /// The counts that each node last reported. They are running totals, so `record` needs them to compute the
-    /// increase.
+    /// The hint counts that each node last reported. Nodes report running totals, so `record` needs the previous counts
+    /// to compute the increase.
     #[serde(skip)]
     hints_by_disk: SortedMap<NodeId, DiskHintCounts>,
 }
@@ -59,8 +59,8 @@ pub struct HintCounters {
     pub delivered: u64,
     /// Hints that expired.
     pub expired: u64,
-    /// Hints that were never delivered to their replica for another reason. Either the replica left the cluster, and
-    /// the data went to the key's new owners, or the node that held the hint lost its disk.
+    /// Hints that were discarded before they could be delivered or expire. Either the replica left the cluster, and the
+    /// data went to the key's new owners, or the node that held the hint lost its disk.
     pub dropped: u64,
     /// The highest number of hints that one node has held at once.
     pub most_held: u64,

@@ -146,8 +146,8 @@ fn find_value(text: &str, path: &str) -> Option<Range<usize>> {
 }
 
 /// Converts the byte offset of a parser error into a path, such as `events[2].do.crash`. The path names the field or
-/// item that ends or begins at `position`. At the end of an object or an array, it names that object or array. The JSON
-/// in `text` must contain no white space.
+/// item that ends or begins at `position`. If `position` is at the end of an object or an array, the path names that
+/// object or array. The JSON in `text` must contain no white space.
 pub(super) fn path_at(text: &str, position: usize) -> String {
     let prefix = text.get(..position).unwrap_or(text);
     // When the parser reports an error in an item, it has already consumed the comma after the item. Remove that comma,
@@ -188,8 +188,8 @@ pub(super) fn path_at(text: &str, position: usize) -> String {
         cursor.offset += 1;
     }
     if prefix.ends_with(['[', '{']) {
-        // The error is about the object or array that begins here, not about its contents, so drop the segment that its
-        // bracket added.
+        // The error is about the object or array that begins here, not about its contents. Drop the segment that was
+        // pushed for the opening bracket.
         path.pop();
     }
     path.concat().trim_start_matches('.').to_owned()

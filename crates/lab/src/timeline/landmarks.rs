@@ -124,8 +124,9 @@ impl Timeline {
     /// Returns the number of the first journal entry that belongs to the present, which is where a backward search
     /// starts.
     ///
-    /// Directly after a seek to an entry, this is the first entry that the same simulator event wrote. Otherwise it is
-    /// the first entry with the current time. If there is no such entry, it is the number that the next entry will get.
+    /// Directly after a seek to an entry, the present begins with the first entry of the simulator event that wrote the
+    /// sought entry. Otherwise it begins with the first entry that has the current time. If no entry has that time, the
+    /// result is the number that the next entry will get.
     pub fn current_entry(&self) -> u64 {
         let entries_written = self.lab.entries_written();
         if let Some(last_seek) = self.current_seek() {
@@ -137,8 +138,9 @@ impl Timeline {
         current_entries.last().map_or(entries_written, |entry| entry.number)
     }
 
-    /// Searches for the last landmark before the entry with the number `before`. One call searches the entries that the
-    /// journal still has, and then replays the entries since one earlier checkpoint. The run itself does not move.
+    /// Searches for the last landmark before the entry with the number `before`. One call first searches the entries
+    /// that the journal still has. It then searches older entries, by replaying the run from the nearest earlier
+    /// checkpoint. The run itself does not move.
     pub fn search_back(&self, landmark: Landmark, before: u64) -> SearchBack {
         let mut oldest_searched = before;
         for entry in self.lab.journal(0..before).rev() {

@@ -1,4 +1,4 @@
-//! A second run that the app compares with the shown run, which is the run that the user controls.
+//! The *companion*: a second run that the app compares with the *shown run*, which is the run that the user controls.
 
 use ringside_sim::Entry;
 use ringside_store::Instant;
@@ -93,7 +93,7 @@ impl Companion {
     /// caught up and nothing is left to compare; call again otherwise.
     pub fn follow(&mut self, shown: &Timeline) -> bool {
         self.sync_commands(shown);
-        // `seek_slice` does a bounded part of the seek, and returns whether the companion has reached that time.
+        // `seek_slice` does a bounded part of the seek, and returns whether the companion has reached `shown.now()`.
         let has_caught_up = self.timeline.seek_slice(shown.now());
         let Self { timeline, readers, comparison, compared_until, .. } = self;
         let mut has_read_all = true;
@@ -153,8 +153,8 @@ impl Companion {
     }
 
     /// Catches up with changes to the shown run's list of commands. A twin takes over the new list. The comparison
-    /// starts again if an earlier command was removed or replaced, or if a new command lies in the time that was
-    /// already compared.
+    /// starts again if an earlier command was removed or replaced, or if a new command is dated before
+    /// `compared_until`.
     fn sync_commands(&mut self, shown: &Timeline) {
         let commands = shown.lab().run.all_commands();
         if self.commands == commands {

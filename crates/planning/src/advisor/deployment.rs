@@ -1,8 +1,8 @@
 //! Describes the cluster for which the advisor chooses N, R and W, and builds a scenario that simulates one such
 //! choice.
 //!
-//! Delays are given for the four message legs of the WARS model of PBS: a write (W), its acknowledgement (A), a read
-//! (R) and its answer (S).
+//! Delays are given for the four message *legs* of PBS's WARS model: the write, its acknowledgement, the read and its
+//! answer. In this file, R and W always mean quorum sizes and not legs.
 
 use ringside_language::label;
 use ringside_sim::{CoordinatorChoice, MAX_NODES, Regions};
@@ -85,7 +85,7 @@ impl Deployment {
 
     /// Returns the maximum number of replicas of a key: the number of nodes, or `u16::MAX` if that is unknown.
     pub fn max_replicas(&self) -> u16 {
-        // A layout lists the region of every node, so the length of that list is also a number of nodes.
+        // A *layout* lists the region of every node, so the length of a layout also limits the number of nodes.
         let layouts = self.models.iter().flat_map(|model| &model.legs.layouts);
         let node_counts = layouts.map(|layout| layout.regions.len() as u16).chain(self.nodes);
         node_counts.min().unwrap_or(u16::MAX)
@@ -152,7 +152,8 @@ impl Deployment {
         network.client_latency = LatencyModel::Constant(Duration::ZERO);
         network.client_timeout = Duration::from_secs(2 * timeout_s as u64);
         // Choose the number of keys and the mix of operations so that each key is written once per `write_every` on
-        // average. Reads make up the rest of the operations, and at least half of them.
+        // average. All other operations are reads, and the rate is high enough that at least half of all operations are
+        // reads.
         let write_interval_s = self.write_every.as_ms() / 1e3;
         let keys = (WRITES_PER_SECOND * write_interval_s).round().clamp(1.0, MAX_KEYS);
         let writes_per_second = keys / write_interval_s;
@@ -180,7 +181,7 @@ fn nodes_and_regions(legs: &pbs::Legs, n: u16, preferred_nodes: u16) -> (u16, Op
         let nodes = legs.layouts.iter().map(|layout| layout.regions.len() as u16).max();
         return (nodes.unwrap_or(n), Some(Regions { count: last_region + 1, apart }));
     }
-    // Without layouts, each of the `n` replicas gets its own region. Every region has the same number of nodes, and at
-    // least two, so that it has a node that is not a replica and can coordinate.
+    // Without layouts, each of the `n` replicas gets its own region. All regions have the same number of nodes. That
+    // number is at least two, so that each region has a node that is not a replica and can coordinate.
     ((preferred_nodes / n).max(2) * n, Some(Regions { count: n, apart }))
 }

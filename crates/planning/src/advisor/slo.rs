@@ -68,12 +68,12 @@ impl AdvisorSlo {
     /// Converts a scenario's SLO. Each target of that SLO limits one indicator, which is a measured quantity such as
     /// the stale read rate.
     ///
-    /// The second result lists the indicators that cannot be converted. These are the convergence times, because they
-    /// depend on repair, which predictions do not model. The first result is `None` if no target could be converted.
+    /// Returns the converted SLO, which is `None` if no target could be converted, and the indicators that were left
+    /// out. Convergence times are left out, because they depend on repair, which predictions do not model.
     ///
     /// A target such as "the p95 of the staleness age is at most 500 ms" becomes `95% fresh after 500ms`. The converted
-    /// form is stricter: it considers only reads that begin 500 ms after a write, while the original counts all reads,
-    /// most of which begin later. A target for lost writes becomes `replicas >= 2`.
+    /// form is stricter: it considers only reads that begin 500 ms after a write. The original counts all reads, and
+    /// most reads begin longer after a write than that. A target for lost writes becomes `replicas >= 2`.
     pub fn from_scenario_slo(slo: &Slo) -> (Option<Self>, Vec<Indicator>) {
         let mut requirements = Vec::new();
         let mut left_out = Vec::new();

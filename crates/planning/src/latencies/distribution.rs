@@ -12,7 +12,7 @@ use super::level::QuorumWait;
 const SAMPLE_COUNT: u32 = 10_000;
 /// A bucket is wide if its upper bound is more than this many times its lower bound. Times in a wide bucket are
 /// interpolated logarithmically instead of linearly. For example, a table of percentiles often has a wide bucket from
-/// p99 to the maximum. Linear interpolation would put half of that bucket above half the maximum, which makes the tail
+/// p99 to the maximum. Linear interpolation would spread the times evenly up to the maximum, which would make the tail
 /// far too slow.
 const WIDE_BUCKET_RATIO: f64 = 4.0;
 /// The tolerance for rounding errors in a sum of shares.
@@ -65,8 +65,8 @@ impl Distribution {
     /// Buckets can overlap if they come from histograms with different bounds. Overlapping buckets are merged.
     ///
     /// `has_counts` says whether the weights are counts of operations. A small count limits the highest known quantile:
-    /// 500 times say nothing above 0.998. Weights that are rates give no sample size, so they set no such limit.
-    /// weights are rates. Their total is then not a sample size, and does not limit the highest known quantile.
+    /// 500 measured times say nothing about quantiles above 0.998. Weights that are rates give no sample size, so they
+    /// set no such limit.
     pub(super) fn new(mut buckets: Vec<Bucket>, has_counts: bool) -> Option<Self> {
         buckets.retain(|bucket| bucket.weight > 0.0);
         // Sort by lower bound, and put the wider bucket first if the lower bounds are equal.

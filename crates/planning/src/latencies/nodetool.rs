@@ -48,8 +48,8 @@ fn split_host(line: &str) -> (&str, &str) {
 /// One table of percentiles, with the state of the parser that is reading it.
 #[derive(Default)]
 struct NodetoolTable {
-    /// The title: `proxy`, or the names of a keyspace and a Cassandra table. It begins with the host, if the lines have
-    /// one. Duplicate titles are numbered.
+    /// The title: `proxy`, or the names of a keyspace and a Cassandra table. If the lines have a host prefix, the title
+    /// begins with the host. Duplicate titles are numbered.
     title: String,
     /// Whether commas separate the cells, as in a table that was saved from a spreadsheet.
     has_commas: bool,
@@ -87,8 +87,8 @@ pub(super) fn read(
         {
             let distribution_in =
                 |unit_ms| percentiles.distribution(name, unit_ms, CASSANDRA_BUCKET_RATIO);
-            // A column without measurements gives `None`. `unscaled` is only for the error about a missing unit, which
-            // shows the median.
+            // A column without measurements gives `None`, and is skipped. `unscaled` is needed only if the unit is
+            // missing, because the error message then shows the median.
             let Some(unscaled) = distribution_in(1.0)? else { continue };
             let kind =
                 SeriesKind::from_name(&format!("{}{name}", if is_local { "local " } else { "" }));

@@ -79,7 +79,8 @@ fn promql_sum(terms: impl Iterator<Item = (Sign, String)>) -> String {
     text
 }
 
-/// The metric that counts the currently pending writes by age. Its buckets are gauges, because they can also fall.
+/// The metric that counts the currently pending writes by age. Its buckets are gauges, because these counts can fall as
+/// well as rise.
 const PENDING_METRIC: &str = "ringside_writes_pending_age_seconds_bucket";
 
 /// A service level indicator as a share of bad events. A quantile can be expressed in this way too: p95 of staleness
@@ -96,8 +97,8 @@ pub(super) struct Sli {
     pub(super) bad: EventCount,
     /// All events.
     pub(super) events: EventCount,
-    /// A real store's metrics are only a proxy for the indicator, and this text explains what they miss. `None` for the
-    /// `ringside_*` metrics, which measure the indicator exactly.
+    /// For an SLI over a real store's metrics, which only approximate the indicator, a text that says what those
+    /// metrics miss. `None` for the `ringside_*` metrics, which measure the indicator exactly.
     pub(super) proxy_caveat: Option<&'static str>,
 }
 

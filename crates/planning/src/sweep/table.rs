@@ -278,7 +278,7 @@ fn convergence_fields(tallies: &Tallies) -> Vec<NamedField> {
         ("conflicts", tallies.conflicts.into()),
         ("conflict_merges", tallies.conflict_merges.into()),
         ("conflict_versions", tallies.conflict_versions.into()),
-        // `debt` is the repair backlog: the pairs of a key and a replica that still need a repair.
+        // These are the repairs that are still outstanding: one for each key at each replica that is behind.
         ("debt_at_end", tallies.debt.into()),
         ("hints_at_end", tallies.hints.into()),
     ]

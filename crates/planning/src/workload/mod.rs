@@ -34,7 +34,7 @@ pub struct ImportedWorkload {
     pub settings: Workload,
     /// Sentences for the user about benchmark properties that Ringside ignores or treats differently.
     pub notes: Vec<String>,
-    /// Which of the rate, the number of clients and the number of keys the benchmark specifies.
+    /// Which optional settings the benchmark specifies.
     specified: SpecifiedFields,
 }
 
@@ -57,7 +57,8 @@ pub struct Preset {
     properties: &'static str,
 }
 
-/// The core workloads of YCSB (Cooper et al., `SoCC` 2010), except workload E, whose range scans this store lacks.
+/// The core workloads of YCSB (Cooper et al., `SoCC` 2010). Workload E is missing, because it needs range scans, which
+/// this store does not have.
 pub const PRESETS: [Preset; 5] = [
     Preset {
         name: "ycsb-a",

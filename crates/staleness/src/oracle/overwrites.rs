@@ -5,8 +5,9 @@
 //! can be wrong, so this module checks them against [`Causality`], a graph of what each client really received.
 //!
 //! [`WriteOrder`] is the rule by which the store may replace a write. With `WriteOrder::Causal`, concurrent writes must
-//! stay as siblings. Such a write is *guarded* (checked after every change) from its acknowledgement until a writer who
-//! had seen it replaces it. Under the other orders, a write is checked only once, when it has reached all replicas.
+//! stay as siblings. A write with this order is *guarded*, which means that it is checked after every change. It is
+//! guarded from its acknowledgement until it is replaced by a writer who had seen it. Under the other orders, a write
+//! is checked only once, when it has reached all replicas.
 
 use smallvec::SmallVec;
 
@@ -63,7 +64,7 @@ impl<S: StoreModel> Overwrites<S> {
             let is_replaced =
                 S::has(versions, old.write) && has_seen(causality, versions, old.write);
             if is_replaced {
-                // `close` lets the graph forget the write.
+                // The graph may now forget the replaced write.
                 causality.close(old.write);
             }
             !is_replaced
@@ -90,9 +91,9 @@ impl<S: StoreModel> Overwrites<S> {
         self.causality.close(write);
     }
 
-    /// Removes and returns a guarded write that was overwritten: some node's clock claims to follow the write, but no
-    /// node holds the write or a version whose writer had seen it. `version_sets` are the version sets and hints of all
-    /// nodes.
+    /// Removes and returns a guarded write that was overwritten. That means that some node's clock claims to replace
+    /// the write, although no node holds the write itself or a version whose writer had seen the write. `version_sets`
+    /// are the version sets and hints of all nodes.
     pub(super) fn pop_overwritten<'a>(
         &mut self,
         at: u64,
@@ -150,7 +151,8 @@ impl<S: StoreModel> Overwrites<S> {
         match (seen_count, unseen_count) {
             (0, _) => Fate::Overwritten,
             (_, 0) => Fate::Released,
-            // Some nodes hold a version whose writer had seen the write and others do not, so wait for them to merge.
+            // Only some of the nodes hold a version whose writer had seen the write. Wait until the nodes have merged
+            // their version sets.
             _ => Fate::Kept,
         }
     }
@@ -159,8 +161,8 @@ impl<S: StoreModel> Overwrites<S> {
     /// sets of the key's replicas, and `S::has` must be true for each of them. `began` is the time at which the write
     /// was invoked.
     ///
-    /// `pasts` caches, for each version set, the writes that its writers had seen. Pass an empty vector at first, and
-    /// reuse it for further calls with the same `version_sets`.
+    /// `pasts` is a cache with one entry for each version set: the writes that the writers of the set's versions had
+    /// seen. Pass an empty vector at first, and reuse it for further calls with the same `version_sets`.
     pub(super) fn is_wrongly_replaced<'a>(
         &self,
         write: S::Write,
@@ -178,7 +180,8 @@ impl<S: StoreModel> Overwrites<S> {
             WriteOrder::Causal | WriteOrder::Merged => false,
             _ if version_sets.clone().all(|versions| contains::<S>(versions, write)) => false,
             WriteOrder::Linearized => {
-                // The replacement is wrong if clients knew all versions of some replica before this write began.
+                // The replacement is wrong if some replica holds only older versions: versions that clients already
+                // knew before this write began.
                 let is_earlier = |other| history.known_at(other).is_some_and(|at| Some(at) < began);
                 version_sets.any(|versions| S::writes(versions).all(is_earlier))
             }

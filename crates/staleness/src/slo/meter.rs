@@ -44,10 +44,10 @@ impl TargetCounts {
     }
 }
 
-/// The acknowledged writes that have not converged at the end of some second.
+/// The writes that are acknowledged but have not converged, at the time `end_s`.
 ///
-/// Only the second in which each write was acknowledged is known. Each write is given its minimum possible age, so an
-/// alert never comes too early, but may come a second late.
+/// The time of each acknowledgement is known only to the whole second. Each write is given its minimum possible age, so
+/// an alert never comes too early, but may come one second late.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct PendingWrites<'a> {
     /// The number of pending writes by the second in which they were acknowledged.
@@ -84,7 +84,8 @@ impl<'a> PendingWrites<'a> {
     fn oldest_first(self) -> impl Iterator<Item = (u64, u64)> + 'a {
         self.by_second.iter().map(move |(second, count)| {
             let age_s = self.end_s.saturating_sub(*second + 1);
-            // The write was acknowledged before its second ended, so it is at least a microsecond older than `age_s`.
+            // `age_s` counts from the end of the second in which the write was acknowledged. The acknowledgement came
+            // before that end, so add one microsecond.
             (age_s * SECOND_US + 1, u64::from(*count))
         })
     }
@@ -174,8 +175,8 @@ impl<'a> Span<'a> {
             let over_limit = meter.limits_us.map(|limit_us| pending.count_older_than(limit_us));
             counts.add(&TargetCounts { events: pending.total, over_limit });
         }
-        // A write that is lost in this span may have been acknowledged before it, so there can be more losses than
-        // events. Raise `events`, so that the rate cannot exceed 1.
+        // A write that is lost during this span may have been acknowledged before the span began, so there can be more
+        // losses than events. Raise `events`, so that the rate cannot exceed 1.
         counts.events = counts.events.max(counts.over_limit[0]);
         Self { meter, counts, bins, pending }
     }
@@ -206,8 +207,8 @@ impl<'a> Span<'a> {
         }
     }
 
-    /// Returns the indicator's value, or `None` if there are no events. Pending writes from the last second do not
-    /// count as events here, because their convergence time is still unknown.
+    /// Returns the indicator's value, or `None` if there are no events. It also returns `None` if all events are
+    /// pending writes that are at most one second old, because their convergence time is still unknown.
     ///
     /// A quantile comes from a histogram, which rounds. The result is therefore clamped, so that it lies on the same
     /// side of each limit as `exceeds` reports from the exact counts.

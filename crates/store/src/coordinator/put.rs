@@ -1,6 +1,6 @@
 //! Coordination of puts and deletes.
 //!
-//! The key's replicas are also called its *primaries*, to distinguish them from fallbacks, which keep hints for them.
+//! The key's replicas are also called its *primaries*. A *fallback* is another node, which keeps a hint for a primary.
 //! In *register mode*, which makes keys linearizable, a put reads a quorum before it writes. An operation's `tally`
 //! records which nodes were asked and which have answered.
 
@@ -122,7 +122,8 @@ impl Node {
             return self.advance_operation(now, operation);
         }
         let Write { request, key, dot, siblings } = &write;
-        // Only a counter or a set has a state. Remember it, because this node's next update builds on it.
+        // If the write updates a counter or a set, its version holds the whole state. Remember that version, because
+        // this node's next update builds on it.
         if let Some(version) = siblings.with_state() {
             self.replica.disk.storage.note_update(key, version);
         }
@@ -143,8 +144,8 @@ impl Node {
                 hints_count_towards_quorum && self.config.share_centre(hint.target, hint.holder);
             let is_kept_here =
                 self.send_hint(now, &write, hint, HintCause::Suspected, counts_towards_quorum);
-            // If this node keeps the hint itself, count its acknowledgement now. The tally must still be waiting for
-            // this node, which counts only once even if it is also a primary or keeps two hints.
+            // If this node keeps the hint itself, count its acknowledgement now, unless the tally has counted it
+            // already. A node counts only once, even if it is also a primary or keeps two hints.
             if is_kept_here
                 && counts_towards_quorum
                 && !operation.is_over
@@ -205,7 +206,8 @@ impl Node {
             Order::Plain => self.replica.disk.get(key).cloned().unwrap_or_default(),
             Order::Dotted | Order::LastWriteWins => Siblings::new(),
         };
-        // In register mode, the rank orders the write after all versions that its read found. Otherwise it is 0.
+        // `put.write` creates the version and returns its rank. In register mode, the rank orders the write after all
+        // versions that the put's read found. In other modes, the rank is 0.
         let rank = put.write(order, wall_time, &own_siblings);
         if rank > 0 {
             self.replica.emit(Event::Ranked { request, rank });
@@ -220,9 +222,9 @@ impl Node {
         let sloppy = self.config.settings.quorum.sloppy;
         let hint_settings = self.config.settings.hints;
         let primaries = self.cluster_view.ring().preference_list(key.position(), n);
-        // While ranges move, a write also goes to the key's future replicas, and to its former replicas until all
-        // nodes have heard of the change. Each extra node raises the quorum by one, so that W replicas have the write
-        // on whichever ring a read uses.
+        // While ranges move, a write also goes to the key's future replicas. It also goes to the former replicas, until
+        // all nodes have heard of the change. Each extra node raises the quorum by one, so that a read finds the write
+        // on W replicas whether it uses the old ring or the new ring.
         let extra_targets = self.cluster_view.extra_write_targets(key.position(), &primaries, n);
         let mut needed = self.needed(Operation::Put, operation.options);
         extra_targets.iter().for_each(|node| needed.require_one_more(*node));
@@ -287,8 +289,8 @@ impl Node {
         ring.walk(key.position(), is_eligible, 1).first().copied()
     }
 
-    /// Asks a fallback to keep a write as a hint. `needs_ack` asks the fallback to acknowledge it. Returns `true` only
-    /// if the fallback is this node and has kept the hint.
+    /// Asks a fallback to keep a write as a hint, and to acknowledge the hint if `needs_ack` is set. Returns `true`
+    /// only if the fallback is this node and has kept the hint.
     fn send_hint(
         &mut self,
         now: Instant,

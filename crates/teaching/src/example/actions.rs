@@ -221,9 +221,9 @@ impl<'script> ActionRunner<'script> {
         let key = self.cast.key(&request.key);
         let recipients = request_recipients(lab, &key, coordinator);
         let mut listed_nodes = Vec::new();
-        // Resolves the names in one clause, such as `lost to A B`. Each node must receive the request, and may be listed
-        // only once in the line. `affects_message` is set for clauses that lose or delay the message to the node. They
-        // cannot name the coordinator, which sends no message to itself.
+        // Resolves the names in one clause, such as `lost to A B`. Each node must be a recipient of the request, and
+        // may be listed only once in the line. `affects_message` is set for a clause that loses or delays the message
+        // to the node. Such a clause cannot name the coordinator, which sends no message to itself.
         let mut resolve_replicas = |names: &[Token],
                                     affects_message: bool|
          -> Result<Vec<NodeId>, ExampleError> {
@@ -318,8 +318,9 @@ impl<'script> ActionRunner<'script> {
         if !scheduler.lab.cluster().cuts().is_empty() {
             scheduler.command(Command::Heal)?;
         }
-        // Each `Partition` command cuts one side off from all other nodes. One side therefore needs no command of its own.
-        // Skip the side with the most nodes, because a command that names all nodes of the cluster would be refused.
+        // Each `Partition` command cuts one side off from all other nodes, so one side needs no command of its own.
+        // Skip the side with the most cluster nodes. It might contain all of them, if the other sides have only people,
+        // and a command that names all cluster nodes would be refused.
         let count_nodes =
             |members: &[NodeId]| members.iter().filter(|node| node.person().is_none()).count();
         let largest_side =
@@ -360,8 +361,9 @@ pub(super) fn wait_for_group(
     scheduler.wait_for_messages()
 }
 
-/// Returns an error if the request has a `from` clause. Call this if the coordinator is a replica, but is missing from
-/// that clause. `from` lists the replicas that answer first, and no replica can answer before the coordinator itself.
+/// Returns an error if the request has a `from` clause. Call this only if the coordinator is a replica and no `from`
+/// clause names it. Any such clause is then wrong: `from` lists the replicas that answer first, and no replica can
+/// answer before the coordinator itself.
 fn refuse_any_from_clause(
     line: &Line,
     request: &Request,

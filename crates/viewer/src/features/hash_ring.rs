@@ -26,7 +26,7 @@ pub enum HashRingMessage {
     ShowHandover(bool),
 }
 
-/// A range of the ring with its owner, the node whose token ends it.
+/// A range of the ring with its owner. The owner is the node whose token lies at the end of the range.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Range {
     /// The start, as a fraction of a full turn.
@@ -90,8 +90,8 @@ pub struct HashRing {
 }
 
 impl HashRing {
-    /// Returns the handover of `change`, or `None` if the walk should be shown instead. Unless the user has chosen one
-    /// of the two, the handover is shown until she makes her next request.
+    /// Returns the handover of `change`, or `None` if the walk should be shown instead. If the user has not chosen
+    /// between the two, the handover is shown until the user's first request after the change.
     fn handover_to_show(
         &mut self,
         session: &Session,

@@ -85,7 +85,7 @@ fn draw_ring(scene: &mut Scene, side: &Side, marks: &ValueMarks, centre: Point, 
         .map_or(0, |node| ring.arrangement.seat_of(node));
     let seat = ring.arrangement.seats[seat];
     let client = ring.to_scene(seat.centre);
-    // Join the client to each replica whose answer counted towards the read's quorum.
+    // Draw a line from the client to each replica whose answer counted towards the read's quorum.
     for holder in holder_frames.iter().filter(|holder| holder.is_read && answer.is_some()) {
         if let Some(replica) = ring.node(holder.node) {
             scene.line(Paint::Line, client, replica);
@@ -111,8 +111,8 @@ fn draw_ring(scene: &mut Scene, side: &Side, marks: &ValueMarks, centre: Point, 
     draw_answer(scene, answer, marks, client, (seat.radius * ring.scale).max(MIN_CLIENT_RADIUS));
 }
 
-/// Draws the values that a replica holds. A half circle on its left shows that it has the write, and a half circle on
-/// its right shows that it answered the read.
+/// Draws the values that a replica holds. A half circle on the left shows that the replica has the write, and a half
+/// circle on the right shows that the replica answered the read.
 fn draw_replica(
     scene: &mut Scene,
     holder: &HolderFrame,

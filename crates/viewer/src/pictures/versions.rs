@@ -1,10 +1,12 @@
 //! The picture of the Versions view: a card with a vector clock for each version, from the ancestors to the current
 //! versions.
 //!
-//! A `Lineage` holds all known versions of the key, and a `usize` version is an index into it. A clock has one *entry*
-//! for each *actor*, a node that has numbered writes. The cards are grouped into *generations*, each of which replaces
-//! the one before. The last generation has the *newest* versions: the current ones, and any *lost* ones that the store
-//! dropped although no later writer had seen them.
+//! A `Lineage` holds all known versions of the key, and the code refers to a version by its `usize` index in the
+//! lineage. A clock has one *entry* for each *actor*, which is a node that has numbered writes.
+//!
+//! The cards are grouped into *generations*, each of which replaces the one before. The last generation has the
+//! *newest* versions. These are the current versions, plus any *lost* versions, which the store dropped although no
+//! later writer had seen them.
 //!
 //! `ValueMarks` gives each value a colour and a shape. Methods named `try_*` draw only if there is room.
 
@@ -214,8 +216,8 @@ impl<'frame> Cards<'frame> {
             let corner = Point::new(self.width() / 2.0 - 8.0, 8.0 - CARD_HEIGHT / 2.0);
             scene.line(Paint::Bad, Point::new(-corner.x, -corner.y), corner);
         }
-        // Note which nodes hold the version. The note goes below a card in the lower half of a wide picture, and
-        // otherwise above it.
+        // Add a label that says which nodes hold the version. The label goes below the card if the card is in the lower
+        // half of a wide picture, and otherwise above the card.
         let holders = holders(lineage, index);
         let is_in_lower_half = !scene.size.is_narrow() && centre.y > scene.size.height / 2.0 + 1.0;
         let y = if is_in_lower_half { 1.0 } else { -1.0 } * (CARD_HEIGHT / 2.0 + 15.0);
@@ -307,7 +309,7 @@ impl<'frame> Cards<'frame> {
         }
     }
 
-    /// Draws an entry-by-entry comparison of two siblings' clocks between their cards.
+    /// Compares the clocks of two siblings entry by entry, and draws the result between their cards.
     fn draw_comparison(&self, scene: &mut Scene, upper: usize, lower: usize) {
         let lineage = &self.frame.lineage;
         let (Some(top), Some(bottom)) = (self.centre(upper), self.centre(lower)) else { return };

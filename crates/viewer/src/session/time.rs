@@ -1,8 +1,8 @@
 //! The time controls: steps, jumps to marks, and the choice of a branch.
 //!
 //! A *mark* is one notable event on the timeline, such as a stale read. A *landmark* is a kind of event that a step
-//! searches for, such as the end of an operation. In each seek, the `Goal` says where to go, and the `Arrival` says
-//! what to do there.
+//! searches for, such as the end of an operation. A *seek* moves the run to another point in time: its `Goal` says
+//! where to go, and its `Arrival` says what to do there.
 
 use ringside_lab::guarantees::{Invariant, Violation};
 use ringside_lab::timeline::{Column, Landmark, Mark, MarkKind};
@@ -82,7 +82,8 @@ impl Session {
         let selected = self.selected_operation().map(|operation| operation.request);
         let landmark = match (stride, selected) {
             (Stride::Event, _) => return self.step_by_event(forward),
-            // An operation has a deadline only while it is in progress. In that case, step to its own end.
+            // An operation has a deadline only while it is in progress. If the selected operation is in progress, step
+            // to the end of that operation and not of any other.
             (Stride::Operation, Some(request))
                 if forward && self.lab().cluster().deadline(request).is_some() =>
             {
@@ -102,15 +103,14 @@ impl Session {
         let goal = match landmark {
             _ if !forward => Goal::Behind(landmark, timeline.current_entry()),
             Landmark::AnyEnd => Goal::Ahead(landmark, timeline.furthest().max(search_limit)),
-            // An operation's last messages are sent soon after it times out, so there is no need to search beyond
-            // `search_limit`.
+            // Even an operation that times out sends its last messages soon afterwards, so there is no need to search
+            // beyond `search_limit`.
             _ => Goal::Ahead(landmark, search_limit),
         };
         self.seek_for_user(goal, Arrival::Silent);
     }
 
     fn step_by_event(&mut self, forward: bool) {
-        // Pause, and suspend any story.
         self.stand_still();
         // Remove a notice about an earlier action that was refused or had no effect.
         self.drop_refusal();
@@ -134,7 +134,8 @@ impl Session {
     }
 
     fn seek_mark(&mut self, mark: Mark, arrival: Arrival) {
-        // Some marks lie at the end of a second and not at a journal entry, so they can only be reached by time.
+        // The mark of an SLO alert has no journal entry, because SLOs are checked after each second of virtual time.
+        // Such a mark can only be reached by its time.
         let goal = if mark.is_between_entries() {
             Goal::Moment(mark.at)
         } else {

@@ -15,8 +15,8 @@ use super::{WordedError, Worker, decode, encode};
 
 /// The number of trials of each prediction. A predicted share is then accurate to 0.3 percentage points.
 const TRIALS: u32 = 100_000;
-/// The worker sends its advice so far when it reaches each of these trial counts. The first count is small, so that a
-/// result appears soon.
+/// The trial counts at which the worker sends its current advice. The first count is small, so that a result appears
+/// soon.
 const ANSWER_AFTER_TRIALS: [u32; 3] = [4_000, 20_000, TRIALS];
 /// The number of trials that the worker runs at a time. Between two such slices, it handles newly arrived requests.
 const SLICE_TRIALS: u32 = 4_000;
@@ -133,8 +133,9 @@ impl FileJob {
                 summary: latencies.summary,
                 notes: latencies.notes,
             }),
-            // The error may be fixable: it names a setting, or the user has set an option that could be wrong. Return
-            // it as a question, so that the app keeps the file and the user can change the option.
+            // The user may be able to fix the error: either the error names a setting, or the user has set an option
+            // that could be wrong. Return the error as a question, so that the app keeps the file while the user
+            // changes options.
             Err(error) if error.setting.is_some() || options != Options::default() => {
                 Ok(FileContent::with_question(error))
             }

@@ -55,7 +55,7 @@ pub struct Frame {
     pub loss: f64,
     /// The share of messages between nodes that arrive twice, from 0 to 1.
     pub duplication: f64,
-    /// The share of messages between nodes that are delayed twice, so that later messages overtake them, from 0 to 1.
+    /// The share of messages between nodes that get a second delay, so that later messages overtake them, from 0 to 1.
     pub reordering: f64,
     /// The workload that simulated clients generate.
     pub workload: Workload,
@@ -138,7 +138,7 @@ pub struct NodeFrame {
     pub status: Status,
     /// The members that the node believes to be down.
     pub suspects: Vec<NodeId>,
-    /// The hints that the node keeps, as pairs of the replica that they are for and their number.
+    /// The hints that the node keeps. Each pair is a target replica and the number of hints for that replica.
     pub hints: Vec<(NodeId, u32)>,
     /// The total size of the node's hints, in bytes.
     pub hint_bytes: u64,

@@ -1,10 +1,14 @@
 //! The editor of typed examples: the text, the answers beside its lines, and the line-by-line presentation.
 //!
-//! The text is one of two kinds. An example has lines such as `Ann reads x`, which the simulated store answers. A line
-//! that ends in `?` is a question, whose answer is hidden until the class has guessed. A textbook history has lines such
-//! as `P1: W(x)a R(x)b`. It is not simulated, but checked for sequential and causal consistency.
+//! The text is one of two kinds:
 //!
-//! The draft is the text that the user typed last, which the browser stores. Starters are built-in texts to begin with.
+//! - An *example* has lines such as `Ann reads x`, which the simulated store answers. A line that ends in `?` is a
+//!   question, whose answer is hidden until the students have guessed it.
+//! - A *textbook history* has lines such as `P1: W(x)a R(x)b`. It is not simulated, but checked for sequential and
+//!   causal consistency.
+//!
+//! The *draft* is the text that the user typed last, which the browser stores. A *starter* is a built-in example that
+//! the user can begin with.
 //!
 //! Whenever the text is valid, its run replaces the current run. While the text has an error, the run of the last valid
 //! text stays on the screen. `session.example` is `Some` exactly while the editor is open.
@@ -37,8 +41,9 @@ use lines::Lines;
 pub enum ExampleMessage {
     /// Opens the editor with the user's draft, or with the first starter example if there is no draft.
     Open,
-    /// Opens the editor at this line of the example that the current run was compiled from, or with the draft if the run
-    /// has no example. The line is `u32::MAX` if a link gave no line, and the editor then opens at the end of the text.
+    /// Opens the editor on the example that the current run was compiled from, or on the draft if the run has no
+    /// example. The number is the line to go to. It is `u32::MAX` if a link gave no line, and the editor then opens at
+    /// the end of the text.
     Resume(u32),
     /// Opens the text of a file, given the file's name and its text.
     OpenFile(String, String),
@@ -168,7 +173,7 @@ impl Editor {
         self.draft = Some(Draft { valid_text, text: self.text.to_string() });
     }
 
-    /// Prepares the app for the editor. If the editor was closed, it opens an empty, paused run as a new entry in the
+    /// Prepares the app for the editor. If the editor was closed, this opens an empty, paused run as a new entry in the
     /// browser's history. The caller then sets the text.
     fn prepare_session(&mut self, session: &mut Session, title: &str) {
         title.clone_into(&mut self.default_title);
@@ -253,8 +258,8 @@ impl Editor {
         if line == u32::MAX {
             session.set_view(ViewKind::Messages);
         }
-        // The link carries only the last valid text. If the draft continues that text with an error, restore the draft,
-        // so that reloading the app does not lose the line that was being typed.
+        // The link carries only the last valid text. If the user had gone on to edit that text into an invalid draft,
+        // restore the draft, so that reloading the app does not lose the line that was being typed.
         if let Some(draft) = self
             .draft(session)
             .filter(|draft| draft.valid_text == example.text && draft.text != example.text)
@@ -308,8 +313,8 @@ impl Editor {
         session.layout.is_stage_on = is_presenting;
         self.revision += 1;
         if is_presenting {
-            // Restart the run. The timeline shows markers for events such as stale reads wherever the run has already been,
-            // and these would give the answers away.
+            // Restart the run. Otherwise the timeline would keep its marks for events that have already been simulated,
+            // such as stale reads, and the marks would give the answers away.
             self.set_text(session, &self.text.clone());
             self.move_to(session, 0);
             if let Some(ParsedText { content: Content::History(history), .. }) =

@@ -46,8 +46,8 @@ struct Merge {
     /// The siblings that are to be replaced.
     siblings: Vec<Dot>,
     stage: MergeStage,
-    /// The number of commands in the run just after the merge's latest request. If the merge has stopped, it is
-    /// reported until this number changes.
+    /// The number of commands in the run just after the merge's latest request. The caption reports a stopped merge
+    /// until the run has a different number of commands.
     command_count: usize,
 }
 
@@ -88,8 +88,7 @@ impl Merge {
         });
         let value = self.value.clone().filter(|_| !is_read);
         let command = request_command(Person::FIRST, operation, &self.key, value, through);
-        // `act` executes the command. It returns an error if the command is refused, and otherwise the request's ID as
-        // an `Option`.
+        // The first `?` is for a refused command, and the second for a command that made no request.
         let request = session.act(command).ok()??;
         self.stage =
             if is_read { MergeStage::Reading(request) } else { MergeStage::Writing(request) };
@@ -131,7 +130,8 @@ pub struct Versions {
 }
 
 impl Versions {
-    /// Starts a merge of the selected key's siblings. `value` computes the value to write, or `None` for a delete.
+    /// Starts a merge of the selected key's siblings. The closure `value` returns the value to write, or `None` for a
+    /// delete.
     fn replace_siblings(
         &mut self,
         session: &mut Session,
@@ -203,8 +203,8 @@ impl Feature for Versions {
         if session.layout.view != ViewKind::Versions {
             return;
         }
-        // `Lab::merge` returns `Some` only for a counter or a set. Those have states instead of siblings, and get their
-        // own picture.
+        // `Lab::merge` returns `Some` only for a counter or a set. These data types have states instead of siblings,
+        // and get their own picture.
         if let Some(crdt_states) =
             session.lab().merge(session.selection.shown_key().unwrap_or_default())
         {
@@ -257,7 +257,8 @@ fn make_conflict(session: &mut Session) {
     let is_current_value = |value: &str| {
         lineage.current.iter().any(|index| lineage.versions[*index].value.as_deref() == Some(value))
     };
-    // Returns the next of the form's proposed values, skipping one that the key already has.
+    // The request form proposes values from a fixed sequence. This returns the value that follows `value` in that
+    // sequence, but skips one step if the key already has that value.
     let next_after = |value: &str| {
         let next = proposed_after(value);
         if is_current_value(&next) { proposed_after(&next) } else { next }

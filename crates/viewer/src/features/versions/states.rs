@@ -1,7 +1,8 @@
 //! The Versions view for a counter or a set: a table of its states, and the caption that explains their merge.
 //!
-//! Counters and sets are state-based CRDTs. A counter has totals for each *actor*, the node that applied the updates. A
-//! set tags each add with a *dot*, the unique name of a write such as A2, and has a clock of all dots that it has seen.
+//! Counters and sets are state-based CRDTs. A counter has totals for each *actor*, which is a node that has applied
+//! updates. A set tags each add with a *dot*, the unique name of a write, such as A2. The set also has a clock, which
+//! covers all dots that the set has seen.
 //! `Merge` holds the differing states of one key and the result of merging them.
 
 use std::rc::Rc;
@@ -71,8 +72,8 @@ impl Cell {
 pub(super) fn show(session: &mut Session, snapshot: &mut Snapshot, merge: &Merge) {
     let mut frame = StatesFrame::new(merge);
     snapshot.view_sentence = Some(caption(merge, &frame));
-    // A story, or a lesson's question (`slide`), must not give the result away. Hide it until some node holds the
-    // merged state.
+    // A story, or a lesson's question (`slide`), must not give the result away. Hide the result until some node holds
+    // the merged state.
     if (session.slide.is_some() || session.is_story_in_control()) && merge.result.nodes.is_empty() {
         frame.result = None;
     }
@@ -110,8 +111,8 @@ impl StatesFrame {
                 }
             }
         }
-        // A set forgets the dots of a member that it removes. Add the dots of recent adds, so that `set_cell` can name
-        // the add that was removed.
+        // A set forgets the dots of a member that it removes. Include the dots from `merge.recent_adds`, so that
+        // `set_cell` can name the add that a remove has cancelled.
         let shown_members: SortedSet<&str> = adds.iter().map(|(member, _)| *member).collect();
         let recent_adds = merge.recent_adds.iter().map(|(member, dot)| (member.as_str(), *dot));
         adds.extend(recent_adds.filter(|(member, _)| shown_members.contains(member)));

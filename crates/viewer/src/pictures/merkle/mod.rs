@@ -32,7 +32,7 @@ const KEY_OFFSET: f64 = 40.0;
 struct Trees<'frame> {
     frame: &'frame MerkleFrame,
     exchange: &'frame ExchangeFrame,
-    /// The index of that range among the ranges that the replicas share.
+    /// The index of the drawn range among the ranges that the replicas share.
     range_index: usize,
     /// The positions of the two roots.
     roots: [Point; 2],
@@ -108,8 +108,8 @@ impl Trees<'_> {
             let at = self.position(side, placed.at);
             let hashes = self.frame.hashes(&placed.node);
             let differs = hashes[0] != hashes[1] && self.frame.is_compared;
-            // `skipped_levels` counts the levels between this node and the drawn ancestor that were left out to save
-            // room.
+            // `parent` is the nearest ancestor that is drawn. `skipped_levels` is the number of levels in between,
+            // which were left out to save room.
             if let Some((parent, skipped_levels)) = placed.parent {
                 let from = self.position(side, parent).moved(0.0, BOX_HEIGHT / 2.0);
                 let paint = match (skipped_levels, differs) {
@@ -174,8 +174,8 @@ impl Trees<'_> {
             scene.try_text(Text::note(at, count!(leaf.node.keys[side], "# key", "# keys")));
             return;
         };
-        // Show the versions as they were compared until the exchange has delivered any, and the current versions after
-        // that.
+        // Until the exchange has delivered a version of this key, show the versions as they were when compared.
+        // Afterwards, show the current versions.
         let versions = if key.deliveries.is_empty() { &key.held } else { &key.held_now };
         scene.values(marks, &values(&versions[side]), at, 27.0);
         let name = TextStyle::Note.fit(&key.key, 80.0);
