@@ -43,7 +43,8 @@ pub(crate) struct RegisterRun {
     events: Vec<usize>,
 }
 
-/// How far a process has got with its current operation. The number is an index into `RegisterRun::operations`.
+/// How far a process has got with its current operation. `Done` means that the operation has taken effect, but has not
+/// returned yet. The number is an index into `RegisterRun::operations`.
 #[derive(Clone, Copy, Debug)]
 enum Stage {
     Idle,

@@ -12,8 +12,9 @@ use ringside_lab::{BUILT_IN, Scenario};
 use ringside_teaching::{gallery, lesson};
 use syn::LitStr;
 
-/// The macros that mark translatable texts. Each name comes with the index of the string literal that is the key in the
-/// language files. In `count!(n, "# key", "# keys")`, that is the second literal.
+/// The macros that mark translatable texts. Each entry is a macro's name and an index. The index says which of the
+/// macro's string literals is the key in the language files. In `count!(n, "# key", "# keys")`, the key is the second
+/// literal, so the index is 1.
 const MACROS: [(&str, usize); 3] = [("text", 0), ("label", 0), ("count", 1)];
 
 /// The plural categories of Unicode CLDR. Besides the general plural `# keys`, a language file may translate variants
@@ -137,7 +138,6 @@ fn built_in_texts() -> BTreeSet<String> {
             texts.extend(scenario_texts(&challenge.scenario().expect("a scenario")));
         }
     }
-    // The entries of the list that says how Ringside differs from real stores.
     for difference in lesson::simplified().expect("differences") {
         texts.extend([difference.about, difference.here, difference.there]);
     }

@@ -62,7 +62,8 @@ impl FromStr for Datum {
             word.starts_with([':', '\\', '#', '+', '-'])
                 || word.starts_with(|character: char| character.is_ascii_digit())
         };
-        // `read::datum` is the EDN parser. It takes JSON's `null` and unquoted strings for symbols, which are `Word`s.
+        // `read::datum` is the EDN parser. To that parser, JSON's `null` and unquoted strings are symbols, so it
+        // returns them as `Datum::Word`.
         Ok(match read::datum(text) {
             Some(Self::Word(word)) if word == "null" => Self::Nil,
             Some(Self::Word(word)) if !is_edn_literal(&word) => Self::Text(word),

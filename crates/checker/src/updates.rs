@@ -1,10 +1,10 @@
 //! Finds lost updates in a history, the log of the clients' operations. In this file, an *update* is a
 //! read-modify-write.
 //!
-//! A client reads a value, changes it and writes it back. If another client does the same concurrently, both replace
-//! the version that both have read, and neither sees the other's write. This is the phenomenon P4 of Berenson et al.,
-//! "A Critique of ANSI SQL Isolation Levels", 1995. A store with siblings keeps both updates, for its clients to merge.
-//! Any other store loses one, although it has acknowledged both.
+//! A client reads a value, changes it and writes it back. If another client does the same concurrently, the two clients
+//! replace the same version, and neither sees the other's write. This is the phenomenon P4 of Berenson et al., "A
+//! Critique of ANSI SQL Isolation Levels", 1995. A store with siblings keeps both updates, for its clients to merge.
+//! Any other store loses one update, although it has acknowledged both.
 //!
 //! A lost update does not violate linearizability, which allows other operations between a read and a write. So this
 //! check is separate from [`crate::register`], which sees an update as an unrelated read and write.
@@ -46,8 +46,8 @@ pub struct UpdateReport<K> {
     pub updates: u64,
     /// The number of updates that replaced a version which an earlier update had already replaced.
     pub conflicting: u64,
-    /// The number of updates that may or may not conflict. Each read the same value as an earlier update, but that
-    /// value was written several times, so the history does not show whether the two replaced the same version.
+    /// The number of updates that may or may not conflict. Such an update read the same value as an earlier update. But
+    /// that value was written several times, so the history does not show whether the two replaced the same version.
     pub undecided: u64,
     /// Whether any read returned siblings, which shows that the store keeps conflicting updates side by side.
     pub keeps_siblings: bool,
@@ -147,8 +147,8 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
 
 /// The versions of one key that updates have replaced, each with the first update that replaced it.
 ///
-/// A version is identified by its value (the outer key) and by which write of that value created it (the inner key).
-/// The inner key is `None` if that write is unknown.
+/// A version is identified by its value and by the write that created it. The outer map is indexed by the value, and
+/// the inner map by that write, or by `None` if the write is unknown.
 struct ReplacedVersions<'history, V>(
     BTreeMap<&'history V, BTreeMap<Option<WriteNumber>, OperationId>>,
 );
@@ -168,7 +168,7 @@ impl<'history, V: Ord> ReplacedVersions<'history, V> {
     }
 
     /// Records that `update` replaced the versions with these `values`, and returns its conflict with earlier updates.
-    /// `origin` tells which write of a value the update read, if that is known.
+    /// Given one of these values, `origin` returns the write from which the update read that value, if this is known.
     fn add(
         &mut self,
         update: OperationId,
@@ -182,7 +182,8 @@ impl<'history, V: Ord> ReplacedVersions<'history, V> {
             let origin = origin(value);
             let first_update = *versions.entry(origin).or_insert(update);
             // Every delete writes the `initial` value, so a stale read of an old delete looks like a fresh read of a
-            // new delete. For that value, even two different origins may therefore be the same version.
+            // new delete. `origin` can therefore be wrong for that value: two updates with different origins may have
+            // read the same version.
             let is_ambiguous = value == initial || versions.contains_key(&None);
             if matches!(conflict, UpdateConflict::SameVersion(..)) {
                 continue;

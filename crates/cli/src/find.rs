@@ -214,8 +214,7 @@ fn find_by_model_checking(
         }
         ModelCheckResult::Unsupported(_) => note(&answer.describe()),
         ModelCheckResult::Possible { run, .. } => {
-            // `run.start` describes the starting state, if that is unusual. `run.moves` has the steps of the
-            // interleaving.
+            // `run.start` describes the starting state, if that state is unusual.
             let step_descriptions = run.steps.iter().map(|(_, description)| description);
             let steps: Vec<&str> =
                 run.start.iter().chain(step_descriptions).map(String::as_str).collect();
@@ -272,8 +271,8 @@ impl From<Found> for FoundRun {
     }
 }
 
-/// Returns the scenario that the command line names. A link also holds the commands that a user gave in the app. These
-/// commands become scheduled events of the returned scenario.
+/// Returns the scenario that the command line names. If the source is a link, it also holds the commands that a user
+/// gave in the app. These commands become scheduled events of the returned scenario.
 fn read_scenario(source: &Source) -> Result<Scenario> {
     let Some((mut lab, link_time)) = source.open_link()? else {
         return source.validated_scenario();
@@ -333,8 +332,8 @@ fn search(
         }
     };
     let bar = progress_bar(seed_count);
-    // A hit is a run that has met the condition or returned an error. This is the lowest offset with a hit, and its
-    // result.
+    // A hit is a run that has met the condition or returned an error. `first_hit` holds the offset and the result of
+    // the hit with the lowest offset.
     let mut first_hit = None;
     let mut offsets_without_match = Vec::new();
     thread::scope(|scope| {

@@ -18,8 +18,8 @@ use crate::ClientId;
 /// `shared_keys` any client writes any key, and `blind` puts have an empty context.
 ///
 /// A read-modify-write is a get followed by a put from the same client. The put's context is exactly what the get
-/// returned, and its value counts the modifications since the key's last ordinary write. There is no locking: other
-/// clients may modify the same key at the same time.
+/// returned. The value of the put includes a count of the modifications since the key's last ordinary write. There is
+/// no locking: other clients may modify the same key at the same time.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Workload {
     /// The number of operations per second, over all clients.
@@ -104,8 +104,9 @@ pub(crate) enum ArrivalKind {
 pub(crate) struct InsertedKeys {
     /// The number of inserts that have begun, which is also the number that the next inserted key gets.
     begun_count: u32,
-    /// For each unfinished insert, the ordinal of its request (its position among the workload's operations) and the
-    /// number of its key among the inserted keys. Both grow together, so the first entry has the lowest key number.
+    /// Maps the ordinal of each unfinished insert (its position among the workload's operations) to the number of its
+    /// key among the inserted keys. A later insert gets a higher key number, so the first entry has the lowest key
+    /// number.
     unfinished: BTreeMap<u64, u32>,
 }
 
@@ -191,8 +192,8 @@ impl Workload {
         Value::new(std::str::from_utf8(&text[start..]).unwrap_or_default())
     }
 
-    /// Returns the operation and value to send in place of a put or delete if the key is a counter or a set. A put adds
-    /// 1 to a counter, or adds one of eight members to a set. A delete subtracts 1, or removes such a member.
+    /// Returns the operation and value that replace a put or a delete when the key is a counter or a set. A put adds 1
+    /// to a counter, or adds one of eight members to a set. A delete subtracts 1, or removes such a member.
     pub(crate) fn counter_or_set_update(
         data_type: DataType,
         kind: ArrivalKind,

@@ -93,8 +93,8 @@ pub struct Convergence {
     pub pending: u64,
     /// The time since the oldest pending write was acknowledged.
     pub oldest_pending: Option<f64>,
-    /// Acknowledged writes that are gone from every node, because the store wrongly replaced them or their disks were
-    /// wiped. This includes the writes in `lost_later`.
+    /// Acknowledged writes that are gone from every node, because the store wrongly replaced them, or because the disks
+    /// that held them were wiped. This includes the writes in `lost_later`.
     pub lost: u64,
     /// Lost writes that had converged before they were lost.
     pub lost_later: u64,
@@ -109,7 +109,7 @@ pub struct Conflicts {
     pub reads: u64,
     /// Merges at replicas that increased the number of siblings.
     pub merges: u64,
-    /// The total number of siblings in the reads and merges that `reads` and `merges` count.
+    /// The total number of siblings, summed over all the reads and merges that the two fields above count.
     pub conflict_versions_total: u64,
 }
 
@@ -252,8 +252,8 @@ pub struct Window {
 /// One point of the measured staleness curve, which shows the share of fresh reads against the time since the key's
 /// newest write committed.
 ///
-/// A write *commits* when its coordinator has its quorum. Each point covers the reads that began within one range of
-/// such times.
+/// A write *commits* when its coordinator has its quorum. Each point covers one range of delays, from `from_ms` to
+/// `to_ms`, and counts the reads that began that long after the commit.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct CurvePoint {
     /// The start of the range, measured from the newest write's commit.

@@ -34,7 +34,8 @@ use crate::{Duration, Event, Instant, Key, Message, NodeId, Range, RequestId};
 
 /// An exchange is abandoned after this many request timeouts without progress.
 const TIMEOUT_FACTOR: u64 = 4;
-/// The number of different start offsets within a period, so that nodes begin their rounds at different times.
+/// The number of different times within a period at which a round can begin, so that the nodes do not all begin at
+/// once.
 const STAGGER: u64 = 8;
 
 /// For each range, some nodes of its Merkle tree as pairs of index and hash. The root has index 1.
@@ -162,8 +163,8 @@ impl Node {
         self.exchanges.next_round = Some(now + self.config.settings.anti_entropy.period);
         let own_id = self.replica.id;
         let peers = self.exchanges.shared_ranges.iter().flat_map(SortedMap::keys).copied();
-        // Only one node of each pair initiates. It is the lower id if one id is odd and the other is even, and
-        // otherwise the higher id. This spreads the work evenly over the nodes.
+        // Only one node of each pair initiates: the node with the lower id if one id is odd and the other is even, and
+        // otherwise the node with the higher id. This spreads the work evenly over the nodes.
         self.exchanges.queued_peers =
             peers.filter(|peer| (own_id < *peer) == ((own_id.0 ^ peer.0) & 1 == 1)).collect();
         self.begin_exchanges(now);
@@ -216,8 +217,8 @@ impl Node {
     }
 
     /// A check for debug builds: rebuilds the tree of one range in `trees` from its keys, and returns the range if the
-    /// stored tree differs. Checking every tree would be slow, so the node's count of background tasks selects a range,
-    /// which varies from exchange to exchange.
+    /// stored tree differs. Checking every tree would be slow, so only one range is checked. The node's count of
+    /// background tasks serves as its index, so that the choice varies from exchange to exchange.
     fn find_stale_tree(&self, trees: &Trees) -> Option<Range> {
         let replica = &self.replica;
         let forest = replica.forest.as_ref()?;
@@ -236,16 +237,16 @@ impl Node {
         }
     }
 
-    /// Extends the deadline of an exchange. Returns `false` if this node did not initiate the exchange, or has ended
-    /// it.
+    /// Extends the deadline of an exchange. Returns `false` if this node did not initiate the exchange, or if the
+    /// exchange has already ended.
     fn extend_deadline(&mut self, now: Instant, exchange: RequestId) -> bool {
         let deadline = now + silence_timeout(self.config.request_timeout);
         let active = self.exchanges.active.get_mut(&exchange);
         active.map(|active| active.deadline = deadline).is_some()
     }
 
-    /// Compares a peer's hashes with the node's own. For hashes that differ, answers with their children, or with the
-    /// keys of their buckets.
+    /// Compares a peer's hashes with this node's own. Where an inner tree node differs, the reply holds the hashes of
+    /// its children. Where a leaf differs, the reply holds the keys of its bucket.
     pub(crate) fn handle_tree_hashes(
         &mut self,
         now: Instant,
@@ -280,9 +281,9 @@ impl Node {
             for &(tree_node, theirs) in tree_nodes {
                 let mine = tree.hash(tree_node);
                 compared.push(HashPair { range: *range, node: tree_node, mine, theirs });
-                // `leaf` is `None` for an inner tree node, and the tree node itself for a leaf. If the peer's trees are
-                // deeper, it also sends tree nodes below our leaves. We have no hashes for those, so we treat them as
-                // differing, and `leaf` is our leaf above them.
+                // `leaf` is `None` for an inner tree node, and equals `tree_node` for a leaf. If the peer's trees are
+                // deeper than ours, `tree_node` may lie below one of our leaves, and `leaf` is then that leaf. We have
+                // no hash for such a tree node, so we treat it as differing.
                 let leaf = tree.leaf_above(tree_node);
                 match leaf.and_then(|leaf| tree.leaf_range(leaf)) {
                     // The hashes are comparable and equal, so nothing below this tree node differs.

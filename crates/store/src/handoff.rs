@@ -149,9 +149,9 @@ impl Node {
             let hint_count = self.replica.disk.hints.len();
             self.replica.emit(Event::HintsExpired { target, dropped, held: hint_count });
         }
-        // Two kinds of hints cannot be delivered, and are stored as this node's own keys instead. The target may have
-        // left the cluster. Or the target is this node, if it became a replica of the key while it coordinated the
-        // write.
+        // Hints cannot be delivered in two cases, and are then stored as this node's own keys. In the first case, the
+        // target has left the cluster. In the second, the target is this node itself, which happens if this node became
+        // a replica of the key while it coordinated the write.
         if target == self.replica.id || self.is_gone(target) {
             return self.adopt_hints(now, target);
         }
@@ -200,8 +200,9 @@ impl Node {
         let n = self.config.quorum.n();
         let own_id = self.replica.id;
         if self.streams.own_positions.is_none() {
-            // This node's ranges are computed when the ring changes, and it never has. Compute them now, because a read
-            // repair with a sloppy quorum can leave misplaced keys on a fallback even then.
+            // `own_positions` is normally computed when the ring changes, so it is missing if the ring has never
+            // changed. Misplaced keys can exist even then, because a read repair with a sloppy quorum can leave keys on
+            // a fallback. So compute the positions now.
             let arcs = self.cluster_view.ring().arcs_of(own_id, n);
             self.streams.own_positions = Some(RangeSet::of(arcs));
         }
@@ -274,8 +275,8 @@ impl Node {
         self.replica.send(from, Message::HandOffAck { cause });
     }
 
-    /// Drops the hint or misplaced key whose handoff was acknowledged. It is kept if newer versions have arrived since
-    /// it was sent. A misplaced key is also kept if this node owns it again.
+    /// Handles the acknowledgement of a handoff by dropping the hint or the misplaced key. The hint or key is kept if
+    /// newer versions have arrived since the handoff was sent. A misplaced key is also kept if this node owns it again.
     pub(crate) fn complete_handoff(&mut self, from: NodeId, cause: RequestId) {
         let Some(pending) = self.handoffs.pending.remove(&cause) else { return };
         let PendingHandoff { target, key, siblings, is_hint, .. } = pending;
@@ -294,7 +295,7 @@ impl Node {
             if is_own || stored.is_none_or(|stored| !siblings.covers(stored, order)) {
                 return;
             }
-            // `change` also updates the Merkle trees.
+            // `change_key` also updates the Merkle trees.
             self.replica.change_key(&key, |disk| disk.storage.drop_versions(&key));
         }
         let hint_count = self.replica.disk.hints.len();

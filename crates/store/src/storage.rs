@@ -20,8 +20,9 @@ struct Record {
     /// siblings, because a node may coordinate a write that it does not store, and it must never reuse a dot.
     last_counter: u64,
     /// If the key is a counter or a set: its state after the last update that this node made. The state has one entry
-    /// for each updating node. It is kept even if `siblings` is dropped, because a node that hands the key over and later
-    /// gets it back must continue from its own old entry. Otherwise other replicas would ignore its next updates.
+    /// for each updating node. This field is kept even if `siblings` is dropped, because this node may hand the key
+    /// over and later get it back. The node must then continue from its own old entry, or other replicas would ignore
+    /// its next updates.
     last_update: Option<Arc<Version>>,
     /// The last known write time of each actor. Vector clock truncation uses it to drop the actors that wrote least
     /// recently. The list is empty if truncation is off.
@@ -137,8 +138,8 @@ impl Storage {
         self.change(key, |siblings| !std::mem::take(siblings).is_empty())
     }
 
-    /// Applies a change to the versions of a key, and updates the key counts and the indices by time. `change`
-    /// returns whether it changed anything.
+    /// Applies the closure `change` to the versions of a key, and updates the key counts and the indices `expiring` and
+    /// `tombstones`. The closure returns whether it changed anything.
     fn change(&mut self, key: &Key, change: impl FnOnce(&mut Siblings) -> bool) -> Change {
         let record = self.records.entry(key.clone()).or_insert_with(|| {
             self.keys.insert(key.clone());
@@ -154,7 +155,7 @@ impl Storage {
         self.dead_count =
             self.dead_count + u32::from(is_stored && !is_live) - u32::from(was_stored && !was_live);
         if changed {
-            // Remove the old versions from the indices by time, and then add the new versions.
+            // Remove the old versions from the two indices, and then add the new versions.
             for version in indexed_versions.iter().flat_map(Siblings::iter) {
                 match index_times(version) {
                     (Some(since), _) => _ = self.tombstones.remove(&(since, key.clone())),

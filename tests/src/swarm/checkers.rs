@@ -73,7 +73,6 @@ impl Checkers {
             (MarkKind::StaleRead, measured.staleness.stale),
             (MarkKind::BackwardRead, measured.sessions.monotonic_reads),
             (MarkKind::MissedOwnWrite, measured.sessions.read_your_writes),
-            // Despite its name, this kind marks a lost write: one that was acknowledged and then dropped.
             (MarkKind::LostWrite, measured.convergence_ms.lost),
         ] {
             let listed = marks.iter().filter(|mark| mark.kind == kind).count() as u64;
@@ -101,7 +100,8 @@ impl Checkers {
     }
 
     /// Checks that three sources agree on each session guarantee: the run's metrics, its invariants, and a check of the
-    /// exported history. Also checks that the history can explain any lost updates that the run counts.
+    /// exported history. If the run counts lost updates, the check of the history must also find updates that conflict
+    /// or are undecided.
     fn check_agreement(&self, lab: &Lab, invariants: &[InvariantStatus]) -> Result<()> {
         // A history without any successful operation cannot be parsed, and there is nothing to check in it.
         let Ok(record) = read(&self.history) else { return Ok(()) };
@@ -114,7 +114,8 @@ impl Checkers {
         let history_verdicts =
             sessions::check_with_siblings(&record.history, &Datum::Nil, Datum::as_list);
         let session_metrics = lab.measured().sessions;
-        // The third item is the number of violations in the run's metrics, or `None` if the metrics do not count them.
+        // Each entry has a guarantee, the matching invariant, and the number of violations in the run's metrics. That
+        // number is `None` if the metrics do not count such violations.
         let guarantees = [
             (
                 Guarantee::ReadYourWrites,
@@ -169,9 +170,10 @@ const fn is_kept(finding: &Finding) -> Option<bool> {
 
 /// Checks that no invariant broke while it was guaranteed.
 ///
-/// An invariant has an `exception` whenever the settings or the faults do not guarantee it. The operation that broke an
-/// invariant began at most one client timeout before the violation. So this replays the run to a few moments in that
-/// interval, and fails if the broken invariant has no exception at any of them.
+/// An invariant has an `exception` whenever the settings or the faults do not guarantee it. An exception at any time
+/// during the offending operation excuses a violation, and that operation began at most one client timeout before the
+/// violation. So this function replays the run and samples a few moments in that interval. It fails if the invariant
+/// has no exception at any of these moments.
 fn check_guarantees(lab: &mut Lab, invariants: &[InvariantStatus]) -> Result<()> {
     let client_timeout_us = lab.scenario().network.client_timeout.as_us();
     let mut unexcused = Vec::new();

@@ -129,8 +129,8 @@ impl Runtime {
         Some(render(self, model))
     }
 
-    /// Passes each new view model to `on_model`. `rendered` is the view model that the caller already has, so it is not
-    /// passed again.
+    /// Passes each new view model to `on_model`. The caller already has the view model `rendered`, so `on_model` is not
+    /// called for that one.
     pub(crate) fn subscribe(&self, rendered: Rc<ViewModel>, on_model: Callback<Rc<ViewModel>>) {
         self.0.subscription.replace(Some((rendered, on_model)));
         self.flush();

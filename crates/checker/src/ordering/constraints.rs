@@ -11,8 +11,9 @@
 //!   v before r   ⇒   v before w          w before v   ⇒   r before v
 //! ```
 //!
-//! If the constraints form a cycle, no valid order exists. The converse holds if only one process's reads are checked
-//! and no value is written twice (Bouajjani et al., "On Verifying Causal Consistency", POPL 2017).
+//! If the constraints form a cycle, no valid order exists. The absence of a cycle proves that a valid order exists in
+//! one special case: only one process's reads are checked, and no value is written twice (Bouajjani et al., "On
+//! Verifying Causal Consistency", POPL 2017).
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -69,8 +70,8 @@ impl<'problem> Constraints<'problem> {
         Self { problem, sources, process, successors, is_required }
     }
 
-    /// Whether a step must find its value in the order: it is a read or a compare-and-set, by a process that is being
-    /// checked.
+    /// Whether the order must explain the value that a step reads, by making it the latest write. This is required if
+    /// the step is a read or a compare-and-set, and its process is being checked.
     pub(super) fn must_explain(&self, index: usize) -> bool {
         let step = &self.problem.steps[index];
         step.reads.is_some() && self.process.is_none_or(|process| process == step.process)
@@ -131,8 +132,9 @@ impl<'problem> Constraints<'problem> {
             let key_writes = writes_by_key.get(&step.key).map_or(&[][..], Vec::as_slice);
             // The checks below are cheap, so four of them count as one unit of the budget.
             budget.spend(key_writes.len() / 4)?;
-            // Visit the writes backwards for the first rule, and forwards for the second. Then one edge often implies
-            // the next: if `v1` is before `v2`, the edge "`v2` before `w`" makes "`v1` before `w`" unnecessary.
+            // Visit the writes backwards for the first rule, and forwards for the second. In that order, an edge that
+            // was just added often implies the next edge. For example, if `v1` is before `v2`, the edge "`v2` before
+            // `w`" makes "`v1` before `w`" unnecessary.
             let mut last_added: Option<usize> = None;
             for offset in 0..key_writes.len() {
                 let other_write =
@@ -162,8 +164,8 @@ impl<'problem> Constraints<'problem> {
                     }
                 });
                 if !is_implied && !closure.is_before(earlier, later) {
-                    // Charge for the new edge. Even with a length of zero, this charges the fixed overhead of one
-                    // entry.
+                    // Charge for the new edge. `spend_memory` adds a fixed overhead to each charge, and that overhead
+                    // alone covers an edge, so the length is 0.
                     budget.spend_memory(0)?;
                     self.successors[earlier].push((later, why));
                     last_added = Some(other_write);
@@ -209,8 +211,9 @@ impl<'problem> Constraints<'problem> {
         Ok(Some(Closure { row_length, bits }))
     }
 
-    /// Returns a shortest cycle, or an empty list if the problem has more than `MAX_STEPS` steps. The user still gets a
-    /// cycle, because `ordering::check` shrinks a contradiction to a few steps and then checks those steps again.
+    /// Returns a shortest cycle, or an empty list if the problem has more than `MAX_STEPS` steps. Even for such a large
+    /// problem, the user gets a cycle in the end: `ordering::check` shrinks the contradiction to a few steps, and then
+    /// checks those steps again.
     fn shortest_cycle(&self, budget: &mut SearchBudget) -> Result<Vec<Precedence>, Exhausted> {
         const MAX_STEPS: usize = 200;
         let mut shortest: Vec<Precedence> = Vec::new();

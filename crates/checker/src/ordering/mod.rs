@@ -4,8 +4,8 @@
 //! - A history is *sequentially consistent* if one order of all operations keeps the order of each process and lets
 //!   every read return the latest write (Lamport, "How to Make a Multiprocessor Computer That Correctly Executes
 //!   Multiprocess Programs", 1979).
-//! - It is *causally consistent* if, for each process, there is such an order of that process's reads and of all
-//!   writes. The order must also put every write after the writes that its writer had read (Ahamad et al., "Causal
+//! - It is *causally consistent* if each process has such an order of its own, which covers that process's reads and
+//!   all writes. The order must also put every write after the writes that its writer had read (Ahamad et al., "Causal
 //!   Memory", 1995).
 //!
 //! Both checks are NP-complete in general, so the search has limits. An order may include or omit a write whose outcome
@@ -196,8 +196,8 @@ fn decide(
     }
 }
 
-/// Finds an order that explains the reads of one process, or of all processes if `process` is `None`. `sources` holds,
-/// for each step, the write that it is known to have read from.
+/// Finds an order that explains the reads of one process, or of all processes if `process` is `None`. `sources` has one
+/// entry for each step: the write that the step read from, if that is known.
 fn find_explanation(
     problem: &Problem,
     sources: &[Option<Source>],
@@ -208,7 +208,7 @@ fn find_explanation(
     budget.release_memory();
     let mut constraints = Constraints::new(problem, sources, process);
     if let Some(cycle) = constraints.derive_precedences(budget)? {
-        // An empty list means that there is a cycle, but the problem is too large to look for the shortest.
+        // An empty list means that a cycle exists, but the problem is too large to search for the shortest cycle.
         return Ok(Err(if cycle.is_empty() { Cause::NoOrder } else { Cause::Cycle(cycle) }));
     }
     let Some(order) = search::find_order(&constraints, budget)? else {

@@ -23,11 +23,11 @@ struct Prefix<'search> {
     /// For each step, the number of its predecessors that are not placed yet.
     unplaced_predecessors: Vec<u32>,
     /// The unplaced steps whose predecessors are all placed. Each entry holds the time at which the step returned, and
-    /// its index. So the search first tries the steps that returned first.
+    /// the step's index. The set is thus sorted by that time, and the search prefers the steps that returned earliest.
     ready: BTreeSet<(u32, usize)>,
     /// For each value, the number of unplaced steps that are required and must read this value.
     unplaced_reads: Vec<u32>,
-    /// For each value, the number of writes of it that are not placed yet.
+    /// For each value, the number of unplaced steps that write this value.
     unplaced_writes: Vec<u32>,
     /// The number of unplaced steps that are required. A write of unknown outcome may be optional.
     unplaced_required: usize,
@@ -131,8 +131,8 @@ impl<'search> Prefix<'search> {
             if step.writes.is_some() != are_writes || (must_explain && step.reads != Some(value)) {
                 return false;
             }
-            // A write must not overwrite a value that a read still needs, unless another write can restore the value. A
-            // compare-and-set is itself one of these reads, so it must not count against itself.
+            // A write must not overwrite a value that an unplaced read still needs, unless another write can restore
+            // the value. A compare-and-set also reads the value that it overwrites, so `own_reads` discounts that read.
             let own_reads = u32::from(must_explain && self.constraints.is_required[index]);
             !are_writes
                 || self.unplaced_reads[value] == own_reads

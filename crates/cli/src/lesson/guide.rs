@@ -25,7 +25,6 @@ pub(super) struct AnsweredQuestion<'a> {
 /// Returns the Markdown page that lists how Ringside differs from a production store.
 pub(super) fn simplifications_page() -> Result<String> {
     let rows = lesson::simplified()?;
-    // A row has a topic (`about`), Ringside's behaviour (`here`) and a production store's behaviour (`there`).
     let rows = rows.iter().map(|row| format!("| {} | {} | {} |", row.about, row.here, row.there));
     let header_lines = [
         "# What is simplified here",
@@ -90,8 +89,8 @@ pub(super) fn guide(lesson: &Lesson) -> Result<String> {
     Ok(lines.join("\n") + "\n")
 }
 
-/// Escapes a lesson's text for Markdown. A `>` between spaces, as in `R + W > N`, needs no escape, so that escape is
-/// removed again to keep the Markdown readable.
+/// Escapes a lesson's text for Markdown. `report::markdown_text` also escapes a `>` between spaces, as in `R + W > N`.
+/// That escape is unnecessary, so this function removes it to keep the Markdown readable.
 fn markdown_text(text: &str) -> String {
     report::markdown_text(text).replace(r" \> ", " > ")
 }
@@ -122,7 +121,7 @@ pub(super) fn find_correct_answers<'a>(
         scenario.time_story().with_context(lesson_name)?.context("the run has no story")?;
     let answer_question = |question: &'a Question| {
         // Each choice has a condition on the run, and is correct if that condition holds. `answer.findings` says for
-        // each choice whether its condition holds, and at what time that was decided.
+        // each choice whether its condition holds, and the virtual time at which this became known.
         let answer =
             question.ask(scenario.clone(), &timed_story).with_context(lesson_name)?.answer();
         let no_single_answer = || {

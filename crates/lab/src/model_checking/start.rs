@@ -25,7 +25,7 @@ use crate::scenario::{
 
 /// The time that a message takes, unless clock skew or gossip requires a shorter run.
 const DEFAULT_MESSAGE_DELAY: Duration = Duration::from_ms(10);
-/// A generous upper bound on the length of a shortest run, in message delays.
+/// A generous upper bound on the time that the replay of an interleaving takes, as a multiple of the message delay.
 const MAX_MESSAGE_DELAYS: u64 = 200;
 /// The maximum time, in microseconds, to wait for a slow clock to start. A clock that is behind shows zero until the
 /// virtual time exceeds its lag.
@@ -181,8 +181,8 @@ impl StartState {
         sides
     }
 
-    /// Returns the shape of one side of a partition: the sorted classes of its nodes. It uses the nodes in `side` if
-    /// `is_inside` is set, and otherwise the other nodes. Two sides with equal shapes behave alike.
+    /// Returns the shape of one side of a partition: the sorted classes of its nodes. If `is_inside` is set, these are
+    /// the nodes in `side`, and otherwise all the other nodes. Two sides with equal shapes behave alike.
     fn side_shape(&self, side: &[NodeId], is_inside: bool) -> Vec<NodeClass> {
         let members = self.ring_order.iter().filter(|node| side.contains(node) == is_inside);
         let mut shape: Vec<NodeClass> = members.map(|node| self.node_class(*node, side)).collect();
@@ -213,7 +213,8 @@ impl StartState {
         NodeClass { role, id: id_matters.then_some(node) }
     }
 
-    /// Returns the symmetry class of each node, as the index of the first node that is interchangeable with it.
+    /// Returns the symmetry class of each node. A class is identified by the index of its first node, so
+    /// interchangeable nodes get the same number.
     pub(super) fn symmetry_classes(&self) -> Vec<usize> {
         let nodes = (0..self.cluster.nodes).map(NodeId);
         let classes: Vec<_> = nodes
@@ -250,8 +251,8 @@ impl StartState {
 
     /// Returns the time that each message takes when an interleaving is replayed as an ordinary run.
     ///
-    /// The search assumes that no time passes. So the delay must be short enough that a whole replay takes less time
-    /// than the smallest skew between two clocks, and ends before gossip clears any suspicion.
+    /// The search assumes that no time passes, so the delay must be short. A whole replay must take less time than the
+    /// smallest skew between two clocks, and must end before gossip clears any suspicion.
     pub(super) fn message_delay(&self) -> Duration {
         let skews = || self.cluster.clocks.iter().map(|clock| clock.skew.0).chain([0]);
         let gaps = skews().flat_map(|one| skews().map(move |other| one.abs_diff(other)));

@@ -8,11 +8,12 @@ use serde::Serialize;
 use super::Anomalies;
 use super::metrics::{FoundAnomaly, MetricsObserver};
 
-/// The number of marks that [`MarkLog`] is sure to keep. It drops older marks once it has twice as many.
+/// The number of recent marks that [`MarkLog`] always keeps. When the log grows beyond twice this number, it drops the
+/// older marks.
 const MAX_MARKS: usize = 10_000;
 
-/// A notable event in a run. Most marks belong to a journal entry. An alert does not, because SLOs are evaluated at the
-/// end of each second of virtual time.
+/// A notable event in a run. Most marks belong to a journal entry. An SLO alert has no entry, because SLOs are
+/// evaluated outside the cluster, each time a full second of virtual time has passed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Mark {
     /// The virtual time of the event.
@@ -50,7 +51,8 @@ pub enum MarkKind {
     /// The result that made the operations on a key non-linearizable. Only some keys are checked for linearizability,
     /// and only those keys get this mark.
     NotLinearizable,
-    /// A lost update: two read-modify-writes replaced the same version, and this one was overwritten.
+    /// A lost update: two read-modify-writes replaced the same version, and the marked operation's write was
+    /// overwritten.
     Overwritten,
 }
 

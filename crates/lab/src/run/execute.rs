@@ -35,7 +35,7 @@ impl Run {
             Command::Preload { key, value } => {
                 _ = cluster.preload(&cluster.key(key), Value::new(value))?;
             }
-            // A request can have a fault that holds one of its messages back. This releases those messages.
+            // A request can have a fault that holds some of its messages back. `Deliver` releases such messages.
             Command::Deliver(receivers) => cluster.deliver_late(receivers),
             Command::HoldHints => cluster.hold_hints(),
             Command::DeliverHints => cluster.deliver_hints(),
@@ -170,7 +170,8 @@ impl Run {
         Ok(())
     }
 
-    /// Sets the network's regions. With `None`, the regions come from the preset of the legs' delays, if it has any.
+    /// Sets the network's regions. If `explicit_regions` is `None` and `self.legs` names a preset that defines regions,
+    /// the preset's regions are used.
     fn set_regions(&mut self, explicit_regions: Option<Regions>) -> Result<(), CommandError> {
         let regions = legs::effective_regions(self.legs.as_ref(), explicit_regions);
         self.check_regions_match_centres(regions)?;
@@ -186,7 +187,6 @@ impl Run {
         let region_count = regions.map_or(1, |regions| regions.count);
         match centre_count {
             Some(centre_count) if region_count > 1 && usize::from(region_count) != centre_count => {
-                // This error tells the user that the regions must be the same as the data centres.
                 Err(CommandError::RegionCountMismatch(centre_count))
             }
             _ => Ok(()),

@@ -64,7 +64,8 @@ impl Scenario {
         }
         check_settings(&self.store).map_err(|error| error.within("store"))?;
         self.network.check(self.cluster.nodes).map_err(|error| error.within("network"))?;
-        // The legs are separate delays for the messages of writes and reads. A preset of legs may define regions.
+        // `legs` gives separate delays for the messages of writes and of reads. It may name a preset, and some presets
+        // define their own regions.
         let regions = legs::effective_regions(self.network.legs.as_ref(), self.network.regions);
         self.cluster.check_placement(regions).map_err(|error| error.within("cluster"))?;
         self.workload.check().map_err(|error| error.within("load"))?;

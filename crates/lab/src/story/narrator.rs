@@ -14,7 +14,7 @@ use crate::story::pace::{Attention, Stretch, TimeConverter};
 const READING_BASE_MS: f64 = 1_200.0;
 /// The additional reading time for each word of a caption, in milliseconds.
 const READING_MS_PER_WORD: f64 = 240.0;
-/// The real time in which the run fast-forwards over the gap between two steps' operations, in milliseconds.
+/// The real time that it takes to fast-forward from one step's operation to the next step's, in milliseconds.
 const GAP_MS: f64 = 1_200.0;
 /// The maximum real time between two calls of [`Narrator::cue`] in [`TimedStory::rehearse`], in milliseconds.
 const TICK_MS: f64 = 50.0;
@@ -116,7 +116,8 @@ impl Narrator {
         {
             return Cue::Run(stretch.ending_by(next_step.follow_from));
         }
-        // Fast-forward to the next step's operation. If the step sets `over`, that is the real time for the gap.
+        // Fast-forward over the gap to the next step's operation. This takes `GAP_MS` of real time, unless the step
+        // gives another duration in its `over` field.
         let gap_start = *self.gap_start.get_or_insert(now);
         let gap_ms = next_step.step.over.map_or(GAP_MS, |duration| duration.as_ms().max(1.0));
         let us_per_ms = next_step.follow_from.since(gap_start).as_us().max(1) as f64 / gap_ms;
@@ -146,8 +147,8 @@ fn pace_after_step(last_step: &TimedStep, is_caption_read: bool, lab: &Lab) -> O
         }
         None => {
             let stretch = lab.pace(Attention::Messages);
-            // `skips` means that no message is moving. Pause in that case, instead of skipping ahead during the
-            // caption.
+            // `stretch.skips` is set if no message is moving. Pause in that case, instead of skipping ahead while the
+            // user reads the caption.
             Some(if stretch.skips { Stretch::paused(lab.now()) } else { stretch })
         }
     }

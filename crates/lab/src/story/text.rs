@@ -200,9 +200,8 @@ impl Invariant {
     pub fn violation_trigger(self) -> Option<Moment> {
         let any_operation = OperationFilter::default();
         match self {
-            // Despite its name, `LostWrite` fires when an acknowledged write is lost.
             Self::Durable => Some(Moment::LostWrite(any_operation)),
-            // `Overlap` says that read and write quorums overlap, so that no read is stale.
+            // The invariant `Overlap` states that read and write quorums overlap, so a stale read violates it.
             Self::Overlap => Some(Moment::StaleRead(any_operation)),
             Self::ReadYourWrites => Some(Moment::MissedWrite(any_operation)),
             Self::MonotonicReads => Some(Moment::BackwardRead(any_operation)),

@@ -1,7 +1,8 @@
 //! Converts a file's latencies into the input of a prediction, given where and how they were measured.
 //!
-//! A prediction needs the four one-way delays, or legs: W, A, R and S. Most files have only the times of whole round
-//! trips, which can be divided into legs in several ways. Each way gives one [`Model`].
+//! A prediction needs four one-way delays, called legs: a write (W), its acknowledgement (A), a read (R) and its answer
+//! (S). Most files have only the times of whole round trips, which can be divided into legs in several ways. Each way
+//! gives one [`Model`].
 
 use ringside_lab::format::percent;
 use ringside_language::text;
@@ -254,8 +255,8 @@ fn sum_of_kind(
         [] => Ok(None),
         [only] => Ok(Some(only.distribution.clone())),
         _ => {
-            // The user must choose a series if the kind is unknown, because the series may be unrelated. The same holds
-            // if `sum` returns `None`, which means that a series has only percentiles and no counts.
+            // The user must choose one series in two cases. If the kind is unknown, the series may be unrelated. If
+            // `Distribution::sum` returns `None`, a series has only percentiles and no counts, so it cannot be merged.
             let sum = Distribution::sum(matching.iter().map(|series| &series.distribution))
                 .filter(|_| kind != SeriesKind::Unknown);
             sum.map(Some)

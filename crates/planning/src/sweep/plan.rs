@@ -1,8 +1,9 @@
 //! Plans of sweeps, which are checked before anything runs.
 //!
 //! A sweep runs one scenario with many settings and seeds. A *combination* is one value for each varied field of the
-//! scenario, and the *grid* is all combinations. A combination is *impossible* if it makes the scenario invalid, as R >
-//! N does. Each possible combination is a *row* of the results. A *cell* is one run: a combination with one seed.
+//! scenario, and the *grid* is all combinations. A combination is *impossible* if it makes the scenario invalid, for
+//! example because R exceeds N. Each possible combination is a *row* of the results. A *cell* is one run: a combination
+//! with one seed.
 //!
 //! The cells can be divided into *shards* that run separately. A *shard file* has a header line with the plan, followed
 //! by a line for each finished cell.
@@ -59,8 +60,9 @@ pub struct Sweep {
     skipped: Vec<ImpossibleCombination>,
 }
 
-/// The header line of a shard file. It records every input that the runs depend on, mostly as in [`SweepPlan`]. If
-/// another version of the program continues the file, that version adds its own header before its cells.
+/// The header line of a shard file. It records every input that the runs depend on, and most of its fields mirror
+/// [`SweepPlan`]. If another version of the program continues the file, that version adds its own header before its
+/// cells.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct SweepHeader {
@@ -222,8 +224,8 @@ impl Sweep {
         Ok(sweep)
     }
 
-    /// Whether a line of a shard file is a header. The cells after a header were run by the program version that it
-    /// names.
+    /// Whether a line of a shard file is a header. Each header names the version of the program that ran the cells
+    /// below that header.
     pub fn is_header(line: &str) -> bool {
         line.starts_with(HEADER_PREFIX)
     }
@@ -391,8 +393,8 @@ impl Sweep {
     }
 
     /// Whether a cell also computes the PBS prediction for its row. The prediction does not depend on the seed, so only
-    /// one cell in each row computes it. That is the first cell in the first row, the second cell in the second row,
-    /// and so on cyclically, which spreads the work over the shards.
+    /// one cell in each row computes it. To spread this work over the shards, the choice rotates: row 0 uses its first
+    /// seed, row 1 its second seed, and so on.
     pub(super) fn has_prediction(&self, cell: u64) -> bool {
         let seeds = u64::from(self.header.seeds);
         cell % seeds == (cell / seeds) % seeds

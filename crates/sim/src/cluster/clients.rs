@@ -4,7 +4,8 @@
 //! client for each *person*, such as Ann in a typed example. A person can have a hidden node of their own, which
 //! coordinates their requests and stores no keys.
 //!
-//! For each key, a client's *session* holds its *context*: the writes that it has seen, which its next write replaces.
+//! A client's *session* holds a *context* for each key: the writes that the client has seen, and that its next write
+//! replaces.
 //! An *update* is an operation on a counter or a set. A [`Handling`] scripts the fate of one request's messages, such
 //! as "lost to C".
 
@@ -127,7 +128,7 @@ impl Cluster {
     }
 
     /// Returns the first running replica that the request `id` can reach from a person's own node without being lost or
-    /// held back. An update goes straight to that replica, because only a replica can apply it.
+    /// held back. A person's update goes straight to that replica, because only a replica can apply an update.
     fn reachable_replica(&self, id: RequestId, own_node: NodeId, key: &Key) -> Option<NodeId> {
         let handling = self.handlings.get(&id);
         self.preference_list(key).into_iter().find(|replica| {
@@ -197,9 +198,9 @@ impl Cluster {
         self.clients.is_writing(client, key)
     }
 
-    /// Tells one of the user's clients about the writes to `key` that the user's other clients have seen, except for
-    /// writes that they saw while a cut link separated them from this client. The client that is told is the client at
-    /// the node `through`, or [`ClientId::USER`] if `through` is `None`.
+    /// Informs the client at the node `through`, or [`ClientId::USER`] if `through` is `None`. That client learns of
+    /// the writes to `key` that the user's other clients have seen. It does not learn of a write that another client
+    /// saw while a cut link separated the two clients.
     ///
     /// This lets one user write through several nodes without creating siblings. Versions then conflict only if they
     /// were written at the same time or on two sides of a partition.
@@ -231,7 +232,7 @@ impl Cluster {
         }
     }
 
-    /// Adds the writes that were offered to a client to its session, and tells the observers.
+    /// Updates a client's session with the writes to `key` that the client has been offered, and tells the observers.
     fn inform_client(&mut self, client: ClientId, key: &Key) {
         if let Some(shared) = self.clients.inform(client, key) {
             let writes = Box::new(shared);
@@ -239,8 +240,9 @@ impl Cluster {
         }
     }
 
-    /// Offers the writes that the client `from` has seen to the clients at nodes and to [`ClientId::USER`], if it can
-    /// reach them. An offered write enters a client's session only at the next [`Cluster::inform`].
+    /// Offers the writes in `seen` to every client that the client `from` can reach. The possible receivers are the
+    /// clients at nodes and [`ClientId::USER`]. An offered write enters a client's session only at the next
+    /// [`Cluster::inform`].
     fn share_writes(&mut self, from: ClientId, key: &Key, seen: &Context) {
         let clients: Vec<ClientId> = self.ids().map(ClientId::at).chain([ClientId::USER]).collect();
         for to in clients {
@@ -276,8 +278,8 @@ impl Cluster {
         self.set_workload(workload)
     }
 
-    /// Replaces the workload without writing a journal entry. The new epoch invalidates the arrival that is already
-    /// queued.
+    /// Replaces the workload without writing a journal entry. This increments `workload_epoch`, so that the previous
+    /// workload's next operation, which is already queued, will be ignored.
     pub(super) fn start_workload(
         &mut self,
         workload: Option<Workload>,
@@ -450,7 +452,7 @@ impl Cluster {
             let first = seed.draws().below(candidates.len() as u64) as usize;
             candidates.rotate_left(first);
         }
-        // Move the replica that answered this client's last read first to the front.
+        // Move to the front the replica that was fastest to answer this client's last read.
         if self.coordinator_choice == CoordinatorChoice::Fastest
             && let Some(fastest) = self.clients.fastest_replica(ClientId::of(id), key)
             && let Some(index) = candidates.iter().position(|&node| node == fastest)

@@ -72,14 +72,14 @@ enum QueuedEvent {
     Arrival { epoch: u64 },
     /// A client's operation exceeds its timeout.
     ClientDeadline,
-    /// A node has spent the service time of a message, and now handles it. `turn` identifies that period of service, so
-    /// that the event is ignored if the node was stopped or paused in the meantime.
+    /// A node has spent the time that it needs to process a message, and now handles the message. `turn` identifies
+    /// that period of work, so that the event can be ignored if the node was stopped or paused in the meantime.
     Served { node: NodeId, turn: u64 },
     /// The next step of the swizzle with this ID is due. A swizzle isolates nodes one after another, and reconnects
     /// them in another order.
     Swizzle(u64),
-    /// A random fault begins. It is skipped if the rate of random faults was set again since, which starts a new
-    /// `epoch`.
+    /// A random fault begins. Each change of the rate of random faults starts a new epoch, and the event is skipped if
+    /// `epoch` is no longer the current one.
     FaultStart { epoch: u64 },
     /// The random fault with this number ends.
     FaultEnd(u64),
@@ -323,8 +323,8 @@ impl Cluster {
         self.packets().map(Packet::in_flight)
     }
 
-    /// Like [`Cluster::in_flight`], with each message's contents and key. For an anti-entropy message that carries
-    /// many keys, only `key_of_interest` is reported.
+    /// Like [`Cluster::in_flight`], with each message's contents and key. An anti-entropy message can carry many keys.
+    /// For such a message, the result describes only `key_of_interest`.
     pub fn in_flight_with_contents(
         &self,
         key_of_interest: Option<&Key>,
@@ -343,8 +343,8 @@ impl Cluster {
         queued.chain(self.held_messages.values()).map(|packet| -> &Packet { packet })
     }
 
-    /// Returns the earliest deadline of an operation, with the coordinator or the client whose deadline it is. Returns
-    /// `None` if the operation has ended.
+    /// Returns the earliest deadline of an operation, and the endpoint that has this deadline: the coordinator or the
+    /// client. Returns `None` if the operation has ended.
     pub fn deadline(&self, request: RequestId) -> Option<(Endpoint, Instant)> {
         let client = (Endpoint::Client(ClientId::of(request)), self.clients.deadline(request)?);
         // The timeouts of a paused node do not fire until it resumes, so leave paused nodes out.
@@ -386,7 +386,8 @@ impl Cluster {
         }
     }
 
-    /// If the node is running, passes it and the current time to `call`, and then carries out the node's outputs.
+    /// If the node is running, calls `call` with the node and the current time, and then carries out the node's
+    /// outputs.
     fn call_node(&mut self, id: NodeId, call: impl FnOnce(&mut Node, Instant)) {
         let State::Up(node) = &mut self.hosts[id].state else { return };
         call(node, self.now);

@@ -57,9 +57,10 @@ impl Packet {
 
     /// Delays the message's arrival by `by`.
     ///
-    /// The app draws a message at the fraction of the time from `sent` to `arrives` that has passed. To keep the
-    /// message from jumping back, this also moves `sent` earlier so that the fraction stays the same. `sent` cannot
-    /// precede the start of the run, so a small jump may remain.
+    /// The app draws a message along its link, in proportion to how much of the time from `sent` to `arrives` has
+    /// passed. A later arrival would make the message jump back. To prevent that, this method also moves `sent`
+    /// earlier, so that the proportion stays the same. `sent` cannot precede the start of the run, so a small jump may
+    /// remain.
     pub(super) fn delay(&mut self, now: Instant, by: Duration) {
         let reference_time = self.held_since.unwrap_or(now);
         let elapsed = reference_time.since(self.sent);

@@ -45,8 +45,8 @@ impl SeenValue {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct SeenVersion<W> {
     pub(super) write: W,
-    /// The number of writes to the key that had been acknowledged when the read returned. It is used in place of the
-    /// write's number if the write is unacknowledged or forgotten.
+    /// The number of writes to the key that had been acknowledged when the read returned. If `write` is unacknowledged
+    /// or forgotten, it has no number in the history, and this count serves as an estimate.
     pub(super) acknowledged_count: u64,
     /// The start time of the latest read that returned the version.
     pub(super) began: u64,
@@ -90,8 +90,8 @@ impl<S: StoreModel> Clone for SessionState<S> {
 /// The maximum number of a client's own writes whose order is tracked.
 const OWN_WRITES_MAX: usize = 8;
 
-/// The latest acknowledged writes of a client. If writes overlapped, any of them may be the last, but the client's
-/// reads must agree on which.
+/// The latest acknowledged writes of a client. If writes overlapped, any of them may have taken effect last, but all of
+/// the client's reads must agree on which write that was.
 #[derive(Clone, Debug)]
 pub(super) struct OwnWrites<W>(SmallVec<[OrderedWrite<W>; 1]>);
 
@@ -126,18 +126,20 @@ impl<W: Copy + PartialEq> OwnWrites<W> {
         });
     }
 
-    /// Records that a read returned only this write, and returns whether the read is a violation because earlier reads
-    /// contradict it. `read_sequence` is the sequence number of the read's invocation. A read without a value is never
-    /// a violation, because its client cannot tell which delete it has found.
+    /// Records that a read returned `write` and nothing else. Returns whether the read is a violation, which it is if
+    /// earlier reads contradict it. `read_sequence` is the sequence number of the read's invocation. A read without a
+    /// value is never a violation, because its client cannot tell which delete the read has found.
     ///
     /// Suppose that writes A and B overlapped, so that either may be the last. If reads after both acknowledgements
-    /// return A, A, A and B, then only the read of B is a violation. In general, the violations are limited to the
-    /// number of reads of the write that was read less often.
+    /// return A, A, A and B, then only the read of B is a violation. In general, if A is read `a` times and B is read
+    /// `b` times, at most `min(a, b)` of these reads count as violations.
     pub(super) fn record_read(&mut self, write: W, read_sequence: u64, has_value: bool) -> bool {
         let Some(index) = self.0.iter().position(|own| own.write == write) else { return false };
         let returned = self.0[index];
-        // `other` appears newer than `returned` if it was acknowledged before this read began, and a read that began
-        // after the acknowledgement of `returned` has returned `other`.
+        // `other` appears newer than `returned` if three things hold:
+        // - `other` may have taken effect after `returned`.
+        // - `other` was acknowledged before this read began.
+        // - Some read began after `returned` was acknowledged, and found `other`.
         let is_newer = |other: &OrderedWrite<W>| {
             let may_be_last =
                 other.write != write && other.acknowledged_sequence > returned.invoked_sequence;
@@ -179,8 +181,8 @@ pub(super) struct ReadAnswer<'a, S: StoreModel> {
     forgotten_up_to: u64,
     /// The time at which the read began.
     start: u64,
-    /// The first time at which each version in the answer had reached some client. An operation that began before this
-    /// time may have taken effect before these versions, so lacking its version is not a violation.
+    /// The earliest time by which every version in the answer had reached some client. A write that began before this
+    /// time may have taken effect before these versions, so the answer may lack that write without a violation.
     known_at: u64,
 }
 
@@ -236,9 +238,9 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
             .seen_versions
             .iter()
             .filter(|seen_versions| has_value || seen_versions.had_value());
-        // A version is newer than the answer if the answer was known before the version was read, or before its write
-        // was invoked. The second test uses `>=`, because a read-modify-write invokes its write at the very instant at
-        // which its read returns.
+        // A seen version is newer than the answer if the answer was already known when the client began to read that
+        // version, or when that version's write was invoked. The second test uses `>=`, because a read-modify-write
+        // invokes its write at the very instant at which its read returns.
         let is_newer_than_answer = |seen: &SeenVersion<S::Write>| {
             self.known_at < seen.began
                 || has_value
@@ -249,9 +251,9 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
             || self.returns_superseded(state)
     }
 
-    /// Whether the client has already seen every value in the answer go away. That is, the client read the value, and a
-    /// later read returned other values or found the value expired. (A node whose clock is behind can still return an
-    /// expired value.)
+    /// Whether every value in the answer is one that the client knows to be outdated: the client has read the value,
+    /// and a later read returned other values or found the value expired. (A node whose clock is behind can still
+    /// return an expired value.)
     fn returns_superseded(&self, state: &SessionState<S>) -> bool {
         let is_superseded = |write| {
             let mut same_write =
@@ -264,11 +266,11 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
         S::has_value(self.versions) && S::writes(self.versions).all(is_superseded)
     }
 
-    /// Whether the answer violates read-your-writes, because it was already known before its client's latest write
-    /// began.
+    /// Whether the answer violates read-your-writes. It does if its versions were already known before the client's
+    /// latest write began, because they are then older than that write.
     pub(super) fn missed_own(&self, state: &SessionState<S>) -> bool {
-        // `begun` returns `began`, except that time 0 becomes 1 for an answer without a value, because a key's initial
-        // empty state precedes all writes.
+        // `adjusted_start` normally returns `began` unchanged. For an answer without a value, it turns time 0 into 1,
+        // so that the key's initial empty state counts as older even than a write at time 0.
         state.last_write_began.is_some_and(|began| self.known_at < begun::<S>(self.versions, began))
     }
 }
@@ -306,9 +308,10 @@ impl<S: StoreModel> SessionState<S> {
             };
             S::writes(answer.versions).map(|write| new_version(write, value(write))).collect()
         };
-        // Update the versions that the answer includes. A nonempty answer replaces them, so they are removed. An empty
-        // answer only shows that their values are gone, so they stay and are marked as `Gone`. But if the history has
-        // forgotten writes, that order is uncertain, so the versions with values are removed instead.
+        // Update the seen versions that the answer includes. A nonempty answer replaces these versions, so they are
+        // removed. An empty answer only shows that their values are gone, so the versions stay and are marked as
+        // `Gone`. But if the history has forgotten writes, it is uncertain whether the empty answer is really newer. In
+        // that case, the versions that have a value are removed instead of marked.
         let has_full_history = answer.history.forgotten_count() == 0;
         if answer.vanished_up_to.is_some() && !has_full_history {
             self.seen_versions.retain(|seen| !answer.includes(seen) || !seen.had_value());
@@ -344,7 +347,7 @@ pub(super) struct SessionTable<S: StoreModel> {
     limit: usize,
     /// The slot that is considered next for eviction.
     next_candidate: usize,
-    /// The number of reads that went back and of reads that missed their client's own writes, by client.
+    /// For each client, two counts: the reads that went back, and the reads that missed the client's own write.
     violations: BTreeMap<S::Client, [u64; 2]>,
 }
 

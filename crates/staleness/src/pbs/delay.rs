@@ -7,8 +7,9 @@ use serde::{Deserialize, Serialize};
 
 /// The maximum delay, 1,000 days in milliseconds. A longer parameter is invalid, and a longer draw is clamped.
 ///
-/// The limit exists because the difference of two infinite delays is NaN. It does not affect the statistics: even in
-/// the paper's heavy-tailed fit for spinning disks (LNKD-DISK), only one write in 10^16 would take longer.
+/// Without a limit, a draw could be infinite, and the difference of two infinite delays is NaN. The limit does not
+/// affect the statistics: even in the paper's heavy-tailed fit for spinning disks (LNKD-DISK), only one write in 10^16
+/// would take longer.
 pub(super) const LONGEST_MS: f64 = 86_400e6;
 
 /// The maximum depth of nested mixtures, which is the same as for a [`Latency`].

@@ -1,8 +1,9 @@
 //! A Monte Carlo prediction of staleness, which runs trials in batches and accumulates their results.
 //!
-//! A *trial* simulates one write and one read after it, with random message delays. Its *threshold* is the time after
-//! the write's acknowledgement from which the read would be fresh. The caller chooses some *times* after the
-//! acknowledgement. The probability of a fresh read at such a time is the share of thresholds that do not exceed it.
+//! A *trial* simulates one write and one read after it, with random message delays. The trial's *threshold* is how long
+//! the read must wait after the write's acknowledgement in order to be fresh. The caller chooses some *times*, which
+//! are also measured from the acknowledgement. The probability of a fresh read at time `t` is the share of trials whose
+//! threshold is at most `t`.
 
 use std::ops::Range;
 
@@ -100,8 +101,8 @@ impl Times {
                 let times =
                     self.ascending_ms[first..].iter().zip(&mut self.counts_in_bucket[first..]);
                 let in_bucket = times.take_while(|(ms, _)| bucket(**ms) == bucket_index);
-                // The histogram counts thresholds of zero separately, so they must not count here. Adding 0 for them
-                // avoids an unpredictable branch.
+                // The histogram counts thresholds of zero separately, so they must not count here. The code adds 0 for
+                // such a threshold instead of skipping it, to avoid an unpredictable branch.
                 let count = u32::from(threshold_ms > 0.0);
                 in_bucket.for_each(|(_, total)| *total += count);
             }

@@ -2,7 +2,8 @@
 //! and the delays.
 //!
 //! A prediction simulates a write and one read after it. The WARS model is named after the four message delays to and
-//! from each replica, its *legs*: the write (W), its acknowledgement (A), the read (R) and its answer (S).
+//! from each replica, its *legs*: the write (W), its acknowledgement (A), the read (R) and its answer (S). In the rest
+//! of this file, a capital R or W is the size of a quorum, and not a leg.
 //!
 //! A *region* is a data centre. A [`Layout`](super::Layout) lists the region of each node, in ring order starting from
 //! a key, so its first N nodes are the key's replicas. Layouts are optional.
@@ -31,7 +32,7 @@ pub enum ReadsTo {
 /// The nodes from which the coordinators of a write and a read are drawn.
 ///
 /// A coordinator that is a replica needs no message to ask itself, so its own legs take no time. If each replica is in
-/// a different region, such a coordinator has no other replica in its region.
+/// a different region, all the other replicas are remote from such a coordinator.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Coordinator {
@@ -168,8 +169,8 @@ impl Wars {
     /// the read after it use the same coordinator.
     ///
     /// This also makes the requests that a read sends to its replicas arrive in the order in which they were sent, as
-    /// on real connections. The model does not do this for writes, because their measured delays already include the
-    /// effect.
+    /// on real connections. The model imposes no such order on writes, because their measured delays already
+    /// include the wait for earlier messages.
     #[must_use]
     pub const fn with_cluster(mut self, nodes: u16, through: Through) -> Self {
         self.coordinator = Coordinator::Any { nodes };
@@ -260,7 +261,7 @@ impl Wars {
         !matches!(self.needed(), [Needed::Any(_), Needed::Any(_)])
     }
 
-    /// The delays of the four legs, with the extra delay between regions and the layouts.
+    /// The delays of the four legs. [`Legs`] also holds the layouts, and the extra delay between regions.
     pub const fn legs(&self) -> &Legs {
         &self.legs
     }

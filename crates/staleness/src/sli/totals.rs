@@ -2,7 +2,8 @@
 //!
 //! The input comes from the oracle, which observes the run: *findings* are events such as a stale read, and *gauges*
 //! are current values such as the number of hints. A write has *converged* when all its replicas have it. The *backlog*
-//! (`debt` in the gauges and reports) is the number of pairs of key and replica that need a repair.
+//! (`debt` in the gauges and reports) is the number of pairs of key and replica that need a repair. In the findings and
+//! reports, a pair is *accrued* when it enters the backlog, and *paid* when it is repaired.
 
 use std::collections::VecDeque;
 
@@ -26,8 +27,9 @@ const REPLICA_LAG_BUCKETS: usize = 8;
 /// Counts and histograms of the whole run.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Totals {
-    /// The counts that can be summed over runs. Its fields for gauges are unused here, and `tallies()` fills them in.
-    /// Its histograms of age, lag and convergence exclude zeros, which the next three fields count.
+    /// The counts that can be summed over runs. The gauge fields are left empty here, and only the result of
+    /// `tallies()` has them filled in. The histograms of age, lag and convergence exclude zeros. The fields `ages`,
+    /// `lags` and `convergence` below count those zeros.
     tallies: Tallies,
     ages: ZerosAndMax,
     lags: ZerosAndMax,
@@ -52,8 +54,8 @@ pub(super) struct Totals {
 }
 
 /// The number of zeros and the exact maximum, which accompany a histogram of the nonzero values. Most values are zero,
-/// so a plain counter for them is faster. The histogram rounds to three significant digits, so it lacks the exact
-/// maximum.
+/// and a plain counter is faster for them than the histogram. The maximum is kept here because the histogram rounds to
+/// three significant digits.
 #[derive(Clone, Copy, Debug, Default)]
 struct ZerosAndMax {
     zeros: u64,
@@ -154,8 +156,8 @@ impl Totals {
         self.peak_hints = self.peak_hints.max(hints);
     }
 
-    /// Records the backlog changes of a second that has ended. `idle_s` is the number of seconds without findings that
-    /// followed it.
+    /// Records the backlog changes of a second of virtual time that has ended. `idle_s` is the number of seconds
+    /// without findings that followed that second.
     pub(super) fn close_second(&mut self, second: &Tally, idle_s: u64, gauges: Gauges) {
         self.update_peaks(gauges.debt, gauges.hints);
         self.recent_backlog_changes.push_back((second.accrued, second.paid));

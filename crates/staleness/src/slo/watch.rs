@@ -1,8 +1,8 @@
 //! The evaluation of an SLO over a sliding window.
 //!
-//! Each target of the SLO limits one *indicator*, such as the share of stale reads. It has two alert rules: rule 0
-//! warns, and rule 1 pages the operator. The input is *findings*, which an observer of the run reports for each read
-//! and write. An acknowledged write is *pending* until all its replicas have it.
+//! Each target of the SLO limits one *indicator*, such as the share of stale reads. A target has two alert rules: rule
+//! 0 warns, and rule 1 pages the operator. The input consists of *findings*, which an observer of the run reports for
+//! each read and write. An acknowledged write is *pending* until all its replicas have it.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -101,7 +101,8 @@ struct TargetTrack {
 }
 
 impl SloWatch {
-    /// Creates a watch that begins at time zero, with all durations divided by `compression`.
+    /// Creates a watch that begins at time zero. The SLO's window and the durations of its rules are divided by
+    /// `compression`, so that a short run can exercise an SLO that is meant for hours.
     pub(crate) fn new(slo: &Slo, compression: f64) -> Self {
         let timing = slo.parts(compression);
         let target_count = slo.objectives.len();
@@ -123,7 +124,7 @@ impl SloWatch {
         tracks.for_each(|(track, counts)| track.meter.count(finding, counts));
     }
 
-    /// Adds the counts of a second to the open part.
+    /// Adds the counts of one second of virtual time to the open part.
     pub(crate) fn add(&mut self, counts: &[TargetCounts], ages: &Bins, convergence: &Bins) {
         self.open_part.add(counts, ages, convergence);
     }
@@ -151,7 +152,8 @@ impl SloWatch {
             && let Some(expired) = self.parts.pop_front()
         {
             self.window.subtract(&expired);
-            // A histogram cannot update its maximum in a subtraction, so recompute it from the remaining parts.
+            // Subtracting from a histogram cannot update its maximum, so recompute the maximum from the remaining
+            // parts.
             let max_delay_us = |bins: fn(&WindowPart) -> &Bins| {
                 self.parts.iter().map(|part| bins(part).max_us()).max().unwrap_or(0)
             };
@@ -177,7 +179,8 @@ impl SloWatch {
     }
 
     /// Whether closing further empty parts would leave every alert as it is, so that these parts can be skipped. This
-    /// requires a full window of empty parts, and every target to be either quiet or stuck, as defined below.
+    /// requires a full window of empty parts. In addition, each target must be *quiet*, with no events and no part
+    /// above a limit, or *stuck*, with pending writes that keep all its rules broken.
     fn is_steady(&self, pending_count: u64) -> bool {
         let part_count = self.timing.count;
         let is_full = self.parts.len() as u64 == part_count;
@@ -259,14 +262,14 @@ impl TargetTrack {
         self.record_part([latest_span.is_above(0), latest_span.is_above(1)], timing.count);
         self.value = window_span.value();
         self.counts = window_span.counts();
-        // With very few events, a single bad one would raise an alert, so an `AtOnce` rule on the stale read rate waits
-        // for a minimum number of reads.
+        // With very few events, a single bad event would raise an alert. So an `AtOnce` rule on the share of stale
+        // reads waits for a minimum number of reads.
         let has_enough_events = self.counts.events >= self.meter.indicator.events_min();
         let mut state = Severity::Fine;
         let rules =
             [(self.slo_target.warning, Severity::Warning), (self.slo_target.page, Severity::Page)];
         for (index, (rule, severity)) in rules.into_iter().enumerate() {
-            // `are_enough` is whether this many parts cover the duration that the rule requires.
+            // `are_enough` returns whether the given number of parts covers the duration that the rule requires.
             let is_broken = match rule.lasting {
                 Lasting::AtOnce => has_enough_events && window_span.is_above(index),
                 Lasting::Within { .. } => {

@@ -3,7 +3,8 @@
 //! The first lines of an example are its setup, such as `nodes A B C` or `x = v0`. The remaining lines are its actions,
 //! such as `Ann reads x`. The `Cast` holds the names of the example's nodes, people and keys.
 //!
-//! The type `Token` is a word of a line. A node's position on the ring is called a ring token here.
+//! The type `Token` is a word of a line. To avoid confusion, a node's position on the ring is always called a *ring
+//! token* in this file.
 
 use ringside_lab::crdt::{DataType, TypeError, Update};
 use ringside_lab::format::{Reason, capitalised, shortened};
@@ -348,7 +349,8 @@ impl RingLayout {
             at: (0..ring_size).step_by(NODE_SPACING as usize).collect(),
         };
         while ring_tokens.at.len() < cast.names.nodes.len() {
-            // Compare the arcs by length, and then by `end - 1`, so that the arc that ends at position 0 counts as the last.
+            // Compare the arcs by length, and then by `end - 1` modulo the ring's size. Subtracting 1 makes the arc
+            // that ends at position 0 sort last.
             let arcs = ring_tokens.at.iter().map(|end| {
                 (
                     arc_before(&ring_tokens.at, ring_size, *end),
@@ -425,7 +427,8 @@ impl RingLayout {
             let all_names = Token { end: names[names.len() - 1].end, ..names[0].clone() };
             return Err(line.error_with_fix(&all_names, text!("With one token for each node, the replicas of a key are neighbours on the ring."), &neighbours.join(" ")));
         }
-        // No position gives the key these replicas. With `on`, each replica gets an extra ring token right after the key.
+        // No position gives the key these replicas, so list them in the field `on`. The scenario then gives each
+        // replica an extra ring token right after the key.
         Ok(DeclaredKey { key, on: replicas, ..DeclaredKey::default() })
     }
 }

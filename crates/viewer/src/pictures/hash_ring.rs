@@ -239,8 +239,8 @@ fn draw_nodes(
             }
         }
     }
-    // Draw the clients. A seat is the position of one client: a single one normally, and Ann and Ben during a
-    // partition.
+    // Draw the clients. A seat is the position of one client. Normally there is one seat. During a partition there are
+    // two, for Ann and Ben.
     let seats = ring.arrangement.seats.iter().zip(Person::PLAYED);
     for (seat, person) in seats.filter(|_| frame.handover.is_none()) {
         let at = ring.to_scene(seat.centre);
@@ -257,15 +257,15 @@ fn draw_nodes(
                 Text::note(ring.to_scene(spot.centre).moved(0.0, side * distance), &note)
             };
             let inwards = if spot.centre.y < 0.0 { 1.0 } else { -1.0 };
-            // Put the note above or below the node: towards the ring's centre if there is room, and otherwise away from
-            // it.
+            // Put the note above or below the node. Try the side that faces the ring's centre first, and then the other
+            // side.
             _ = scene.try_text(note_at(inwards)) || scene.try_text(note_at(-inwards));
         }
     }
 }
 
-/// Returns the note beside a node. It says "down" for a crashed node, and otherwise names the node's rack. Without
-/// racks and with N = 1, it gives the node's share of the ring.
+/// Returns the note beside a node. The note says "down" for a crashed node, and otherwise names the node's rack. If
+/// there are no racks and N = 1, the note gives the node's share of the ring.
 fn node_note(node: &NodeFrame, frame: &HashRingFrame, snapshot: &Snapshot) -> Option<String> {
     match node.rack {
         _ if !node.up => Some(text!("down" in "on the ring").to_owned()),
@@ -331,7 +331,7 @@ fn draw_walk(scene: &mut Scene, frame: &HashRingFrame, key: &KeyFrame, band: Ran
 /// Draws the share of the ring that moves, the number of keys that have arrived, and each range's previous owner.
 fn draw_handover(scene: &mut Scene, frame: &HashRingFrame, handover: &Handover, band: RangeBand) {
     let Size { width, height } = scene.size;
-    // The third element is the side on which the figure is drawn: 0 for left, and 1 for right.
+    // Each figure is a share, its label, and the side on which it is drawn: 0 for left, and 1 for right.
     let figures = [
         (handover.share(), text!("move on this ring"), 0.0),
         (handover.modulo_share, text!("with hash mod N"), 1.0),
@@ -348,7 +348,6 @@ fn draw_handover(scene: &mut Scene, frame: &HashRingFrame, handover: &Handover, 
         scene.text(Text::new(TextStyle::Huge, at, figure));
         scene.text(Text::note(at.moved(0.0, 30.0), label));
     }
-    // `taken` is the number of keys that the joining node has to fetch.
     if let Some(join) = frame.join.filter(|join| join.taken > 0) {
         let label = text!("{arrived} of {taken} keys", arrived = join.arrived, taken = join.taken);
         scene.describe(&format!("{}: {label}.", join.node));

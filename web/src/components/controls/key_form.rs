@@ -20,11 +20,11 @@ pub(crate) struct KeyFormProps {
     pub(crate) node_count: usize,
     /// The current values of the form's fields.
     pub(crate) form: RequestForm,
-    /// Selecting an operation also selects its key. If that changed the selected key, this is the key from before, and
-    /// a button offers to go back to it.
+    /// The key that was selected before the user selected an operation on a different key. (Selecting an operation also
+    /// selects its key.) A button offers to go back to this key.
     pub(crate) previous_key: Option<String>,
-    /// The client that will send the next write, with the versions of the key that it has read. The write replaces
-    /// those versions.
+    /// The client that will send the next write, and the versions of the key that this client has read. The write
+    /// replaces those versions.
     #[prop_or_default]
     pub(crate) reader: Option<ClientReads>,
     /// The store's default expiry time, or `None` if values never expire by default.
@@ -82,7 +82,7 @@ pub(crate) fn KeyForm(props: &KeyFormProps) -> Html {
                 // `mark` shows the coloured shape that represents this value in the views.
                 <TextField label={text!("Value")} mark=true text={value.clone()} max_length={MAX_VALUE_LENGTH}
                     placeholder={text!("empty")} on_text={on_text_input(&runtime, FormMessage::SetValue)} />
-                // Counters and sets have a data type, and the form offers no expiry time for them.
+                // `data_type` is set only for counters and sets. The form offers no expiry time for such keys.
                 if props.form.data_type.is_none() {
                     { expiry_select(&runtime, props) }
                 }

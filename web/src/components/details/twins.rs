@@ -1,6 +1,6 @@
 //! The details panel of the Twins view, which compares the shown run with a second run, its *twin*. The twin differs in
-//! one setting, or is another branch of the timeline. The panel has selectors for the twin, the first operation whose
-//! results differ, and the metrics of both runs.
+//! one setting, or is another branch of the timeline. The panel has selectors that choose the twin. Below them, it
+//! shows the first operation whose results differ, and the metrics of both runs.
 
 use ringside_lab::guarantees::{DependentSetting, unmet_dependencies};
 use ringside_lab::twins::{Difference, TwinSetting, Unpaired};
@@ -204,9 +204,9 @@ fn describe_missing_prerequisite(twins: &TwinsFrame, setting: TwinSetting) -> St
         .map_or_else(String::new, |need| format!(" {}", need.reason))
 }
 
-/// Describes the operations that are not compared, because only one of the runs has answered them. Of these, `open`
-/// counts the operations that are still in progress in the other run, and `alone` those that were never requested
-/// there.
+/// Describes the operations that are not compared, because only one of the runs has answered them. In each `Unpaired`,
+/// `open` counts the operations that are still in progress in the other run, and `alone` counts the operations that the
+/// other run never requested.
 fn describe_unpaired([this_run, other_run]: [Unpaired; 2], other: &str) -> String {
     let mut parts = Vec::new();
     let mut add_if_nonzero = |number: u64, text: String| parts.extend((number > 0).then_some(text));

@@ -2,7 +2,7 @@
 //!
 //! The follower moves from one highlight to the next. A highlight is a part of the run that is played slowly: either a
 //! notable event, such as a stale read, or else an ordinary operation. A [`Preview`] finds the next highlight by
-//! simulating ahead in a clone of the run, and the follower fast-forwards over the gap before it.
+//! simulating ahead in a clone of the run. The follower then fast-forwards to that highlight.
 
 use ringside_sorted::SortedMap;
 
@@ -16,7 +16,7 @@ use crate::lab::Lab;
 const MIN_SPACING: Duration = Duration::from_ms(1_000);
 /// The upper limit of `Follower::spacing`.
 const MAX_SPACING: Duration = Duration::from_ms(8_000);
-/// The real time in which the run fast-forwards from one highlight to the next, in milliseconds.
+/// The real time that it takes to fast-forward from one highlight to the next, in milliseconds.
 const GAP_MS: f64 = 1_200.0;
 /// The real time for which the result of an ordinary operation is shown, in milliseconds.
 const ORDINARY_RESULT_MS: f64 = 1_000.0;
@@ -36,8 +36,8 @@ impl ShownCounts {
 /// The follower's instruction to the code that plays the run.
 #[derive(Clone, Debug, PartialEq)]
 pub enum FollowerCue {
-    /// Find the next highlight with [`Follower::preview`], pass the finished preview to [`Follower::follow`], and ask
-    /// again.
+    /// Find the next highlight with [`Follower::preview`], pass the finished preview to [`Follower::accept_preview`],
+    /// and ask again.
     Search,
     /// Select this operation, which begins now, and its key. Then ask again.
     Select(RequestId, String),
@@ -51,8 +51,8 @@ pub enum FollowerCue {
 pub enum Selection {
     /// The follower chooses: it selects each highlight in turn.
     Following,
-    /// The user has made a selection, so highlights are played faster. The request, if any, is the user's selected
-    /// operation or a repair of the selected key. While that request is in progress, it is played instead of the
+    /// The user has made a selection, so highlights are played faster. The field holds the user's selected operation,
+    /// or a repair of the selected key, if there is one. While that request is in progress, it is played instead of the
     /// highlights.
     ByUser(Option<RequestId>),
 }
@@ -64,8 +64,8 @@ pub struct Follower {
     highlight: Option<Highlight>,
     /// If a preview found no highlight, the time up to which it searched. The run plays at real-time speed until then.
     quiet_until: Option<Instant>,
-    /// The virtual time that must pass before another ordinary operation becomes a highlight. It doubles after each
-    /// highlight, so that an uneventful run speeds up. A new kind of notable event resets it.
+    /// The virtual time that must pass before another ordinary operation becomes a highlight. The spacing doubles after
+    /// each highlight, so that an uneventful run speeds up. A new kind of notable event resets it to `MIN_SPACING`.
     spacing: Duration,
     shown_counts: ShownCounts,
     /// Whether [`FollowerCue::Select`] has been returned for the current highlight.
@@ -163,7 +163,8 @@ impl Follower {
             if highlight.kind.is_some() { NOTABLE_RESULT_MS } else { ORDINARY_RESULT_MS };
         if self.result_shown_ms < result_ms {
             let stretch = lab.pace(Attention::Messages);
-            // `skips` means that no message is moving. Pause in that case, instead of skipping ahead during the result.
+            // `stretch.skips` is set if no message is moving. Pause in that case, instead of skipping ahead while the
+            // user reads the result.
             return FollowerCue::Run(if stretch.skips { Stretch::paused(now) } else { stretch });
         }
         self.finish_highlight();

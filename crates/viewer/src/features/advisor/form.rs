@@ -278,8 +278,8 @@ impl AdvisorState {
                     self.fields[Field::Level as usize].clear();
                 }
                 let previous_file = self.file.take().filter(|file| file.job.name == job.name);
-                // If the reader asks which column to use, offer its choices. Once a column is chosen, the reader no longer
-                // lists them, so keep the list from the previous reading of this file.
+                // If the file's parser asks which column to use, offer the columns that it lists. Once a column is
+                // chosen, the parser no longer lists any, so keep the list from the previous reading of this file.
                 let columns = match (&content.models, &previous_file) {
                     (Err(missing_input), _) if content.asks_about(Setting::Column) => {
                         missing_input.choices.clone()
@@ -309,8 +309,8 @@ impl AdvisorState {
         }
     }
 
-    /// Switches to the latencies of `self.file`, if they could be read. If they could not, and an earlier file's latencies
-    /// are in use, those are dropped. The form would otherwise show them under the new file's name.
+    /// Switches to the latencies of `self.file`. If that file could not be read, stops using the latencies of any
+    /// earlier file, because the form would show them under the new file's name.
     fn use_file_latencies(&mut self) {
         match self.file.as_ref().map(|file| file.content.models.clone()) {
             Some(Ok(models)) => self.use_latencies(LatencySource::File, models),
