@@ -127,8 +127,8 @@ fn update(depth: u8) -> Comparison {
     })
 }
 
-/// XXH3 as the hash function of `rs_merkle`, to make that crate as fast as possible. A hash has only 64 bits, and two
-/// child hashes are combined without allocating.
+/// XXH3 as the hash function of `rs_merkle`, to make that crate as fast as possible. For the same reason, a hash has
+/// only 64 bits, and two child hashes are combined without allocating.
 #[derive(Clone)]
 struct Xxh3;
 

@@ -9,7 +9,7 @@ use ringside_teaching::find::condition_names;
 use crate::arguments::Arguments;
 use crate::terminal::WIDEST;
 
-/// The help for one command that clap cannot derive from the command's options.
+/// The parts of one command's help that clap cannot derive.
 pub(crate) struct Topic {
     pub(crate) name: &'static str,
     /// Two example command lines. A test runs the examples of all commands in one folder, in the order of [`GROUPS`],

@@ -24,8 +24,8 @@ pub(crate) const JOURNAL_CAPACITY: u64 = 20_000;
 /// The number of journal entries that a checkpoint keeps. A few are enough, because a run that continues from the
 /// checkpoint fills its journal again.
 const CHECKPOINT_JOURNAL_CAPACITY: u64 = 1_000;
-/// [`Lab::step`] gives up after this many timers per node have fired without any effect. For scale, each node has a
-/// timer that looks for hints to deliver once a second.
+/// [`Lab::step`] gives up after this many timers per node have fired without any effect. For scale: a node's timer for
+/// hint delivery fires once a second, so that timer alone reaches the limit in a minute.
 const IDLE_TIMERS_PER_NODE: u64 = 60;
 
 /// A run: a scenario with its seed, and the commands given to it.
@@ -127,7 +127,8 @@ impl Lab {
     }
 
     /// Encodes the whole run as the text of a link, including the commands that lie in the future after a rewind. The
-    /// link opens at `furthest`, or at the last command if that is later. The run does not advance.
+    /// link opens at the time `furthest`, or at the time of the last command if that is later. The run does not
+    /// advance.
     ///
     /// # Errors
     ///
@@ -329,7 +330,7 @@ impl Lab {
         start.for_interest(self.interest)
     }
 
-    /// Returns a copy from which the run can continue. The copy keeps only the latest journal entries.
+    /// Returns a checkpoint: a clone from which the run can continue. The clone keeps only the latest journal entries.
     pub(crate) fn checkpoint(&mut self) -> Self {
         let first_entry = self.entries_written().saturating_sub(CHECKPOINT_JOURNAL_CAPACITY);
         Self {
@@ -346,7 +347,7 @@ impl Lab {
     /// must have had the same commands up to this run's current time.
     pub(crate) fn with_commands_of(mut self, other: &Self) -> Self {
         self.run.set_commands(other.run.all_commands().to_vec());
-        // Also record the failure detector's phi for the same pair of nodes as `other` does.
+        // `other` may record a failure detector's phi for one pair of nodes. Record it for the same pair in this run.
         self.watch_phi(other.watched_phi());
         self
     }
@@ -366,7 +367,8 @@ impl Lab {
         let mut observations = self.run.cluster.take_observations().into_iter();
         let has_details = self.interest.has_details();
         for entry in journal.since(self.observed_entries) {
-            // Keep both kinds in order. `observation.before` is the number of the entry that follows the observation.
+            // First pass on the observations that were made before this entry. `observation.before` is the number of
+            // the entry that follows the observation.
             let is_earlier = |observation: &Observation| observation.before <= entry.number;
             while observations.as_slice().first().is_some_and(is_earlier) {
                 observations
@@ -386,7 +388,6 @@ impl Lab {
         let capacity = if has_details { JOURNAL_CAPACITY } else { 0 };
         journal.forget_before(self.observed_entries.saturating_sub(capacity));
         *self.run.cluster.journal_mut() = journal;
-        // Recompute the nodes' fractions of the ring, if the ring or N has changed.
         self.shares.follow(self.run.cluster.ring(), self.run.cluster.quorum().n());
     }
 

@@ -16,9 +16,10 @@
 //! assert_eq!(label!("Copy link").text(), "Copy link");
 //! ```
 //!
-//! - `text!` takes the placeholders of `format!`, with variables, arguments, and formats such as `{age:.1}`. It returns
-//!   a `&'static str` if it has no placeholder, and a `String` otherwise. If one English word needs several
-//!   translations, add a *context*: `text!("Cut" in "link")` has its own key in the language files, `Cut [link]`.
+//! - `text!` supports the same placeholders as `format!`: variables, arguments, and formats such as `{age:.1}`. It
+//!   returns a `&'static str` if the text has no placeholder, and a `String` otherwise. If one English word needs
+//!   several translations, add a *context*: `text!("Cut" in "link")` has its own key in the language files,
+//!   `Cut [link]`.
 //! - `count!` chooses between singular and plural, and replaces `#` with the number. In the language files, the plural
 //!   has the key `# keys`, and the singular has the key `# keys [one]`. To add a context, write `in "context"` after
 //!   the plural.
@@ -127,8 +128,8 @@ pub fn fill(english: &str, translation: &str, values: &[&dyn Display]) -> String
     while let Some((before, after)) = rest.split_once('{') {
         let (placeholder, after) = after.split_once('}').unwrap_or((after, ""));
         let name = placeholder.split(':').next().unwrap_or_default();
-        // Find the same placeholder in the English text: `{}` by counting the positional ones, and `{name}` by its
-        // name.
+        // Find the same placeholder in the English text. The nth `{}` of the translation matches the nth `{}` there,
+        // and `{name}` matches by its name.
         let index = if name.is_empty() {
             positional_count += 1;
             placeholder_names(english)

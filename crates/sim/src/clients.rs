@@ -3,8 +3,8 @@
 //! A client has one *session* for each key. The session holds the client's *context*: the writes that the client has
 //! seen, which its next write replaces.
 //!
-//! The user has several clients, one at each node. Writes that one of them sees are *offered* to the others, but enter
-//! their sessions only when [`Clients::inform`] is called.
+//! The user has several clients, one at each node. When one of these clients sees a write, the write is *offered* to
+//! the other clients. An offered write enters a client's session only when [`Clients::inform`] is called.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -51,7 +51,8 @@ struct Session {
     seen: Context,
     /// If the key is a set: each member that the client has added, with the set's clock after that add.
     added: Vec<(Value, VersionVector)>,
-    /// The replica that answered first in the client's last read of the key. It can be preferred as a coordinator.
+    /// The replica that answered first in the client's last read of the key. With `CoordinatorChoice::Fastest`, the
+    /// client prefers this replica as its coordinator.
     fastest_replica: Option<NodeId>,
 }
 
@@ -86,8 +87,9 @@ impl Clients {
         session.map(|session| session.seen.clone()).unwrap_or_default()
     }
 
-    /// Returns a clock that covers the adds of `member` to the set `key` that a client has seen. A client sees an add
-    /// by reading the set, or by making the add itself. A remove cancels only these adds.
+    /// Returns a clock that tells which adds of `member` to the set `key` a client has seen. A client sees an add by
+    /// reading the set, or by making the add itself. If the client removes the member, only the adds that the clock
+    /// covers are cancelled.
     pub(crate) fn seen_adds(&self, client: ClientId, key: &Key, member: &Value) -> VersionVector {
         let session = self.sessions.get(&SessionKey { client, key: key.clone() });
         let Some(session) = session else { return VersionVector::new() };
@@ -107,8 +109,8 @@ impl Clients {
         seen
     }
 
-    /// Adds the writes to `key` that were offered to a client to its session. Returns those writes, or `None` if none
-    /// were offered.
+    /// Merges a client's offered writes for `key` into the client's session. Returns the offered writes, or `None` if
+    /// there are none.
     pub(crate) fn inform(&mut self, client: ClientId, key: &Key) -> Option<Context> {
         let offered = self.offered_writes.get(&(client, key.clone()))?;
         let session = SessionKey { client, key: key.clone() };
@@ -236,8 +238,9 @@ pub(crate) fn add_response_writes(seen: &mut Context, response: &Response) {
     };
     match response {
         Response::Found { siblings, .. } => siblings.iter().for_each(|version| add(version)),
-        // A version has a `state` only if the key is a counter or a set. The acknowledgement of an update does not show
-        // that state to the client, so the client has not seen those writes.
+        // A version has a `state` only if the key is a counter or a set. The state includes earlier updates, but an
+        // acknowledgement does not show the state to the client. So the client has not seen the earlier updates, and
+        // its context stays unchanged.
         Response::Stored { version } if version.state.is_none() => add(version),
         Response::Stored { .. } | Response::Unavailable { .. } => {}
     }

@@ -53,9 +53,9 @@ pub struct Member {
     /// The number of times that an administrator has changed the status. When two entries are merged, the status of the
     /// entry with the higher epoch wins.
     pub epoch: u32,
-    /// A counter that makes the member's heartbeats newer than all its earlier heartbeats. Only the member itself
-    /// raises it: when it restarts, and when it hears that a peer suspects it to be down (Das, Gupta and Motivala,
-    /// "SWIM", 2002, section 4.2).
+    /// A counter that outranks `heartbeat`: any heartbeat of a higher incarnation is newer than all heartbeats of a
+    /// lower incarnation. Only the member itself raises the counter: when it restarts, and when it hears that a peer
+    /// suspects it to be down (Das, Gupta and Motivala, "SWIM", 2002, section 4.2).
     pub incarnation: u32,
     /// The number of gossip rounds that the member has begun in this incarnation.
     pub heartbeat: u32,
@@ -103,8 +103,8 @@ pub(crate) struct Membership {
 
 impl Membership {
     /// Creates the view of the node `own_id` on an empty disk. `generation` is the number of disks that the node had
-    /// before. A wiped node has forgotten its last incarnation, so it starts at `generation * 65,536`, above the
-    /// numbers that it used on earlier disks.
+    /// before. A wiped node has forgotten its last incarnation, so its new incarnation starts at `generation * 65,536`.
+    /// That is above the incarnations that the node used on earlier disks.
     pub(crate) fn new(
         members: impl IntoIterator<Item = NodeId>,
         own_id: NodeId,
@@ -152,7 +152,7 @@ impl Membership {
         self.members.get_mut(&node)
     }
 
-    /// Sets a member's status in a new epoch, so that it overrides every known status of the member.
+    /// Sets a member's status and raises its epoch, so that the new status wins against the older ones in a merge.
     pub(crate) fn set_status(&mut self, node: NodeId, status: Status) {
         let member = self.members.entry(node).or_insert(Member::new(node, status));
         (member.status, member.epoch) = (status, member.epoch + 1);
@@ -163,7 +163,7 @@ impl Membership {
         self.members.values()
     }
 
-    /// Lists the entries of this view that `received` lacks, or of which `received` has an older state.
+    /// Lists the entries of this view that are missing from `received`, or are newer than their counterparts there.
     pub(crate) fn newer_than(&self, received: &[Member]) -> Vec<Member> {
         let is_newer = |ours: &&Member| {
             let theirs = find(received, ours.node);
@@ -182,8 +182,8 @@ impl Membership {
         })
     }
 
-    /// Lists the nodes that are joining or leaving, in the order in which they proceed. Joining nodes come first,
-    /// because a leaving node may have to hand its keys to them.
+    /// Lists the nodes that are joining or leaving, in the order in which they take turns to move keys. Joining nodes
+    /// come first, because a leaving node may have to hand its keys to them.
     pub(crate) fn joining_or_leaving(&self) -> Vec<NodeId> {
         let mut nodes = self.nodes(Status::is_moving);
         sort_few_by_key(&mut nodes, |node| self.get(*node).map(|member| member.status));

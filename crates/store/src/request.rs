@@ -115,7 +115,8 @@ pub struct RequestOptions {
     /// If `true`, the request's timeout does not start when the request arrives. The caller starts it later, by calling
     /// [`Node::start_timeout`](crate::Node::start_timeout).
     pub postpones_timeout: bool,
-    /// The node that forwarded the request and gets its response, or `None` if the request comes from a client.
+    /// The node that forwarded the request, and to which the response must be sent. `None` if the request comes
+    /// directly from a client.
     pub forwarder: Option<NodeId>,
 }
 

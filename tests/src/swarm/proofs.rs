@@ -5,7 +5,8 @@
 //! vectors without dots, or linearizable registers. The requests run many times with random delays. The model checker
 //! is then asked only about the anomalies that some run has shown, because only those could contradict a "never".
 //!
-//! A `Question` names one kind of anomaly, such as a stale read. An `Inquiry` is the model checker's search for it.
+//! A `Question` names one kind of anomaly, such as a stale read. An `Inquiry` is the model checker's search for a run
+//! with that anomaly.
 
 use anyhow::{Context, Result, bail};
 use ringside_lab::model_checking::{
@@ -22,14 +23,14 @@ use ringside_store::Key;
 
 /// The ID of this module's random stream. The value is arbitrary.
 const STREAM_ID: u64 = 0x5052_4F4F;
-/// The number of random runs of a seed's requests.
+/// How many times each seed's requests are run, each time with different random delays.
 const RUNS: u32 = 20;
 /// The limits of a search. A search that reaches them is undecided, which is not a failure.
 const LIMITS: Limits = Limits { states: 20_000, megabytes: 50 };
 const KEY: &str = "colour";
 /// A time that is longer than any message delay and any clock lag.
 const SETTLE_TIME: Duration = Duration::from_secs(2);
-/// The time that both sides of a partition need to detect it.
+/// The time that the nodes on both sides of a partition need to notice the partition.
 const DETECTION_TIME: Duration = Duration::from_secs(8);
 
 /// A request that one of the two people (clients) in a run makes.
@@ -39,12 +40,13 @@ struct Request {
     operation: Operation,
     /// The coordinator, or `None` for a random one.
     through: Option<NodeId>,
-    /// A request always waits until the same person's earlier requests have returned. If this is set, it also waits for
-    /// the other person's earlier requests.
+    /// A request always waits until the same person's earlier requests have returned. If this flag is set, the request
+    /// also waits for the other person's earlier requests.
     waits_for_all: bool,
 }
 
-/// Tests one seed. Returns the number of anomalies that a run showed and model checking also found.
+/// Tests one seed. Returns the number of anomalies that appeared in a random run and were confirmed by the model
+/// checker.
 ///
 /// # Errors
 ///

@@ -17,7 +17,7 @@ pub(super) type ValueId = u32;
 /// The number of the register's initial value.
 pub(super) const INITIAL: ValueId = 0;
 
-/// The effect of an operation that took effect or may have.
+/// What an operation does to the register, if the operation takes effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Effect {
     Read(ValueId),
@@ -44,7 +44,7 @@ impl Effect {
     }
 }
 
-/// An operation that took effect or may have.
+/// An operation that certainly or possibly took effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct RegisterOp {
     pub(super) id: OperationId,
@@ -69,7 +69,7 @@ pub(super) fn register_ops<K, V: Ord>(
     ids: &[OperationId],
     initial: &V,
 ) -> Vec<RegisterOp> {
-    // `may_count` is true unless the operation is known to have failed.
+    // `may_count` means that the operation certainly or possibly took effect.
     let unfailed_ids = ids.iter().filter(|id| history.operations()[id.0 as usize].may_count());
     let mut values: Vec<&V> = Vec::with_capacity(ids.len());
     for &id in unfailed_ids.clone() {
@@ -104,13 +104,15 @@ pub(super) fn register_ops<K, V: Ord>(
 /// An index of all updates (writes and cas operations) of a key. It decides whether a subset of the operations is sound
 /// evidence against the whole history.
 ///
-/// Call a subset sound if, for each value that it observes, it contains every update that may have written that value.
-/// A sound subset of a linearizable history is linearizable too: remove the other operations from a valid order, and
-/// all reads still find the same values. So if a sound subset is not linearizable, neither is the whole history.
+/// A subset is *sound* if it meets this condition: whenever an operation in the subset observes a value, every update
+/// that may have supplied the value is in the subset too. A sound subset of a linearizable history is linearizable too:
+/// remove the other operations from a valid order, and all reads still find the same values. So if a sound subset is
+/// not linearizable, neither is the whole history.
 ///
-/// An update cannot have written the value that a read observes if the update began after the read returned. The same
-/// is true if it was certainly overwritten: another update in the subset began after it had returned, and returned
-/// before the read began.
+/// An update U cannot have supplied the value of a read R in two cases:
+///
+/// - U began after R had returned.
+/// - U was certainly overwritten: another update in the subset began after U had returned, and returned before R began.
 pub(super) struct UpdateIndex {
     /// The updates that wrote each value, in the order of their invocations.
     updates: BTreeMap<ValueId, Vec<RegisterOp>>,
@@ -163,9 +165,9 @@ impl UpdateIndex {
         }
     }
 
-    /// Returns the update that a subset must contain to show where the value that `op` observes came from. This is the
-    /// last update of that value that began before `op` returned. If all updates of the value began later, it is the
-    /// first of them.
+    /// Returns the update that best explains the value that `op` observes. A subset that contains `op` must contain
+    /// this update too. Among the updates that wrote the value, it is the last to begin before `op` returned. If they
+    /// all began after `op` returned, it is the first to begin.
     fn source_update(&self, op: &RegisterOp) -> Option<&RegisterOp> {
         let updates = self.updates.get(&op.effect.observed()?)?;
         let begun_count = updates.partition_point(|update| update.invoked < op.returned);
@@ -176,8 +178,9 @@ impl UpdateIndex {
 
 /// For each value, the updates that wrote it but are not in a subset, in the order of their invocations.
 ///
-/// Each entry is `(invoked, until)`. `invoked` is the position at which the update began. `until` is the position by
-/// which updates in the subset had certainly overwritten this update and all earlier entries.
+/// Each entry is `(invoked, until)`. `invoked` is the position at which the omitted update began. By the position
+/// `until`, the omitted update and those of all earlier entries had certainly been overwritten by updates in the
+/// subset.
 struct OmittedUpdates(BTreeMap<ValueId, Vec<(u32, u32)>>);
 
 impl OmittedUpdates {
@@ -209,7 +212,8 @@ impl OmittedUpdates {
         let updates = op.effect.observed().and_then(|value| self.0.get(&value));
         updates.is_some_and(|updates| {
             let begun_count = updates.partition_point(|(invoked, _)| *invoked < op.returned);
-            // The last entry that began in time is enough, because its `until` covers the earlier entries too.
+            // Only updates that began before `op` returned can have supplied its value. It is enough to check the last
+            // of their entries, because that entry's `until` covers the earlier entries too.
             begun_count.checked_sub(1).is_some_and(|index| updates[index].1 > op.invoked)
         })
     }
@@ -221,8 +225,8 @@ pub(super) fn count_values(ops: &[RegisterOp]) -> usize {
     values.max().unwrap_or(INITIAL) as usize + 1
 }
 
-/// Returns the chosen operations, plus every update that wrote a value which they observe. An added cas observes a
-/// value too, so this repeats until nothing more is added.
+/// Returns the chosen operations, plus all updates that wrote any value that a chosen operation observes. An added cas
+/// observes a value too, so this repeats until nothing more is added.
 pub(super) fn with_source_updates(
     ops: &[RegisterOp],
     is_chosen: impl Fn(&RegisterOp) -> bool,

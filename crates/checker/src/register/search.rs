@@ -13,8 +13,8 @@
 //! - An update of unknown outcome is taken only if the next operation observes its value. Otherwise the update might as
 //!   well never take effect.
 //! - If several updates with the same effect may come next, only the update that returns first is tried, because such
-//!   updates can be swapped. For example, with ten overlapping writes of 1, it matters only how many are taken, and not
-//!   which.
+//!   updates can be swapped. For example, if ten overlapping operations all write the value 1, it matters only how many
+//!   of them are taken, and not which.
 //! - Two paths that reach the same set of taken operations and the same value are equivalent, so only the first path is
 //!   followed.
 //!
@@ -63,7 +63,7 @@ pub(super) fn search(ops: &[RegisterOp], budget: &mut SearchBudget) -> SearchOut
 }
 
 /// Searches without looking ahead, to find the order that gets furthest before an operation fails. With lookahead, the
-/// search would abandon that order early. This is slow, so use it only for a few operations.
+/// search would abandon that order early. Searching without lookahead is slow, so use this only for short histories.
 pub(super) fn search_furthest(ops: &[RegisterOp], budget: &mut SearchBudget) -> SearchOutcome {
     search_with(ops, false, budget)
 }
@@ -229,7 +229,7 @@ impl<'ops> Search<'ops> {
                 continue;
             }
             // The scan has reached a return, so no other operation may come next. Undo the last choice, and continue
-            // with the entry after it.
+            // the scan after the invocation of the undone operation.
             self.record_dead_end(entry);
             let Some(choice) = choices.pop() else { return SearchOutcome::DeadEnd(self.furthest) };
             self.undo(&choice);
@@ -247,8 +247,8 @@ impl<'ops> Search<'ops> {
         while entry != HEAD && entry % 2 == 1 {
             let op = entry / 2;
             let first = &mut self.first_of_kind[self.kind_of[op]];
-            // All updates of unknown outcome have the same `returned`, so among them `<` keeps the update that was
-            // invoked first.
+            // All updates of unknown outcome have the same `returned`. On such a tie, the update that was invoked first
+            // stays, because the scan meets it first and the comparison is strict.
             if first.round < self.round || self.ops[op].returned < self.ops[first.op].returned {
                 *first = FirstOfKind { round: self.round, op };
             }

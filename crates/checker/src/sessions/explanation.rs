@@ -1,4 +1,4 @@
-//! Explains in English how a few operations on one key break a session guarantee, such as read your writes.
+//! Explains in English how a few operations on one key break a session guarantee, such as read-your-writes.
 //!
 //! The operations put constraints on the order of the key's versions. A guarantee is broken if these constraints form a
 //! cycle, so the explanation describes each constraint of a shortest cycle.
@@ -33,8 +33,8 @@ enum Reason {
 #[derive(Clone, Copy)]
 struct ConstrainedOp {
     id: OperationId,
-    /// If set, the constraint is not about the read `id` itself, but about the write of the value that it returned.
-    /// That write has no ID here, because several writes wrote the value.
+    /// If set, the constraint is not about the read `id` itself, but about the write whose value the read returned.
+    /// That write cannot be named by its own ID, because several writes wrote the same value.
     is_source_write: bool,
 }
 
@@ -109,12 +109,12 @@ fn list_constraints(ops: &[SessionOp], guarantee: Guarantee) -> Vec<Constraint> 
             edges.push(Constraint { older, newer, why: Reason::Cas(op.id) });
         }
     }
-    // `rules` returns the guarantee itself, and the rule that it is checked against: either monotonic reads, or the
-    // real-time order of writes (`Time`).
+    // `rules` returns the guarantee itself, and a second rule that is assumed to hold and that the guarantee could
+    // contradict: either monotonic reads, or the real-time order of writes (`Time`).
     for rule in rules(guarantee) {
         let real_ops = ops.iter().map(|op| (*op, false));
-        // If a read's value has several possible writes, `placeholder_write` makes up one write that spans them all.
-        // The boolean in each pair becomes `ConstrainedOp::is_source_write`.
+        // If a read's value could come from several writes, `placeholder_write` makes up a single write whose time span
+        // covers all of them. The boolean in each pair becomes `ConstrainedOp::is_source_write`.
         let source_writes = ops.iter().filter_map(placeholder_write).map(|op| (op, true));
         let candidates: Vec<(SessionOp, bool)> = if rule == OrderingRule::Time {
             real_ops.chain(source_writes).collect()

@@ -1,8 +1,8 @@
 //! `ringside predict`: predicts staleness and latency from message delays, by Monte Carlo trials.
 //!
-//! The trials use the WARS model of PBS ([`Wars`]), which needs the one-way delays of four message legs: W, A, R and S.
-//! Most latency files measure round trips, which can be split into legs in several ways. Each way is called an
-//! assumption (a "splitting" in the JSON), and gets its own prediction.
+//! The trials use the WARS model of PBS ([`Wars`]), which needs the one-way delays of four message legs: the write, its
+//! acknowledgement, the read and its response. Most latency files measure round trips, which can be split into legs in
+//! several ways. Each way is called an assumption (a "splitting" in the JSON), and gets its own prediction.
 
 mod table;
 
@@ -39,10 +39,10 @@ struct PredictionSummary<'a> {
     /// The name of the latency preset or files.
     latency: &'a str,
     n: u16,
-    /// R, or `None` if reads use a consistency level instead.
+    /// The size of the read quorum, or `None` if reads use a consistency level instead.
     #[serde(skip_serializing_if = "Option::is_none")]
     r: Option<u16>,
-    /// W, or `None` if writes use a consistency level instead.
+    /// The size of the write quorum, or `None` if writes use a consistency level instead.
     #[serde(skip_serializing_if = "Option::is_none")]
     w: Option<u16>,
     /// The options for data centres and consistency levels.
@@ -165,8 +165,8 @@ fn model_error(error: &WarsError, arguments: &Predict, latency: &str) -> anyhow:
     let is_n_from_centres = arguments.centres.n(arguments.n) != arguments.n;
     match error {
         WarsError::Size { field: 'n', .. } if is_n_from_centres => anyhow!("--centres: {reason}"),
-        // `reason` starts with the name of the invalid field (`n`, `r` or `w`), so `--` turns that name into the
-        // option.
+        // `reason` starts with the name of the invalid field (`n`, `r` or `w`). With `--` in front, that name reads as
+        // the command-line option.
         WarsError::Size { .. } => anyhow!("--{reason}"),
         WarsError::Leg { .. } | WarsError::Layout { .. } => {
             anyhow!("--latency {latency}: {reason}")

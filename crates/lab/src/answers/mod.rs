@@ -1,6 +1,6 @@
-//! The answers of a run: the result of each request that the user made or the scenario scheduled, with an explanation
-//! if the result is surprising. Requests of the background workload get no answers. A `show` command, which lists the
-//! values of a key on each node, gets an answer too.
+//! The answers of a run. An [`Answer`] is the result of a request that the user made or the scenario scheduled, with an
+//! explanation if the result is surprising. Requests of the background workload get no `Answer`. A `show` command,
+//! which lists the values of a key on each node, does get one.
 //!
 //! ```
 //! use ringside_lab::answers::answers_of;
@@ -71,7 +71,7 @@ pub struct RequestResult {
     pub request: RequestId,
     /// The kind of operation.
     pub operation: Operation,
-    /// The value of a write. For an update of a counter this is the amount, and for an update of a set the member.
+    /// The value of a write. For an update of a counter, this is the amount. For an update of a set, it is the member.
     pub value: Option<String>,
     /// Whether the request succeeded, as far as the client knows.
     pub status: Status,
@@ -88,7 +88,7 @@ pub enum Status {
     Ok,
     /// The request did not reach its quorum. A failed write may still be stored on some replicas.
     Failed,
-    /// The client got no answer.
+    /// The client got no response.
     Unknown,
 }
 

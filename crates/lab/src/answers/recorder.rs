@@ -28,8 +28,8 @@ const MAX_EARLIER_REQUESTS: usize = 200;
 pub struct Recorder {
     records: Vec<RequestRecord>,
     record_indices: BTreeMap<RequestId, usize>,
-    /// The scenario's future commands, other than `show`, in order of time. Each has its index in the scenario's
-    /// events.
+    /// The scenario's future commands, other than `show`, in order of time. The `usize` is the command's index in the
+    /// scenario's events.
     pending_commands: VecDeque<(Instant, usize, Command)>,
     /// The scenario's future `show` commands, in the same form.
     pending_shows: VecDeque<(Instant, usize, Command)>,
@@ -186,7 +186,8 @@ impl Recorder {
         answers
     }
 
-    /// Builds the answer to one request. `earlier` holds the latest requests on the key that began before it ended.
+    /// Builds the answer to the request in `record`. `earlier` holds the latest requests on the same key that began
+    /// before this request ended.
     fn build_answer(
         &self,
         lab: &Lab,

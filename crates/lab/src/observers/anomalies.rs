@@ -27,7 +27,7 @@ pub enum Anomaly {
     },
     /// The read missed a version that its client had read before, which violates monotonic reads.
     WentBack,
-    /// The read missed a version that its client had written before, which violates read your writes.
+    /// The read missed a version that its client had written before, which violates read-your-writes.
     MissedOwnWrite,
     /// The read returned siblings.
     Conflict {
@@ -83,8 +83,8 @@ impl Anomaly {
     /// Describes the anomaly in a few words: `stale by 1 write, 340 ms`.
     pub fn describe(self) -> String {
         match self {
-            // A read can begin at the very instant of the acknowledgement. Leave out the age, instead of showing "0
-            // µs".
+            // A read can begin at the very instant at which the missed write was acknowledged. Leave out the age then,
+            // instead of showing "0 µs".
             Self::Stale { writes, age: Duration::ZERO } => {
                 count!(writes, "stale by # write", "stale by # writes")
             }
@@ -116,7 +116,8 @@ pub(crate) fn describe_anomalies(anomalies: &[Anomaly]) -> String {
 /// every operation in the journal still has its anomalies.
 const MAX_WORKLOAD_OPERATIONS: usize = 2_500;
 
-/// The same limit for a checkpoint, which is a saved state of the run for rewinding. Its journal is shorter.
+/// The same limit for a checkpoint, which is a saved state of the run for rewinding. The limit is lower because a
+/// checkpoint keeps fewer journal entries.
 const MAX_WORKLOAD_OPERATIONS_AT_CHECKPOINT: usize = 150;
 
 /// The first anomaly of a kind in a run, with the time and the journal entry at which it was found.
@@ -129,8 +130,8 @@ pub(crate) struct FirstAnomaly {
     pub(crate) anomaly: Anomaly,
 }
 
-/// The anomalies of a run, by operation. Those of the user's operations are kept forever. Of the background workload's
-/// operations, only the latest are kept.
+/// The anomalies of a run, by operation. They are kept forever for the user's operations, but only for the latest
+/// operations of the background workload.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Anomalies {
     by_request: BTreeMap<RequestId, Vec<Anomaly>>,
@@ -152,8 +153,8 @@ impl Anomalies {
         }
     }
 
-    /// Records an anomaly if it is the first of its kind. `mark` is its marker on the timeline, and gives its time,
-    /// journal entry and operation.
+    /// Records an anomaly if it is the first of its kind. `mark` is the anomaly's marker on the timeline, which
+    /// supplies the time, the journal entry and the operation.
     pub(crate) fn record_if_first(&mut self, mark: &Mark, anomaly: Anomaly) {
         if self.first(|other| discriminant(&other) == discriminant(&anomaly)).is_none() {
             let Mark { at, number: entry, request, .. } = *mark;

@@ -20,7 +20,8 @@ use crate::scenario::Scenario;
 
 /// The version of the link format. It covers only the encoding, not the behaviour of the run: a fix in the store may
 /// change a run's journal, and the run's link still opens. Raise the version only if the decoder could not otherwise
-/// tell old bytes from new bytes. Even then, the decoder must continue to read version 3.
+/// tell links in the old encoding from links in the new encoding. Even then, the decoder must continue to read version
+/// 3.
 pub(crate) const FORMAT: u8 = 3;
 
 /// The maximum length of a link that is accepted.
@@ -171,7 +172,8 @@ fn unwrap_redirect(text: &str) -> Option<String> {
         for _ in 0..3 {
             inner = percent_decode_str(&inner).decode_utf8_lossy().into_owned();
             if let Some((url, _)) = inner.split_once('#') {
-                // A `?` before the `#` means that this is another redirect URL. Keep only its parameter with the link.
+                // A `?` before the `#` means that `inner` is itself a redirect URL. Keep only the parameter that
+                // contains the link.
                 let is_nested = url.contains('?');
                 return Some(if is_nested {
                     inner.split('&').find(|part| part.contains('#'))?.to_owned()

@@ -19,7 +19,8 @@ struct JsonRow<'a> {
     facts: QuorumFacts,
     /// Whether the choice meets the SLO.
     meets: bool,
-    /// `yes`, `no` or `not measured`. Unlike `meets`, this tells a missed SLO from an undecided SLO.
+    /// `yes`, `no` or `not measured`. Unlike `meets`, this distinguishes a choice that misses the SLO from a choice
+    /// whose latencies were not measured in enough detail to decide.
     verdict: &'static str,
     /// The figures with all replicas up.
     #[serde(flatten)]
@@ -60,7 +61,7 @@ impl Advice {
     pub fn json(&self) -> Value {
         let rows: Vec<JsonRow<'_>> = self.rows.iter().map(JsonRow::from).collect();
         json!({
-            // The alternate format keeps the SLO's wording the same as in the JSON of earlier releases.
+            // `{:#}` formats the SLO with the same wording as in the JSON of earlier releases.
             "objective": format!("{:#}", self.slo),
             "write_every": self.write_every,
             "down": self.down,
@@ -149,7 +150,8 @@ impl Advice {
             .zip(reasons_column)
             .map(|(cells, reasons)| format!("| {} | {reasons} |\n", cells.join(" | ")));
         let header = lines.next().unwrap_or_default();
-        // Right-align every column except the last, which has the reasons. `header` has one " | " for each such column.
+        // Right-align every column except the last, which has the reasons. The number of right-aligned columns equals
+        // the number of " | " separators in `header`.
         let separator = format!("|{}---|\n", "---:|".repeat(header.matches(" | ").count()));
         [header, separator].into_iter().chain(lines).collect()
     }

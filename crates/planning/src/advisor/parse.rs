@@ -156,7 +156,7 @@ fn parse_requirement(text: &str) -> Result<Vec<Requirement>, RequirementProblem>
         ([false, true, false], [share]) if !is_lower_limit => {
             vec![Requirement::Stale { percent: parse_percent(share)? }]
         }
-        // Refuse `replicas > 1`. The words do not distinguish `>` from `>=`, so it would be misread as "at least 1".
+        // Refuse `replicas > 1`. `>` and `>=` both set `is_lower_limit`, so `> 1` would be misread as "at least 1".
         ([false, false, true], [min])
             if !is_upper_limit && (text.contains(">=") || !text.contains('>')) =>
         {
@@ -168,9 +168,9 @@ fn parse_requirement(text: &str) -> Result<Vec<Requirement>, RequirementProblem>
         {
             let percentile = parse_percentile(percentile_text)?;
             let within = parse_duration(within)?;
-            // Each requirement is paired with whether the text mentions the other kind of operation. So a limit on
-            // reads is dropped if the text mentions only writes, and vice versa. If it mentions both or neither, both
-            // are kept.
+            // Keep only the limit on reads if the text mentions only reads, and likewise for writes. If the text
+            // mentions both or neither, keep both limits. For this filter, each limit is paired with a flag that says
+            // whether the text mentions the opposite kind of operation.
             let candidates = [
                 (mentions_writes, Requirement::Read { percentile, within }),
                 (mentions_reads, Requirement::Write { percentile, within }),

@@ -74,8 +74,8 @@ pub struct Latencies {
     pub content: LatencyData,
     /// Notes on assumptions, and warnings that the file may have been misread.
     pub notes: Vec<Note>,
-    /// Whether the file comes from Cassandra or `ScyllaDB`. Their reads ask only as many replicas as the consistency
-    /// level needs, so the models assume the same by default.
+    /// Whether the file comes from Cassandra or `ScyllaDB`. In these stores, a read asks only as many replicas as the
+    /// consistency level needs, so the models assume the same by default.
     is_cassandra: bool,
 }
 
@@ -105,8 +105,8 @@ pub struct Options {
     pub to_s: Option<f64>,
 }
 
-/// Reads the latencies in a file. If the content does not say whether the times are of reads or of writes, that is
-/// inferred from the file's `name`.
+/// Reads the latencies in a file. If the content does not say whether the times belong to reads or to writes, the
+/// file's `name` decides.
 ///
 /// # Errors
 ///
@@ -155,8 +155,9 @@ impl Latencies {
         else {
             return Err(LatencyProblem::CannotCombineDelays.into());
         };
-        // `describe_uses` returns one text for each kind of operation, such as `reads: READ`. If joining the files
-        // changes the number of texts, the files' own summaries no longer say what is used, so a note is added below.
+        // `describe_uses` says which series are used, with one text for each kind of operation, such as `reads: READ`.
+        // Compare the number of texts before and after joining. If it changes, the files' own summaries no longer say
+        // what is used, so a note is added below.
         let mut separate_uses = parse_log::describe_uses(series);
         separate_uses.extend(parse_log::describe_uses(&other_series));
         series.extend(other_series);

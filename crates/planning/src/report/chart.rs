@@ -9,7 +9,7 @@ use ringside_lab::plot::{Line, Plot, PointSeries, Stroke};
 
 use super::escape::markup;
 
-/// The line styles of a report's first and second run. The style also identifies the run when a colour is chosen.
+/// The line styles of a report's first and second run. `run_style` also uses the line style to look up a run's colour.
 pub(super) const STROKES: [Stroke; 2] = [Stroke::Solid, Stroke::Dashed];
 
 /// A plot with its title and description.

@@ -25,13 +25,13 @@ pub enum Store {
     Riak,
 }
 
-/// The store's metrics that best approximate an indicator, as a share of bad events among all events. They are
-/// converted into an [`Sli`] (service level indicator).
+/// The store's metrics that best approximate an indicator, as a share of bad events among all events.
+/// `Store::proxy_sli` converts this struct into an [`Sli`] (service level indicator).
 struct ProxyMetrics {
     name: &'static str,
-    /// The noun for the events in descriptions: `reads`.
+    /// The noun for the events in descriptions, such as "reads".
     subject: &'static str,
-    /// The words after `subject` that say what makes an event bad: `repaired a replica`.
+    /// The words after `subject` that say what makes an event bad, such as "repaired a replica".
     bad_predicate: &'static str,
     /// The counters whose sum is the number of bad events.
     bad: &'static [&'static str],

@@ -14,8 +14,8 @@ use ringside_store::{
 use super::{Cluster, ObservationKind};
 use crate::journal::Envelope;
 
-/// Measuring the buckets of an exchange visits every key of both nodes. To keep that cheap, a run may visit only one
-/// key per journal entry in total, plus this many keys.
+/// Measuring the buckets of an exchange visits every key of both nodes. To keep that cheap, a run has a budget of key
+/// visits, which starts at this number and grows by one with each journal entry.
 const KEY_BUDGET_BASE: u64 = 20_000;
 
 /// An anti-entropy exchange that a node began.
@@ -148,8 +148,8 @@ impl Cluster {
         host.and_then(|host| host.disk().get(key)).cloned().unwrap_or_default()
     }
 
-    /// Describes an exchange that has just begun. Measures its buckets too, if the budget of visited keys allows that
-    /// (see [`KEY_BUDGET_BASE`]), and charges them to the budget.
+    /// Describes an exchange that has just begun. Also measures its buckets, if the budget of key visits (see
+    /// [`KEY_BUDGET_BASE`]) has enough left for all keys of both ends. A measurement uses up one visit per key.
     fn measure_exchange(&mut self, exchange: RequestId, ends: [NodeId; 2]) -> ExchangeBegun {
         let depth = self.config.settings.anti_entropy.depth;
         let node = self.hosts[ends[0]].node();

@@ -44,7 +44,7 @@ pub enum ObservationKind {
         node: NodeId,
         /// The key.
         key: Key,
-        /// The versions of all its hints of the key; empty if it has none.
+        /// The versions in all hints that the node keeps for the key; empty if there are no such hints.
         siblings: Siblings,
     },
     /// A coordinator assigned a dot, the unique ID of a version, to a write. This observation comes before any replica
@@ -125,8 +125,8 @@ pub(super) struct Observations {
     pending: Vec<Observation>,
     /// The failure detector that is watched.
     pub(super) detector: Option<WatchedDetector>,
-    /// The number of keys visited so far to measure the leaves of Merkle trees. A measurement is skipped if it would
-    /// take this number above a budget.
+    /// The number of keys visited so far to measure the buckets of Merkle trees. A measurement is skipped if it would
+    /// exceed the budget of key visits (see `KEY_BUDGET_BASE`).
     pub(super) keys_counted: u64,
     /// The ring last observed.
     ring: Arc<Ring>,
@@ -238,8 +238,9 @@ impl Cluster {
                 self.hosts[*node].last_observed.hints_revision = 0;
                 observations.push(next_entry_number, at, ObservationKind::Wiped(*node));
             }
-            // `Cluster::ring` returns the ring of one particular node, and the joining node may become that node.
-            // Forget its last observed ring, so that `observe_node` checks the ring again even if it is unchanged.
+            // `Cluster::ring` returns the ring of one particular node, and may now switch to the joining node. Forget
+            // the ring that was last observed at the joining node, so that `observe_node` calls `observe_ring` even if
+            // that node's own ring is unchanged.
             Intervention::Join(node) => {
                 self.hosts[*node].last_observed.ring = None;
                 return;

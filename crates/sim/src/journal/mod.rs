@@ -178,8 +178,8 @@ impl EntryKind {
 
 /// The digest of a journal: 128 bits that identify a run.
 ///
-/// It is the xxh3 hash of the journal's binary form. The form is hashed in blocks, and each block's hash is seeded with
-/// the hash of the previous block. The digest detects accidental differences, but is not cryptographic.
+/// It is the xxh3 hash of the entries in their binary encoding. The bytes are hashed in blocks, and each block's hash
+/// is seeded with the hash of the previous block. The digest detects accidental differences, but is not cryptographic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Digest(u128);
 
@@ -203,7 +203,7 @@ pub struct MessageCounts {
 /// The number of bytes that are hashed at once: enough for the hash to run at full speed.
 const BLOCK_BYTES: usize = 4_096;
 
-/// The journal of a run, of which the latest entries are kept for observers.
+/// The journal of a run. It stores the latest entries, so that observers can read them.
 ///
 /// The journal grows until the caller drops old entries with [`Journal::forget_before`]. [`Journal::keep_only`]
 /// limits which entries are stored at all. The digest covers all entries, stored or not.

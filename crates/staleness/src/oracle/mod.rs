@@ -1,7 +1,7 @@
 //! The oracle observes every node's data and every client's operations, and measures how stale reads are.
 //!
-//! Its methods are called for each event of the run, in order, and it answers with [`Finding`]s. Times
-//! are in microseconds of virtual time.
+//! Its methods are called for each event of the run, in order, and it produces [`Finding`]s. Times are in microseconds
+//! of virtual time.
 //!
 //! # Definitions
 //!
@@ -12,19 +12,20 @@
 //!
 //! ## Stale reads
 //!
-//! - An answer becomes *known* at the first time when each of its versions has reached some client, in the
-//!   acknowledgement of a write or in the answer to a read. An answer without a value becomes known when the latest
-//!   delete is acknowledged. It is not known while some delete or expiry may still take effect.
-//! - A read is *stale* if it misses a write. It *misses* a write if three conditions hold. First, the write was
-//!   acknowledged before the read began. Second, its number is higher than the number of every write that the answer
-//!   has. Third, it was invoked after the answer became known; otherwise it overlapped the write that the read
-//!   returned, and may have taken effect before that write.
+//! - An answer becomes *known* as soon as each of its versions has reached some client, in the acknowledgement of a
+//!   write or in the answer to a read. An answer without a value becomes known when the latest delete is acknowledged.
+//!   Such an answer is not known while some delete or expiry may still take effect.
+//! - A read is *stale* if it misses a write. It *misses* a write X if three conditions hold. First, X was acknowledged
+//!   before the read began. Second, X has a higher number than every write that the answer has. Third, X was invoked
+//!   after the answer became known. Without the third condition, X could overlap the write that the read returned, and
+//!   so could have taken effect before that write.
 //! - A stale read's *version lag* counts the writes from the first missed write on. Its *age* is the time from the
 //!   acknowledgement of the first missed write to the beginning of the read.
-//! - A read breaks a session guarantee if its client had written or read a version that the answer lacks, in an
-//!   operation that was invoked after the answer became known. A value that was known before the client began a write
-//!   always counts as lacking that write, whatever the store's clocks say. If the client's own writes overlapped, any
-//!   of them may be the last, but the client's reads must agree on which.
+//! - A read breaks a session guarantee if the answer lacks a version that the same client had written or read in an
+//!   earlier operation. That operation counts only if it was invoked after the answer became known. If an answer was
+//!   known before the client began a write, the answer always counts as lacking that write, whatever the store's clocks
+//!   say. If the client's own writes overlapped, any of them may be the last, but the client's reads must agree on
+//!   which.
 //! - A read of a counter or a set is stale if it lacks any update that was acknowledged before it began. It breaks a
 //!   session guarantee if it lacks an update that its client had made or read.
 //! - A write *vanishes* when its value is deleted or expires. If write number 5 had vanished when a read began, an
@@ -34,17 +35,17 @@
 //!
 //! - The *frontier* of a key is the set of its acknowledged writes that no other acknowledged write replaces.
 //! - An acknowledged write is *pending* until all intended replicas have it at the same time. It has then *converged*.
-//!   An empty replica counts as having a write that has vanished. It also counts as having a write A if a write B
-//!   replaces A and has vanished. For this rule, B must have been acknowledged after A, or have been in the frontier
-//!   when A was acknowledged.
+//!   An empty replica counts as having a write B that has vanished, and also any write A that B replaces. The rule for
+//!   A applies only if B was acknowledged after A, or was in the frontier when A was acknowledged.
 //! - A pair of key and intended replica *diverges* while the replica lacks a write of the frontier. The divergent pairs
 //!   are the *repair backlog*. A pair is *written off* when it leaves the backlog although the replica received
 //!   nothing, for example because no node and no hint has the missing write any more.
-//! - A writer *had seen* a write if its client had received that write before, by a read or as its own acknowledgement,
-//!   or had received a version whose writer had seen it. The store's clocks are not consulted.
-//! - A pending write that no node has is *lost* in two cases: an intended replica dropped it in a merge, or no hint has
-//!   it either. A write that had converged is lost when the last disk that has it is wiped. A write is also lost when
-//!   the store replaces it against the rule of its [`WriteOrder`].
+//! - A writer *had seen* a write X if its client had already received X, in the answer to a read or in the
+//!   acknowledgement of its own write. This is transitive: receiving a version also counts as seeing everything that
+//!   the version's writer had seen. The store's clocks are not consulted.
+//! - A pending write is *lost* if no node has it and, in addition, either no hint has it or an intended replica dropped
+//!   it in a merge. A write that had converged is lost when the last disk that has it is wiped. A write is also lost
+//!   when the store replaces it although the write's [`WriteOrder`] does not allow that.
 //!
 //! # Cost
 //!
@@ -320,7 +321,7 @@ impl<S: StoreModel> Oracle<S> {
             state.overwrites.causality.set_name(request.into(), S::announced(write));
             state.overwrites.causality.receive(client, versions);
             // Record from when an answer without a value may be correct: at any time for a value that expires, and from
-            // now on for a delete. A write that turned out not to vanish has no such effect.
+            // now on for a delete. If the write was expected to vanish but does not, undo the `begin` in `invoked`.
             match vanishes {
                 Some(_) if S::has_value(versions) => state.history.vanishing_writes.stay(),
                 Some(_) => state.history.vanishing_writes.delete(at),
@@ -373,7 +374,7 @@ impl<S: StoreModel> Oracle<S> {
         self.finish_call();
     }
 
-    /// Records the number and size of a node's hints, and the time at which its oldest hint was stored.
+    /// Records a node's hints: their number (`held`), their total size, and the time at which the oldest was stored.
     pub fn hints(&mut self, at: u64, node: S::Node, held: u32, bytes: u64, oldest: Option<u64>) {
         self.process_wakes(at);
         self.hints.set(node, held, bytes, oldest);
@@ -417,8 +418,7 @@ impl<S: StoreModel> Oracle<S> {
         self.key_index.keys().zip(&self.keys).map(|(key, state)| KeyStatus { key, state })
     }
 
-    /// Returns the number of acknowledged writes that have not converged, by the whole second of virtual
-    /// time in which they were acknowledged.
+    /// Returns the numbers of pending writes, grouped by the time of their acknowledgement in whole seconds.
     pub const fn pending_by_second(&self) -> &BTreeMap<u64, u32> {
         &self.ledger.by_second
     }
@@ -461,8 +461,8 @@ impl<S: StoreModel> Oracle<S> {
         }
     }
 
-    /// Compares the answer for a key that is not a counter or a set with the acknowledged writes and with the client's
-    /// session. Also records the answer in that session.
+    /// Checks a read of a key that is not a counter or a set. Compares the answer with the acknowledged writes and with
+    /// the client's session, and then records the answer in that session.
     fn check_ordinary_read(
         &mut self,
         at: u64,
@@ -501,7 +501,8 @@ impl<S: StoreModel> Oracle<S> {
         key_index
     }
 
-    /// Processes the wake-ups that are due by `at`: an empty replica no longer lacks a write that has vanished.
+    /// Processes the wake-ups that are due by `at`. When a write vanishes, the empty replicas begin to count as having
+    /// that write, so it may converge.
     fn process_wakes(&mut self, at: u64) {
         while let Some(&(wake, key_index)) = self.wakes.first()
             && wake <= at

@@ -1,8 +1,8 @@
 //! The life cycle that gets and puts share: refusing, starting, advancing and timing out.
 //!
 //! An operation (a [`Coordination`]) has a `tally`, which records the replicas that were asked and those that have
-//! answered. The client gets its reply as soon as the quorum is met. The operation is over only when all these replicas
-//! have answered or it times out, so that late answers can still cause read repairs.
+//! answered. The client gets its reply as soon as the quorum is met. But the operation stays open until every replica
+//! that was asked has answered, or until the timeout, so that late answers can still cause read repairs.
 
 use super::get::send_repairs;
 use super::{Coordination, Core};
@@ -54,9 +54,9 @@ impl Node {
         options.quorum.map_or_else(|| self.config.needed(operation, self.replica.id), Needed::Any)
     }
 
-    /// Starts an operation that will read from the replicas in `asked`. The caller sends the reads. If these replicas
-    /// are too few for the quorum, the operation fails at once and `is_over` is set, and the caller must not send
-    /// anything.
+    /// Starts an operation that will read from the replicas in `asked`. The caller sends the reads. If `asked` has too
+    /// few replicas for the quorum, the operation fails at once and `is_over` is set. The caller must then send
+    /// nothing.
     pub(super) fn open_read(
         &mut self,
         now: Instant,
@@ -136,7 +136,7 @@ impl Node {
                 return self.send_write(now, operation);
             }
             (QuorumState::Met, Core::Put(_)) => {
-                // `reply` returns the response only the first time, so later acknowledgements do not reply again.
+                // `operation.take_response` returns `Some` only once, so later acknowledgements cause no second reply.
                 if let Some(response) = operation.reply() {
                     self.replica.reply(operation, response);
                 }
@@ -187,11 +187,11 @@ impl Node {
 }
 
 impl Replica {
-    /// Responds to a client, and emits whether the quorum was met.
+    /// Responds to a client, and emits an event that says whether the quorum was met.
     pub(super) fn reply(&mut self, operation: &Coordination, response: Response) {
         let request = operation.request;
-        // This is the operation's own tally, unless a get had to write its result back before replying. It then counts
-        // the replicas that hold the result.
+        // This is normally `operation.tally`. If a get had to write its result back before replying, it is the tally of
+        // that write-back, which counts the replicas that hold the result.
         let tally = operation.deciding_tally();
         debug_assert!(
             !response.is_ok() || tally.state() == QuorumState::Met,

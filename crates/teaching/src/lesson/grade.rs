@@ -133,8 +133,9 @@ pub struct Grader {
 impl Grader {
     /// Opens the run in `link` to grade it against the lesson's challenge.
     ///
-    /// The link's scenario must produce the same run as the challenge's scenario, but may differ in its texts. The goals
-    /// and their descriptions come from `lesson`, so any corrections that the teacher has made since apply to the grade.
+    /// The link's scenario must produce the same run as the challenge's scenario, but may differ in its texts. The
+    /// goals and their descriptions come from `lesson`, not from the link. So if the teacher has corrected a goal after
+    /// the link was made, the grade uses the corrected goal.
     ///
     /// # Errors
     ///
@@ -215,7 +216,8 @@ impl Grader {
             at: finding.at,
         }));
         let score = challenge.score.map(|figure| {
-            // Only the metric `RingMoved` needs an initial placement of replicas. With the default placement, it is 0.
+            // Only the metric `RingMoved` uses the initial placement of replicas. An empty placement is passed here, so
+            // a score that uses `RingMoved` is always 0.
             let value = figure.value(trial.lab(), &Placement::default());
             let value = value.map_or_else(
                 || text!("unknown").to_owned(),

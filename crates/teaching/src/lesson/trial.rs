@@ -1,7 +1,8 @@
 //! A trial finds out which of a lesson's conditions hold, by simulating a scenario separately from the run on screen.
 //!
-//! It decides the correct choice of a question, and the goals of a challenge. A condition is a tree of `All`, `Any` and
-//! `Not`. The trial collects evidence for each leaf, and at the end combines it into one `Finding` per condition.
+//! A trial decides which choice of a question is correct, and whether the goals of a challenge are met. A condition is
+//! a tree of `All`, `Any` and `Not`. The trial collects evidence for each leaf, and at the end combines the evidence
+//! into one `Finding` per condition.
 
 use ringside_sim::{Entry, EntryKind, Outcome};
 use ringside_store::{Duration, Instant, NodeId, RequestId, Response};
@@ -32,7 +33,7 @@ pub struct Trial {
     conditions: Vec<Condition>,
     /// The leaves of all condition trees, in order.
     leaves: Vec<Leaf>,
-    /// The key, value and kind of the operations that have begun, which conditions use to filter events.
+    /// The key, value and kind of each operation that has begun. Conditions use this data to filter events.
     watched_operations: WatchedOperations,
     from: Instant,
     until: Instant,
@@ -158,8 +159,8 @@ impl Trial {
         &self.lab
     }
 
-    /// Passes new journal entries to the leaves, and then the new marks. A mark is a notable event that an observer has
-    /// detected. Some events, such as a stale read, are known only from marks.
+    /// Checks the new journal entries against the leaves, and then does the same for the lab's new marks. A mark is a
+    /// notable event that an observer has detected. Some events, such as a stale read, are known only from marks.
     fn examine(&mut self, entries: &[Entry]) {
         let marks = self.lab.take_marks();
         for entry in entries {
@@ -184,8 +185,8 @@ impl Trial {
         }
     }
 
-    /// Samples the metric of each `Condition::Figure`. Sets `decided_at` to the time since which the metric has been out
-    /// of bounds, or clears it if the metric is within bounds again.
+    /// Samples the metric of each `Condition::Figure`. While a metric is out of bounds, `decided_at` holds the time at
+    /// which it left them. When the metric is within bounds again, `decided_at` is cleared.
     fn sample_metrics(&mut self, now: Instant) {
         let (lab, Some(initial_placement)) = (&self.lab, &self.initial_placement) else { return };
         for leaf in &mut self.leaves {

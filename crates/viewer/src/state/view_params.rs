@@ -8,8 +8,8 @@
 //!   #?example=0
 //! ```
 //!
-//! The run is encoded as a link, which the lab writes and reads. Instead of a link, a parameter can name a built-in
-//! scenario. A URL without parameters is valid, and an unknown parameter is ignored.
+//! `<run>` is the packed run, which the `lab` crate writes and reads. It can be left out if a parameter names a
+//! built-in scenario. A URL without parameters is valid, and an unknown parameter is ignored.
 //!
 //! The `lens` parameter names the open view. `at` is the position in the run: the virtual time in microseconds, and the
 //! number of journal entries. `twin=R~2` compares the run with its *twin*, the same run with one setting changed.
@@ -95,7 +95,7 @@ impl ViewParams {
         params
     }
 
-    /// Returns the name of the first parameter in a fragment that the app does not know.
+    /// Returns the name of the first unknown parameter in a URL's fragment.
     pub fn first_unknown(fragment: &str) -> Option<&str> {
         const KNOWN_NAMES: [&str; 11] = [
             "example",

@@ -17,8 +17,8 @@ use super::select;
 use crate::components::widgets::text_table;
 use crate::runtime::Runtime;
 
-/// The range selector lists this many ranges from the start. It lists a later range only if some of its keys differ or
-/// if it is selected.
+/// The number of ranges, counted from the first, that the range selector always lists. A later range is listed only if
+/// some of its keys differ or if it is selected.
 const ALWAYS_LISTED_RANGES: usize = 60;
 
 /// Renders the selector for an anti-entropy exchange, and the details of the selected exchange.

@@ -62,8 +62,8 @@ pub(crate) async fn png(svg: &str) -> Option<Blob> {
         )
         .ok()?;
     let blob_future = Promise::new(&mut |resolve: Function, _| {
-        // `to_blob` passes the PNG to `resolve`. Its error is ignored; in that case `resolve` is never called, and the
-        // export never finishes.
+        // `to_blob` passes the PNG to `resolve`. If `to_blob` fails, the error is ignored: `resolve` is then never
+        // called, and the export never finishes.
         let _ = canvas.to_blob(&resolve);
     });
     JsFuture::from(blob_future).await.ok()?.dyn_into().ok()
@@ -177,7 +177,8 @@ impl SvgBuilder {
             return;
         }
         // The browser shows a leading space if other content precedes the text on its line, so keep that space. The
-        // content can be a sibling of this node, or a sibling of its inline parent.
+        // preceding content is either a sibling of this node or, if the parent element is inline, a sibling of the
+        // parent.
         let parent = node.parent_node().filter(|_| property(style, "display") == "inline");
         let previous_sibling = node.previous_sibling().or_else(|| parent?.previous_sibling());
         if text.starts_with(char::is_whitespace) && previous_sibling.is_some() {
@@ -273,7 +274,7 @@ fn wrap_lines(text: &str, count: usize) -> Vec<String> {
         let length = line.chars().count() + 1 + word.chars().count();
         if line.is_empty() {
             line.push_str(word);
-        // A line may exceed the target by half of its last word. The last line takes all remaining words.
+        // Append the word if at least half of it fits within `target_length`. The last line takes all remaining words.
         } else if is_last || length <= target_length + word.chars().count() / 2 {
             line.push(' ');
             line.push_str(word);

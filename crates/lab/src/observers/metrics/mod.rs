@@ -2,8 +2,8 @@
 //!
 //! The measuring is done by the `staleness` crate. Its oracle knows every write and every replica's state, so it can
 //! tell whether a read was stale. The oracle reports each result as a `Finding`, and a `Monitor` evaluates the SLOs
-//! over these findings. That crate depends neither on the store nor on the simulator, so this module passes it the
-//! events of the run and the changes at every replica.
+//! over these findings. The `staleness` crate depends neither on the store nor on the simulator, so this module tells
+//! the oracle about the events of the run and the changes at every replica.
 
 mod alert_metrics;
 mod feed;
@@ -161,8 +161,8 @@ impl MetricsObserver {
     /// Evaluates the SLOs for each whole second that has ended by `at`. Returns whether any second has ended since the
     /// previous call.
     ///
-    /// Many journal entries are never passed to the oracle. Without this call, an alert would be delayed until the next
-    /// entry that is passed to it.
+    /// The monitor's time otherwise advances only when a journal entry is passed to the oracle, and many entries are
+    /// not. Without this call, an alert would be delayed until the oracle next receives an entry.
     pub(crate) fn evaluate_ended_seconds(&mut self, at: Instant) -> bool {
         let is_due = at.as_us() >= self.second_end_us;
         if is_due {

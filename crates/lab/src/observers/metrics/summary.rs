@@ -49,7 +49,7 @@ impl Summary {
         self.mechanisms.record(observation);
     }
 
-    /// Takes over the numbers of entries and messages from the journal, which counts them itself.
+    /// Sets the numbers of entries and messages to the counts that the journal keeps.
     pub(crate) const fn copy_counts(&mut self, journal: &Journal) {
         (self.events, self.messages) = (journal.written(), *journal.messages());
     }

@@ -24,8 +24,8 @@ use record::{HistoryRecord, RecordKind};
 
 /// The maximum number of operations that are kept for one key.
 const MAX_OPERATIONS_PER_KEY: u32 = 10_000;
-/// The maximum number of operations that are kept for all keys together. This limits memory, so an answer with many
-/// siblings or long clocks counts as several operations.
+/// The maximum number of operations that are kept for all keys together. The purpose is to limit memory, so an answer
+/// with many siblings or long clocks counts as several operations.
 ///
 /// Once it is packed, an operation of the default workload takes about 30 bytes. It takes up to 90 bytes if it cannot
 /// refer back to the data of earlier operations.
@@ -166,8 +166,8 @@ impl Observer for Histories {
         }
     }
 
-    /// Packs all records of the clone to save memory, because a checkpoint is kept for long and may never get more
-    /// records.
+    /// Returns a clone in which all records are packed. This saves memory, because a checkpoint is kept for a long time
+    /// and may never get more records.
     fn clone_for_checkpoint(&self) -> Self {
         let mut copy = self.clone();
         copy.log.pack();
@@ -190,8 +190,8 @@ impl Histories {
         }
     }
 
-    /// Returns a number that grows whenever the key's history changes: its records plus its left-out operations. As
-    /// long as this number stays the same, an earlier verdict on the key is still valid.
+    /// Returns a number that grows whenever the key's history changes: the count of its records plus the count of its
+    /// left-out operations. As long as this number stays the same, an earlier verdict on the key is still valid.
     pub(crate) fn revision(&self, key: &Key) -> u64 {
         let key_state =
             self.key_indices.get(key).map(|&key_index| &self.key_states[key_index as usize]);

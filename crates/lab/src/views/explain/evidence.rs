@@ -17,8 +17,8 @@ pub(super) struct OperationEvidence<'lab> {
     own_entries: Vec<&'lab Entry>,
     /// All entries that the journal still has, oldest first.
     journal: Vec<&'lab Entry>,
-    /// The entries of all commands and random faults that changed the cluster. They are kept from the start of the run,
-    /// even after the journal has dropped them.
+    /// The entries of all commands and random faults that changed the cluster. An observer keeps the latest 20,000 of
+    /// these entries, even after the journal has dropped them.
     interventions: Vec<&'lab Entry>,
 }
 
@@ -29,7 +29,8 @@ impl<'lab> OperationEvidence<'lab> {
         let journal: Vec<&Entry> = lab.journal(0..u64::MAX).collect();
         let request_entries =
             || journal.iter().copied().filter(|entry| entry.kind.request() == Some(request));
-        // An observer keeps the entries of the user's own operations for longer than the journal does, so prefer those.
+        // For the user's own operations, an observer keeps the entries for longer than the journal does. Prefer the
+        // observer's entries.
         let user_entries = lab.observers.user_operations.get(request);
         let own_entries: Vec<&Entry> = user_entries
             .map_or_else(|| request_entries().collect(), |entries| entries.iter().collect());
@@ -156,8 +157,8 @@ impl<'lab> OperationEvidence<'lab> {
         })
     }
 
-    /// Returns the entries about the messages of `request` that have one of `kinds` and go to the node `to`, oldest
-    /// first.
+    /// Returns the entries about certain messages of `request`, oldest first. A message counts if its kind is in
+    /// `kinds` and its receiver is the node `to`.
     pub(super) fn messages_to(
         &self,
         request: RequestId,
@@ -208,7 +209,7 @@ impl<'lab> OperationEvidence<'lab> {
         })
     }
 
-    /// Returns the last intervention that matches a predicate and precedes the entry with the number `before`.
+    /// Returns the last intervention that matches a predicate and whose entry number is below `before`.
     pub(super) fn find_intervention(
         &self,
         before: u64,

@@ -60,13 +60,13 @@ impl Lab {
             Some((entry, Outcome::Answered(Response::Found { siblings, .. }))) => {
                 let anomalies = self.checker.anomalies.for_request(request);
                 explanation.explain_read(&evidence, &frame, entry, &siblings, anomalies);
-                // If the read missed versions that its client had already seen, this adds sentences about them.
+                // This adds sentences only if the read missed versions that its client had already seen.
                 explanation.explain_went_back(&evidence, anomalies, &siblings);
             }
             Some((entry, Outcome::Answered(Response::Stored { version }))) => {
                 explanation.explain_write(&evidence, &frame, entry, &version);
-                // These two calls add sentences only if the write was later overwritten by a concurrent update, or
-                // lost.
+                // The next two calls add sentences only if the write was later overwritten by a concurrent update or
+                // was lost.
                 explanation
                     .explain_overwritten(self.checker.anomalies.for_request(request), &version);
                 explanation.explain_lost(
@@ -198,7 +198,7 @@ impl Explanation {
         self.add_sentence(text.to_owned(), &[], &[]);
     }
 
-    /// Adds who wrote each sibling, and why each writer had not read the previous sibling.
+    /// Adds sentences that say who wrote each sibling, and why each writer had not read the previous sibling.
     fn explain_siblings(&mut self, evidence: &OperationEvidence<'_>, answer: &Siblings) {
         let text = text!(
             "The versions are siblings: no writer had read the other versions, so none replaces another."
@@ -225,7 +225,8 @@ impl Explanation {
         }
     }
 
-    /// Explains a successful write: which replicas acknowledged it in time, and what happened at the other replicas.
+    /// Explains a successful write: which replicas' acknowledgements formed the quorum, and what happened at the other
+    /// replicas.
     fn explain_write(
         &mut self,
         evidence: &OperationEvidence<'_>,
@@ -250,7 +251,8 @@ impl Explanation {
                 let (text, entries) = if delivery::stored_entry(evidence, node, request).is_some() {
                     why_not_counted(evidence, frame, replica)
                 } else {
-                    // `u64::MAX` asks why the replica still lacks the write now, and not at some earlier journal entry.
+                    // The last argument is a journal entry number. `u64::MAX` asks why the replica lacks the write now,
+                    // rather than at some earlier entry.
                     delivery::why_missing(evidence, node, version, request, u64::MAX)
                 };
                 self.add_sentence(text, &entries, &[node]);
@@ -343,7 +345,8 @@ const fn is_write(operation: Operation) -> bool {
     !matches!(operation, Operation::Get)
 }
 
-/// Says how the `answer` of a fresh read relates to the `latest` acknowledged write, which `write` describes.
+/// Says how the `answer` of a fresh read relates to `latest`, the latest acknowledged write. `write` is a description
+/// of `latest`.
 fn describe_fresh_answer(answer: &Siblings, latest: &Version, write: &str) -> String {
     if answer.iter().any(|version| version.dot == latest.dot) {
         text!("It returned the latest acknowledged write: {write}.")

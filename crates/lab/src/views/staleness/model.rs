@@ -1,8 +1,11 @@
 //! Derives the parameters of the PBS (probabilistically bounded staleness) model from a run.
 //!
-//! The model is also called WARS, after its four *legs*, the one-way delays of an operation: W carries a write to a
-//! replica, A its acknowledgement, R a read, and S the answer. A *region* is a data centre. A *layout* lists the region
-//! of each node, in ring order starting from a key, so its first N entries are the regions of the key's replicas.
+//! The model is also called WARS, after its four *legs*, the one-way delays of an operation: the write to a replica
+//! (`w`), its acknowledgement (`a`), the read (`r`) and its response (`s`). The capital letters R and W are the quorum
+//! sizes.
+//!
+//! A *region* is a data centre. A *layout* lists the region of each node, in ring order starting from a key, so the
+//! first N entries are the regions of the key's replicas.
 
 use ringside_language::{count, text};
 use ringside_random::{Latency, Popularity};
@@ -19,8 +22,8 @@ use crate::scenario::{Distribution, Workload};
 
 /// The prediction gets a caveat about timeouts if more than this share of round trips exceed the timeout.
 const TIMEOUT_SHARE_THRESHOLD: f64 = 0.001;
-/// The model assumes that writes of a key do not overlap. The prediction gets a caveat if the mean time between two
-/// writes of a key is less than this many times the duration of a write.
+/// The model assumes that writes of a key do not overlap. The mean gap between two writes of a key should therefore be
+/// at least this factor times the duration of a write. Otherwise the prediction gets a caveat.
 const MIN_WRITE_GAP_FACTOR: f64 = 20.0;
 /// The minimum number of nodes at the start of a layout that stay in ring order. The remaining nodes are sorted.
 const MIN_ORDERED_NODES: usize = 8;
@@ -100,8 +103,8 @@ impl Lab {
         let levels = self.run.cluster.levels();
         let levels_count_by_region =
             [levels.read, levels.write].into_iter().flatten().any(Level::needs_centres);
-        // Regions matter only if a consistency level counts answers by region, or if messages between regions take
-        // longer (by `apart`).
+        // Regions matter only if a consistency level counts answers by region, or if messages between regions have an
+        // extra delay (`regions.apart`).
         let are_relevant = |regions: &Regions| {
             regions.count > 1 && (levels_count_by_region || regions.apart > Duration::ZERO)
         };
@@ -113,8 +116,8 @@ impl Lab {
 
     /// Lists the distinct layouts of the keys, each with a weight that says how common it is.
     ///
-    /// Only the first nodes of a layout can be replicas, so the order of the other nodes does not matter. They are
-    /// sorted, so that layouts which differ only in that order merge into one.
+    /// Only the first nodes of a layout can be replicas, so the order of the remaining nodes does not matter. The
+    /// remaining nodes are sorted by region, so that layouts which differ only in their order merge into one.
     fn layouts(&self, regions: Regions) -> Vec<Layout> {
         let ordered_count = usize::from(self.run.cluster.quorum().n()).max(MIN_ORDERED_NODES);
         let mut weights: SortedMap<Vec<u16>, f64> = SortedMap::new();
@@ -129,7 +132,7 @@ impl Lab {
         weights.map(|(regions, weight)| Layout { weight, regions }).collect()
     }
 
-    /// Lists all nodes in ring order from various starting points, each list with a weight.
+    /// Returns weighted preference lists. Each list has all nodes, in ring order from some position on the ring.
     ///
     /// If the workload has few keys, there is one list for each key, weighted by the key's popularity. Otherwise there
     /// is one list for each arc of the ring, weighted by the arc's length.
@@ -308,7 +311,8 @@ fn store_caveats(settings: &Settings) -> Vec<String> {
 }
 
 /// Returns the share of a workload's operations that goes to each key, most popular first, for at most
-/// [`MAX_RANKED_KEYS`] keys. A Zipf distribution over more keys is cut off there, which makes its shares too high.
+/// [`MAX_RANKED_KEYS`] keys. A Zipf distribution over more keys is treated as if it had only that many keys, so the
+/// returned shares are too high.
 fn key_shares(workload: &Workload) -> Vec<f64> {
     let ranked_key_count = workload.keys.clamp(1, MAX_RANKED_KEYS);
     let popularity = match workload.distribution {

@@ -14,16 +14,18 @@
 //! | a get that found nothing, or only tombstones | a read of nothing, which is the initial value |
 //! | a get that found siblings | a violation: no register can return them |
 //! | a get that failed | fail |
-//! | a put whose value has a time to live | two writes: its value, and nothing, at some time or never |
+//! | a put whose value has a time to live | a write of its value, and then a write of nothing that may take effect at any later time, or never |
 //!
 //! Two puts of the same text count as different values, because a value is identified by its dot, the unique ID that
 //! the store assigned to its write.
 //!
-//! The two session guarantees for reads are checked during the run by the oracle (`ringside_staleness::oracle`), an
-//! observer that knows every write. The two session guarantees for writes are checked by comparing the clocks of the
-//! versions (`versions.rs`). That comparison trusts the clocks, although a plain (not dotted) version vector can cover
-//! writes that its writer had not seen. It also ignores expiry: a version whose value has expired is still the same
-//! version.
+//! The two session guarantees for reads (monotonic reads and read-your-writes) are checked during the run by the oracle
+//! (`ringside_staleness::oracle`), an observer that knows every write. The two for writes (monotonic writes and
+//! writes-follow-reads) are checked by comparing the clocks of the versions (`versions.rs`). That comparison has two
+//! limits:
+//!
+//! - It trusts the clocks, although a plain (not dotted) version vector can cover writes that its writer had not seen.
+//! - It ignores expiry: a version whose value has expired is still the same version.
 
 mod breach;
 mod descriptions;
@@ -154,8 +156,8 @@ impl Lab {
     /// Returns a number that grows whenever a key's history grows, so that a caller can tell when to check the key
     /// again.
     ///
-    /// It counts the stored records, of which an operation has several, plus the operations that were too many to keep.
-    /// It is zero for an unknown key.
+    /// The number is the sum of the key's stored records (several per operation) and of its operations that were left
+    /// out because a limit was reached. It is zero for an unknown key.
     pub fn history_length(&self, key: &str) -> u64 {
         self.observers.histories.revision(&self.key(key))
     }

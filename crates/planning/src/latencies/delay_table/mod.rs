@@ -46,7 +46,6 @@ pub(super) fn is_header(names: &[String]) -> bool {
 pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, LatencyFileError> {
     let (mut columns, header_rows) = detect_columns(sheet)?;
     let data_rows = || sheet.rows().skip(header_rows);
-    // A column is `left_out` if its name is not that of a leg. Its cells are then ignored.
     let is_used =
         |column: usize| columns.get(column).is_none_or(|column| column.left_out.is_none());
     let decimal_mark = sheet::detect_decimal_mark(data_rows(), is_used)?;
@@ -60,7 +59,8 @@ pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Latenc
             else {
                 continue;
             };
-            // A unit in the cell takes precedence over a unit in the header, and that over the user's unit.
+            // A unit in the cell takes precedence. Next comes a unit in the header, and last the unit that the user
+            // chose.
             let (unit, source) = match (sheet::unit_of(cell), column.unit.or(options.unit)) {
                 (Some(cell_unit), _) => (cell_unit, UnitSource::Cells),
                 (None, Some(unit)) => (unit, UnitSource::Header),
@@ -92,7 +92,8 @@ pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Latenc
     {
         notes.push(text!("its times are read in the units that they give").to_owned().into());
     }
-    // If the table does not name individual legs, its times might really be round trips, so say how they are read.
+    // If the table does not name individual legs, its times might really be round trips. Tell the user that they are
+    // read as one-way delays.
     if header_rows == 0 || columns.iter().any(|column| column.legs == LEGS) {
         let message =
             text!("its times are read as one-way delays, and an operation takes two of them");

@@ -71,9 +71,9 @@ impl Lines {
         }
     }
 
-    /// Returns the line to show when a text is first opened. That is the last line with an answer before the first
-    /// question, or in the whole text if there is no question. If no such line exists, it is the question's line or,
-    /// without a question, `u32::MAX`, which means the end of the text.
+    /// Returns the line to show when an example is first opened: the last line that has an answer and comes before any
+    /// question. If there is no such line, returns the line of the first question. If there is no question either,
+    /// returns `u32::MAX`, which means the end of the example.
     pub(super) fn initial_line(&self) -> u32 {
         let question_line =
             self.steps.iter().find(|step| step.is_question).map_or(u32::MAX, |step| step.line);
@@ -124,8 +124,8 @@ impl Lines {
             .iter()
             .rev()
             .filter(|answer| Some(&answer.key) == key && !self.is_hidden(answer.at));
-        // Show the latest requests for this key. The last free slot is reserved for a write, so that the diagram still has
-        // the write after many reads have followed it.
+        // Show the latest requests for this key, up to `MAX_SHOWN_REQUESTS`. The oldest of these slots is reserved for
+        // a write, so that the diagram still shows a write after many reads have followed it.
         let mut requests: Vec<RequestId> = Vec::new();
         for requested in key_answers.filter_map(Answer::request) {
             let is_last_slot = requests.len() + 1 == MAX_SHOWN_REQUESTS;
@@ -181,8 +181,8 @@ impl Lines {
         self.update_selection(session, self.current_step().map_or(0, |step| step.line));
     }
 
-    /// Handles the Next button. It reveals the current answer if that is hidden, or else jumps to the end of the line
-    /// that is playing, or else begins the next line.
+    /// Handles the Next button. If the current answer is hidden, this reveals it. If a line is still playing, this
+    /// jumps to the end of that line. Otherwise the next line begins.
     pub(super) fn next(&mut self, session: &mut Session) {
         let now = session.lab().now();
         match self.current_step().cloned() {
@@ -297,7 +297,7 @@ impl Lines {
             .take(12)
             .map(String::as_str)
             .collect();
-        // Give the key's first values distinct shapes, by which the pictures tell values apart.
+        // The pictures tell values apart by shapes. Give distinct shapes to the key's first values.
         session.assign_value_marks(snapshot, &values);
         for answer in self.answers.iter().filter(|answer| !frame.is_presenting || answer.at <= now)
         {
@@ -363,7 +363,7 @@ impl Lines {
         if is_asking {
             Caption::new(guessing_prompt(answer), text!("Guess first, and then show the answer."))
         } else if answer.ended.is_none_or(|ended| ended > now) {
-            // The request is still running. `question()` describes it without its result, as in "Ann writes x = v1".
+            // The request is still running, so describe it without its result, as in "Ann writes x = v1".
             Caption::new(format!("{}.", capitalised(&answer.describe_request())), votes)
         } else {
             Caption::new(

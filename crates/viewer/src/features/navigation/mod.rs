@@ -27,7 +27,7 @@ use crate::{Deadline, Effect, Feature, HistoryEffect, Message, Session, format};
 /// An action that opens another run, or shares the current run.
 #[derive(Clone, Debug)]
 pub enum RunMessage {
-    /// Opens the run in this fragment, which the URL had when the app started.
+    /// Opens the run that was in the URL when the app started. The string is the URL's fragment.
     Start(String),
     /// Shows the run in the new URL, after the user has entered a link or has gone back or forward.
     UrlChanged {
@@ -131,8 +131,8 @@ impl Session {
         }
     }
 
-    /// Resets the run and the form. The opening's scenario and a lesson's challenge then stay paused until the user
-    /// acts. Any other run keeps playing if it was playing.
+    /// Resets the run and the form. If the run is the opening or a lesson's challenge, it then stays paused until the
+    /// user acts. Any other run keeps playing if it was playing.
     fn start_over(&mut self) {
         let is_playing = self.is_playing();
         let challenge = self.challenge.clone();
@@ -162,7 +162,7 @@ impl Session {
         }
     }
 
-    /// Begins a part of the tour. The caller must have just opened the opening's scenario.
+    /// Begins a part of the tour. The caller must have just opened `opening::scenario()`.
     fn begin_tour(&mut self, part: usize) {
         self.set_lesson(None);
         self.show_panel(None);
@@ -270,7 +270,7 @@ impl Session {
             previous.is_undoable = true;
         }
         match self.fragment() {
-            // `count_url_write` is a rate limiter. It returns `false` if the browser would refuse another URL now.
+            // Browsers limit how often the URL may change, so `try_reserve_url_write` can refuse.
             Ok(fragment) if self.count_url_write() => {
                 self.url_state.fragment = Some(fragment.clone());
                 self.emit(Effect::History(HistoryEffect::Push(entry, fragment)));
@@ -296,8 +296,8 @@ impl Session {
         self.url_state.is_too_long = false;
     }
 
-    /// Undoes the opening of the current run. It uses the browser's Back if that leads to the previous run, so that the
-    /// history stays consistent. Otherwise it restores the previous run directly.
+    /// Returns to the run that was open before the current run. If the browser's Back button leads there, this goes
+    /// back, so that the history stays consistent. Otherwise it restores the previous run directly.
     fn return_to_previous_run(&mut self) {
         if !self.url_state.previous.as_ref().is_some_and(|previous| previous.is_undoable) {
             return;
