@@ -1,7 +1,7 @@
 //! Keyboard shortcuts, in one table that both the key handlers and the help read, so that they agree.
 //!
-//! The exception is the space-time diagram. Its rows here serve only the help, and `components/diagram/plot.rs` matches
-//! the same keys itself.
+//! The exception is the space-time diagram. The table lists the diagram's keys only for the help, and
+//! `components/diagram/plot.rs` matches the same keys itself.
 
 use ringside_language::{Label, label, text};
 use ringside_viewer::Shortcut;
@@ -176,8 +176,8 @@ const HOME_AND_END: &[(&str, Navigation)] =
 
 /// All shortcuts, except for the key that opens each view, which `ViewKind` defines.
 ///
-/// A letter is listed in upper case without Shift too, so that it works with Caps Lock. A symbol may be listed both
-/// with and without Shift, because keyboard layouts differ.
+/// Each letter is also listed in upper case with `NO_SHIFT`, so that the shortcut works with Caps Lock. A symbol may be
+/// listed both with and without Shift, because keyboard layouts differ.
 const TABLE: &[Row] = &[
     global(
         Group::Time,

@@ -108,15 +108,15 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode> {
     let latency_labels: Vec<String> = latency_labels.collect();
     let mut deployment = Deployment::new(latencies.models);
     (deployment.write_every, deployment.nodes) = (arguments.write_every, arguments.cluster.nodes);
-    // `through` says whether a read uses the same coordinator as the write before it.
+    // The choice of coordinator for a read: the same node as for the preceding write, or any node.
     deployment.through = arguments.cluster.through();
     deployment.value_bytes = arguments.value_bytes;
     let max_replicas = deployment.max_replicas().clamp(1, MAX_REPLICAS);
     let n = arguments.n.clone().unwrap_or(1..=max_replicas);
     let slo = read_slo(&arguments.slo)?;
     let advisor = Advisor::new(deployment, slo, n, arguments.down, arguments.seed);
-    // Blame the option that has the invalid field's name, such as `--write-every` for `write_every`. An error without a
-    // field is about the latencies.
+    // The error message names the option for the invalid field, such as `--write-every` for `write_every`. An error
+    // without a field is about the latencies.
     let advisor = advisor.map_err(|error| match error.field() {
         None => anyhow!("--latency {}: {error}", latencies.name),
         Some(path) => anyhow!("--{}: {}", path.replace('_', "-"), error.reason),
@@ -133,7 +133,6 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode> {
         print(advice.csv().trim_end())?;
     } else if arguments.markdown {
         print(advice.markdown().trim_end())?;
-        // `left_out` is a sentence that lists what the predictions do not model.
         note(Advice::left_out());
     } else if arguments.link {
         let best = advice.rows.first().filter(|row| row.meets());
@@ -148,7 +147,6 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode> {
 /// Parses the value of `--slo`, which is either an SLO as text or the name of a scenario that has an SLO.
 fn read_slo(text: &str) -> Result<AdvisorSlo> {
     let path = Path::new(text);
-    // `is_standard` is true for `-`, which means stdin.
     if BuiltIn::find(text).is_none() && !input::is_standard(path) && !path.exists() {
         return text.parse().context("--slo");
     }
@@ -207,7 +205,6 @@ fn format_advice(advice: &Advice, latency_labels: &[String], arguments: &Advise)
             advice.trials,
             advice.write_every
         ),
-        // A sentence that lists what the predictions do not model.
         Advice::left_out().to_owned(),
         String::new(),
     ];
@@ -236,14 +233,14 @@ fn format_advice(advice: &Advice, latency_labels: &[String], arguments: &Advise)
     }
     if let Some(row) = advice.rows.first() {
         lines.push(format!("\nN = {}, R = {}, W = {}", row.facts.n, row.facts.r, row.facts.w));
-        // `answers` describes the choice in sentences: its consistency, availability, durability and data per node.
+        // Add sentences on the choice's consistency, availability, durability and data per node.
         lines.extend(row.answers(advice, arguments.cluster.nodes));
         lines.extend(describe_missed_slo(row));
     }
     lines.join("\n")
 }
 
-/// Explains why a choice misses the SLO, or returns `None` if the choice meets it.
+/// Explains why a choice misses the SLO, or returns `None` if the choice meets the SLO.
 fn describe_missed_slo(row: &AdviceRow) -> Option<String> {
     let verdict = if row.is_undecided() { "It may miss" } else { "It misses" };
     (!row.meets()).then(|| format!("{verdict} the SLO: {}.", row.reasons().join("; ")))
@@ -257,7 +254,8 @@ fn table_lines(advice: &Advice) -> Vec<String> {
     cells.truncate(MAX_TABLE_ROWS + 1);
     let width = |column: usize| cells.iter().map(|row| row[column].len()).max().unwrap_or(0);
     let widths: Vec<usize> = (0..cells[0].len()).map(width).collect();
-    // The normal gap before a column is two spaces. The `+ 3` corrects for N, R and W, whose gaps are one space.
+    // The normal gap before a column is two spaces, but N, R and W have gaps of one space. So the sum is 3 too large,
+    // which `+ 3` makes up for.
     let is_too_wide = widths.iter().map(|width| width + 2).sum::<usize>() > TERMINAL_WIDTH + 3;
     let line = |row: &Vec<String>| {
         let cells = row.iter().zip(&widths).enumerate().map(|(column, (cell, width))| {

@@ -48,8 +48,8 @@ const DEFAULT_MAX_STATES: u32 = 300_000;
 pub(crate) struct ModelCheckSummary {
     /// Whether the anomaly can happen, or `None` if model checking could not decide.
     possible: Option<bool>,
-    /// If the anomaly is possible, the number of steps in the run that shows it. If the search reached a limit first,
-    /// no run with up to this many steps shows the anomaly.
+    /// If the anomaly is possible, the number of steps in the run that shows it. If the answer is undecided, the depth
+    /// that the search reached: no run with up to this many steps shows the anomaly.
     moves: Option<u32>,
     /// The number of states that were explored.
     states: Option<u32>,

@@ -18,7 +18,7 @@ use crate::workload::replace_workload;
 /// The minimum similarity, from 0 to 1, at which a built-in scenario is suggested for an unknown name.
 const MIN_SIMILARITY: f64 = 0.8;
 
-/// The text of a scenario, a typed example or a link, together with the command line's changes to it.
+/// The text of a scenario, a typed example or a link, together with the changes that the command line asks for.
 pub(crate) struct Source<'a> {
     /// The name used in error messages and warnings.
     name: String,
@@ -60,8 +60,8 @@ impl Source<'_> {
 
     /// Returns the text if it is a link, whether it came from the command line or from a file.
     pub(crate) fn link(&self) -> Option<&str> {
-        // The last condition accepts a damaged link, so that the user gets an error about the link. It excludes typed
-        // examples, because a comment in an example also starts with `#`.
+        // The last condition accepts a damaged link, so that the user gets an error about the link. That condition must
+        // exclude typed examples, because the `#` of a comment in an example looks like the start of a link's fragment.
         let is_link = !is_json_object(&self.text)
             && (self.is_argument
                 || Lab::open_link(&self.text).is_ok()
@@ -143,7 +143,8 @@ impl Source<'_> {
         Ok(scenario)
     }
 
-    /// Opens a link, and returns its run and the time that it points to. Returns `None` if the text is not a link.
+    /// Opens a link, and returns the link's run and the virtual time that the link points to. Returns `None` if the
+    /// text is not a link.
     pub(crate) fn open_link(&self) -> Result<Option<(Lab, Instant)>> {
         let Some(link) = self.link() else { return Ok(None) };
         if !self.settings.is_empty() {
@@ -169,7 +170,6 @@ impl Source<'_> {
             self.settings.iter().filter_map(|setting| Some(setting.split_once('=')?.0.trim()));
         let overridden_path =
             set_paths.rfind(|set_path| path.starts_with(set_path) || set_path.starts_with(&path));
-        // `proposal` suggests a valid `--set` for the path, if it can find one.
         if let Some(suggested_setting) =
             overridden_path.and_then(|path| changes::proposal(path, &self.settings))
         {

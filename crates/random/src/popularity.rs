@@ -42,7 +42,7 @@ pub enum PopularityError {
     Keys(u32),
     /// The exponent is negative, too large or NaN.
     Exponent(f64),
-    /// The share of the keys that are hot, or of the samples that go to them, is outside 0 to 1.
+    /// A hotspot's share of hot keys, or its share of samples that are hot keys, is outside 0 to 1.
     Share(f64),
 }
 

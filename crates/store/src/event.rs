@@ -17,7 +17,7 @@ use crate::{Duration, Instant, Key, Level, NodeId, Operation, Range, RequestId};
 #[derive(Clone, Debug, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Event {
-    /// The node accepted a request and asks these replicas, perhaps itself among them.
+    /// The node accepted a request and asks the key's replicas. The node may be one of these replicas itself.
     Coordinating {
         /// The request.
         request: RequestId,
@@ -167,8 +167,8 @@ pub enum Event {
         /// The replica.
         replica: NodeId,
     },
-    /// A put has read a quorum, and orders its write after all versions that it found. This happens only in register
-    /// mode, which makes keys linearizable.
+    /// A put has read from a quorum of replicas, and orders its write after all versions that it found. This happens
+    /// only in register mode, which makes keys linearizable.
     Ranked {
         /// The request.
         request: RequestId,
@@ -195,7 +195,7 @@ pub enum Event {
         /// The number of replicas that must hold the result.
         needed: u16,
     },
-    /// A read found that a replica lacks versions, and sends them to it.
+    /// A read found that a replica lacks versions, and the coordinator sends these versions to the replica.
     Repairing {
         /// The read.
         request: RequestId,
@@ -213,7 +213,7 @@ pub enum Event {
         request: RequestId,
         /// The key.
         key: Key,
-        /// Whether its versions changed.
+        /// Whether the stored versions changed.
         changed: bool,
         /// The number of versions of the key that this node holds now.
         siblings: u16,
@@ -270,7 +270,7 @@ pub enum Event {
         cause: RequestId,
         /// The key.
         key: Key,
-        /// The node that it is sent to.
+        /// The node that receives the key.
         target: NodeId,
         /// Whether the versions were kept as a hint. Otherwise they are handed over because the target now owns the
         /// key.
@@ -294,7 +294,7 @@ pub enum Event {
         cause: RequestId,
         /// The key.
         key: Key,
-        /// The node that it was sent to.
+        /// The node that received the key.
         target: NodeId,
         /// Whether the versions were kept as a hint.
         hint: bool,
@@ -341,7 +341,7 @@ pub enum Event {
         peer: NodeId,
         /// The key.
         key: Key,
-        /// Whether its versions changed.
+        /// Whether the stored versions changed.
         changed: bool,
         /// The number of versions of the key that this node holds now.
         siblings: u16,
@@ -372,7 +372,7 @@ pub enum Event {
         /// The suspicion level: the chance of being wrong is one in 10^phi.
         phi: f64,
     },
-    /// The node received a new heartbeat of a peer, and no longer suspects it.
+    /// The node received a new heartbeat of a suspected peer, and no longer suspects that peer.
     Recovered {
         /// The peer.
         peer: NodeId,
@@ -380,9 +380,10 @@ pub enum Event {
         refuted: bool,
     },
     /// The node heard that it is suspected, and refutes this by beginning a new incarnation. An incarnation is a
-    /// counter that only the node itself raises, and that makes its heartbeats newer than all earlier ones.
+    /// counter that only the node itself raises. Heartbeats with a higher incarnation count as newer than all earlier
+    /// heartbeats.
     Refuting {
-        /// The peer that suspects it.
+        /// The peer that suspects this node.
         peer: NodeId,
         /// The number of the new incarnation.
         incarnation: u32,
@@ -521,8 +522,8 @@ impl Event {
     }
 }
 
-/// Tells serde to skip a `counts` field that is `true`, as it always is in a run without consistency levels. Serialized
-/// events determine a run's digest, so this keeps the field from changing the digests of such runs.
+/// Tells serde to skip a `counts` field that is `true`. Without consistency levels the field is always `true`, so it is
+/// never serialized, and does not affect the run's digest (a hash of all serialized events).
 #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a field by reference")]
 const fn is_true(value: &bool) -> bool {
     *value

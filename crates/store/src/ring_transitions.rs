@@ -1,8 +1,8 @@
 //! Ring transitions: nodes join and leave the ring, one after the other.
 //!
-//! A transition adds or removes one node. A node that gains a range of keys fetches (streams) the range from the node
-//! that loses it, because quorums on the old ring relied on the data of the losing node. In this example X joins, and
-//! the letters are the replicas of one range:
+//! A transition adds or removes one node. A node that gains a range of keys fetches (streams) the range from the
+//! replica that hands it over. That replica is the source because it may have been part of a write quorum on the old
+//! ring, and the new replica takes its place. In this example X joins, and the letters are the replicas of one range:
 //!
 //! ```text
 //!   X joins          before  A B C        X fetches the range from C; meanwhile writes go to
@@ -40,7 +40,8 @@ impl Node {
         }
     }
 
-    /// Resumes any unfinished fetches after a restart. There are none if the ring has never changed (`owned` is `None`).
+    /// Resumes any unfinished fetches after a restart. There are none if the ring has never changed, in which case
+    /// `disk.owned` is `None`.
     pub(crate) fn resume_streams(&mut self, now: Instant) {
         if self.replica.disk.owned.is_some() {
             self.plan_streams(now, false);
@@ -55,7 +56,7 @@ impl Node {
         OwnershipChange::between(ring, after, self.config.quorum.n())
     }
 
-    /// Plans which ranges to fetch. Call it when the transitions or the ring have changed.
+    /// Plans which ranges to fetch. Call this when the transitions or the ring have changed.
     pub(crate) fn plan_streams(&mut self, now: Instant, ring_changed: bool) {
         let id = self.replica.id;
         let n = self.config.quorum.n();
@@ -83,8 +84,8 @@ impl Node {
                 held.insert(range);
                 continue;
             }
-            // Prefer the node that loses the range: it is not in `after`, and `false` sorts first. The sort is stable,
-            // so the other sources stay in ring order.
+            // Prefer the node that hands the range over: that node is not in `after`, and `false` sorts first. The sort
+            // is stable, so the other sources stay in ring order.
             sort_few_by_key(&mut sources, |node| after.contains(node));
             // Fetch the parts of the range that are not held yet. Keep an existing job if its sources are unchanged.
             for range in held.missing(range) {
@@ -122,8 +123,9 @@ impl Node {
         self.finish_transition(now);
     }
 
-    /// If another node is leaving, tells it which of its ranges this node has fetched, once all fetches are done. The
-    /// notice is repeated at intervals, because the leaving node may have been down or the message may have been lost.
+    /// If another node is leaving, and this node has finished all its fetches, tells the leaving node which ranges were
+    /// fetched. The notice is repeated at intervals, because the leaving node may have been down or the message may
+    /// have been lost.
     fn notify_leaver(&mut self, now: Instant) {
         let own_id = self.replica.id;
         let Some(&(leaver, _)) = self.cluster_view.transitions().first() else { return };

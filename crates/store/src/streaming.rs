@@ -23,8 +23,9 @@ use crate::{
 const CONCURRENT_FETCHES_MAX: usize = 4;
 /// A request for a part times out after this multiple of the timeout of client requests.
 const TIMEOUT_FACTOR: u64 = 4;
-/// The number of consecutive timeouts after which the node switches to another source. The node is slow to give up on
-/// the first source, because that source loses the range, and quorums on the old ring relied on its data.
+/// The number of consecutive timeouts after which the node switches from one source to the next. The number is high
+/// because the first source is the best choice: it is the replica that hands the range over, and quorums on the old
+/// ring relied on its data.
 const TRIES_PER_SOURCE: u32 = 8;
 
 /// The progress of a range that a node is fetching, as it is reported to observers.
@@ -161,8 +162,8 @@ impl Node {
         })
     }
 
-    /// Repeats the requests that have timed out. If a source has timed out too often or is believed to be down, its range
-    /// is fetched from another source.
+    /// Repeats the requests that have timed out. If a source has timed out too often or is believed to be down, the
+    /// range is fetched from another source.
     ///
     /// If streaming is turned off, this stops all streams instead. They resume from their saved progress once streaming
     /// is turned on again.
@@ -352,8 +353,8 @@ impl Node {
     /// Whether a requested part may be sent now.
     ///
     /// If this node is itself still fetching the range, its data is incomplete. The request then waits, so that a new
-    /// replica gets the whole range. The exception is a requester that is already a replica of the range: if two replicas
-    /// both lacked the range, they would wait for each other forever.
+    /// replica gets the whole range. But a requester that is already a replica of the range is answered at once.
+    /// Otherwise two replicas that both lack the range would wait for each other forever.
     fn is_ready(&self, request: &PartRequest) -> bool {
         let range = request.range;
         let n = self.config.quorum.n();

@@ -88,7 +88,8 @@ const OPTIONAL_CHECKS: [&str; 11] = [
     "webkit",
 ];
 
-/// Former names of checks, which `--only` still accepts. Each comes with the current names that it stands for.
+/// Former names of checks, which `--only` still accepts. Each former name is paired with the current names that replace
+/// it.
 const ALIASES: [(&str, &[&str]); 3] = [
     ("one-piece", &["trunk", "single-file"]),
     ("wars", &["prediction-accuracy"]),
@@ -136,11 +137,9 @@ pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
             );
         } else {
             let run = || (check.run)(context);
-            // Runs the check, and records its outcome and its duration.
             report.time(check.name, check.description, &context.times, run);
         }
     }
-    // Prints the summary, and returns whether no check failed.
     Ok(report.close(&context.times))
 }
 
@@ -212,7 +211,6 @@ fn check_clippy(context: &Context) -> Result<()> {
         .arg("clippy")
         .args(context.packages()?.native()?)
         .args(["--all-targets", "--", "-D", "warnings"]);
-    // Runs the command, and counts its duration as compile time in the report.
     context.times.compile(clippy, SEE_ABOVE)
 }
 
@@ -346,7 +344,7 @@ fn check_webkit(context: &Context) -> Result<()> {
 
 fn check_single_file(context: &Context) -> Result<()> {
     let folder = context.packages()?.target.join("single-file");
-    // The check `trunk` has already compiled the libraries in this profile, so using it again saves time.
+    // The check `trunk` has already compiled the libraries in this profile, so reusing the profile saves time.
     site::build_single_in(context, Profile::SERVED, &folder)?;
     let app = format!("file://{}", folder.join(site::SINGLE_FILE_NAME).display());
     browser::playwright(context, "chromium", |playwright| {

@@ -155,8 +155,8 @@ fn read_licence_files(package: &Value) -> Result<Vec<String>> {
 }
 
 /// Returns a notice for a package that has no licence file. If the package lives in a subfolder of another package's
-/// repository, this is the other package's notice. Otherwise it is the MIT terms in `mit`, after a copyright line from
-/// [`COPYRIGHT_OVERRIDES`] or from the package's authors.
+/// repository, the result is the other package's notice. Otherwise the result is a copyright line followed by `mit`,
+/// the MIT terms. The copyright line comes from [`COPYRIGHT_OVERRIDES`], or names the package's authors.
 fn fallback_notice(package: &Value, packages: &[&Value], mit: &str) -> Result<String> {
     let name = package["name"].as_str().unwrap_or_default();
     let repository = package["repository"].as_str().unwrap_or_default();

@@ -67,8 +67,8 @@ mod table {
             rows.iter().for_each(print_details);
         }
         let exceeds_tolerance = |(setup, _, comparison): &&Row| {
-            // Setups whose coordinator is always a replica are printed, but cannot fail the program. `Apart` is the
-            // coordinator of the published model: a node that is not a replica of the key.
+            // Setups with `Coordinator::Replica` are printed, but cannot fail the program, because WARS assumes a
+            // coordinator that is not a replica of the key (`Coordinator::Apart`).
             let is_checked = setup.coordinator == Coordinator::Apart || setup.levels.is_some();
             is_checked && comparison.rmse_points() > MAX_RMSE_POINTS
         };

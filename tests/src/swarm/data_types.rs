@@ -1,9 +1,9 @@
-//! Checks counters and sets. The random cluster and faults of a seed (its *plan*) are run again, with every key
-//! declared as a counter or a set.
+//! Checks counters and sets. Each seed generates a *plan*: a random cluster with random faults. This module runs the
+//! plan with every key declared as a counter or a set.
 //!
-//! A naive model records every update. After all faults are healed, the replicas of a key must agree. Their value must
-//! equal the value that the model computes from the updates in their clock. That clock must include every acknowledged
-//! update, unless all disks that stored the update were lost.
+//! A naive model records every update. After all faults are healed, the replicas of a key must agree on a value and a
+//! vector clock. The value must equal what the model computes from the updates that the clock includes. The clock must
+//! include every acknowledged update, unless all disks that stored the update were lost.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -50,9 +50,9 @@ struct Model {
     updates: BTreeMap<RequestId, Update>,
     /// The reads in progress, each with its key and the number of the journal entry that invoked it.
     reads: BTreeMap<RequestId, (Key, u64)>,
-    /// The updates that each client has seen of each key. If the third part of the map's key is `None`, the client has
-    /// learned of them by reading. If it is `Some(member)`, the client has learned of them from the acknowledgement of
-    /// its own add of `member`.
+    /// The updates that each client has seen of each key. The `Option` says how the client learned of the updates:
+    /// - `None`: by reading the key.
+    /// - `Some(member)`: from the acknowledgement of the client's own add of `member`.
     seen: BTreeMap<(ClientId, Key, Option<String>), VersionVector>,
     stale_reads: u64,
 }
@@ -228,7 +228,8 @@ impl Model {
         Ok(())
     }
 
-    /// Checks that the value on which the replicas agree equals the value computed from the updates in its clock.
+    /// Checks the state on which the replicas agree. Its value must equal the value that the model computes from the
+    /// updates in the state's clock.
     fn check_value(&self, key: &Key, agreed: &Siblings) -> Result<()> {
         let Some(state) = agreed.state() else { return Ok(()) };
         let clock = agreed.clock();

@@ -40,10 +40,9 @@ pub struct Percentile {
     pub measured_ms: f64,
     /// The predicted latency, in milliseconds.
     pub predicted_ms: f64,
-    /// The share of measured latencies below `predicted_ms` minus a small margin, and the share up to `predicted_ms`
-    /// plus that margin. If the prediction is right, `share` lies between the two, apart from sampling noise. The
-    /// margin is needed because the cluster rounds each delay to a whole microsecond, and the predictor counts in
-    /// buckets.
+    /// Two shares of the measured latencies: those below `predicted_ms - margin`, and those up to `predicted_ms +
+    /// margin`. If the prediction is right, `share` lies between the two, apart from sampling noise. The small margin
+    /// is needed because the cluster rounds each delay to a whole microsecond, and the predictor counts in buckets.
     pub measured_share_bounds: (f64, f64),
 }
 

@@ -6,16 +6,16 @@
 //! before the other began. A version is a written value or the register's initial value. Writing `x <= y` for "y is x
 //! or comes after it", the guarantees are:
 //!
-//! | guarantee | when in one session | there must be |
+//! | guarantee | if, in one session, | then it requires |
 //! |---|---|---|
 //! | read your writes | a write of x precedes a read of y | x <= y |
 //! | monotonic reads | a read of x precedes a read of y | x <= y |
 //! | monotonic writes | a write of x precedes a write of y | x <= y |
 //! | writes follow reads | a read of x precedes a write of y | x <= y |
 //!
-//! A cas (compare-and-set) from a to b is a read of a and a write of b at once. A write of unknown outcome is treated
-//! as having taken effect only if some operation read its value. It never precedes another operation, because it has no
-//! known end.
+//! A cas (compare-and-set) from `a` to `b` is a read of `a` and a write of `b` at once. A write of unknown outcome is
+//! treated as having taken effect only if some operation read its value. Such a write never precedes another operation,
+//! because the write has no known end.
 //!
 //! The meaning of `x <= y` depends on what is known about the versions:
 //!
@@ -36,15 +36,18 @@
 //! clients could not have noticed.
 //!
 //! The table is applied key by key. That is enough for read your writes and monotonic reads, because a read returns
-//! only one key. Monotonic writes and writes follow reads also order writes on different keys, so [`check`] also checks
+//! only one key. Monotonic writes and writes follow reads also order writes on different keys. So [`check`] also checks
 //! that a session which has seen a write sees the earlier writes on the other keys.
 //!
 //! # Values that were written more than once
 //!
 //! A delete writes "no value", and there may be many deletes. If a read's value could come from several writes,
-//! [`check`] reports a broken guarantee only if it is broken whichever write the read saw. Otherwise it assumes that
-//! each such read saw the latest of those writes. If the guarantee holds under that assumption, or if the key is
-//! linearizable, the guarantee holds. In any other case the result is [`GuaranteeVerdict::Undecided`].
+//! [`check`] decides as follows:
+//!
+//! - The guarantee is broken if it is broken no matter which of these writes the read saw.
+//! - The guarantee holds if the key is linearizable, or if there is no violation when each such read is assumed to have
+//!   seen the latest of its possible writes.
+//! - Otherwise the result is [`GuaranteeVerdict::Undecided`].
 //!
 //! A read that returned siblings is treated like a read with several possible writes: the writes of its siblings. A
 //! history does not record which earlier writes a sibling replaces. So if no violation is found on such a key, the
@@ -134,7 +137,8 @@ pub enum GuaranteeVerdict<K> {
     Undecided {
         /// The key on which the guarantee is undecided.
         key: K,
-        /// The operation that prevents a decision. It is usually a read, but can also be an unordered write.
+        /// The operation that prevents a decision. Despite the field's name, this is not always a read: it can also be
+        /// a write that the history marks as unordered.
         read: OperationId,
         /// The reason as a sentence, without its full stop.
         why: String,
@@ -175,8 +179,9 @@ impl<K> SessionReport<K> {
 
     /// Whether a guarantee is kept, or `None` if that is unknown.
     ///
-    /// Read your writes and monotonic reads count as kept only if the other two guarantees hold too. A contested
-    /// verdict on one of those two may really be caused by a read that returned an old version.
+    /// Read your writes and monotonic reads count as kept only if monotonic writes and writes follow reads hold too.
+    /// The reason is that a contested verdict on a guarantee for writes may really be caused by a read that returned an
+    /// old version.
     pub fn is_kept(&self, guarantee: Guarantee) -> Option<bool> {
         let write_guarantees_hold = || {
             let write_verdicts =
@@ -260,8 +265,9 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
             keys.find_map(|(index, ((key, ids), (_, ops)))| {
                 let find_unordered = || {
                     let operation = ops.first_unordered(history, guarantee.constrains_writes())?;
-                    // An unordered operation makes the key undecided, unless the key is linearizable and all its
-                    // outcomes are known. The history does not record when a write of unknown outcome took effect.
+                    // An unordered operation makes the key undecided, unless the key is linearizable and all operations
+                    // on the key have known outcomes. Known outcomes are needed because the history does not record
+                    // when a write of unknown outcome took effect.
                     let has_known_outcome = |id: &OperationId| {
                         history
                             .get(*id)

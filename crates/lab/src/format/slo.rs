@@ -1,8 +1,9 @@
 //! The texts for SLOs.
 //!
 //! An SLO sets a target for an *indicator*, which is a measurement such as the stale-read rate. Indicators are measured
-//! over a sliding *window* of time. An *alert rule* fires if an indicator is above a limit, either at once or after it
-//! has lasted for some time. The *runbook* lists what an operator should then check.
+//! over a sliding *window* of time, which is divided into *parts*. An *alert rule* fires if an indicator is above a
+//! limit. Some rules fire at once, and others only when the indicator has been above the limit for some time. The
+//! *runbook* lists what an operator should then check.
 
 use ringside_language::{number, text};
 use ringside_staleness::slo::{AlertEnd, Indicator, Lasting, RunbookEntry, Severity, Standing};

@@ -14,7 +14,7 @@ use crate::views::frame::{Focus, Frame};
 
 /// The maximum number of replicas that model checking supports.
 pub(super) const MAX_REPLICAS: u16 = 5;
-/// The maximum number of nodes that a scenario may have, if its scheduled requests are to be model-checked.
+/// The maximum number of nodes in a scenario whose scheduled requests are model-checked.
 pub(super) const MAX_NODES: u16 = 12;
 /// The time after which a coordinator gives up.
 pub(super) const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
@@ -78,7 +78,8 @@ impl ModelSetup {
         if scenario_cluster.nodes > MAX_NODES {
             return Err(ModelCheckError::TooManyNodes);
         }
-        // Model checking supports neither a quorum for a single request, nor keys with their own declarations.
+        // Model checking does not support requests that choose their own quorum, or keys that the scenario declares
+        // individually.
         let overrides_quorum = |event: &Event| matches!(&event.command, Command::Request(request) if request.quorum.is_some());
         if !lab.scenario().keys.is_empty() || lab.scenario().events.iter().any(overrides_quorum) {
             return Err(ModelCheckError::Overrides);
@@ -177,9 +178,9 @@ impl ModelSetup {
         if self.uses_scenario_nodes || self.is_sloppy() {
             return cluster.nodes;
         }
-        // N nodes are usually enough. But a search for lost writes (`watches_disks`) gets one extra node in two cases,
-        // in which a write is lost only if its coordinator is not a replica:
-        // - With plain version vectors, such a coordinator does not know the versions that it replaces.
+        // N nodes are usually enough. But in two cases, a write can be lost only if its coordinator is not a replica.
+        // In these cases, a search for lost writes (`watches_disks`) gets one extra node:
+        // - With plain version vectors, such a coordinator does not know the versions that the write replaces.
         // - With last write wins and N = 1, the only replica can replace a write before the coordinator has answered.
         let needs_non_replica = match store.versions.order {
             Order::Plain => true,

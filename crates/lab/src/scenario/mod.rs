@@ -98,8 +98,9 @@ pub struct Scenario {
     pub example: Option<ExampleText>,
     /// The story: a series of captions that narrate the run. `None` if the scenario has no story.
     ///
-    /// Files have it in the field `story`, which is read separately, so serde skips it here. Built-in scenarios keep
-    /// their stories in [`BuiltIn::story`]. Links do not contain the story, because it does not affect the run.
+    /// A scenario file has the story in the field `story`. That field is read separately, so serde skips it here.
+    /// Built-in scenarios keep their stories in [`BuiltIn::story`]. Links do not contain the story, because the story
+    /// does not affect the run.
     #[serde(skip)]
     pub story: Option<Arc<Story>>,
 }
@@ -124,8 +125,8 @@ pub struct Cluster {
     /// The nodes' tokens, which are their positions on the ring: either the number of random tokens per node, 1 to 256,
     /// or one explicit position per node. Ignored if `partitions` is set.
     pub tokens: Tokens,
-    /// The number of equal-sized ranges into which the ring is divided, and which the nodes share evenly. It must be at
-    /// least the number of nodes, and at most 4096. With `None`, `tokens` divides the ring.
+    /// The number of equal-sized ranges into which the ring is divided. The nodes share these ranges evenly. The number
+    /// must be at least the number of nodes, and at most 4096. With `None`, `tokens` divides the ring.
     pub partitions: Option<u32>,
     /// The number of replicas of a key.
     pub n: u16,

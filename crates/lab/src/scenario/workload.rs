@@ -24,8 +24,8 @@ pub const MAX_CLIENTS: u16 = 1_000;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(remote = "Self", default, deny_unknown_fields)]
 pub struct Workload {
-    /// Whether the workload is on. A scenario file without a workload has it off. If a file has a workload but omits
-    /// this field, the workload is on.
+    /// Whether the workload is on. If a scenario file has no workload, this is `false`. If the file has a workload but
+    /// omits this field, this is `true`.
     #[serde(default = "is_on_by_default")]
     pub on: bool,
     /// The operations per second, over all clients.
@@ -130,8 +130,8 @@ impl Workload {
             return Err(ScenarioError::new("insert_share", reason));
         }
         check_range("keys", self.keys, 1..=Popularity::MAX_KEYS)?;
-        // The constructors of `Popularity` are called only to validate the distribution's parameters. The number of
-        // keys was checked above, so they are given just one key.
+        // The constructors of `Popularity` are called only to validate the distribution's parameters. A key count of 1
+        // is enough for that, because the real count was checked above.
         let (popularity, field) = match self.distribution {
             Distribution::Uniform => return Ok(()),
             Distribution::Zipf { exponent } => (Popularity::zipf(1, exponent), "zipf.exponent"),

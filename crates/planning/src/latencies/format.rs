@@ -92,9 +92,9 @@ impl Format {
         let lines: Vec<&str> = text.lines().take(DETECTION_LINES).map(str::trim).collect();
         let any_line = |matches: fn(&str) -> bool| lines.iter().any(|line| matches(line));
         if is_json(text) {
-            // `summaries::detect` recognises a summary report by its typical words, and returns the error for it. A
-            // valid scenario may have the same words in its description, so that error applies only if the JSON cannot
-            // be read.
+            // `summaries::detect` recognises a summary report by its typical words, and returns an error. But a valid
+            // scenario may have the same words in its description. So that error applies only if no latencies can be
+            // read from the JSON.
             let is_readable = || read_json_latencies("", text, &Options::default()).is_ok();
             return summaries::detect(&lines)
                 .filter(|_| !is_readable())
@@ -104,7 +104,6 @@ impl Format {
             (Self::Hdr, any_line(hdr_log::is_log_line)),
             (Self::Nodetool, any_line(nodetool::is_header)),
             (Self::Prometheus, any_line(prometheus::is_exposition_line)),
-            // `fits` checks whether the lines look like raw YCSB data.
             (Self::Ycsb, ycsb::fits(&lines)),
         ];
         let mut matching: Vec<Self> = tool_formats
@@ -184,8 +183,9 @@ impl Format {
     }
 }
 
-/// Whether a text begins like JSON, which may start with a comment here. A leading `[` counts only if it opens an array
-/// of objects, arrays or strings, because log lines such as `[OVERALL]` or `[INFO]` also begin with `[`.
+/// Whether a text begins like JSON. Ringside allows comments in JSON, so a leading comment counts. A leading `[` counts
+/// only if it opens an array of objects, arrays or strings, because log lines such as `[OVERALL]` or `[INFO]` also
+/// begin with `[`.
 fn is_json(text: &str) -> bool {
     let text = text.trim_start();
     let first_item = text.strip_prefix('[').map(str::trim_start);

@@ -53,7 +53,7 @@ const OTHER_OPERATION_WORDS: [&str; 21] = [
 /// Words that name a write only if they are the whole name: `SET` is a write, but `result set` is not.
 const STANDALONE_WRITE_WORDS: [&str; 2] = ["set", "sets"];
 /// Words in the name of a metric that measures a node's local work. The order matters, because
-/// [`SeriesKind::from_name`] uses only the first two.
+/// [`SeriesKind::from_name`] uses only the first two words of this list.
 const LOCAL_WORDS: [&str; 8] =
     ["local", "replica", "table", "keyspace", "family", "columnfamily", "cf", "vnode"];
 /// The last words of the names of consistency levels, such as `quorum` in `LOCAL_QUORUM`.
@@ -180,8 +180,10 @@ pub(super) fn prefer_plain_names(series: &mut [Series]) {
 /// Fails, and asks the user for a tag, if the names do not make clear which series to use. For example, with `get_user`
 /// and `save_user`, only the reads are recognised, and `save_user` might hold the writes.
 ///
-/// The names are unclear if exactly one kind is recognised, no recognised name is plain, and some unrecognised name has
-/// none of the [`OTHER_OPERATION_WORDS`].
+/// The names are unclear if all of these are true:
+/// - Exactly one kind of operation is recognised.
+/// - No recognised name is plain (see [`is_plain_name`]).
+/// - Some unrecognised name has none of the [`OTHER_OPERATION_WORDS`].
 pub(super) fn check_names_are_clear(series: &[Series]) -> Result<(), LatencyProblem> {
     let recognised = || series.iter().filter(|series| series.kind != SeriesKind::Unknown);
     let kinds = SortedSet::from_unsorted(recognised().map(|series| series.kind));

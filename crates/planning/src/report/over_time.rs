@@ -21,7 +21,7 @@ const MAX_ROWS: f64 = 12.0;
 /// The minimum length of an interval. A window lasts at least one second, so shorter intervals would often be empty.
 const MIN_INTERVAL_MS: f64 = 1e3;
 
-/// For each interval of a run: its end time in milliseconds, and its value, or `None` if nothing was measured.
+/// For each interval of a run: the end time in milliseconds, and a quantity's value (`None` if nothing was measured).
 type IntervalValues = Vec<(f64, Option<f64>)>;
 
 /// A quantity over time.
@@ -120,7 +120,7 @@ fn interval_values(
     intervals
 }
 
-/// Returns the chart of a quantity, or `None` if it is zero all the time.
+/// Returns the chart of a quantity, or `None` if the quantity is always zero.
 fn chart(
     quantity: &Quantity,
     runs: &[ReportedRun<'_>],

@@ -93,8 +93,8 @@ fn sli_object(plan: &RulesPlan, sli: &Sli) -> Yaml {
         Yaml::Map(vec![("metricSource", Yaml::Map(source))])
     };
     let ratio = vec![
-        // The convergence SLI adds a gauge of pending writes to a histogram of converged writes. It is still declared a
-        // counter, because a write that leaves the gauge enters the histogram.
+        // A counter must never decrease. The convergence SLI is the sum of a gauge of pending writes and a histogram of
+        // converged writes. That sum is still a counter, because a write that leaves the gauge enters the histogram.
         ("counter", Yaml::Plain("true".to_owned())),
         ("bad", metric(&sli.bad)),
         ("total", metric(&sli.events)),
@@ -112,8 +112,8 @@ fn sli_object(plan: &RulesPlan, sli: &Sli) -> Yaml {
 }
 
 /// Returns the SLO objects for a target. An SLO object has only one SLI, but an alert may need a different SLI than its
-/// target: it may count reads over 2 s stale, while the target counts reads over 500 ms stale. Each such SLI gets an
-/// additional SLO object.
+/// target. For example, the alert may count reads that are more than 2 s stale, while the target's limit is 500 ms.
+/// Each such SLI gets an additional SLO object.
 fn slo_objects(plan: &RulesPlan, target: &ExportedTarget) -> Vec<Yaml> {
     let slis = distinct_slis(
         [&target.sli].into_iter().chain(target.conditions.iter().map(|condition| &condition.sli)),

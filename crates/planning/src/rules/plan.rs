@@ -45,7 +45,7 @@ pub(super) struct ExportedTarget {
     pub(super) sli: Sli,
     /// The share of bad events that the target allows.
     pub(super) allowed_share: f64,
-    /// The conditions of its alerts.
+    /// The conditions of the target's alerts.
     pub(super) conditions: Vec<AlertCondition>,
     /// A sentence that lists what to check first when an alert is raised, or `None` if the target lists nothing.
     pub(super) check_first: Option<String>,
@@ -125,8 +125,8 @@ impl RulesPlan {
         duration(self.window_ms())
     }
 
-    /// Converts one of the SLO's durations to the plan's timescale, in milliseconds. It is unchanged on the full
-    /// timescale.
+    /// Converts one of the SLO's durations to the plan's timescale, in milliseconds. On the full timescale, the result
+    /// equals `ms`.
     pub(super) fn compressed_ms(&self, ms: f64) -> u64 {
         (ms / self.window_parts.compression).round() as u64
     }
@@ -173,16 +173,16 @@ impl ExportedTarget {
             allowed_share: allowed_share(indicator, rule.above),
             lasting: rule.lasting,
             min_events: indicator.events_min(),
-            // A condition such as "for more than a whole window" needs one more part than the window has. `AtOnce` also
-            // gets that value, but does not use it.
+            // If even all parts of the window are not enough, as for the condition "for more than a whole window", the
+            // value is `window_parts.count + 1`. `AtOnce` also gets that value, but does not use it.
             parts_needed: (1..=window_parts.count)
                 .find(|number| window_parts.are_enough(*number, rule.lasting))
                 .unwrap_or(window_parts.count + 1),
         };
         let warning = condition(slo_target.warning, Severity::Warning);
         let page = condition(slo_target.page, Severity::Page);
-        // A real store's metrics ignore the time limits, so the warning and the paging alert may end up with the same
-        // condition. In that case, only the paging alert is kept.
+        // A real store's metrics do not depend on a rule's limit, such as 500 ms of staleness. So the warning and the
+        // paging alert may end up with the same condition. In that case, only the paging alert is kept.
         let is_same = warning.sli == page.sli
             && warning.allowed_share.total_cmp(&page.allowed_share).is_eq()
             && warning.lasting == page.lasting;
@@ -208,7 +208,7 @@ impl ExportedTarget {
     }
 }
 
-/// Removes duplicate indicators, and keeps their order.
+/// Removes duplicate indicators, and keeps the remaining ones in order.
 pub(super) fn distinct_slis<'a>(slis: impl Iterator<Item = &'a Sli>) -> Vec<&'a Sli> {
     let mut distinct: Vec<&Sli> = Vec::new();
     for sli in slis {

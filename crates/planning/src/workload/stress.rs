@@ -202,7 +202,7 @@ fn find_mix_command(text: &str) -> Option<MixCommand> {
         .or_else(|| find_mix_command_among(text, |_| true))
 }
 
-/// Does the search of [`find_mix_command`] among the commands whose first line `is_eligible` accepts.
+/// Like [`find_mix_command`], but considers a command only if `is_eligible` returns true for its first line.
 fn find_mix_command_among(text: &str, is_eligible: fn(&str) -> bool) -> Option<MixCommand> {
     let mut lines = (1..).zip(text.lines());
     let mut with_ratios = None;
@@ -247,8 +247,8 @@ fn split_ratios(command: &str) -> Option<(&str, String)> {
     Some((ratios, format!("{before} {rest}")))
 }
 
-/// Applies a command's options to `workload`, and adds a note that lists the ignored options. Returns which of the
-/// rate, the clients and the keys the options set.
+/// Applies a command's options to `workload`, and adds a note that lists the ignored options. The result says whether
+/// the options specified the rate, the number of clients and the number of keys.
 fn apply_options(
     command: &str,
     workload: &mut Workload,

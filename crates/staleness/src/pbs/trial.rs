@@ -1,9 +1,14 @@
 //! Runs trials of the WARS model of staleness. A *trial* is one write and one read after it, numbered by an *ordinal*.
 //!
-//! Each replica has four random delays, its *legs*: W carries the write to it, A carries the acknowledgement back, R
-//! carries the read to it, and S carries the answer back. The replica's answer is fresh if the write arrives before the
-//! read. So it is fresh if the read starts at least W - R after the write's start. This difference is called the *gap*
-//! (`gap_ms`). A coordinator's *site* says whether it is a replica, and which replicas are in its region.
+//! Each replica has four random delays, called *legs*:
+//! - Leg W carries the write to the replica, and leg A carries the acknowledgement back.
+//! - Leg R carries the read to the replica, and leg S carries the answer back.
+//!
+//! In this file, a plain R or W without the word "leg" is a quorum size.
+//!
+//! A replica's answer is fresh if the write arrives before the read. So the read must start at least `leg W - leg R`
+//! after the write's start. This difference is called the *gap* (`gap_ms`). A coordinator's *site* says whether the
+//! coordinator is a replica, and which replicas are in its region.
 
 mod levels;
 
@@ -61,8 +66,9 @@ pub(super) struct Trials {
     r: usize,
     w: usize,
     reads_to: ReadsTo,
-    /// The number of replicas that a read asks. Replicas are interchangeable, so it asks the first `asked_count` of
-    /// them. If answers are counted by region this is N, because the replicas to ask then differ between trials.
+    /// The number of replicas that a read asks. Replicas are interchangeable, so the read asks the first `asked_count`
+    /// replicas. If answers are counted by region, this number is N, because the replicas to ask then differ between
+    /// trials.
     asked_count: usize,
     /// The answers that the read and the write wait for, if a consistency level counts answers by region.
     by_region: Option<[Needed; 2]>,
@@ -150,8 +156,8 @@ impl Trials {
         }
     }
 
-    /// Runs the trials in a range of ordinals for all R and W at once. Only `up` replicas answer, which must be at
-    /// least one. The same replicas answer the write and the read of a trial.
+    /// Runs the trials in a range of ordinals for all R and W at once. `up_count` is the number of replicas that are up
+    /// and answer, and must be at least 1. The same replicas answer the write and the read of a trial.
     pub(super) fn run_ranked(
         &self,
         ordinals: Range<u32>,
@@ -199,9 +205,9 @@ impl Trials {
         }
     }
 
-    /// Chooses at random which replicas are down in each trial, and moves them behind the first `up` replicas. This is
-    /// needed only if replicas differ by region or can coordinate. A coordinator stays up as long as another replica
-    /// can be chosen. The indices in `read_coordinators` are updated when their replicas move.
+    /// Chooses at random which replicas are down in each trial, and moves them behind the first `up_count` replicas.
+    /// This is needed only if replicas differ by region or can coordinate. A coordinator is taken down only if no other
+    /// replica is left to choose. The indices in `read_coordinators` are updated when their replicas move.
     fn take_replicas_down(
         &self,
         start: u32,
@@ -275,8 +281,8 @@ impl Trials {
             if let Some(sites) = sites {
                 for (leg, column) in legs_ms.iter_mut().enumerate() {
                     // Legs 0 and 1 (W and A) belong to the write's coordinator, and legs 2 and 3 (R and S) to the
-                    // read's coordinator. `leg_ms` adds `remote_ms` between regions, and returns 0 for the coordinator
-                    // itself.
+                    // read's coordinator. `CoordinatorSite::leg_ms` adds `remote_ms` if the replica is in another
+                    // region, and returns 0 if the replica is the coordinator itself.
                     for (leg_ms, sites) in column.iter_mut().zip(sites) {
                         *leg_ms = sites[leg / 2].leg_ms(replica, *leg_ms, self.remote_ms);
                     }
@@ -321,8 +327,8 @@ fn move_coordinator_first(answers: &mut [[Column; 2]], read_coordinators: &[Opti
     }
 }
 
-/// Returns the time after a write's acknowledgement from which a read is fresh. `gap_ms` is that time measured from the
-/// write's start, and `write_ms` is the write's latency.
+/// Returns the time after a write's acknowledgement from which a read is fresh. `gap_ms` marks the same moment, but is
+/// measured from the write's start. `write_ms` is the write's latency.
 #[inline]
 pub(super) fn threshold_ms(gap_ms: f64, write_ms: f64) -> f64 {
     let late_ms = gap_ms - write_ms;

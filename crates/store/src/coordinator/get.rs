@@ -84,7 +84,7 @@ impl Node {
             (node != self.replica.id, !self.cluster_view.believes_up(node))
         });
         let mut still_needed = needed.clone();
-        // `take` uses up one needed answer, and returns `false` once the node's data centre needs no more.
+        // Ask a node first if its data centre still needs an answer. The other nodes are spare.
         candidates.into_iter().partition(|node| still_needed.require_one_fewer(*node))
     }
 
@@ -156,8 +156,9 @@ impl Node {
         if operation.is_over || !operation.is_reading() || !operation.tally.answer(from) {
             return replica.emit(Event::Ignored { request, from });
         }
-        // Truncating a vector clock drops the entries with the oldest writes, so remember when these versions were
-        // written. A later put through this node may need the times, and this node may not store the key itself.
+        // Remember when these versions were written, because truncating a vector clock drops the entries with the
+        // oldest writes. If this node later coordinates a put of the key, it may have to truncate a clock, even if it
+        // does not store the key itself.
         if let ReadAnswer::Versions(siblings) = &answer
             && replica.settings.versions.truncation.is_some()
         {
@@ -213,8 +214,8 @@ impl Node {
         self.advance_operation(now, operation);
     }
 
-    /// Advances a get that enough replicas have answered. If digests differ, it asks those replicas for their
-    /// versions. Otherwise it replies, after a write-back if the settings require one.
+    /// Advances a get that enough replicas have answered. If some replicas sent a digest that does not match, the get
+    /// asks them for their versions. Otherwise the get replies, after a write-back if the settings require one.
     pub(super) fn finish_get(&mut self, now: Instant, operation: &mut Coordination) {
         let request = operation.request;
         let order = self.replica.order;
@@ -224,7 +225,7 @@ impl Node {
         };
         let differing = get.check_digests(order);
         if !differing.is_empty() {
-            // `recall` takes back a replica's answer, so that the tally waits for that replica again.
+            // Make the tally wait for these replicas again.
             differing.iter().for_each(|&node| operation.tally.recall(node));
             self.replica.emit(Event::DigestMismatch { request, asked: differing.clone() });
             for to in differing {

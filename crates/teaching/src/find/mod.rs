@@ -1,7 +1,8 @@
 //! Finds the first seed with which a scenario meets a condition, such as a read that goes back in time.
 //!
-//! [`Scan`] tries the seeds in ascending order. Other callers share a [`Query`] between threads. A run is searched in
-//! slices of a limited number of journal entries, so that the app or a worker stays responsive.
+//! [`Scan`] tries the seeds one by one, in ascending order. To search several seeds in parallel, share a [`Query`]
+//! between threads instead. A run is searched in slices of a limited number of journal entries, so that the app or a
+//! worker stays responsive.
 //!
 //! The search reuses the machinery of stories. A story is a list of steps, each of which waits for an event that is
 //! described by a `Moment`. So a condition is a `Moment`, and searching for it means running a story with one step.
@@ -30,7 +31,8 @@ pub const DEFAULT_SEED_COUNT: u32 = 1_000;
 pub struct Query {
     /// The scenario to search. Its story is replaced by a single step that waits for the condition.
     search_scenario: Scenario,
-    /// The scenario's duration before `until` replaced it. The link in a result opens a run of this duration.
+    /// The scenario's own duration, before the `until` argument of [`Query::new`] replaced it. The link in a result
+    /// opens a run of this duration.
     original_duration: Duration,
     condition: Moment,
 }
@@ -154,7 +156,8 @@ impl Query {
         let mut lab = Lab::open(scenario)?;
         lab.advance_to(at);
         let lines = lab.log(usize::MAX);
-        // The caption is the latest log line about the matching request or, without a request, at the matching time.
+        // The caption is the latest log line about the event's request. If the event has no request, the caption is the
+        // latest log line at the event's time.
         let is_about_event = |line: &&LogLine| match request {
             Some(request) => line.request == Some(request),
             None => line.at == at,

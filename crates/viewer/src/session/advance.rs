@@ -73,7 +73,8 @@ impl Pacing {
         self.stops_at_rest = false;
     }
 
-    /// Resets the pacing after an action of the user, so that she can read its caption before any time is skipped.
+    /// Resets the pacing after an action of the user, so that the action's caption can be read before any time is
+    /// skipped.
     pub(super) fn on_user_action(&mut self) {
         self.automatic.forget_skip();
         self.key_watcher = Watcher::default();
@@ -81,7 +82,8 @@ impl Pacing {
         self.is_fast_forwarding = false;
     }
 
-    /// Resets the pacing after the run has changed or jumped, because its progress referred to the old position.
+    /// Resets the pacing after the run has changed or jumped, because the pacing's progress referred to the old
+    /// position in the run.
     pub(super) fn forget_progress(&mut self) {
         self.fixed.restart();
         self.automatic = AutomaticPace::default();
@@ -91,7 +93,7 @@ impl Pacing {
 
 impl Session {
     /// Advances the run for the animation frame at `now_ms`. `is_feature_busy` says that a feature has unfinished work.
-    /// Playing then lets no virtual time pass, so that the feature can catch up.
+    /// In that case no virtual time passes while the run plays, so that the feature can catch up.
     pub(crate) fn advance(&mut self, now_ms: f64, budget_ms: f64, is_feature_busy: bool) {
         let is_animated = matches!(self.playback, Playback::Playing);
         let deadline =
@@ -116,7 +118,6 @@ impl Session {
         if self.example.is_some() {
             return;
         }
-        // `frame` records this frame, and returns the real time since the previous frame.
         let elapsed_ms = self.pacing.automatic.frame(now_ms);
         let elapsed_ms = if is_feature_busy { 0.0 } else { elapsed_ms };
         let paced_ms = elapsed_ms * self.speed.tempo.factor();
@@ -164,7 +165,6 @@ impl Session {
         remaining_ms: &mut f64,
         deadline: &Deadline,
     ) -> bool {
-        // `take` returns the moment that the run should reach, and does the subtraction.
         let until = self.pacing.automatic.take(self.run.timeline.now(), stretch, remaining_ms);
         self.run_until(until, deadline)
             && *remaining_ms > 0.0
@@ -211,7 +211,6 @@ impl Session {
             self.pacing.is_fast_forwarding = stretch.is_too_fast_for_messages();
             let before_ms = remaining_ms;
             has_time = self.run_stretch(stretch, &mut remaining_ms, deadline);
-            // `pass` tells the watcher how much real time has passed.
             self.pacing.key_watcher.pass(before_ms - remaining_ms);
         }
     }
@@ -246,8 +245,7 @@ impl Session {
     /// Plays for `remaining_ms` at the automatic pace, which follows one operation after the other.
     fn play_automatically(&mut self, mut remaining_ms: f64, deadline: &Deadline) {
         if self.pacing.last_position != Some(self.run.position()) {
-            // The user has acted, or has gone to another moment. `turn` makes the follower forget the operation that it
-            // planned to show next.
+            // The user has acted, or has gone to another moment, so the choice of the next operation is out of date.
             self.pacing.follower.reset();
             self.pacing.preview = None;
         }
@@ -292,8 +290,8 @@ impl Session {
         is_done
     }
 
-    /// At a fixed speed, selects the latest operation (see `latest_operation`). It waits until the previously selected
-    /// operation has ended and has been shown for `MIN_SELECTED_MS`.
+    /// At a fixed speed, selects the latest operation (see `latest_operation`). Does nothing until the previously
+    /// selected operation has ended and has been shown for `MIN_SELECTED_MS`.
     fn follow_latest(&mut self, now_ms: f64) {
         let now = self.run.timeline.now();
         // Ignore a selection that lies in the future because the user has rewound.
@@ -318,7 +316,8 @@ impl Session {
         Some((request, self.run.key_of(request)?))
     }
 
-    /// Continues to replay the run of a link. At the end, it goes back to the position that the link names, if any.
+    /// Continues to replay the run of a link. When the replay is complete, rewinds to the position that the link names,
+    /// if any.
     pub(super) fn continue_replay(&mut self, deadline: &Deadline) {
         let Playback::Replaying(replay) = self.playback else {
             unreachable!("this is called only during a replay");
@@ -330,13 +329,13 @@ impl Session {
             }
             self.set_playback(Playback::playing_if(replay.then_play));
         }
-        // The checklist lists things for the user to try. `open_run` excludes the tasks that were done in the replay,
-        // because the link's author did them.
+        // The checklist lists things for the user to try. Tasks that were done in the replay do not count, because the
+        // link's author did them.
         self.checklist.open_run(self.run.timeline.lab().tasks_done());
     }
 
-    /// Begins a measurement at the furthest moment of the run. Outside a challenge, it starts a workload with reads if
-    /// none is running.
+    /// Begins a measurement at the furthest moment of the run. If no workload with reads is running, this starts one,
+    /// except during a challenge.
     pub(crate) fn start_measurement(&mut self) {
         // Pause, and suspend any story.
         self.stand_still();

@@ -41,8 +41,8 @@ pub(crate) struct UrlState {
     pub(crate) is_navigation_pending: bool,
 }
 
-/// The previous run, in the state in which the user left it. Undo and the browser's Back button restore it with its
-/// branches.
+/// The previous run, in the state in which the user left it. Undo and the browser's Back button restore this run,
+/// including any branches of its timeline.
 pub(crate) struct PreviousRun {
     pub(crate) entry: HistoryEntry,
     pub(crate) run: Run,
@@ -52,8 +52,8 @@ pub(crate) struct PreviousRun {
     /// Whether the browser's Back button leads to this run. It is false if the browser refused to add a history entry
     /// for the next run.
     pub(crate) is_reachable_by_back: bool,
-    /// Whether Undo returns to this run. It is true if the user left the run by an action in the app, and false if she
-    /// used the browser's Back or Forward button.
+    /// Whether Undo returns to this run. It is true if the user left the run by an action in the app, and false if the
+    /// user pressed the browser's Back or Forward button.
     pub(crate) is_undoable: bool,
 }
 
@@ -123,7 +123,8 @@ impl Session {
         self.selection.operation = params.operation.or(self.selection.operation);
         self.twin = params.twin.map(CompareWith::Setting).or(self.twin);
         if let Some(speed) = params.speed {
-            // `adopt` switches to the URL's speed, and keeps the user's value for the other mode (fixed or automatic).
+            // Switch to the URL's speed, but keep the user's value for the mode (fixed or automatic) that the URL does
+            // not use.
             self.speed = self.speed.adopt(speed);
         }
         if self.lesson != params.lesson {
@@ -142,8 +143,8 @@ impl Session {
         self.emit(Effect::History(HistoryEffect::Mark(self.url_state.entry)));
     }
 
-    /// Returns the history entry for a run that is about to be shown. The entry identifies the run by the wall-clock
-    /// time in milliseconds, so it differs from all entries that this tab created before a reload.
+    /// Returns the history entry for a run that is about to be shown. The run's ID is the wall-clock time in
+    /// milliseconds, so the ID differs from all IDs that this tab used before a reload.
     pub(crate) fn next_history_entry(&self, origin: Origin) -> HistoryEntry {
         let date_ms = self.environment.started_ms + self.now_ms() as u64;
         HistoryEntry { run: date_ms.max(self.url_state.entry.run + 1), origin }

@@ -126,7 +126,7 @@ fn compile(context: &Context, profile: Profile) -> Result<()> {
 }
 
 /// Writes the site to `dist`: index.html, the files that index.html refers to, the service worker, and the program. The
-/// name of the program's folder contains a hash of its content, so browsers can cache that folder forever.
+/// name of the program's folder contains a hash of the program, so browsers can cache that folder forever.
 fn write_site(context: &Context, program: &Path, dist: &Path) -> Result<()> {
     recreate_folder(dist)?;
     let mut hasher = DefaultHasher::new();
@@ -141,14 +141,13 @@ fn write_site(context: &Context, program: &Path, dist: &Path) -> Result<()> {
     for (from, name) in &document.copied {
         copy(&context.project.path(from), &dist.join(name))?;
     }
-    // Adds the content security policy.
     document.secure(policy::of_site);
     let index_path = dist.join("index.html");
     write_file(&index_path, &document.text)?;
     let worker_source = project::read(&context.project.path("static").join(offline::NAME))?;
     write_file(&dist.join(offline::NAME), &offline::worker(dist, &worker_source)?)?;
-    // Add the version only now, after the service worker has hashed the site. Otherwise every commit would change that
-    // hash, and browsers would download an unchanged site again.
+    // Add the version only now, after `offline::worker` has put a hash of the site into the service worker. Otherwise
+    // every commit would change that hash, and browsers would download an unchanged site again.
     document.name_version(&version(context.project.root()));
     write_file(&index_path, &document.text)
 }

@@ -29,8 +29,8 @@ pub(super) fn full_table(runtime: &Runtime, model: &ViewModel) -> Html {
             .and_then(|details| details.by_quorum.iter().find(|figures| figures.quorum == quorum));
         let figures = Figures { measured, ..predicted_figures(model, quorum) };
         let cells = std::iter::once(guarantee_cell(strength)).chain(common_cells(quorum, figures));
-        // `COMPARED` lists the two anomalies that are model checked for each row: a stale read, and a new value
-        // followed by a stale one.
+        // Each row is model checked for two anomalies: a stale read, and a read of the new value followed by a stale
+        // read.
         let cells = cells
             .chain(COMPARED.map(|question| {
                 model_check_cell(model_checks.get(quorum, question).map(AsRef::as_ref))
@@ -52,7 +52,6 @@ pub(super) fn full_table(runtime: &Runtime, model: &ViewModel) -> Html {
     ];
     let heads: Vec<Head> =
         std::iter::once(first_head).chain(common_heads()).chain(last_heads).collect();
-    // `rows` lists the choices of R and W to compare, for the current N.
     let rows: Vec<ChoiceRow> = rows(current_quorum).into_iter().map(row).collect();
     let runtime = runtime.clone();
     let on_press = move |quorum: Quorum| {
@@ -89,8 +88,9 @@ pub(crate) fn compare_details(model: &ViewModel) -> Html {
     }
 }
 
-/// Describes what reads can rely on with this N, R and W. It adds each exception, which is a reason why a read can miss
-/// the last write although R + W > N. If the quorums need not overlap, it adds the chance that they do not.
+/// Describes what reads can rely on with this N, R and W. The text lists each exception, which is a reason why a read
+/// can miss the last write although R + W > N. If R + W <= N, the text gives the chance that a random read quorum
+/// misses a random write quorum.
 fn describe_quorum(quorum: Quorum, guarantee: &ReadGuarantee) -> String {
     let n = quorum.n();
     let r = quorum.r();

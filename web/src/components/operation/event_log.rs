@@ -31,8 +31,8 @@ pub(crate) struct EventLogProps {
 /// The log counts as scrolled to the bottom if it is at most this far from the bottom.
 const NEAR_END_PX: i32 = 24;
 
-/// The event log. It shows new lines as they arrive, until the user scrolls up. It then freezes its lines and only
-/// counts the new events. The log is not a live region, because another component announces events to screen readers.
+/// The event log. It shows new lines as they arrive, until the user scrolls up. The log then freezes its lines and only
+/// counts the new events. It is not an ARIA live region, because another component announces events to screen readers.
 #[component]
 pub(crate) fn EventLog(props: &EventLogProps) -> Html {
     let frozen_lines = use_state(|| None::<Rc<Vec<LogLine>>>);
@@ -99,8 +99,8 @@ pub(crate) fn EventLog(props: &EventLogProps) -> Html {
     }
 }
 
-/// Returns a Yew key for each line. A line keeps its key while it is listed. A new line takes the key of a removed
-/// line, so Yew reuses that line's DOM elements, which is much cheaper than creating new elements.
+/// Returns a Yew key for each line. A line keeps its key while the line is listed. A new line takes the key of a
+/// removed line, so Yew reuses the removed line's DOM elements, which is much cheaper than creating new elements.
 #[hook]
 fn use_yew_keys(lines: &[LogLine]) -> Vec<u32> {
     let previous_keys = use_mut_ref(Vec::<(u64, u32)>::new);

@@ -27,8 +27,8 @@ pub(crate) struct OperationPanelProps {
     pub(crate) now: Instant,
     /// Whether `operation` was selected explicitly. If not, it is the latest operation that the user sent.
     pub(crate) selected: bool,
-    /// Whether the app selects operations automatically as the run plays. It is `None` while a story (a guided walk
-    /// through a scenario) controls the selection, which hides the Follow button.
+    /// Whether the app selects operations automatically as the run plays. While a story (a guided walk through a
+    /// scenario) controls the selection, this is `None`, and the Follow button is hidden.
     pub(crate) follows: Option<bool>,
     /// Whether the run is playing.
     pub(crate) playing: bool,
@@ -156,7 +156,7 @@ fn why_button(runtime: &Runtime, request: RequestId) -> Html {
 
 /// Renders how many replicas were asked, and how many answered in time, late or never.
 fn vote_counts(operation: &OperationFrame) -> Html {
-    // A node that only keeps a hint is listed only if its acknowledgement counted as a vote, in time or late.
+    // A node that was asked to keep a hint is counted only if its acknowledgement was a vote, in time or late.
     let has_vote = |replica: &&ReplicaProgress| {
         replica.request_kind != ReplicaRequest::Hint
             || matches!(replica.vote, Vote::Counted(_) | Vote::Late(_))
@@ -215,7 +215,8 @@ fn describe_anomalies(operation: &OperationFrame) -> String {
     capitalised(&descriptions.join("; "))
 }
 
-/// Renders the outcome. A placeholder reserves its space while the operation runs, so that the layout does not shift.
+/// Renders the outcome. While the operation runs, a placeholder takes the outcome's space, so that the layout does not
+/// shift.
 fn outcome(operation: &OperationFrame, now: Instant, playing: bool) -> Html {
     let Some(outcome) = &operation.outcome else {
         return html! { <InProgress time_limit={operation.time_limit} {now} {playing} /> };

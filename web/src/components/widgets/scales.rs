@@ -176,7 +176,7 @@ pub(crate) static SKEW: Scale = scale(
     Unit::Shift,
 );
 
-/// The drift of a node's wall clock: how much too fast it runs, in parts per million.
+/// The drift of a node's wall clock, in parts per million. The clock runs fast if the drift is positive.
 pub(crate) static DRIFT: Scale = scale(
     &[-100_000.0, -10_000.0, -1_000.0, -100.0, 0.0, 100.0, 1_000.0, 10_000.0, 100_000.0],
     Unit::Ppm,

@@ -1,8 +1,8 @@
 //! The automatic pace: chooses how fast virtual time runs, depending on what is happening in the run.
 //!
 //! Messages take milliseconds, but interesting operations are seconds apart, so no fixed speed can show both. The
-//! automatic pace plays the messages of one operation slowly; that operation is called the followed operation. It plays
-//! other messages somewhat faster, and skips quickly over idle time. It does not affect the run's results.
+//! automatic pace plays the messages of one operation, the *followed operation*, slowly. Other messages play somewhat
+//! faster, and idle time is skipped quickly. The pace does not affect the run's results.
 
 mod exchanges;
 mod follower;
@@ -27,8 +27,9 @@ const CLIENT_MESSAGE_MS: f64 = 1_000.0;
 /// The minimum real time that any message's flight takes, in milliseconds. A lost message is visible for only half of
 /// that time, because it disappears halfway.
 const MIN_MESSAGE_MS: f64 = 1_000.0;
-/// The target real time for the flight of any other message, in milliseconds. It is applied to the median message, and
-/// `MIN_MESSAGE_MS` can slow the run down further.
+/// The target real time for the flight of a message that does not belong to the followed operation, in milliseconds. If
+/// several messages are in flight, the target applies to the message with the median flight time. `MIN_MESSAGE_MS`
+/// takes priority over this target.
 const OTHER_MESSAGE_MS: f64 = 800.0;
 /// The real time that a whole request timeout takes while the followed operation waits, in milliseconds.
 const TIMEOUT_MS: f64 = 3_000.0;
@@ -96,8 +97,8 @@ pub struct TimeConverter {
 }
 
 impl TimeConverter {
-    /// Returns the virtual time that a run at `now` reaches within `remaining_ms` of real time, at most the end of the
-    /// stretch. Subtracts the real time that this uses from `remaining_ms`.
+    /// Returns the virtual time that a run at `now` reaches within `remaining_ms` of real time, but no later than the
+    /// end of the stretch. Reduces `remaining_ms` by the real time that was used.
     pub fn advance(&mut self, now: Instant, stretch: Stretch, remaining_ms: &mut f64) -> Instant {
         if stretch.us_per_ms <= 0.0 {
             *remaining_ms = 0.0;

@@ -86,7 +86,7 @@ impl Lab {
         }
     }
 
-    /// Lists the network links for which the scenario sets a loss rate, as pairs of sender and receiver with that rate.
+    /// Lists the network links for which the scenario sets a loss rate, each as `((sender, receiver), rate)`.
     fn link_losses(&self) -> Vec<((NodeId, NodeId), f64)> {
         let links = self.run.cluster.channels().links.iter();
         links.filter_map(|(link, model)| model.loss.map(|loss| (*link, loss))).collect()
@@ -179,10 +179,12 @@ impl Lab {
         }
     }
 
-    /// Builds the frame of an operation, by default the user's last operation. Returns `None` if its entries are gone.
+    /// Builds the frame of an operation, by default the user's last operation. Returns `None` if the operation's
+    /// journal entries are no longer kept.
     fn build_operation_frame(&self, request: Option<RequestId>) -> Option<OperationFrame> {
         let request = request.or_else(|| self.observers.user_operations.last())?;
-        // An observer keeps the entries of the user's own operations for longer than the journal does, so prefer those.
+        // Prefer the entries in `user_operations`, which keeps the user's own operations for longer than the journal
+        // does.
         let mut frame = if let Some(entries) = self.observers.user_operations.get(request) {
             operation_frame(entries)
         } else {
@@ -209,8 +211,8 @@ impl Lab {
         Some(TimeLimit { waiter, at, timeout })
     }
 
-    /// Returns the operations just before and just after `request`, to which the user can navigate. For one of the
-    /// user's own operations, only the user's operations count.
+    /// Returns the operations just before and just after `request`, to which the user can navigate. If the user sent
+    /// `request`, the operations of other clients are skipped.
     fn neighbours(&self, request: RequestId) -> [Option<RequestId>; 2] {
         if self.observers.user_operations.get(request).is_some() {
             return self.observers.user_operations.neighbours(request);

@@ -40,8 +40,8 @@ pub struct ReadGuarantee {
     pub exceptions: Vec<Exception>,
     /// Whether ranges of the ring are moving to other nodes, because a node joins or leaves.
     pub is_moving: bool,
-    /// Whether consistency levels, such as `LOCAL_QUORUM`, are in use. With levels, the quorums can overlap even if R +
-    /// W is not above N.
+    /// Whether consistency levels, such as `LOCAL_QUORUM`, are in use. With levels, the quorums can overlap even if
+    /// R + W is not above N.
     pub has_levels: bool,
     /// Whether fallback nodes can count towards a quorum in place of replicas.
     pub is_sloppy: bool,

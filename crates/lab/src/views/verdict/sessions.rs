@@ -63,8 +63,8 @@ impl<'log> OperationVersions<'log> {
 /// in `history.violations`. The two guarantees for writes are checked here, by comparing versions.
 ///
 /// A linearizable history keeps all four guarantees, even if the store's clocks leave two writes unordered. So a
-/// guarantee for writes counts as broken only from `register_breach` on, which is the answer that first made the
-/// history non-linearizable.
+/// guarantee for writes can count as broken only once the history is no longer linearizable. `register_breach` is the
+/// answer that first made the history non-linearizable.
 pub(super) fn check(
     history: &KeyHistory,
     linearizable: Option<bool>,
@@ -95,8 +95,8 @@ pub(super) fn check(
         let operation_indices: Vec<usize> =
             witness.operations.iter().map(|id| id.0 as usize).collect();
         let why = explain_violation(history, guarantee, &operation_indices);
-        // The violation shows once a client has seen the result of the witness's last operation, but it counts no
-        // earlier than `register_breach`.
+        // The violation is revealed when a client sees the result of the witness's last operation. If `register_breach`
+        // comes later, the violation is attributed to that answer instead.
         let revealing_answer = operation_indices
             .last()
             .and_then(|last_index| first_answer_showing(history, *last_index, &seen_versions));
@@ -136,9 +136,9 @@ fn read_guarantee_verdict(
     }
 }
 
-/// Finds the operation that the read at `read_index` missed: the latest earlier operation of the read's client whose
-/// versions the read does not include. If the versions show no such operation, returns that client's latest earlier
-/// write (for read your writes) or read (for monotonic reads).
+/// Finds the operation that the read at `read_index` missed. The candidates are the same client's earlier writes (for
+/// read your writes) or earlier reads (for monotonic reads). Returns the latest candidate with a version that the read
+/// does not include, or else simply the latest candidate.
 fn missed_operation(
     history: &KeyHistory,
     seen_versions: &SeenVersions,

@@ -60,7 +60,7 @@ impl Lab {
     }
 
     /// Like [`Lab::log`], but `extra_anomaly` can supply an anomaly that the run's own checker does not know of, such
-    /// as a violation of linearizability. It is ignored for a stale read.
+    /// as a violation of linearizability. `extra_anomaly` is not called for a read that is already known to be stale.
     pub(crate) fn log_with_anomalies(
         &self,
         count: usize,
@@ -85,7 +85,7 @@ impl Lab {
             line.text = self.run.journal_translations.translate(intervention, line.text);
         }
         let EntryKind::Returned { request, outcome } = &entry.kind else { return Some(line) };
-        // The line of a read already lists its siblings. In that case, the `Conflict` anomaly is left out of the text
+        // If a read returned siblings, its line already lists them. The `Conflict` anomaly is then left out of the text
         // below, and only sets the tone.
         let has_siblings = matches!(
             outcome,
@@ -106,7 +106,8 @@ impl Lab {
         Some(LogLine { tone: Tone::Anomaly, text, ..line })
     }
 
-    /// Describes a journal entry, even if the log omits it. Returns `None` if the journal no longer has the entry.
+    /// Describes a journal entry, even an entry that the event log omits. Returns `None` if the journal no longer has
+    /// the entry.
     pub fn describe_entry(&self, number: u64) -> Option<String> {
         let entry = self.journal(number..number + 1).next()?;
         Some(match &entry.kind {
