@@ -276,8 +276,8 @@ fn staleness_lines(lab: &Lab) -> Vec<String> {
             format_ms(convergence.p99),
             format_ms(convergence.p99_9)
         ),
-        // The backlog counts the pairs of a key and a replica that is out of date for that key. `pairs` is the current
-        // count. `accrued` pairs have entered the backlog during the run, and `paid` pairs have been repaired.
+        // The backlog has a (key, replica) pair for each replica that is out of date for a key. `pairs` is its current
+        // size. `accrued` counts the pairs that were added during the run, and `paid` counts the repaired pairs.
         format!(
             "{:<14} {:>18}  {} added, {} repaired",
             "repair backlog", backlog.pairs, backlog.accrued, backlog.paid

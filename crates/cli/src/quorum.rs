@@ -75,7 +75,7 @@ struct QuorumSummary {
     /// be split into one-way delays in several ways, and each way gives its own chance. This is the highest chance.
     #[serde(skip_serializing_if = "Option::is_none")]
     p_stale: Option<f64>,
-    /// The lowest of the chances that `p_stale` describes, or `None` if there are fewer than two.
+    /// Like `p_stale`, but the lowest chance. `None` unless the round trips are split in at least two ways.
     #[serde(skip_serializing_if = "Option::is_none")]
     p_stale_least: Option<f64>,
     /// The result of model checking for each anomaly, by the anomaly's ID. `None` if model checking does not support
@@ -98,7 +98,6 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<()> {
     if arguments.link {
         let base = facts.scenario()?;
         let scenario = with_settings(&base, &arguments.settings)?;
-        // `of_settings` returns warnings about settings that have no effect.
         warnings::of_settings(&scenario, &arguments.settings)
             .iter()
             .for_each(|warning| warn(warning));
@@ -148,7 +147,7 @@ fn fact_lines(facts: &QuorumFacts, is_sloppy: bool) -> Vec<String> {
     let QuorumFacts {
         n, r, w, overlap, reads_survive, writes_survive, p_miss, writes_overlap, ..
     } = *facts;
-    // `overlap` is R + W - N, so the conversion fails if it is negative.
+    // `overlap` is R + W - N, which can be negative. The conversion then fails, and the last arm applies.
     let overlap_text = match u32::try_from(overlap) {
         Ok(1..) if is_sloppy => {
             "not always: during a partition, fallbacks answer for replicas".to_owned()
@@ -189,8 +188,8 @@ fn with_settings(base: &Scenario, settings: &[String]) -> Result<Scenario> {
 /// Returns the scenario to model check. It has the given N, R and W, and the store's default settings with the changes
 /// of `--set` applied. Also prints a warning for each setting that has no effect on model checking.
 fn scenario_for_model_checking(facts: &QuorumFacts, arguments: &Quorum) -> Result<Scenario> {
-    // N may exceed `MAX_NODES`, which would make the scenario invalid, so N, R and W are clamped. This changes no
-    // answer, because model checking supports far fewer replicas and refuses the clamped N too.
+    // N may exceed `MAX_NODES`, which would make the scenario invalid, so N, R and W are clamped. This does not
+    // change the result: model checking supports far fewer replicas, so it refuses the clamped N too.
     let n = facts.n.min(MAX_NODES);
     let clamped_facts = QuorumFacts { n, r: facts.r.min(n), w: facts.w.min(n), ..*facts };
     let mut base = clamped_facts.scenario()?;

@@ -106,7 +106,7 @@ pub(crate) fn tell(arguments: &Tell) -> Result<ExitCode> {
     } else {
         print_wrapped(&format_story(&output))?;
     }
-    // The remarks tell the story's author what is too long or too short, such as the title.
+    // The remarks are advice for the story's author, for example that the title is too long.
     for remark in scenario.remarks(&rehearsal) {
         note(&format!("{name}: {remark}"));
     }

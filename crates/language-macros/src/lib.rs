@@ -103,7 +103,7 @@ impl Text {
 struct Count {
     number: Expr,
     singular: LitStr,
-    /// The plural, with the context if there is one. It is the key in the translation files.
+    /// The plural text and its optional context. The translation files list both forms under the plural's key.
     plural: Entry,
     arguments: Arguments,
 }

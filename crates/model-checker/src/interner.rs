@@ -81,8 +81,8 @@ pub(crate) struct Effect {
     pub(crate) sent: SmallVec<[u32; 4]>,
     /// The indices of the operations that end, with their answers.
     pub(crate) answers: Vec<(u8, Answer)>,
-    /// Whether the node wrote a version whose timestamp the store compares. The clock must then advance, so that the
-    /// next write gets a later timestamp.
+    /// Whether the clock must advance, so that the next write gets a later timestamp. This is the case if the node
+    /// wrote a new version and the store's behaviour depends on the timestamps of versions.
     pub(crate) advances_clock: bool,
 }
 
@@ -93,8 +93,8 @@ pub(crate) struct Interner {
     messages: HashTable<Fingerprint, Envelope>,
     /// The distinct contents of disks.
     disks: HashTable<Fingerprint, ()>,
-    /// The cached effects, by node state ID, input, and microseconds since the plan began. So the store's code runs
-    /// only once for each such combination.
+    /// A cache of effects. Its key is a node state ID, an input, and the microseconds since the plan began. The store's
+    /// code runs only once for each cache key.
     effects: HashTable<(u32, Input, u64), Effect>,
 }
 
@@ -135,8 +135,8 @@ impl Interner {
         self.node_states[node_state_id as usize].open_operations != 0
     }
 
-    /// Whether a message answers an operation that its receiver is no longer coordinating. `node_state_ids` is indexed
-    /// by node.
+    /// Whether a message is a replica's reply to a coordinator that has stopped coordinating the operation.
+    /// `node_state_ids` is indexed by node.
     pub(crate) fn is_late_answer(&self, message_id: u32, node_state_ids: &[u32]) -> bool {
         use MessageKind::{DigestAnswer, ReadAnswer, RepairAck, WriteAck};
         let Envelope { to, message, .. } = self.envelope(message_id);
@@ -195,9 +195,9 @@ impl Interner {
                 node.handle_timeout(plan.now + Duration::from_us(all_timeouts_us));
             }
         }
-        // A node writes a new version only if it both assigns a dot (the version's ID) and stores or sends a version.
-        // Assigning a dot alone is not enough: in register mode, a put is also assigned a dot when its initial read
-        // begins.
+        // The node has written a new version if it both assigns a dot (the version's ID) and stores or sends a version.
+        // A dot alone does not prove a write. In register mode a put starts with a read, and the put already gets a dot
+        // when that read begins.
         let mut effect = Effect::default();
         let mut assigns_dot = false;
         let mut writes_version = false;

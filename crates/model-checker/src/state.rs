@@ -90,8 +90,8 @@ impl StateSpace {
         (Self { histories: Histories::new(&plan), plan, interner, sent: Vec::new() }, state)
     }
 
-    /// Lists the steps that are possible in a state. The list is empty once all operations have ended, unless the plan
-    /// also checks the disks, which can still change.
+    /// Lists the steps that are possible in a state. Normally there are none once all operations have ended. But if the
+    /// plan also checks the disks, the search continues, because messages and crashes can still change the disks.
     pub(crate) fn steps(&self, state: &State) -> SmallVec<[CompactStep; 16]> {
         let plan = &self.plan;
         let clients = self.histories.clients(state.history);
@@ -158,7 +158,8 @@ impl StateSpace {
             }
             CompactStep::Timeout => self.time_out(&mut next),
         }
-        // A coordinator ignores answers to an operation that it has ended. Dropping them now saves states.
+        // Once an operation has ended, its coordinator ignores the replicas' late answers. Dropping these messages now
+        // leaves fewer states to explore.
         next.in_flight
             .retain(|message| !self.interner.is_late_answer(*message, &next.node_state_ids));
         next
@@ -180,7 +181,8 @@ impl StateSpace {
         }
     }
 
-    /// Passes an input to a node, and updates `state` with the node's new state, its messages and its answers.
+    /// Passes an input to a node, and updates `state` with the node's new state, the messages that the node sends,
+    /// and the answers that the node gives to clients.
     fn apply_input(&mut self, state: &mut State, node: NodeId, input: Input) {
         let contexts = &self.histories.clients(state.history).contexts;
         let cache_key = (state.node_state_ids[node.index()], input, state.elapsed_us);

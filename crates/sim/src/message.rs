@@ -21,8 +21,8 @@ impl ClientId {
     /// The user, whose operations go to any suitable node.
     pub const USER: Self = Self(0);
 
-    /// The second person. Unlike [`ClientId::USER`], this client is not told which writes the clients at nodes have
-    /// seen.
+    /// Person 1. [`ClientId::USER`] and the clients at nodes tell each other which writes they have seen, but this
+    /// person does not take part in that.
     pub const OTHER: Self = Self(0x3FFF);
 
     /// Returns the client of the person with this number, which is below [`NodeId::MAX_PEOPLE`]. The first two are
@@ -204,8 +204,8 @@ impl Contents {
 }
 
 impl Payload {
-    /// Returns the contents, and the key if the message has one. For an anti-entropy message that carries many keys,
-    /// only `key_of_interest` is reported.
+    /// Returns the contents, and the key if the message has one. An anti-entropy message can carry many keys, and
+    /// the result then describes only `key_of_interest`.
     pub(crate) fn contents(&self, key_of_interest: Option<&Key>) -> (Contents, Option<&Key>) {
         let summarize = Contents::of;
         match self {

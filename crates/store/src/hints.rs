@@ -39,8 +39,8 @@ pub struct HintStore {
 }
 
 impl HintStore {
-    /// Stores versions as a hint for a replica. If the key already has a hint, the versions are merged into it.
-    /// Returns `false` if a new hint is needed and the replica already has `max_hints` hints.
+    /// Stores versions as a hint for a replica. If there is already a hint for this target and key, the versions are
+    /// merged into it. Returns `false` if a new hint is needed and `max_hints` hints are already kept for `target`.
     pub(crate) fn keep(
         &mut self,
         target: NodeId,

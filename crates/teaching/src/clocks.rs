@@ -159,9 +159,9 @@ impl Clocks {
     /// Builds a scenario, with a story, in which the store gives two versions these clocks. Node A represents the first
     /// name, node B the second, and so on.
     ///
-    /// The run first makes the writes that both clocks include. Then it makes the writes that only one clock includes. If
-    /// each clock has such writes, the network is partitioned meanwhile, so that the two versions become siblings. At the
-    /// end, a read asks all replicas.
+    /// The run first makes the writes that both clocks include. Then it makes the exclusive writes, which only one
+    /// clock includes. If both clocks have exclusive writes, these writes are made during a partition, so that the two
+    /// versions become siblings. At the end, a read asks all replicas.
     ///
     /// # Errors
     ///
@@ -197,8 +197,8 @@ impl Clocks {
             filler_count: 0,
         };
         let is_conflict = exclusive_writes.iter().all(|branch| !branch.is_empty());
-        // Without a conflict, one clock includes the other, so the last common write is itself one of the two versions.
-        // It is the second version if the second clock has no further writes, and otherwise the first version.
+        // Without a conflict, one clock includes the other, so the last common write creates one of the two versions:
+        // the second version if the second clock has no exclusive writes, and otherwise the first version.
         let last_common_value =
             (!is_conflict).then(|| VALUES[usize::from(exclusive_writes[1].is_empty())]);
         schedule.push_writes(&counters(&common).collect::<Vec<_>>(), last_common_value);

@@ -29,8 +29,8 @@ pub(crate) struct Program {
     required_executables: &'static [&'static str],
     /// The Debian packages that provide the program and its `required_executables`.
     packages: &'static [&'static str],
-    /// The path of the executable inside the Debian package, if xtask only unpacks that package into `.tools/`.
-    /// `packages` then has exactly one entry. `None` if the packages are installed normally.
+    /// `None` if the packages are installed normally. Otherwise `packages` has exactly one entry, which xtask only
+    /// unpacks into `.tools/`, and this is the path of the executable inside that package.
     path_in_package: Option<&'static str>,
 }
 
@@ -188,7 +188,7 @@ pub(crate) fn install_missing(project: &Project, programs: &[&Program]) -> Resul
     let packages = |programs: &[&Program]| -> Vec<&str> {
         programs.iter().flat_map(|program| program.packages.iter().copied()).collect()
     };
-    // A failed installation is only printed, because each check reports its own missing program later.
+    // An error is printed instead of returned, because each check that needs a missing program reports that later.
     if let Err(error) = installer.install(project, &packages(&to_install), &packages(&to_unpack)) {
         println!("{error}");
     }

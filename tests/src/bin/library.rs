@@ -206,7 +206,7 @@ mod work {
             skip_impossible: false,
         };
         let sweep = Sweep::new(plan).expect("the settings are valid");
-        // A cell is one run of the sweep. `missing` lists the unfinished cells, which is all of them here.
+        // A cell is one run of the sweep. `missing_cells` lists the unfinished cells, which is all of them here.
         let mut cells = FinishedCells::default();
         for number in cells.missing_cells(&sweep) {
             let cell = sweep.run(number, &|| false).expect("the settings are valid");

@@ -48,8 +48,9 @@ impl Accounts {
     fn totals(&self, lab: &Lab, report: &SummaryReport, measured: &Measured) -> [Total; 8] {
         let hints = &report.mechanisms.hints;
         let queue = &measured.hint_queue;
-        // The repair backlog holds the pairs of key and replica where the replica is out of date. A pair is `paid` if
-        // it is repaired, and `written_off` if it no longer needs a repair, for example because the write was lost.
+        // The repair backlog has a (key, replica) pair for each replica that is out of date for a key. `accrued` counts
+        // the pairs that were ever added, and `paid` counts the repaired pairs. `written_off` counts the pairs that no
+        // longer need a repair, for example because the write was lost.
         let backlog = &measured.debt;
         let convergence = &measured.convergence_ms;
         let reads = &report.reads;
@@ -105,8 +106,8 @@ impl Accounts {
                 vec![
                     ("converged", convergence.writes),
                     ("pending", convergence.pending),
-                    // `lost_later` counts the writes that converged before they were lost. They are already counted
-                    // above.
+                    // `lost_later` counts the writes that converged before they were lost. They are subtracted,
+                    // because "converged" already includes them.
                     ("lost", convergence.lost - convergence.lost_later),
                     // These are the writes that the metrics stopped tracking, because too many were pending.
                     ("given up", convergence.given_up),
@@ -138,8 +139,8 @@ impl Accounts {
         }
         for (key, (at, kind)) in &self.first_anomalies {
             let verdict = lab.verdict(key).with_context(|| format!("{key} has no verdict"))?;
-            // If the checker left out some operations, it may not have seen the anomalous read, so its verdict is not
-            // wrong.
+            // If the checker left out some operations, the anomalous read may be among them. A verdict of "linearizable"
+            // is then no contradiction.
             let is_linearizable =
                 verdict.linearizable == Some(true) && verdict.unchecked_operations == 0;
             ensure!(

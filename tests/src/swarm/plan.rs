@@ -98,8 +98,8 @@ impl Plan {
             && hints_outlast_run
     }
 
-    /// Returns the commands that end all faults in a cluster of `nodes` nodes, and enable the mechanisms that make
-    /// replicas converge. Every node gets a restart and a resume command, which are harmless if the node is already
+    /// Returns commands that end all faults and enable the mechanisms that make replicas converge. `nodes` is the
+    /// number of nodes. Every node gets a restart and a resume command, which are harmless if the node is already
     /// running.
     pub fn healing_commands(&self, nodes: u16) -> Vec<Command> {
         let mut settings = self.scenario.store.clone();

@@ -10,12 +10,15 @@ use crate::{Call, History, Operation, OperationId};
 
 /// A few operations on one key that cannot be linearized, whatever the other operations of the history are.
 ///
-/// Leaving out a write could make a correct read look wrong. So for each value that these operations read, the witness
-/// includes the last write of that value that began before the read ended. It also includes every other write of the
-/// value, unless that write began after the read or was certainly overwritten before the read.
+/// Leaving out a write could make a correct read look wrong. So for each read in the witness, the witness also includes
+/// the writes that could have supplied the read's value. Among the writes of that value that began before the read
+/// ended, these are:
 ///
-/// If the witness is minimal, removing any one operation makes it linearizable. Removing a write also removes the
-/// operations that read its value.
+/// - the last write, and
+/// - every other write that was not certainly overwritten before the read began.
+///
+/// If the witness is minimal, removing any one operation leaves a linearizable set. A write is removed together with
+/// the operations that read its value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RegisterWitness {
     /// The operations, in the order of their invocations.
@@ -45,22 +48,25 @@ pub enum Contradiction {
         /// The write.
         write: OperationId,
     },
-    /// Two values, A and B, must each have come before the other: `first` and `then` put A before B, but `second` and
-    /// `again` put B before A. No other write of A or B explains this.
+    /// Two values, A and B, must each have come before the other. The fields form two pairs of operations:
+    ///
+    /// - `first` (on A) ended before `then` (on B) began, so A came before B.
+    /// - `second` (on B) ended before `again` (on A) began, so B came before A.
+    ///
+    /// No other write of A or B explains this.
     TwoOrders {
-        /// An operation on value A, or `None` if A is the initial value.
+        /// The earlier operation of the pair "A before B". It is on value A, or is `None` if A is the initial value.
         first: Option<OperationId>,
-        /// An operation on value B that began after `first` had ended.
+        /// The later operation of the pair "A before B". It is on value B.
         then: OperationId,
-        /// An operation on value B that ended before `again` began.
+        /// The earlier operation of the pair "B before A". It is on value B.
         second: OperationId,
-        /// An operation on value A that began after `second` had ended.
+        /// The later operation of the pair "B before A". It is on value A.
         again: OperationId,
     },
     /// No order explains all results, and the contradiction cannot be reduced to two values.
     NoOrder {
-        /// The operations that could be put in a valid order before the search got stuck, in the attempt that got
-        /// furthest.
+        /// The valid order of operations that got furthest before the search was stuck.
         order: Vec<OperationId>,
         /// The operation that must come next but cannot, or `None` if the search reached a limit.
         stuck: Option<OperationId>,
@@ -124,8 +130,8 @@ impl<K: PartialEq, V: Ord + Display> WitnessExplainer<'_, K, V> {
         let writes_the_value = |call: &Call<V>| {
             call.written().is_some_and(|value| Some(value) == operation.call.observed())
         };
-        // Look for a failed write of the value, for which `may_count` is false. A write that began after the read ended
-        // cannot be the source of the read's value, so it is not worth mentioning.
+        // Look for a failed write of the value. `may_count` means "may have taken effect", so it is false for a failed
+        // write. A write that began after the read ended cannot be the source of the read's value, and is ignored.
         let is_failed_source = |write: &Operation<K, V>| {
             write.key == operation.key
                 && !write.may_count()
@@ -166,8 +172,8 @@ impl<K: PartialEq, V: Ord + Display> WitnessExplainer<'_, K, V> {
         (Contradiction::BeforeItsWrite { read: read.id, write: write.id }, why)
     }
 
-    /// Explains a [`Contradiction::TwoOrders`]. The fields of `pair` correspond to the fields of that variant, in
-    /// order.
+    /// Explains a [`Contradiction::TwoOrders`]. `pair` holds the four operations that put the values A and B in both
+    /// orders.
     fn explain_cycle(&self, pair: ZonePair) -> (Contradiction, String) {
         let first = pair.first_end_of_a.map(|op| op.id);
         let then = pair.last_begin_of_b.id;

@@ -34,7 +34,6 @@ pub(super) fn format_table(summary: &PredictionSummary<'_>) -> String {
             format!("any of {nodes} nodes{read_clause}")
         }
     };
-    // N, R and W as text, such as `N = 3, R = 1, W = 1`.
     let quorum_sizes = summary.centres.quorums(summary.n, summary.r, summary.w);
     let trials = results.first().map_or(0, |prediction| prediction.results.report.trials);
     let confidence = CONFIDENCE * 100.0;
@@ -144,11 +143,11 @@ fn freshness_row(points: &[&Point]) -> String {
     format_row(&format!("  {t_ms} ms"), &values, &format!("{} to {}", percent(low), percent(high)))
 }
 
-/// Returns a row for each percentile of one predicted time, such as the read latency.
+/// Returns a row for each percentile of one predicted duration, such as the read latency.
 ///
-/// `select_quantiles` picks two lists for that time from a prediction. The first list has the quantiles whose values
-/// are known. The second list has the quantiles, such as 0.999, that the latency file has too little data for. These
-/// are shown as `?`.
+/// `select_quantiles` picks two lists of that duration's quantiles from a prediction. The first list has the quantiles
+/// whose values are known. The second list has the quantiles, such as 0.999, for which the latency file has too little
+/// data. An unknown value is shown as `?`.
 fn percentile_rows(
     name: &str,
     results: &[AssumptionResults],

@@ -25,8 +25,9 @@ const WAN_REGION_COUNT: u16 = 3;
 
 /// The delays of the four legs. In files this is either a preset's name, such as `"LNKD-DISK"`, or an object, such as
 /// `{"w": {"exponential": {"mean": "20ms"}}}`.
-// Links use a binary format, for which the derived serde code is right. `remote = "Self"` turns that code into inherent
-// functions, so that the handwritten trait implementations below can call it.
+// The JSON form needs the handwritten trait implementations below. A shareable link uses a binary form, for which the
+// derived serde code is right. `remote = "Self"` turns the derived code into inherent functions, which the handwritten
+// implementations can call.
 #[derive(Clone, Debug, PartialEq, Serialize, serde::Deserialize)]
 #[serde(remote = "Self")]
 pub enum Legs {
@@ -37,7 +38,7 @@ pub enum Legs {
     Own(LegModels),
 }
 
-/// A model for each leg. Messages of a leg without a model take as long as other messages between nodes.
+/// A latency model for each leg. If a leg has no model, its messages take as long as other messages between nodes.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, serde::Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct LegModels {

@@ -34,8 +34,8 @@ pub enum Moment {
     MissedWrite(OperationFilter),
     /// A read returns siblings.
     Conflict(OperationFilter),
-    /// A lost write: a write is acknowledged and later dropped. Despite this variant's name, the lost update in the
-    /// usual sense is [`Moment::Overwritten`].
+    /// A lost write: a write is acknowledged and later dropped. Files spell this `lost_update`, but a lost update in
+    /// the usual sense is [`Moment::Overwritten`].
     #[serde(alias = "lost_write")]
     #[serde(rename = "lost_update")]
     #[strum(serialize = "lost_update")]
@@ -63,7 +63,7 @@ pub enum Moment {
     DigestMismatch(NodeFilter),
     /// A coordinator sends a speculative read to one more replica. That replica is the filter's peer.
     Speculation(NodeFilter),
-    /// A node finds in a Merkle exchange that it and its peer hold different versions.
+    /// A Merkle exchange shows a node that its versions differ from its peer's versions.
     Difference(NodeFilter),
     /// A Merkle exchange gives a node versions that it lacked.
     Exchanged(NodeFilter),

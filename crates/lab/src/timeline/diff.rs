@@ -154,7 +154,7 @@ impl FrameDiff {
     }
 
     fn compare_network(&mut self, from: &Frame, to: &Frame) {
-        // `legs` holds the separate delays for the messages of writes and reads.
+        // `legs` holds a delay for each kind of message: a write, its acknowledgement, a read and its answer.
         let delays = |frame: &Frame| (frame.latency.clone(), frame.legs.clone(), frame.regions);
         self.add_phrase_if(
             delays(from) != delays(to),

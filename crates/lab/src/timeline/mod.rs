@@ -167,7 +167,8 @@ impl Timeline {
     }
 
     /// Undoes all but the first `keep_count` commands, and makes an earlier position the end of the run. `at` and
-    /// `entries_written` identify that position, as for [`Timeline::restore`]. It must be before the undone commands.
+    /// `entries_written` identify that position, as for [`Timeline::restore`]. The position must be before the undone
+    /// commands.
     pub fn undo_commands(&mut self, keep_count: usize, at: Instant, entries_written: u64) {
         let commands = self.lab.run.all_commands().iter().take(keep_count).cloned().collect();
         self.replace_commands(commands);
@@ -194,8 +195,8 @@ impl Timeline {
     /// Returns the columns in which the app draws the timeline. There are a few dozen, and each summarises consecutive
     /// operations and cluster changes. Together they cover the run up to its furthest moment.
     pub fn columns(&self) -> &[Column] {
-        // The current columns, in `observers.line`, end at the present moment, so use the saved columns while they
-        // reach further.
+        // The observers' current columns end at the present moment. After a rewind, use the columns from
+        // before the rewind instead, until the run has caught up with them.
         let saved_columns_reach_further = self
             .columns_before_rewind
             .last()
@@ -230,7 +231,7 @@ impl Timeline {
     }
 
     /// Returns the operation to show if none is selected: the operation of the latest mark between `since` and now, or
-    /// else the latest client operation. Returns `None` if the journal's remaining entries contain no operation.
+    /// else the latest client operation. Returns `None` if the entries that the journal still keeps have no operation.
     pub fn latest_operation(&self, since: Instant) -> Option<RequestId> {
         let now = self.now();
         let written = self.lab.entries_written();
@@ -245,8 +246,8 @@ impl Timeline {
         })
     }
 
-    /// Returns the most recently started client operation that has ended, on `key` if one is given. Returns `None` if
-    /// the journal's remaining entries contain no such operation.
+    /// Of the client operations that have ended, returns the one that started last. If `key` is given, only operations
+    /// on that key count. Returns `None` if the entries that the journal still keeps have no such operation.
     pub fn latest_answered(&self, key: Option<&str>) -> Option<RequestId> {
         let mut answered = SortedSet::new();
         let entries = self.lab.journal(0..self.lab.entries_written());
@@ -321,8 +322,8 @@ impl Timeline {
         self.advance(to, ENTRIES_PER_SEEK_SLICE)
     }
 
-    /// Seeks to just after the journal entry with this number, in the past or the future. Entries of one step, such as
-    /// a message's arrival and its effects at the receiver, are not separated. Returns `false` if the run has no such
+    /// Seeks to just after the journal entry with this number, in the past or the future. A seek cannot stop within a
+    /// step, so the run also writes the remaining entries of that entry's step. Returns `false` if the run has no such
     /// entry up to its furthest moment.
     pub fn seek_entry(&mut self, number: u64) -> bool {
         if number < self.lab.entries_written() {

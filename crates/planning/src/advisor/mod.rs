@@ -71,8 +71,8 @@ pub struct Advisor {
     deployment: Deployment,
     slo: AdvisorSlo,
     replicas_down: u16,
-    /// Measured latencies do not determine the delays exactly, so each figure is predicted as a range. `ranges.legs`
-    /// lists the sets of one-way delays whose predictions give the ends of these ranges.
+    /// Measured latencies do not determine the delays exactly, so each figure is predicted as a range. Each entry of
+    /// `ranges.legs` is one possible set of one-way delays. The predictions for these sets give the ends of a range.
     ranges: Ranges,
     /// The times after a write at which the chance of a fresh read is predicted.
     times_ms: Vec<f64>,
@@ -132,8 +132,8 @@ impl Advisor {
             return Err(ScenarioError::new("n", reason));
         }
         let ranges = Ranges::new(&deployment.models);
-        // The ranges need the chance of a fresh read at some further times, in addition to the times that the SLO
-        // names.
+        // The SLO names some times after a write. To compute the ends of a range, the chance of a fresh read must also
+        // be predicted at a few other times.
         let times_ms = ranges.times_to_predict_ms(&slo.times_ms());
         let build_grids = |n, down| {
             let legs = ranges.legs.iter();
@@ -225,7 +225,8 @@ impl Advisor {
                     .map(|grid| Choice { grid, r, w, times_ms: &self.times_ms })
                     .collect(),
                 write_every_ms: self.deployment.write_every.as_ms(),
-                // Both quorums are drawn from the replicas that are up, so they overlap if R + W exceeds that number.
+                // Both quorums are drawn from the replicas that are up, so they overlap if R + W exceeds the number
+                // of those replicas.
                 overlaps: r + w > n_grids.n.saturating_sub(down),
             };
             let all_up = predictions_from(&n_grids.all_up, 0);

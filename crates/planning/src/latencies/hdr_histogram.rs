@@ -4,8 +4,8 @@
 //! Base64( cookie: u32 | length: u32 | zlib( header: 40 bytes | counts ) )
 //! ```
 //!
-//! A cookie is a magic number that identifies the version. The header starts with a second cookie. It has 40 bytes in
-//! versions 1 and 2, and 32 bytes in version 0. All numbers of a fixed size are big-endian.
+//! A cookie is a magic number that identifies the version. The header has 40 bytes in versions 1 and 2, and 32 bytes in
+//! version 0. It starts with a second cookie. All numbers of a fixed size are big-endian.
 //!
 //! In versions 0 and 1, each bucket has a count of a fixed size, which the header's cookie gives. The YCSB benchmark
 //! writes version 1. In version 2, each count is a `ZigZag` varint of at most nine bytes, and a negative number `-k`
@@ -126,8 +126,8 @@ fn parse_header(mut bytes: &[u8]) -> Option<(BucketLayout, Option<usize>, &[u8])
     {
         return None;
     }
-    // `HdrHistogram` gives each of the first `2 * 10^significant_digits` units its own bucket, and rounds that number
-    // of buckets up to a power of two. `half_bits` is the base-2 logarithm of half the rounded number.
+    // A histogram starts with the buckets that are one unit wide (see `BucketLayout`). Their number is
+    // `2 * 10^significant_digits`, rounded up to a power of two. That power of two is `2^(half_bits + 1)`.
     let half_bits = (2 * 10_u64.pow(significant_digits)).next_power_of_two().ilog2() - 1;
     let layout = BucketLayout { unit_bits: lowest_discernible_value.ilog2(), half_bits };
     // Refuse a layout whose unit is so large that the bucket bounds could overflow.
@@ -198,8 +198,8 @@ impl BucketCounts {
         // count of `magnitude`. An odd number skips `magnitude + 1` empty buckets.
         while !bytes.is_empty() {
             // A fast path for varints of one byte, which nearly all varints are. Counts and skips alternate
-            // unpredictably, so a branch between them would be slow. Instead, `is_skip` is 0 or 1, and multiplying by
-            // it cancels either the addition to the count or the skip.
+            // unpredictably, so a branch between them would be slow. Instead, both updates always run, and
+            // the update that does not apply is multiplied by zero.
             while let ([byte @ 0..0x80, rest @ ..], Some(count)) =
                 (bytes, self.counts.get_mut(index))
             {

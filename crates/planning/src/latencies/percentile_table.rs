@@ -106,13 +106,13 @@ fn is_wide(names: &[String]) -> bool {
         > 1
 }
 
-/// Parses a column name such as `read_p99_ms` into `(0.99, "read")`. The text is what remains without the percentile,
-/// the unit and filler words such as `latency`. Returns `None` if the name has no percentile.
+/// Parses a column name such as `read_p99_ms` into `(0.99, "read")`. The returned text is the name without its
+/// percentile, its unit and filler words such as `latency`. Returns `None` if the name has no percentile.
 fn percentile_in_name(name: &str) -> Option<(f64, String)> {
     let mut words: Vec<String> = Vec::new();
     for word in name.split([' ', '_', '-', '(', ')', '[', ']']).filter(|word| !word.is_empty()) {
-        // Some names cannot contain a decimal point, and write `p99_5` or `99_9th`. Join such words into `p99.5` or
-        // `99.9th`.
+        // Some tools allow no decimal point in a name, and write `p99_5` or `99_9th` instead. Join such words into
+        // `p99.5` or `99.9th`.
         let is_integer =
             |last: &&mut String| last.trim_start_matches(['p', 'P']).parse::<u8>().is_ok();
         match words.last_mut().filter(is_integer) {
@@ -142,7 +142,7 @@ pub(super) fn read(
     let (names, header_rows) =
         header.map_or((Vec::new(), 0), |header| (header.names, header.rows_before_data));
     let rows: Vec<SheetRow> = sheet.rows().skip(header_rows).collect();
-    // `None` means a wide table. If no header names a long table's percentile column, it is the first column.
+    // `None` means a wide table. A long table has its percentiles in the first column, unless a header says otherwise.
     let percentile_column = (!is_wide(&names)).then(|| find_percentile_column(&names).unwrap_or(0));
     let mut cells = match percentile_column {
         Some(percentile_column) => long_cells(&names, &rows, percentile_column)?,
@@ -157,8 +157,8 @@ pub(super) fn read(
     }
     let latency_columns = SortedSet::from_unsorted(cells.iter().map(|cell| cell.column));
     let name_columns = NameColumns::new(&names, &rows, &numeric_columns, &cells);
-    // If a long table names its operations in a column, one latency column is expected. If there are several, the user
-    // must choose a column or give a tag, which selects series by name.
+    // A long table with a column of operation names should have only one latency column. If it has several latency
+    // columns, the user must choose one, or give a tag, which selects series by name.
     if name_columns.operation.is_some()
         && percentile_column.is_some()
         && latency_columns.len() > 1
@@ -191,7 +191,8 @@ pub(super) fn read(
                 parse_log.parse_time_ms(row, *column, decimal_mark, stated_unit, options)?,
             ));
         }
-        // The times are already in milliseconds (a unit of 1.0), and are taken as exact (a bucket ratio of 1.0).
+        // The first 1.0 is the unit: the times are already in milliseconds. The second 1.0 is the ratio between a
+        // histogram's bucket bounds: these times are exact, and were not rounded to buckets.
         let distribution = percentiles.distribution(name, 1.0, 1.0)?;
         series.extend(distribution.map(|distribution| Series {
             name: name.clone(),
@@ -245,8 +246,8 @@ impl NameColumns {
         let mut text_columns = (0..names.len()).filter(|column| is_text(*column));
         let operation_column =
             columns::find_operation_column(names, rows, is_text).or_else(|| text_columns.next());
-        // If an operation has the same percentile twice in one column, its name does not identify a series. The other
-        // text columns then become qualifiers.
+        // If an operation has the same percentile twice in one column, the operation's name alone does not identify a
+        // series. The other text columns then become qualifiers.
         let mut seen_keys = SortedSet::new();
         let key = |cell: &LatencyCell<'_>| {
             (

@@ -63,7 +63,7 @@ impl Cast {
     fn add_initial_nodes(&mut self, lines: &[ParsedLine]) -> Result<(), ExampleError> {
         let mut count = DEFAULT_NODES;
         for ParsedLine { line, statement, .. } in lines {
-            // The token that sets `count`, at which an error about the count points.
+            // The token that sets `count`. If the count is out of range, the error points at this token.
             let count_token = match statement {
                 Statement::Nodes(nodes)
                     if let [NewNode { name, position: None }] = &nodes[..]
@@ -221,7 +221,8 @@ impl Cast {
         node_count: usize,
     ) -> Result<NodeId, ExampleError> {
         self.person(line, name).map(Person::node).or_else(|person_error| {
-            // If the name is not a node either, report the error about people only if the name resembles a person's name.
+            // The name is not a person's, so try the nodes. If that fails too, there are two errors to choose from.
+            // Report `person_error` if the name resembles a person's name, and `node_error` otherwise.
             let people: Vec<&str> = self.names.people.iter().map(String::as_str).collect();
             let is_misspelt =
                 name.text.chars().count() > 2 && closest_match(&name.text, &people).is_some();

@@ -1,7 +1,8 @@
 //! A second window for the projector, which shows the run of the first window without any controls.
 //!
-//! Whenever a command changes the run, it is sent to the second window as a link. After that only the position is sent,
-//! because the same commands give the same run there. The view and the caption are sent as well.
+//! Whenever a command changes the run, the first window sends the whole run as a link. Between commands it sends only
+//! its position in the run, because the same commands give the same run in both windows. It also sends the view and
+//! the caption.
 //!
 //! Each message between the windows is a list of strings, the first of which names its kind. The second window sends
 //! `hello` and `bye`. The first window sends `run`, `time`, `view` and `slide`. A *slide* is the text that the second

@@ -77,7 +77,8 @@ pub struct Side {
     pub answered: Answered,
     /// The replicas of the selected key, with the selected operation.
     pub ring: RingFrame,
-    /// The members in clockwise order, each with the index of its partition side, or else of its data centre.
+    /// The members in clockwise order, each with the index of its group. A group is a side of the partition, or a
+    /// data centre if there is no partition.
     pub grouped_nodes: Vec<(NodeId, usize)>,
     /// Whether the run's network is partitioned.
     pub is_partitioned: bool,
@@ -91,8 +92,8 @@ pub struct TwinsFrame {
     pub number: u64,
     /// The run to compare with, or `None` until the comparison has begun.
     pub versus: Option<CompareWith>,
-    /// The shown run's value of the setting in which the twin differs. It is `None` if the other run is not a twin, or
-    /// if the value is not among those that a `TwinSetting` can express.
+    /// The twin differs in one setting, and this is the shown run's value of that setting. It is `None` if the other
+    /// run is not a twin, or if a `TwinSetting` cannot express the value.
     pub shown_setting: Option<TwinSetting>,
     /// The reason why there is nothing to compare with.
     pub problem: Option<String>,
@@ -100,7 +101,7 @@ pub struct TwinsFrame {
     pub catch_up_progress: Option<f64>,
     /// The possible twins. There is one inner list for each setting, with all values except the shown run's own.
     pub settings: Vec<Vec<TwinSetting>>,
-    /// The shown run and the other run, as of the last time that both were at the same moment.
+    /// The shown run and the other run, as they were when the other run had last caught up.
     pub sides: Option<[Side; 2]>,
     /// The first operation, by start time, whose answer or latency differs between the runs.
     pub first_difference: Option<Difference>,
@@ -257,8 +258,8 @@ impl Twins {
         }
     }
 
-    /// Seeks to the next operation whose answers differ. It searches ahead on clones of both runs, and falls back to
-    /// the first difference so far.
+    /// Seeks to the next operation whose answers differ. The search runs ahead on clones of both runs. If it finds
+    /// nothing, this seeks back to the first operation whose answers differed.
     fn go_to_next_difference(&mut self, session: &mut Session) {
         session.complete_seek();
         let Some(Comparison { other_run: Ok(companion), .. }) = &mut self.comparison else {

@@ -108,7 +108,7 @@ pub struct Session {
     pub(crate) url_state: UrlState,
     last_shown: LastShown,
     /// The first action that the open view offered below its caption in the last snapshot. A presenter's remote
-    /// triggers this action.
+    /// control triggers this action.
     offered_by_view: Option<Offer>,
 
     /// Whether the user has moved the pointer or pressed a key. Until then, the app preloads no further code.
@@ -116,7 +116,7 @@ pub struct Session {
     pub(crate) parts: Parts,
     /// For each kind of `Timer`, whether it is running.
     running_timers: [bool; Timer::COUNT],
-    /// Whether the current frame has to build a new view model.
+    /// Whether a new view model has to be built in the current animation frame.
     pub(crate) is_model_outdated: bool,
     /// The messages that have been posted but not handled yet.
     pub(crate) inbox: VecDeque<Message>,
@@ -161,18 +161,17 @@ impl Session {
             clock,
             environment,
         };
-        // `display` makes all later formatting of node IDs use this scenario's node names.
+        // `display` prints nothing. It makes all later formatting of node IDs use this scenario's node names.
         session.run.scenario.names.display();
         session.select_first_key();
-        // Start the scripted write and read that a first visit shows. If the URL holds a run, that run replaces it.
+        // Start the scripted write and read that a first visit shows. A run in the URL replaces this script.
         session.begin_opening();
         if let Some(fragment) = session.environment.first_fragment() {
             session.post(RunMessage::Start(fragment.to_owned()));
         } else {
             // The tag lets the app recognise this run after the browser's Back or a reload.
             session.tag_history_entry();
-            // Warn about URL parameters or a language that could not be used.
-            session.report_start();
+                session.report_start();
         }
         if session.embedding() == Some(Embedding::Screen) {
             session.post(WindowMessage::Follow);

@@ -53,8 +53,8 @@ impl Session {
             return vec![Offer::SkipToSuspicion];
         }
         match ring.topic {
-            // The selection is following a workload or a schedule, so it would move to another key before the user
-            // could click. Offer nothing.
+            // The app automatically selects the operations of a workload or of scheduled commands. The selected key
+            // would change before the user could click, so offer nothing.
             _ if self.follows() && self.lab().has_own_activity() => Vec::new(),
             Topic::Repair(repair) if repair.kind.is_anti_entropy() => vec![Offer::CompareTrees],
             _ if self.is_at_rest(frame) => self.offers_at_rest(frame, ring),
@@ -103,8 +103,8 @@ impl Session {
             .is_none()
     }
 
-    /// Lists the offers for a run at rest. Each offer leads a step further towards creating or resolving a conflict or
-    /// a stale replica.
+    /// Lists the offers for a run at rest. The offers guide the user first to cause a conflict or a stale replica, and
+    /// then to resolve that problem.
     fn offers_at_rest(&self, frame: &Frame, ring: &RingFrame) -> Vec<Offer> {
         let user_answer = ring.answer.as_ref().filter(|answer| answer.person.is_some());
         let is_read =
@@ -124,8 +124,8 @@ impl Session {
         if let Some(down_node) = ring.stale.iter().find(|node| !frame.nodes[node.index()].up) {
             return vec![Offer::Restart(*down_node)];
         }
-        // The replicas hold conflicting versions. Offer a read, and then R = N if that read did not return the
-        // siblings.
+        // The replicas hold conflicting versions. Offer a read first. If that read did not return the siblings, offer
+        // to raise R to N.
         if ring.has_conflict {
             let n = frame.quorum.n();
             let r = frame.quorum.r();
@@ -141,7 +141,7 @@ impl Session {
         }
     }
 
-    /// Performs the first offered action, for a presenter's remote. Returns `false` if nothing is offered.
+    /// Performs the first offered action, for a presenter's remote control. Returns `false` if nothing is offered.
     pub(super) fn take_first_offer(&mut self) -> bool {
         self.complete_seek();
         let first = self.offered_by_view.or_else(|| self.snapshot().offers.first().copied());
@@ -188,7 +188,7 @@ impl Session {
         }
     }
 
-    /// Goes back by one step of the tour. At the beginning of a part of the tour, it goes to the previous part.
+    /// Goes back by one step of the tour. If no step of the current part is done yet, opens the previous part.
     pub(super) fn step_back_in_tour(&mut self, tour: TourPosition) {
         if tour.steps_done > 0 {
             self.undo();

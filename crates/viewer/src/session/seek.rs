@@ -1,8 +1,9 @@
 //! Seeking to another time in the run. A seek works for a few milliseconds at a time, so that the app stays responsive.
 //!
 //! A *landmark* is a kind of event that a seek can search for, such as the end of an operation. A *mark* is one notable
-//! event on the timeline, such as a stale read. The *scrubber* is the slider that moves through time. After a jump, the
-//! app can show a summary of what differs between the two moments.
+//! event on the timeline, such as a stale read. The *scrubber* is the slider that moves through time. A *jump* is the
+//! user's move to another time, by one seek or by a drag of the scrubber. The app can then summarise what differs
+//! between the jump's start and its end.
 
 use std::rc::Rc;
 
@@ -14,8 +15,8 @@ use super::{Playback, Session};
 use crate::state::time::{JumpSummary, Seeking};
 use crate::{Change, Deadline, Message, format};
 
-/// The real time that a seek may use at once, before it waits for the next animation frame, in milliseconds. Most seeks
-/// finish within this time.
+/// The real time for which a new seek may work before it waits for the next animation frame, in milliseconds. Most
+/// seeks finish within this time.
 const FIRST_BUDGET_MS: f64 = 24.0;
 
 /// The real time after which the progress of a seek is shown, in milliseconds.
@@ -207,8 +208,8 @@ impl Session {
         self.time.jump = jump.map(Rc::new);
     }
 
-    /// Summarises the changes since the scrubber was grabbed. If a seek is in progress, that happens when the seek
-    /// ends.
+    /// Summarises the changes since the scrubber was grabbed. If a seek is in progress, the summary is made when that
+    /// seek ends.
     pub(super) fn release_scrubber(&mut self) {
         if let Playback::Seeking(seek) = &mut self.playback {
             if seek.arrival == Arrival::Scrubbing {

@@ -14,7 +14,7 @@ use crate::state::layout::StalenessChart;
 use crate::state::story::{Phase, PreparedStory, StoryState};
 use crate::state::view::ViewKind;
 
-/// While a workload runs, an operation stays selected in later steps only until it is this old, in virtual time.
+/// While a workload runs, later steps stop showing a selected operation once it is this old, in virtual time.
 const MAX_ANSWER_AGE: Duration = Duration::from_ms(2_000);
 
 impl Session {
@@ -27,8 +27,8 @@ impl Session {
         self.story.as_ref().is_some_and(|story| story.prepared.is_some() && !story.is_run_changed)
     }
 
-    /// Whether opening a built-in scenario also starts its story. It does if the user has chosen the automatic pace and
-    /// not a fixed speed.
+    /// Whether opening a built-in scenario also starts its story. It does if the user has chosen the automatic pace
+    /// rather than a fixed speed.
     pub(crate) fn tells_stories(&self) -> bool {
         let speed_before_story = self.story.as_ref().and_then(|story| story.speed_before);
         speed_before_story.unwrap_or(self.speed).is_automatic
@@ -81,7 +81,7 @@ impl Session {
             // story.
             self.close_story();
         } else if story.phase == Phase::Followed || self.lesson.is_none() {
-            // This condition leaves out a finished story in a lesson. That story must stay in `Phase::Over`, because
+            // In a lesson, a story that has already finished is not suspended. It must stay in `Phase::Over`, because
             // the lesson continues from the story's end.
             story.phase = Phase::Suspended;
         }
@@ -183,9 +183,9 @@ impl Session {
 
     /// Chooses the operation to show in a step that names none, and returns it with its key.
     ///
-    /// It returns `None` if the selected operation should stay: that operation is the user's own or comes from an
-    /// earlier step, and it is not outdated. Otherwise it returns the latest answered operation, on the step's key if
-    /// there is one.
+    /// The selected operation stays selected if it is the user's own or comes from an earlier step, unless it is
+    /// outdated. The result is then `None`. Otherwise the result is the latest answered operation. If the step names a
+    /// key, only operations on that key count.
     fn fallback_operation(
         &self,
         step: &TimedStep,

@@ -145,7 +145,7 @@ fn node_group(
         .filter(|_| spot.is_large);
     let class = classes!(
         "spot",
-        // A silent node is down or paused. A marked node is selected, or is the subject of the caption.
+        // A silent node is down or paused. `is_marked` highlights a node that is selected or that the caption is about.
         appearance.is_silent.then_some("is-silent"),
         appearance.is_marked.then_some("is-marked"),
         is_coordinator.then_some("is-asked"),
@@ -257,8 +257,8 @@ fn wrap_note(note: &str, max_length: usize) -> Vec<String> {
 }
 
 /// Renders the marks of up to three values side by side at height `y`, followed by a plus sign if there are more
-/// values. A caption below them shows a single value's text, shortened to `max_length` characters, or the number of
-/// values. A value of `None` is a tombstone.
+/// values. A caption below the marks gives the number of values. If there is only one value, the caption is that
+/// value's text, shortened to `max_length` characters. A value of `None` is a tombstone.
 pub(super) fn value_marks(values: &[Option<String>], y: f64, max_length: usize) -> Html {
     let caption = match values {
         [] => return label("soft", 0.0, y + 10.0, text!("nothing").to_owned()),
@@ -276,7 +276,7 @@ pub(super) fn value_marks(values: &[Option<String>], y: f64, max_length: usize) 
     let placed_mark =
         |(value, index): (&Option<String>, u8)| mark(value.as_deref(), x(index), y, size);
     html! {
-        // The key makes Yew create a new element for a new value, which restarts the arrival animation.
+        // The `key` attribute makes Yew create a new element for a new value, which restarts the arrival animation.
         <g><g key={caption.clone()} class="held">
             { for values.iter().zip(0..3).map(placed_mark) }
             if values.len() > 3 {

@@ -55,8 +55,8 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
     sort_by(&mut side_names, Ord::cmp);
     let partition_text = (!side_names.is_empty())
         .then(|| text!("It is partitioned: {sides}.", sides = side_names.join(" | ")));
-    // The links to draw individually. Cut links are left out during a partition, because the gaps in the ring show
-    // them.
+    // The links to draw individually. Cut links are left out during a partition, because the gaps in the ring already
+    // show the partition.
     let links: Vec<_> = frame
         .cuts
         .iter()
@@ -108,7 +108,8 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
     }
 }
 
-/// Returns labels for the cut and clogged links. Cut links are left out during a partition, which the ring already shows.
+/// Returns labels for the cut and clogged links. Cut links are left out during a partition, because the ring
+/// already shows the partition.
 fn link_labels(frame: &Frame, members: &[NodeId], is_partitioned: bool) -> Vec<String> {
     let cuts = Cuts::new(members, &frame.cuts).describe().filter(|_| !is_partitioned);
     let clogs = (!frame.clogs.is_empty()).then(|| describe_clogs(&frame.clogs));

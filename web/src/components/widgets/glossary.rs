@@ -52,8 +52,8 @@ pub(crate) enum Term {
     Prediction,
 }
 
-/// The app writes an empty list of replaced writes as `{}`. The texts below cannot contain that, because braces mark
-/// format arguments. They use this character instead, and `Term::explain` replaces it.
+/// The app writes an empty list of replaced writes as `{}`. The texts below cannot contain `{}`, because braces mark
+/// format arguments. The texts use this character instead, and `Term::explain` replaces it with `{}`.
 const EMPTY_BRACES_PLACEHOLDER: char = '\u{2205}';
 
 /// Each term with its name and its meaning. The entries must be in the same order as the variants of [`Term`], because

@@ -65,8 +65,8 @@ pub(crate) static CHARTS: [TimeChart; 7] = [
             let stale = staleness.stale;
             let reads = staleness.reads;
             let rate = format::share_of(stale, reads);
-            // With few reads, `share_of` returns "3 of 41" instead of a percentage, which would only repeat the
-            // sentence.
+            // With few reads, `share_of` returns a text such as "3 of 41" instead of a percentage. The sentence already
+            // has those two numbers, so append `rate` only if it is a percentage.
             if rate.ends_with('%') {
                 return text!("{stale} of {reads} reads so far were stale: {rate}.");
             }
@@ -218,7 +218,7 @@ fn staleness_age(data: &ChartData<'_>) -> Plot {
 }
 
 /// Plots how long acknowledged writes took to reach all their replicas, and how long the oldest unfinished write has
-/// been waiting.
+/// been waiting. A window's `convergence_ms` holds p50, p99 and p99.9, in this order.
 fn convergence(data: &ChartData<'_>) -> Plot {
     let lines = vec![
         line(data, "p99.9", Stroke::Dashed, |window| window.convergence_ms[2]),
@@ -236,8 +236,8 @@ fn convergence(data: &ChartData<'_>) -> Plot {
     time_plot(data, y_axis, lines, thresholds)
 }
 
-/// Plots the repair backlog, which is the number of pairs of key and replica where the replica is stale. `debt` is its
-/// size at the end of a window. `accrued` and `paid` count the pairs that were added and repaired in the window.
+/// Plots the repair backlog, which has a (key, replica) pair for each replica that is stale for a key. `debt` is the
+/// number of pairs at the end of a window. `accrued` counts the pairs added in the window, and `paid` those repaired.
 fn backlog(data: &ChartData<'_>) -> Plot {
     let lines = vec![
         line(data, text!("backlog"), Stroke::Solid, |window| Some(window.debt as f64)),

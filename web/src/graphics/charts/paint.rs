@@ -1,8 +1,8 @@
 //! Paints plots on a canvas.
 //!
-//! The `plotters` crate positions and draws everything between the axes. Text is written directly on the canvas
-//! instead. `plotters` would measure each label by inserting it into the document, which makes the browser repeat its
-//! layout twenty times per chart.
+//! The `plotters` crate positions and draws everything between the axes. Text does not go through `plotters`, but is
+//! written directly on the canvas. This is because `plotters` measures each label by inserting it into the document,
+//! which would make the browser repeat its layout twenty times per chart.
 //!
 //! *Chart coordinates* are data values with the scale of their axis (linear or logarithmic) applied. `plotters` maps
 //! them linearly to device pixels.
@@ -274,7 +274,7 @@ impl PlotPainter<'_> {
     }
 
     /// Writes each threshold's name above its dashed line, and each line's name at the end of the line. If a threshold
-    /// lies above the y axis, its name is written at the top of the chart with an arrow.
+    /// lies above the top of the y axis, its name is written at the top of the chart with an arrow.
     fn write_threshold_and_line_names(&self, chart: &PlottersChart<'_>) {
         let plot = self.plot;
         let gap = 5.0 * self.density;

@@ -28,7 +28,7 @@ pub(super) fn answer_entry_number(evidence: &OperationEvidence<'_>, node: NodeId
 
 /// Explains why two siblings exist: why the writer of `later` had not read `earlier`.
 ///
-/// `node` coordinated the write of `later`, and `later_began` is the journal entry in which it began to do so.
+/// `node` coordinated the write of `later`, and `later_began` is the journal entry in which `node` began that write.
 pub(super) fn why_unseen<'lab>(
     evidence: &OperationEvidence<'lab>,
     node: NodeId,
@@ -63,8 +63,8 @@ pub(super) fn stored_entry<'lab>(
     })
 }
 
-/// Explains why `node` did not have `version`, which the request `write` wrote. The question is about the time of the
-/// journal entry with the number `before`. Pass `u64::MAX` to ask about the present.
+/// Explains why `node` did not have `version` just before the journal entry with the number `before`. Pass `u64::MAX`
+/// to ask about the present. `write` is the request that wrote `version`.
 pub(super) fn why_missing<'lab>(
     evidence: &OperationEvidence<'lab>,
     node: NodeId,
@@ -108,7 +108,7 @@ fn why_missing_after_storing<'lab>(
     write_name: &str,
     stored: &'lab Entry,
 ) -> Cause<'lab> {
-    // An intervention is the journal's record of a command or a random fault. `u64::MAX` searches all of them.
+    // An intervention is the journal's record of a command or a random fault. `u64::MAX` searches the whole journal.
     let wipe_entry = evidence.find_intervention(
         u64::MAX,
         |intervention| matches!(intervention, Intervention::Wipe(wiped_node) if *wiped_node == node),
@@ -234,8 +234,8 @@ pub(super) fn why_no_vote<'lab>(
         } else {
             (&READ_KINDS, &[MessageKind::ReadAnswer, MessageKind::DigestAnswer])
         };
-    // Picks the last entry that says what became of a message. If there are only `Sent` entries, picks the last of
-    // them.
+    // Picks the last entry that says what became of a message after it was sent. If there is no such entry, picks the
+    // last `Sent` entry.
     let latest_outcome = |entries: Vec<&'lab Entry>| {
         let is_past_sending = |entry: &&&Entry| !matches!(entry.kind, EntryKind::Sent { .. });
         entries.iter().rev().find(is_past_sending).or(entries.last()).copied()

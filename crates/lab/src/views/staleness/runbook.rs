@@ -19,7 +19,7 @@ const MAX_LISTED: usize = 4;
 
 /// Returns the live figures for a runbook entry as text, such as `C and D are down`.
 ///
-/// `frame`, the snapshot of the run, and `measured` must come from the same moment. The text has no full stop, because
+/// `frame` and `measured` must describe the same moment of the run. The text has no full stop, because
 /// it is shown in a table cell.
 pub fn figures(entry: RunbookEntry, frame: &Frame, measured: &Measured) -> String {
     match entry {
@@ -68,7 +68,7 @@ fn lagging_replicas(frame: &Frame, measured: &Measured) -> String {
         "# replica lacks an acknowledged write",
         "# replicas lack an acknowledged write"
     );
-    // `replica_lag` is the number of replicas that have not acknowledged a write yet when it reaches its quorum.
+    // When a write reaches its quorum, some replicas may not have acknowledged it yet. `replica_lag` counts them.
     let Some(mean) = measured.replica_lag.mean else { return behind };
     let n = frame.quorum.n();
     let at_ack = text!("when a write succeeds, {mean:.1} of its {n} replicas lack it");

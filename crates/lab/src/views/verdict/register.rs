@@ -17,8 +17,9 @@ use crate::observers::verdict::{
     HistoryEvent, KeyHistory, KeyOperation, OperationResult, Versions,
 };
 
-/// The limits of the checker's search for a linearization. The checker searches only if its fast algorithm, which needs
-/// all written values to be distinct, does not apply. The limits are low because the app waits for the result.
+/// The limits of the checker's search for a linearization. The checker has a fast algorithm for histories in which
+/// all written values are distinct, and searches only in other histories. The limits are low because the app waits for
+/// the result.
 const LIMITS: SearchLimits = SearchLimits { steps: 200_000, memory_bytes: 16 << 20 };
 
 /// The checker calls each client a process. The expiry of a value is modelled as a write by an imaginary process with
@@ -40,8 +41,8 @@ enum Value<'log> {
     /// No value: not yet written, deleted or expired.
     Nothing,
     /// The value of a put. `id` tells it apart from other puts of the same text. It is `Ok` with the write's dot (the
-    /// ID of its version) if that is known, and otherwise `Err` with the ID of the request. `Err` is no failure here: a
-    /// put whose dot is unknown was just never read.
+    /// ID of its version) if that is known, and otherwise `Err` with the ID of the request. `Err` does not mean that
+    /// the put failed, only that no dot has been recorded for it. No read can have returned such a put.
     Put { id: Result<Dot, RequestId>, text: &'log str },
 }
 
@@ -83,7 +84,7 @@ impl<'log> Value<'log> {
     }
 }
 
-/// The event in the run that an operation in the register's history stands for.
+/// The origin of an operation in the register's history: a client's operation, or the expiry of a value.
 #[derive(Clone, Copy)]
 enum OperationSource {
     /// The client operation at this index of `KeyHistory::operations`.
@@ -150,7 +151,7 @@ fn siblings_witness(history: &KeyHistory, read_index: usize) -> WitnessFrame {
 fn translate<'log>(history: &KeyHistory<'log>, event_count: usize) -> Translation<'log> {
     let mut register = RegisterHistory::new();
     let mut sources = Vec::new();
-    // For each client operation, its ID in `register`, and the ID of the write that expires its value, if there is one.
+    // Each client operation has two IDs in `register`: its own, and that of its expiry if its value has a time to live.
     // `OperationId(0)` is a placeholder until the operation is invoked.
     let mut ids = vec![(OperationId(0), None); history.operations.len()];
     let mut siblings_read = None;
@@ -249,8 +250,9 @@ impl WitnessExplainer<'_, '_> {
             Contradiction::BeforeItsWrite { read, write } => {
                 text!("{one} ended before {other} began", one = name(read), other = name(write))
             }
-            // Two values must each have come before the other. `first` and `again` are operations on one value, and
-            // `then` and `second` are operations on the other value. `first` is `None` for the initial value.
+            // Two values must each have come before the other. The operations `first` and `then` put the value `one`
+            // before the value `other`. The operations `second` and `again` put `other` before `one`. `first` is `None`
+            // if `one` is the initial value.
             Contradiction::TwoOrders { first, then, second, again } => {
                 let one = self.value(*again);
                 let other = self.value(*then);

@@ -199,8 +199,8 @@ impl Diagram<'_> {
         }
     }
 
-    /// Draws each value that a node has stored or returned on the node's lane. For a value that is still in the future,
-    /// it only reserves the space, so that labels do not move when the value appears.
+    /// On each node's lane, draws the values that the node has stored or returned. Space is also reserved for values
+    /// that are still in the future, so that labels do not move when those values appear.
     fn draw_node_values(&self, scene: &mut Scene) {
         for access in &self.frame.sequence.accesses {
             let at = self.position(Endpoint::Node(access.node), access.at);
@@ -217,8 +217,8 @@ impl Diagram<'_> {
         }
     }
 
-    /// Draws the messages' contents as icons. Each icon moves with its message until it reaches a free position on the
-    /// arrow.
+    /// Draws the messages' contents as icons. Each icon is assigned a free position on its arrow. The icon moves with
+    /// the message up to that position, and then rests there.
     fn draw_contents(&self, scene: &mut Scene) {
         let mut icons = Vec::new();
         for arrow in
@@ -250,7 +250,7 @@ impl Diagram<'_> {
         // Draw the resting icons first, so that the moving icons can avoid them.
         ringside_sorted::sort_by_key(&mut icons, |(.., is_moving)| *is_moving);
         for (arrow, at, is_moving) in icons {
-            // A moving icon is hidden while it passes over a text, such as the icon of another message.
+            // A moving icon is hidden while it passes over a label or another message's icon, which also counts as text.
             let area = Rect::square(at, 22.0);
             if !is_moving || scene.texts().all(|(_, text_area)| !text_area.overlaps(area)) {
                 scene.contents(self.marks, &arrow.contents, at);
