@@ -112,7 +112,9 @@ impl RegisterRun {
             let limits = register::SearchLimits::default();
             register::check(&run.ours(1), &INITIAL, limits).is_linearizable() == Some(false)
         };
-        runs.into_iter().find(is_broken).expect("some read can be changed to make the history non-linearizable")
+        runs.into_iter()
+            .find(is_broken)
+            .expect("some read can be changed to make the history non-linearizable")
     }
 
     /// Converts the run for Ringside's checker. Every operation is repeated on each key, and `keys` is the number of

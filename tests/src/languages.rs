@@ -139,7 +139,7 @@ fn built_in_texts() -> BTreeSet<String> {
         }
     }
     for difference in lesson::simplified().expect("differences") {
-        texts.extend([difference.about, difference.here, difference.there]);
+        texts.extend([difference.subject, difference.in_ringside, difference.in_production]);
     }
     texts
 }

@@ -50,7 +50,7 @@ pub(crate) fn App(AppProps { runtime }: &AppProps) -> Html {
             { loaded(Part::Dialog(Dialog::Find)) }
             { loaded(Part::Dialog(Dialog::Help)) }
             if let Some(dialog) = model.layout.dialog {
-                if dialog == Dialog::Runs || model.is_missing(Part::Dialog(dialog)) {
+                if dialog == Dialog::Runs || model.has_download_failed(Part::Dialog(dialog)) {
                     { part(runtime, &model, Part::Dialog(dialog)) }
                 }
             }
@@ -60,7 +60,7 @@ pub(crate) fn App(AppProps { runtime }: &AppProps) -> Html {
 
 /// Renders a part. Until it is loaded, its place says that it is loading, or that it did not arrive.
 fn part(runtime: &Runtime, model: &ViewModel, part: Part) -> Html {
-    if model.is_missing(part) {
+    if model.has_download_failed(part) {
         return html! {
             <div class="awaited" role="alert">
                 <p>{ text!("This part of the app could not be loaded.") }</p>

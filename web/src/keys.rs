@@ -270,10 +270,10 @@ const TABLE: &[Row] = &[
         &["P", "E"],
         label!("write, read"),
         &[
-            ("p", NO_SHIFT, Shortcut::Ask(Verb::Put)),
-            ("P", NO_SHIFT, Shortcut::Ask(Verb::Put)),
-            ("e", NO_SHIFT, Shortcut::Ask(Verb::Get)),
-            ("E", NO_SHIFT, Shortcut::Ask(Verb::Get)),
+            ("p", NO_SHIFT, Shortcut::SendRequest(Verb::Put)),
+            ("P", NO_SHIFT, Shortcut::SendRequest(Verb::Put)),
+            ("e", NO_SHIFT, Shortcut::SendRequest(Verb::Get)),
+            ("E", NO_SHIFT, Shortcut::SendRequest(Verb::Get)),
         ],
     ),
     global(

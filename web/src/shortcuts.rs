@@ -106,7 +106,7 @@ fn press(event: &KeyboardEvent, runtime: &Runtime, led: bool) {
 const fn acts_once(shortcut: Shortcut) -> bool {
     matches!(
         shortcut,
-        Shortcut::PlayOrPause | Shortcut::Ask(_) | Shortcut::Partition | Shortcut::Heal
+        Shortcut::PlayOrPause | Shortcut::SendRequest(_) | Shortcut::Partition | Shortcut::Heal
     )
 }
 

@@ -64,7 +64,7 @@ impl FromStr for Datum {
         };
         // `read::datum` is the EDN parser. To that parser, JSON's `null` and unquoted strings are symbols, so it
         // returns them as `Datum::Word`.
-        Ok(match read::datum(text) {
+        Ok(match read::parse_datum(text) {
             Some(Self::Word(word)) if word == "null" => Self::Nil,
             Some(Self::Word(word)) if !is_edn_literal(&word) => Self::Text(word),
             Some(datum) => datum,

@@ -99,11 +99,12 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
         }
         // `Origins` tells which of several writes of the same value a read returned.
         let origins = Origins::new(history, &ids, initial);
-        let reads = ids.iter().map(|id| &operations[id.0 as usize]);
+        let key_operations = ids.iter().map(|id| &operations[id.0 as usize]);
         let is_single_value = |read: &&Operation<K, V>| {
             read.call.observed().is_some_and(|value| siblings(value).is_empty())
         };
-        let last_single_value_read = reads.filter(is_single_value).map(|read| read.invoked).max();
+        let last_single_value_read =
+            key_operations.filter(is_single_value).map(|read| read.invoked).max();
         let mut replaced = ReplacedVersions::new();
         for (write, read) in updates {
             report.updates += 1;
@@ -122,9 +123,9 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
             };
             let earlier_end = operations[earlier_write.0 as usize].returned();
             report.conflicting += 1;
-            let both_ended = earlier_end.max(operations[write.0 as usize].returned());
+            let later_end = earlier_end.max(operations[write.0 as usize].returned());
             report.is_lost |= !report.keeps_siblings
-                && last_single_value_read.is_some_and(|invoked| invoked > both_ended);
+                && last_single_value_read.is_some_and(|invoked| invoked > later_end);
             if report.witness.is_none() {
                 let outcome = match (report.keeps_siblings, report.is_lost) {
                     (true, _) => "so the store has two versions",

@@ -133,9 +133,9 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode> {
         print(advice.csv().trim_end())?;
     } else if arguments.markdown {
         print(advice.markdown().trim_end())?;
-        note(Advice::left_out());
+        note(Advice::describe_model_limits());
     } else if arguments.link {
-        let best = advice.rows.first().filter(|row| row.meets());
+        let best = advice.rows.first().filter(|row| row.meets_slo());
         let best = best.context("no choice meets the SLO, so there is nothing to run")?;
         print_scenario_link(advisor.deployment().scenario(best)?)?;
     } else {
@@ -147,7 +147,7 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode> {
 /// Parses the value of `--slo`, which is either an SLO as text or the name of a scenario that has an SLO.
 fn read_slo(text: &str) -> Result<AdvisorSlo> {
     let path = Path::new(text);
-    if BuiltIn::find(text).is_none() && !input::is_standard(path) && !path.exists() {
+    if BuiltIn::find(text).is_none() && !input::is_standard_stream(path) && !path.exists() {
         return text.parse().context("--slo");
     }
     let source = Source::read(text, &Changes::default())?;
@@ -205,7 +205,7 @@ fn format_advice(advice: &Advice, latency_labels: &[String], arguments: &Advise)
             advice.trials,
             advice.write_every
         ),
-        Advice::left_out().to_owned(),
+        Advice::describe_model_limits().to_owned(),
         String::new(),
     ];
     lines.extend(table_lines(advice));
@@ -234,7 +234,7 @@ fn format_advice(advice: &Advice, latency_labels: &[String], arguments: &Advise)
     if let Some(row) = advice.rows.first() {
         lines.push(format!("\nN = {}, R = {}, W = {}", row.facts.n, row.facts.r, row.facts.w));
         // Add sentences on the choice's consistency, availability, durability and data per node.
-        lines.extend(row.answers(advice, arguments.cluster.nodes));
+        lines.extend(row.summary_sentences(advice, arguments.cluster.nodes));
         lines.extend(describe_missed_slo(row));
     }
     lines.join("\n")
@@ -243,7 +243,7 @@ fn format_advice(advice: &Advice, latency_labels: &[String], arguments: &Advise)
 /// Explains why a choice misses the SLO, or returns `None` if the choice meets the SLO.
 fn describe_missed_slo(row: &AdviceRow) -> Option<String> {
     let verdict = if row.is_undecided() { "It may miss" } else { "It misses" };
-    (!row.meets()).then(|| format!("{verdict} the SLO: {}.", row.reasons().join("; ")))
+    (!row.meets_slo()).then(|| format!("{verdict} the SLO: {}.", row.reasons().join("; ")))
 }
 
 /// Returns the lines of the table. Each column is as wide as its widest cell. The gaps between columns shrink if the

@@ -123,7 +123,7 @@ impl Centres {
 
     /// Returns N, R and W as text, with the levels where there is no R or W, such as
     /// `N = 3 + 3, R = 1, writes at EACH_QUORUM`.
-    pub(crate) fn quorums(&self, n: u16, r: Option<u16>, w: Option<u16>) -> String {
+    pub(crate) fn describe_quorum_sizes(&self, n: u16, r: Option<u16>, w: Option<u16>) -> String {
         let centres: Vec<String> = self.replicas.iter().map(u16::to_string).collect();
         let n = if centres.is_empty() { n.to_string() } else { centres.join(" + ") };
         let read = self.read_level.map(|level| format!("reads at {level}"));

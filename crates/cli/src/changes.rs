@@ -57,7 +57,7 @@ pub(crate) fn apply_settings(scenario: &mut Value, settings: &[String]) -> Resul
 /// Proposes a valid `--set` for a path that was refused: the full path of a field with that name, or a valid value.
 ///
 /// Returns `None` if `settings` already give that field a number, because the error then names the bounds.
-pub(crate) fn proposal(path: &str, settings: &[String]) -> Option<String> {
+pub(crate) fn suggest_setting(path: &str, settings: &[String]) -> Option<String> {
     let mut fields = Vec::new();
     collect_fields("", &serde_json::to_value(Scenario::default()).ok()?, &mut fields);
     let name = path.rsplit('.').next()?;
@@ -104,9 +104,9 @@ mod tests {
             ("network.latency", "network.latency.constant=10ms"),
         ];
         for (path, setting) in cases {
-            assert_eq!(proposal(path, &[]), Some(format!("--set {setting}")));
+            assert_eq!(suggest_setting(path, &[]), Some(format!("--set {setting}")));
         }
-        assert_eq!(proposal("cluster.colour", &[]), None);
-        assert_eq!(proposal("cluster.r", &["cluster.r=9".to_owned()]), None);
+        assert_eq!(suggest_setting("cluster.colour", &[]), None);
+        assert_eq!(suggest_setting("cluster.r", &["cluster.r=9".to_owned()]), None);
     }
 }

@@ -9,7 +9,7 @@ use ringside_lab::staleness::Timescale;
 use ringside_planning::rules::{RulesFormat, RulesTest, Store, rules};
 
 use crate::arguments::ChosenRun;
-use crate::identity::check_apart;
+use crate::identity::check_no_overwrite;
 use crate::input;
 use crate::sink::Sink;
 use crate::terminal::{note, print};
@@ -105,12 +105,12 @@ pub(crate) fn export(arguments: &Export) -> Result<()> {
         bail!("{}: slo.objectives is empty, so there is nothing to export", chosen.scenario);
     }
     let outputs = [("--out", out.as_deref()), ("--test", test.as_deref())];
-    check_apart(&outputs, &chosen.input_paths())?;
+    check_no_overwrite(&outputs, &chosen.input_paths())?;
     let timescale = if *compressed { Timescale::Compressed } else { Timescale::Full };
     let store = Store::from(*store);
     let exported = rules(lab.scenario(), RulesFormat::from(*format), store, timescale);
     let Some(test) = test else { return write("--out", out.as_deref(), &exported) };
-    let Some(out) = out.as_deref().filter(|out| !input::is_standard(out)) else {
+    let Some(out) = out.as_deref().filter(|out| !input::is_standard_stream(out)) else {
         bail!("--test needs --out FILE, because the test refers to the rules file by name");
     };
     let rules_file = path_from(test, out)?;

@@ -39,10 +39,13 @@ impl Identity {
 /// # Errors
 ///
 /// Names the output that would overwrite another file.
-pub(crate) fn check_apart(outputs: &[(&str, Option<&Path>)], inputs: &[&Path]) -> Result<()> {
+pub(crate) fn check_no_overwrite(
+    outputs: &[(&str, Option<&Path>)],
+    inputs: &[&Path],
+) -> Result<()> {
     let mut known: Vec<(String, Identity)> = Vec::new();
     for input in inputs {
-        let handle = if input::is_standard(input) {
+        let handle = if input::is_standard_stream(input) {
             Handle::stdin().ok().map(Identity::File)
         } else {
             Identity::of(input)
@@ -56,7 +59,7 @@ pub(crate) fn check_apart(outputs: &[(&str, Option<&Path>)], inputs: &[&Path]) -
     for &(option, path) in outputs {
         let Some(path) = path else { continue };
         let name = format!("{option} {}", path.display());
-        let same = if input::is_standard(path) {
+        let same = if input::is_standard_stream(path) {
             standard.replace(name.clone())
         } else {
             let Some(identity) = Identity::of(path) else { continue };

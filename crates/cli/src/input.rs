@@ -10,7 +10,7 @@ use ringside_planning::file::{decode, decode_whole};
 
 /// Returns the name of an input for messages.
 pub(crate) fn name(path: &Path) -> String {
-    if is_standard(path) { "standard input".to_owned() } else { path.display().to_string() }
+    if is_standard_stream(path) { "standard input".to_owned() } else { path.display().to_string() }
 }
 
 /// Reads a text in UTF-8 or UTF-16, without what surrounds its content.
@@ -38,7 +38,7 @@ pub(crate) fn read_whole(path: &Path) -> Result<String> {
 /// Names the input that cannot be read, or is a folder, with the reason. The standard input is read once: a second
 /// reading would be empty.
 pub(crate) fn read_bytes(path: &Path) -> Result<Vec<u8>> {
-    let bytes = if is_standard(path) {
+    let bytes = if is_standard_stream(path) {
         static IS_READ: AtomicBool = AtomicBool::new(false);
         if IS_READ.swap(true, Ordering::Relaxed) {
             bail!("stdin can be read only once: give the other input as a file");
@@ -57,7 +57,7 @@ pub(crate) fn read_bytes(path: &Path) -> Result<Vec<u8>> {
 ///
 /// Names the folder that has none of them.
 pub(crate) fn find_in_folder(path: &Path, files: &[&str]) -> Result<PathBuf> {
-    if is_standard(path) || !path.is_dir() {
+    if is_standard_stream(path) || !path.is_dir() {
         return Ok(path.to_owned());
     }
     let mut paths = files.iter().map(|file| path.join(file));
@@ -77,6 +77,6 @@ pub(crate) fn reason(error: &io::Error) -> String {
 }
 
 /// Whether a path names the standard input or output.
-pub(crate) fn is_standard(path: &Path) -> bool {
+pub(crate) fn is_standard_stream(path: &Path) -> bool {
     path == Path::new("-")
 }

@@ -269,7 +269,7 @@ fn read_file(name: &str, options: &LatencyOptions, tag: Option<&str>) -> Result<
     let path = Path::new(name);
     let bytes = match BuiltIn::find(name) {
         Some(built_in) => built_in.json().as_bytes().to_vec(),
-        None if input::is_standard(path) || path.exists() => {
+        None if input::is_standard_stream(path) || path.exists() => {
             input::read_bytes(path).map_err(|error| anyhow!("--latency {error:#}"))?
         }
         None => {

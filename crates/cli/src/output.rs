@@ -244,8 +244,7 @@ pub(crate) fn warn_of_refusals(lab: &Lab) {
 /// Returns the lines about staleness, convergence and lost updates.
 fn staleness_lines(lab: &Lab) -> Vec<String> {
     let measured = lab.measured();
-    let format_ms =
-        |value: Option<f64>| value.map_or("-".to_owned(), |format_ms| format!("{format_ms:.2}"));
+    let format_ms = |value: Option<f64>| value.map_or("-".to_owned(), |ms| format!("{ms:.2}"));
     let Measured { staleness, convergence_ms: convergence, debt: backlog, .. } = &measured;
     let rate = match staleness.reads {
         0 => "-".to_owned(),
@@ -354,8 +353,7 @@ fn slo_lines(lab: &Lab) -> Vec<String> {
 }
 
 fn operations_line(name: &str, report: &OperationReport) -> String {
-    let format_ms =
-        |value: Option<f64>| value.map_or("-".to_owned(), |format_ms| format!("{format_ms:.2}"));
+    let format_ms = |value: Option<f64>| value.map_or("-".to_owned(), |ms| format!("{ms:.2}"));
     let latency = &report.latency_ms;
     let [p50, p99, p99_9] =
         [format_ms(latency.p50), format_ms(latency.p99), format_ms(latency.p99_9)];

@@ -98,7 +98,7 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<()> {
     if arguments.link {
         let base = facts.scenario()?;
         let scenario = with_settings(&base, &arguments.settings)?;
-        warnings::of_settings(&scenario, &arguments.settings)
+        warnings::about_ineffective_settings(&scenario, &arguments.settings)
             .iter()
             .for_each(|warning| warn(warning));
         return print_scenario_link(scenario);

@@ -9,7 +9,7 @@ use ringside_lab::{Duration, Instant, Lab};
 use ringside_planning::report::{ReportFormat, Subject, report};
 
 use crate::arguments::ChosenRun;
-use crate::identity::check_apart;
+use crate::identity::check_no_overwrite;
 use crate::input;
 use crate::sink::Sink;
 use crate::terminal::print;
@@ -48,7 +48,7 @@ pub(crate) fn write(arguments: &Report) -> Result<()> {
     let second = second(arguments).map(|run| run.open(*until)).transpose()?;
     let mut inputs = chosen.input_paths();
     inputs.extend(other.as_deref().map(Path::new));
-    check_apart(&[("--out", out.as_deref())], &inputs)?;
+    check_no_overwrite(&[("--out", out.as_deref())], &inputs)?;
     let file = Sink::open("--out", out.as_deref())?;
     let text = match second {
         None => of_one(run, end, base.as_deref(), format),
@@ -95,7 +95,7 @@ fn of_two(runs: [Lab; 2], ends: [Instant; 2], base: Option<&str>, format: Report
 
 /// Returns the format of a file by the ending of its name.
 fn format(path: &Path) -> Result<ReportFormat> {
-    if input::is_standard(path) {
+    if input::is_standard_stream(path) {
         return Ok(ReportFormat::Markdown);
     }
     let ending = path.extension().map(|extension| extension.to_string_lossy().to_lowercase());

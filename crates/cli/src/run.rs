@@ -11,7 +11,7 @@ use ringside_lab::export::{Shiviz, Transcript, csv};
 use ringside_lab::{Duration, Entry, Instant, Interest, Lab};
 
 use crate::arguments::RunArguments;
-use crate::identity::check_apart;
+use crate::identity::check_no_overwrite;
 use crate::input;
 use crate::output;
 use crate::sink::Sink;
@@ -33,9 +33,9 @@ pub(crate) fn run(arguments: &RunArguments) -> Result<ExitCode> {
         ("--shiviz", arguments.shiviz.as_deref()),
         ("--series", arguments.series.as_deref()),
     ];
-    check_apart(&outputs, &arguments.chosen.input_paths())?;
+    check_no_overwrite(&outputs, &arguments.chosen.input_paths())?;
     // The standard output has room for one text.
-    let is_taken = outputs.iter().find(|(_, path)| path.is_some_and(input::is_standard));
+    let is_taken = outputs.iter().find(|(_, path)| path.is_some_and(input::is_standard_stream));
     if let (Some((option, _)), true) = (is_taken, arguments.json || arguments.link) {
         bail!("{option} -: --json or --link already writes to stdout");
     }

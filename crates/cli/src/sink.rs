@@ -37,7 +37,7 @@ impl<'a> Sink<'a> {
     /// Creates the file of an option, or returns `None` if the option is not given.
     pub(crate) fn open(option: &'static str, path: Option<&'a Path>) -> Result<Option<Self>> {
         let Some(path) = path else { return Ok(None) };
-        let target = if input::is_standard(path) {
+        let target = if input::is_standard_stream(path) {
             Target::Standard
         } else {
             Target::File(File::create(path).map_err(|error| match error.kind() {

@@ -44,7 +44,7 @@ impl Source<'_> {
         let mut is_argument = false;
         let (name, text) = if let Some(built_in) = BuiltIn::find(name) {
             (name.to_owned(), built_in.json().to_owned())
-        } else if input::is_standard(path) || path.exists() {
+        } else if input::is_standard_stream(path) || path.exists() {
             (input::name(path), input::read(path)?)
         } else if has_fragment(name) || Lab::open_link(name).is_ok() {
             is_argument = true;
@@ -135,7 +135,7 @@ impl Source<'_> {
     pub(crate) fn validated_scenario(&self) -> Result<Scenario> {
         let scenario = Scenario::from_value(self.scenario_json()?)
             .map_err(|error| self.locate_error(&error))?;
-        for warning in warnings::of_settings(&scenario, &self.settings) {
+        for warning in warnings::about_ineffective_settings(&scenario, &self.settings) {
             warn(&warning);
         }
         // `display` prints nothing. It installs the names that are used whenever a node is formatted.
@@ -171,7 +171,7 @@ impl Source<'_> {
         let overridden_path =
             set_paths.rfind(|set_path| path.starts_with(set_path) || set_path.starts_with(&path));
         if let Some(suggested_setting) =
-            overridden_path.and_then(|path| changes::proposal(path, &self.settings))
+            overridden_path.and_then(|path| changes::suggest_setting(path, &self.settings))
         {
             anyhow!("{name}: {error}. For example: {suggested_setting}")
         } else if overridden_path.is_some() || BuiltIn::find(name).is_some() {

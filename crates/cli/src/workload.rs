@@ -34,7 +34,7 @@ fn find(name: &str) -> Result<ImportedWorkload> {
     if let Some(preset) = workload::preset(name) {
         return preset.with_context(|| format!("--workload {name}"));
     }
-    if !input::is_standard(path) && !path.exists() {
+    if !input::is_standard_stream(path) && !path.exists() {
         if name.contains("cassandra-stress ") {
             return read("--workload", name, Path::new(""));
         }

@@ -234,10 +234,10 @@ impl Lab {
                 return false;
             }
             let target = command_at.map_or(until, |at| at.min(until));
-            let arrived =
+            let has_reached_target =
                 self.run.cluster.advance(target, ENTRIES_PER_SLICE.min(entry_limit - written));
             self.observe(sink);
-            if !arrived {
+            if !has_reached_target {
                 continue;
             }
             if command_at.is_none_or(|at| at > until) {
@@ -388,7 +388,7 @@ impl Lab {
         let capacity = if has_details { JOURNAL_CAPACITY } else { 0 };
         journal.forget_before(self.observed_entries.saturating_sub(capacity));
         *self.run.cluster.journal_mut() = journal;
-        self.shares.follow(self.run.cluster.ring(), self.run.cluster.quorum().n());
+        self.shares.recompute_if_changed(self.run.cluster.ring(), self.run.cluster.quorum().n());
     }
 
     /// Passes an observation to the checker, and to the observers if they are on.

@@ -91,7 +91,7 @@ proptest! {
             let ranges = shared(&lab, ends);
             let mut expected = Vec::new();
             for (index, &range) in ranges.iter().enumerate() {
-                let frame = lab.standing_trees(ends, Some(index)).expect("both run");
+                let frame = lab.current_merkle_trees(ends, Some(index)).expect("both run");
                 let trees = frame.trees.expect("a range was asked for");
                 check(&lab, ends, range, &trees)?;
                 let inside = |key: &Key| range.contains(key.position());
@@ -102,7 +102,7 @@ proptest! {
                 prop_assert_eq!(frame.ranges[index].differs, Some(!names.is_empty()));
                 expected.extend(names);
             }
-            let Some(frame) = lab.standing_trees(ends, None) else { continue };
+            let Some(frame) = lab.current_merkle_trees(ends, None) else { continue };
             let mut found: Vec<String> = frame.keys.into_iter().map(|differing| differing.key).collect();
             found.sort();
             expected.sort();
@@ -292,9 +292,9 @@ fn a_crash_of_its_initiator_breaks_an_exchange_off() {
         Some((timeline.now(), ExchangeEnding::BrokenOff))
     );
     let from_disk =
-        timeline.lab().standing_trees(line.ends, None).expect("the disk is still there");
+        timeline.lab().current_merkle_trees(line.ends, None).expect("the disk is still there");
     timeline.command(Command::Restart(line.ends[0])).expect("it is down");
-    let kept = timeline.lab().standing_trees(line.ends, None).expect("both run");
+    let kept = timeline.lab().current_merkle_trees(line.ends, None).expect("both run");
     assert_eq!(
         from_disk.trees, kept.trees,
         "a stopped node has the trees that it builds at its start"

@@ -36,7 +36,7 @@ fn follow(scenario: Scenario, end: Duration, selection: Selection) -> Viewing {
             FollowerCue::Search => {
                 let mut preview = follower.preview(timeline.snapshot());
                 while !preview.advance(1_000) {}
-                follower.follow(preview);
+                follower.accept_preview(preview);
             }
             FollowerCue::Select(request, _) => viewing.selected.push(request),
             FollowerCue::Run(stretch) => {

@@ -21,7 +21,7 @@ fn twins_without_a_difference_never_differ() {
     twins.advance_to(second(20));
     let (compared, different) = twins.compared();
     assert!(compared > 3_000 && different == 0, "{compared}");
-    assert_eq!((twins.first(), twins.first_answer()), (None, None));
+    assert_eq!((twins.first(), twins.first_answer_difference()), (None, None));
     let [a, b] = twins.sides();
     assert_eq!(a.digest(), b.digest());
 }
@@ -52,7 +52,8 @@ fn a_larger_read_quorum_changes_latency_first_and_answers_later() {
     let first = twins.first().expect("three answers take longer than one");
     assert!(first.invoked >= second(2) && first.description.contains(": read "), "{first:?}");
     assert!(first.took_ms[0] < first.took_ms[1], "{first:?}");
-    let answer = twins.first_answer().expect("the answer of one replica is sometimes old");
+    let answer =
+        twins.first_answer_difference().expect("the answer of one replica is sometimes old");
     assert!(
         answer.invoked >= first.invoked && answer.answers[0] != answer.answers[1],
         "{answer:?}"

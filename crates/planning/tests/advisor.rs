@@ -76,7 +76,7 @@ fn choices_that_meet_the_slo_come_first_and_the_cheapest_of_them_at_the_top() {
     let costs: Vec<(bool, u64)> = advice
         .rows
         .iter()
-        .map(|row| (!row.meets(), row.messages.read + row.messages.write))
+        .map(|row| (!row.meets_slo(), row.messages.read + row.messages.write))
         .collect();
     let met = advice.passing_count();
     assert!(met > 0 && costs[..met].is_sorted() && costs[met..].iter().all(|(fails, _)| *fails));
@@ -107,7 +107,7 @@ fn the_range_of_two_measurements_holds_both_and_the_worse_one_decides() {
             [&ssd, &disk].map(|advice| row(advice, sizes).all_up.write_ms.p99.expect("known").low);
         let range = row(&both, sizes).all_up.write_ms.p99.expect("known");
         assert_eq!((range.low.to_bits(), range.high.to_bits()), (one.to_bits(), other.to_bits()));
-        assert!(row(&ssd, sizes).meets() && !row(&both, sizes).meets());
+        assert!(row(&ssd, sizes).meets_slo() && !row(&both, sizes).meets_slo());
     }
 }
 
@@ -202,7 +202,7 @@ fn the_default_slo_requires_two_replicas() {
             && advice
                 .rows
                 .iter()
-                .filter(|row| row.meets())
+                .filter(|row| row.meets_slo())
                 .all(|row| row.guaranteed_replicas() >= 2)
     );
     assert_eq!(row(&advice, (2, 1, 1)).reasons(), ["replicas >= 2: 1"]);

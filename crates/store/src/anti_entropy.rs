@@ -36,7 +36,7 @@ use crate::{Duration, Event, Instant, Key, Message, NodeId, Range, RequestId};
 const TIMEOUT_FACTOR: u64 = 4;
 /// The number of different times within a period at which a round can begin, so that the nodes do not all begin at
 /// once.
-const STAGGER: u64 = 8;
+const STAGGER_SLOTS: u64 = 8;
 
 /// For each range, some nodes of its Merkle tree as pairs of index and hash. The root has index 1.
 type Trees = Vec<(Range, Vec<(u32, u64)>)>;
@@ -109,9 +109,9 @@ impl Node {
         self.rebuild_trees();
         // The first round begins after 1/8 to 8/8 of a period, depending on the node's id. A round that is already
         // scheduled keeps its time, but is brought forward if the period has become shorter.
-        let stagger_slot = 1 + u64::from(self.replica.id.0) % STAGGER;
-        let first_round =
-            now + Duration::from_us((settings.period.as_us() / STAGGER).max(1) * stagger_slot);
+        let stagger_slot = 1 + u64::from(self.replica.id.0) % STAGGER_SLOTS;
+        let first_round = now
+            + Duration::from_us((settings.period.as_us() / STAGGER_SLOTS).max(1) * stagger_slot);
         let latest_round = now + settings.period;
         self.exchanges.next_round =
             Some(self.exchanges.next_round.map_or(first_round, |next| next.min(latest_round)));

@@ -21,7 +21,9 @@ impl Node {
         while let Some(key) = self.replica.disk.storage.pop_tombstone(before) {
             let Some(held) = self.replica.disk.get(&key) else { continue };
             let since = held.iter().filter_map(|version| version.dead_since()).max();
-            if let (true, Some(since)) = (self.replica.all_dead_for(held, grace, now), since) {
+            if let (true, Some(since)) =
+                (self.replica.are_tombstones_older_than(held, grace, now), since)
+            {
                 self.replica.change_key(&key, |disk| disk.storage.drop_versions(&key));
                 self.replica.emit(Event::TombstoneCollected { key, since });
             }

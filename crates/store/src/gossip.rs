@@ -135,7 +135,7 @@ impl Node {
         let answer = self.replica.disk.membership.newer_than(members);
         self.merge_members(now, members);
         if self.replica.disk.membership.agrees_with(members) {
-            self.note_agreement(now, from);
+            self.record_informed_peer(now, from);
         }
         self.replica.send(from, Message::GossipAnswer { cause, members: answer });
     }
@@ -152,12 +152,12 @@ impl Node {
             self.cluster_view.last_gossip == Some((cause, self.cluster_view.status_changes));
         self.merge_members(now, members);
         if answers_latest_gossip {
-            self.note_agreement(now, from);
+            self.record_informed_peer(now, from);
         }
     }
 
     /// Records that a peer has heard of all status changes that this node knows of.
-    fn note_agreement(&mut self, now: Instant, peer: NodeId) {
+    fn record_informed_peer(&mut self, now: Instant, peer: NodeId) {
         self.cluster_view.informed_peers.insert(peer);
         self.settle_if_spread(now);
     }

@@ -135,7 +135,7 @@ fn assign_owners(nodes: &[NodeId], partitions: usize) -> Vec<usize> {
         "every partition must have an owner, but some of {partitions} have none among {} nodes",
         nodes.len()
     );
-    assignment.separate(spacing);
+    assignment.fix_spacing(spacing);
     assignment.owners
 }
 
@@ -205,7 +205,9 @@ impl Assignment {
         let count = self.counts[node];
         let has_room =
             count < self.share || (count == self.share && self.extra_partitions_left > 0);
-        if self.owners[partition] != UNOWNED || !has_room || self.is_near(node, partition, spacing)
+        if self.owners[partition] != UNOWNED
+            || !has_room
+            || self.owns_partition_near(node, partition, spacing)
         {
             return;
         }
@@ -218,16 +220,16 @@ impl Assignment {
     /// Fixes the few partitions that are within `spacing` of another partition of the same owner. For each of them, it
     /// tries to swap owners with each other partition in clockwise order, and keeps the first swap that leaves both
     /// partitions correctly spaced.
-    fn separate(&mut self, spacing: usize) {
+    fn fix_spacing(&mut self, spacing: usize) {
         let partition_count = self.owners.len();
         for partition in 0..partition_count {
-            if !self.is_near(self.owners[partition], partition, spacing) {
+            if !self.owns_partition_near(self.owners[partition], partition, spacing) {
                 continue;
             }
             for step in 1..partition_count {
                 let other = (partition + step) % partition_count;
                 self.owners.swap(partition, other);
-                let is_crowded = |at: usize| self.is_near(self.owners[at], at, spacing);
+                let is_crowded = |at: usize| self.owns_partition_near(self.owners[at], at, spacing);
                 if !is_crowded(partition) && !is_crowded(other) {
                     break;
                 }
@@ -238,7 +240,7 @@ impl Assignment {
     }
 
     /// Whether the node owns any of the `spacing` partitions on either side of `partition`.
-    fn is_near(&self, node: usize, partition: usize, spacing: usize) -> bool {
+    fn owns_partition_near(&self, node: usize, partition: usize, spacing: usize) -> bool {
         let partition_count = self.owners.len();
         (1..=spacing).any(|step| {
             let sides = [

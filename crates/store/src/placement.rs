@@ -79,7 +79,12 @@ impl Placement {
 
     /// Whether the next node of a walk is a replica beside those that the walk has `taken`. If it
     /// is, it fills a vacancy.
-    pub(crate) fn takes(&self, node: NodeId, taken: &[NodeId], vacancies: &mut Vacancies) -> bool {
+    pub(crate) fn try_fill_vacancy(
+        &self,
+        node: NodeId,
+        taken: &[NodeId],
+        vacancies: &mut Vacancies,
+    ) -> bool {
         let Some(vacancy) = vacancies.get_mut(usize::from(self.centre(node))) else { return false };
         let shares_rack = taken.iter().any(|&other| self.share_rack(node, other));
         if vacancy.replicas == 0 || (shares_rack && vacancy.shared_racks == 0) {

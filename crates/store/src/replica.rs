@@ -157,11 +157,16 @@ impl Replica {
     /// Whether all versions are tombstones whose grace period has passed. Always `false` if tombstones are kept forever.
     fn is_past_grace(&self, now: Instant, versions: &Siblings) -> bool {
         let Some(grace) = self.settings.deletes.grace else { return false };
-        !versions.is_live() && self.all_dead_for(versions, grace, now)
+        !versions.is_live() && self.are_tombstones_older_than(versions, grace, now)
     }
 
     /// Whether all versions are tombstones that are at least `grace` old.
-    pub(crate) fn all_dead_for(&self, versions: &Siblings, grace: Duration, now: Instant) -> bool {
+    pub(crate) fn are_tombstones_older_than(
+        &self,
+        versions: &Siblings,
+        grace: Duration,
+        now: Instant,
+    ) -> bool {
         let wall = self.wall(now);
         versions
             .iter()

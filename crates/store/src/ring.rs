@@ -54,7 +54,7 @@ pub struct Ring {
     tokens: Vec<Token>,
     /// All nodes, sorted by ID.
     nodes: Vec<NodeId>,
-    placed: Option<RingPlacement>,
+    ring_placement: Option<RingPlacement>,
 }
 
 /// A placement policy, with data that is precomputed for one ring.
@@ -93,23 +93,23 @@ impl Ring {
         nodes.dedup();
         let mut tokens = create_tokens(&nodes);
         tokens.sort_unstable();
-        Self { tokens, nodes, placed: None }
+        Self { tokens, nodes, ring_placement: None }
     }
 
     /// Sets the policy that spreads replicas over data centres and racks. With `None`, the replicas of a key are simply
     /// the first N distinct nodes clockwise from the key.
     #[must_use]
     pub fn with_placement(self, placement: Option<Arc<Placement>>) -> Self {
-        let placed = placement.map(|placement| {
+        let ring_placement = placement.map(|placement| {
             let vacancies = placement.vacancies(&self.nodes);
             RingPlacement { placement, vacancies }
         });
-        Self { placed, ..self }
+        Self { ring_placement, ..self }
     }
 
     /// Returns the policy that spreads replicas over data centres and racks, if the ring has one.
     pub fn placement(&self) -> Option<&Placement> {
-        self.placed.as_ref().map(|placed| &*placed.placement)
+        self.ring_placement.as_ref().map(|placed| &*placed.placement)
     }
 
     /// Returns the first `n` distinct nodes on the walk clockwise from a position, or all nodes if
@@ -132,7 +132,7 @@ impl Ring {
         count: usize,
     ) -> PreferenceList {
         let start = self.token_index_at_or_after(position);
-        if let Some(RingPlacement { placement, vacancies }) = &self.placed {
+        if let Some(RingPlacement { placement, vacancies }) = &self.ring_placement {
             let eligible: Vec<NodeId> =
                 self.nodes.iter().copied().filter(|node| is_eligible(*node)).collect();
             let all_eligible = eligible.len() == self.nodes.len();
@@ -221,7 +221,7 @@ impl Ring {
 
     /// Returns the preference list for a walk that starts with the token at index `start`.
     fn preference_list_from(&self, start: usize, n: u16) -> PreferenceList {
-        if let Some(RingPlacement { placement, vacancies }) = &self.placed {
+        if let Some(RingPlacement { placement, vacancies }) = &self.ring_placement {
             let nodes = &self.nodes;
             let vacancies = vacancies.clone();
             return self.place_replicas(start, placement, nodes, vacancies, usize::from(n));
@@ -256,7 +256,7 @@ impl Ring {
                 break;
             }
             let is_new = !list.contains(&token.node) && eligible.binary_search(&token.node).is_ok();
-            if is_new && placement.takes(token.node, &list, &mut vacancies) {
+            if is_new && placement.try_fill_vacancy(token.node, &list, &mut vacancies) {
                 list.push(token.node);
             }
         }

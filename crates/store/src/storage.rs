@@ -225,9 +225,9 @@ impl Storage {
 
     /// Removes the oldest entry from the index of tombstones and returns its key, if that tombstone dates from `before`
     /// or earlier. The key's versions are not changed.
-    pub(crate) fn pop_tombstone(&mut self, before: Instant) -> Option<Key> {
+    pub(crate) fn pop_tombstone(&mut self, cutoff: Instant) -> Option<Key> {
         let (since, _) = self.tombstones.first()?;
-        if *since > before {
+        if *since > cutoff {
             return None;
         }
         self.tombstones.pop_first().map(|(_, key)| key)

@@ -367,7 +367,7 @@ pub enum Shortcut {
     /// Switches to a view.
     ShowView(ViewKind),
     /// Sends the request that the request form describes.
-    Ask(Verb),
+    SendRequest(Verb),
     /// Partitions the selected nodes from the others.
     Partition,
     /// Heals the network: restores every link between nodes.

@@ -124,7 +124,7 @@ impl ViewModel {
     }
 
     /// Whether the download of `part`, or of a part that it depends on, has failed.
-    pub fn is_missing(&self, part: Part) -> bool {
+    pub fn has_download_failed(&self, part: Part) -> bool {
         part.needs()
             .iter()
             .chain([&part])
@@ -181,7 +181,7 @@ pub struct Snapshot {
     /// The counts `(stale reads, all reads)` under the current N, R and W.
     pub read_counts: (u64, u64),
     /// The reads of the selected key by the person chosen in the request form, while that form is open.
-    pub reader: Option<ClientReads>,
+    pub client_reads: Option<ClientReads>,
     /// The messages that the user can act on: the held messages and, while paused, the next messages to arrive.
     pub flights: Vec<InFlight>,
     /// The number of messages that are in flight or held.
@@ -214,9 +214,9 @@ pub struct Snapshot {
     /// The settings and the data of the diagram of all messages, while the Messages view has its Details panel open.
     pub diagram: Option<(DiagramState, Rc<DiagramFrame>)>,
     /// The caption of the open view, or `None` if the view uses the ring's caption.
-    pub view_sentence: Option<Caption>,
+    pub view_caption: Option<Caption>,
     /// A caption that overrides both the ring's caption and the open view's caption, if any.
-    pub override_sentence: Option<Caption>,
+    pub override_caption: Option<Caption>,
     /// The editor of a typed example, while it is open.
     pub example: Option<Rc<ExampleFrame>>,
     /// The open lesson.
@@ -265,10 +265,7 @@ pub enum ViewFrame {
 impl Snapshot {
     /// Returns the caption to show below the picture: the override if there is one, else the open view's caption, else
     /// the ring's caption.
-    pub fn sentence(&self) -> &Caption {
-        self.override_sentence
-            .as_ref()
-            .or(self.view_sentence.as_ref())
-            .unwrap_or(&self.ring.caption)
+    pub fn caption(&self) -> &Caption {
+        self.override_caption.as_ref().or(self.view_caption.as_ref()).unwrap_or(&self.ring.caption)
     }
 }

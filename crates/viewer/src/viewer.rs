@@ -27,7 +27,7 @@ const WORK_BUDGET_MS: f64 = 24.0;
 
 /// If the average work of a frame exceeds this many milliseconds, a frame that builds a snapshot does not also advance
 /// the run.
-const MAX_SHARED_FRAME_MS: f64 = 1.5;
+const MAX_WORK_WITH_SNAPSHOT_MS: f64 = 1.5;
 
 /// The minimum time between two paints if the user's system asks for reduced motion, in milliseconds.
 const REDUCED_MOTION_PAINT_MS: f64 = 400.0;
@@ -119,10 +119,10 @@ impl Viewer {
             entry_count,
             self.session.is_too_fast_to_follow(),
         );
-        let needs_own_frame =
-            self.session.is_playing() && self.animation.work_ms > MAX_SHARED_FRAME_MS;
+        let snapshot_needs_own_frame =
+            self.session.is_playing() && self.animation.work_ms > MAX_WORK_WITH_SNAPSHOT_MS;
         // Skip advancing if the snapshot needs this frame to itself. The run catches up in the next frame.
-        let should_advance = !(is_snapshot_due && needs_own_frame);
+        let should_advance = !(is_snapshot_due && snapshot_needs_own_frame);
         if should_advance {
             let began_ms = self.session.now_ms();
             let is_feature_busy = self.is_busy();

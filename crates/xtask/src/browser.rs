@@ -32,7 +32,7 @@ pub(crate) fn playwright(
         .env("RINGSIDE_COMMAND", checks::build_binary(context, "ringside")?);
     context
         .times
-        .test(with(playwright), "The failures are above; screenshots are in tests/results.")
+        .run_tests(with(playwright), "The failures are above; screenshots are in tests/results.")
 }
 
 /// Runs the smoke test in an engine beside Chromium.

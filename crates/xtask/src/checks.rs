@@ -16,7 +16,7 @@ use crate::packages::WASM;
 use crate::programs::{self, CHROMIUM, FIREFOX, PROMTOOL, Program, WEBKIT};
 use crate::promtool;
 use crate::report::Report;
-use crate::site::{self, Ahead, Profile};
+use crate::site::{self, BackgroundBuild, Profile};
 use crate::swarm;
 use crate::tidy;
 use crate::tools;
@@ -113,14 +113,14 @@ pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
         let changes = Changes::since(&context.project, base)?;
         checks = affected_checks(checks, &changes);
         // Some checks read the changes from the context later, to run fewer tests.
-        context.narrow(changes);
+        context.set_changes(changes);
     }
     let programs: Vec<&Program> = checks.iter().flat_map(|check| check.programs).collect();
     let may_install = programs::install_missing(&context.project, &programs)?;
     // Start to build the site in the background while the earlier checks run. With --fail-fast this could be wasted
     // work, because a failure may stop the run before the check `site`.
     if !options.fail_fast && checks.iter().any(|check| check.name == "site") {
-        context.ahead.replace(Some(Ahead::start(context)?));
+        context.background_build.replace(Some(BackgroundBuild::start(context)?));
     }
     let mut report = Report::default();
     for check in checks {
@@ -137,10 +137,10 @@ pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
             );
         } else {
             let run = || (check.run)(context);
-            report.time(check.name, check.description, &context.times, run);
+            report.run_check(check.name, check.description, &context.times, run);
         }
     }
-    Ok(report.close(&context.times))
+    Ok(report.finish_with_summary(&context.times))
 }
 
 /// Returns the checks that the changes can break, with their prerequisites, and prints the skipped checks.
@@ -211,7 +211,7 @@ fn check_clippy(context: &Context) -> Result<()> {
         .arg("clippy")
         .args(context.packages()?.native()?)
         .args(["--all-targets", "--", "-D", "warnings"]);
-    context.times.compile(clippy, SEE_ABOVE)
+    context.times.run_compilation(clippy, SEE_ABOVE)
 }
 
 fn check_clippy_wasm(context: &Context) -> Result<()> {
@@ -220,7 +220,7 @@ fn check_clippy_wasm(context: &Context) -> Result<()> {
         .args(["clippy", "--target", WASM])
         .args(context.packages()?.in_wasm()?)
         .args(["--all-targets", "--", "-D", "warnings"]);
-    context.times.compile(clippy, SEE_ABOVE)
+    context.times.run_compilation(clippy, SEE_ABOVE)
 }
 
 fn check_tests(context: &Context) -> Result<()> {
@@ -244,12 +244,12 @@ pub(crate) fn run_native_tests(context: &Context, seed: Option<u64>, advice: &st
         let cargo = Invocation::cargo(&context.project).args(test).args([profile, TEST_PROFILE]);
         cargo.arg("--workspace").args(targets)
     };
-    context.times.compile(cargo().arg("--no-run"), SEE_ABOVE)?;
+    context.times.run_compilation(cargo().arg("--no-run"), SEE_ABOVE)?;
     let mut tests = cargo().env(THOROUGH_VARIABLE, "1");
     if let Some(seed) = seed {
         tests = tests.env(PROPTEST_SEED_VARIABLE, seed.to_string());
     }
-    context.times.test(tests, advice)
+    context.times.run_tests(tests, advice)
 }
 
 /// Compiles a binary in the profile of the tests, and returns its path. `name` is `ringside` or a binary in
@@ -268,7 +268,7 @@ pub(crate) fn build_binary(context: &Context, name: &str) -> Result<PathBuf> {
         "--test",
         test,
     ]);
-    context.times.compile(cargo, SEE_ABOVE)?;
+    context.times.run_compilation(cargo, SEE_ABOVE)?;
     let program = context.packages()?.target.join(TEST_PROFILE).join(name);
     Ok(program.with_extension(env::consts::EXE_EXTENSION))
 }
@@ -282,7 +282,7 @@ fn check_doctests(context: &Context) -> Result<()> {
     let cargo = Invocation::cargo(&context.project)
         // Use the same packages and profile as the native tests, so that the compiled libraries are reused.
         .args(["test", "--workspace", "--doc", "--profile", TEST_PROFILE]);
-    context.times.test(cargo, SEE_ABOVE)
+    context.times.run_tests(cargo, SEE_ABOVE)
 }
 
 fn check_docs(context: &Context) -> Result<()> {
@@ -293,9 +293,9 @@ fn check_docs(context: &Context) -> Result<()> {
             .args(["doc", "--no-deps"])
             .env("RUSTDOCFLAGS", "-D warnings")
     };
-    context.times.compile(doc().args(packages.native()?), SEE_ABOVE)?;
+    context.times.run_compilation(doc().args(packages.native()?), SEE_ABOVE)?;
     let app = ["--target", WASM, "-p", &packages.app()?.name];
-    context.times.compile(doc().args(app), SEE_ABOVE)
+    context.times.run_compilation(doc().args(app), SEE_ABOVE)
 }
 
 fn check_wasm(context: &Context) -> Result<()> {
@@ -312,13 +312,13 @@ fn check_wasm(context: &Context) -> Result<()> {
             .args(&packages)
             .quiet_env("WASM_BINDGEN_TEST_ONLY_NODE", "1")
     };
-    context.times.compile(cargo().arg("--no-run"), SEE_ABOVE)?;
-    context.times.test(cargo(), SEE_ABOVE)
+    context.times.run_compilation(cargo().arg("--no-run"), SEE_ABOVE)?;
+    context.times.run_tests(cargo(), SEE_ABOVE)
 }
 
 /// Waits for the background build of the site, or builds the site now if no background build was started.
 fn check_site(context: &Context) -> Result<()> {
-    context.ahead.take().map_or_else(|| site::build(context), Ahead::finish)
+    context.background_build.take().map_or_else(|| site::build(context), BackgroundBuild::finish)
 }
 
 fn check_browser(context: &Context) -> Result<()> {

@@ -7,7 +7,7 @@ use anyhow::Result;
 use crate::changes::Changes;
 use crate::packages::Packages;
 use crate::project::Project;
-use crate::site::Ahead;
+use crate::site::BackgroundBuild;
 use crate::times::Times;
 use crate::tools::{self, Tools};
 
@@ -19,7 +19,7 @@ pub(crate) struct Context {
     /// The times of the checks.
     pub(crate) times: Times,
     /// The site, if it is built in the background.
-    pub(crate) ahead: RefCell<Option<Ahead>>,
+    pub(crate) background_build: RefCell<Option<BackgroundBuild>>,
     changes: OnceCell<Changes>,
     tools: OnceCell<Tools>,
     packages: OnceCell<Packages>,
@@ -32,7 +32,7 @@ impl Context {
         Ok(Self {
             project,
             times: Times::default(),
-            ahead: RefCell::new(None),
+            background_build: RefCell::new(None),
             changes: OnceCell::new(),
             tools: OnceCell::new(),
             packages: OnceCell::new(),
@@ -40,7 +40,7 @@ impl Context {
     }
 
     /// Limits the checks to what some changes can break.
-    pub(crate) fn narrow(&self, changes: Changes) {
+    pub(crate) fn set_changes(&self, changes: Changes) {
         // Only the first call counts, and there is one.
         let _ = self.changes.set(changes);
     }

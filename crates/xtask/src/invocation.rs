@@ -158,7 +158,7 @@ impl Invocation {
         // then needs an explicit width, because it has no terminal to measure.
         self.command.env("CARGO_TERM_PROGRESS_WHEN", "always");
         self.command.env("CARGO_TERM_PROGRESS_WIDTH", "120").env("CARGO_TERM_COLOR", "always");
-        let build_index = progress.add();
+        let build_index = progress.add_build();
         let mut child = match self.command.stderr(Stdio::piped()).spawn() {
             Ok(child) => child,
             Err(error) => return self.check_status(Err(error), advice),
@@ -169,7 +169,7 @@ impl Invocation {
                 // Cargo ends each update of its bar with a carriage return, and every other line with a line feed.
                 Ok(b'\r' | b'\n') => {
                     // Advances the shared bar, or prints the line above the bar if it is a message such as a warning.
-                    progress.take(build_index, &String::from_utf8_lossy(&text));
+                    progress.handle_output(build_index, &String::from_utf8_lossy(&text));
                     text.clear();
                 }
                 Ok(byte) => text.push(byte),

@@ -54,7 +54,7 @@ struct Section {
     flat_terms: String,
     terms: String,
     /// Each distinct block of copyright lines, with the names of the packages that have this block.
-    holders: Vec<(String, BTreeSet<String>)>,
+    copyrights: Vec<(String, BTreeSet<String>)>,
 }
 
 /// Generates the file with the notices.
@@ -172,10 +172,10 @@ fn fallback_notice(package: &Value, packages: &[&Value], mit: &str) -> Result<St
     if !package["license"].as_str().unwrap_or_default().contains("MIT") {
         bail!("The package {name} has no file with its licence. Add its notice to licences.rs.");
     }
-    if let Some((_, holder)) =
+    if let Some((_, copyright)) =
         COPYRIGHT_OVERRIDES.iter().find(|(package_name, _)| *package_name == name)
     {
-        return Ok(format!("{holder}\n\n{mit}"));
+        return Ok(format!("{copyright}\n\n{mit}"));
     }
     let authors = package["authors"].as_array().into_iter().flatten().filter_map(Value::as_str);
     // Remove the email address from each `Name <address>`.
@@ -190,30 +190,30 @@ fn join_notices(texts: Vec<(String, String)>) -> String {
     let mut sections: Vec<Section> = Vec::new();
     for (name, text) in texts {
         // A licence other than MIT is not split: `holders` is empty, and `terms` is the whole text.
-        let (holders, terms) = text.split_at(text.find(MIT_TERMS_START).unwrap_or_default());
+        let (copyright, terms) = text.split_at(text.find(MIT_TERMS_START).unwrap_or_default());
         let flat = collapse_whitespace(terms);
         let index =
             sections.iter().position(|section| section.flat_terms == flat).unwrap_or_else(|| {
                 sections.push(Section {
                     flat_terms: flat,
                     terms: trim_lines(terms),
-                    holders: Vec::new(),
+                    copyrights: Vec::new(),
                 });
                 sections.len() - 1
             });
-        let section_holders = &mut sections[index].holders;
-        match section_holders
+        let section_copyrights = &mut sections[index].copyrights;
+        match section_copyrights
             .iter_mut()
-            .find(|(other, _)| collapse_whitespace(other) == collapse_whitespace(holders))
+            .find(|(other, _)| collapse_whitespace(other) == collapse_whitespace(copyright))
         {
             Some((_, names)) => {
                 names.insert(name);
             }
-            None => section_holders.push((trim_lines(holders), BTreeSet::from([name]))),
+            None => section_copyrights.push((trim_lines(copyright), BTreeSet::from([name]))),
         }
     }
     let mut joined = HEADER.to_owned();
-    for Section { terms, holders, .. } in sections {
+    for Section { terms, copyrights: holders, .. } in sections {
         // Writing to a String can't fail.
         let _ = write!(joined, "\n{}\n", "=".repeat(80));
         for (lines, names) in holders {

@@ -31,14 +31,14 @@ impl Progress {
     }
 
     /// Adds a build, and returns its number.
-    pub(crate) fn add(&self) -> usize {
+    pub(crate) fn add_build(&self) -> usize {
         let mut builds = self.builds.lock().unwrap_or_else(PoisonError::into_inner);
         builds.push(Build::default());
         builds.len() - 1
     }
 
     /// Takes a piece of cargo's output for a build: it moves the bar, or it is a message for people and stands above it.
-    pub(crate) fn take(&self, build: usize, text: &str) {
+    pub(crate) fn handle_output(&self, build: usize, text: &str) {
         let mut builds = self.builds.lock().unwrap_or_else(PoisonError::into_inner);
         let plain_text = plain(text);
         let plain_text = plain_text.trim();

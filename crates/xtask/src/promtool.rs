@@ -21,5 +21,5 @@ pub(crate) fn check(context: &Context) -> Result<()> {
         .args(["test", "--workspace", "--profile", TEST_PROFILE, "--test", "ringside"])
         .arg("export::")
         .env(PROMTOOL.path_variable, promtool);
-    context.times.test(cargo, "The places are named above.")
+    context.times.run_tests(cargo, "The places are named above.")
 }

@@ -55,7 +55,7 @@ pub(crate) struct Report {
 
 impl Report {
     /// Runs a check under its heading and records its outcome.
-    pub(crate) fn time(
+    pub(crate) fn run_check(
         &mut self,
         name: &'static str,
         what: &str,
@@ -114,7 +114,7 @@ impl Report {
     }
 
     /// Prints the summary, and returns whether no check failed.
-    pub(crate) fn close(self, times: &Times) -> bool {
+    pub(crate) fn finish_with_summary(self, times: &Times) -> bool {
         println!("\n{}", self.summary(&times.slowest()));
         self.failed() == 0
     }
@@ -166,8 +166,8 @@ mod tests {
 
     fn report() -> Report {
         let mut report = Report::default();
-        report.time("tidy", "", &Times::default(), || Ok(()));
-        report.time("format", "", &Times::default(), || bail!("Run it."));
+        report.run_check("tidy", "", &Times::default(), || Ok(()));
+        report.run_check("format", "", &Times::default(), || bail!("Run it."));
         report.not_run("clippy", "an earlier check failed");
         report
     }
@@ -179,14 +179,14 @@ mod tests {
         assert!(report.has_passed("tidy"));
         assert!(!report.has_passed("clippy"));
         assert_eq!(report.summary(&[]).lines().last(), Some("1 passed, 2 failed"));
-        assert!(!report.close(&Times::default()));
+        assert!(!report.finish_with_summary(&Times::default()));
     }
 
     #[test]
     fn a_check_that_this_machine_cannot_run_is_neither_passed_nor_failed() {
         let mut report = Report::default();
-        report.time("tidy", "", &Times::default(), || Ok(()));
-        report.time("firefox", "", &Times::default(), || {
+        report.run_check("tidy", "", &Times::default(), || Ok(()));
+        report.run_check("firefox", "", &Times::default(), || {
             bail!(Unavailable("Firefox was not found.".to_owned()))
         });
         assert!(!report.has_failure());
@@ -194,7 +194,7 @@ mod tests {
         let summary = report.summary(&[]);
         assert!(summary.contains("Firefox was not found."), "{summary}");
         assert_eq!(summary.lines().last(), Some("1 passed, 0 failed, 1 skipped"));
-        assert!(report.close(&Times::default()));
+        assert!(report.finish_with_summary(&Times::default()));
     }
 
     #[test]

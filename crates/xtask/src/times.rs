@@ -31,7 +31,7 @@ pub(crate) struct TestTime {
 
 impl Times {
     /// Runs a command that only compiles.
-    pub(crate) fn compile(&self, command: Invocation, advice: &str) -> Result<()> {
+    pub(crate) fn run_compilation(&self, command: Invocation, advice: &str) -> Result<()> {
         let start = Instant::now();
         let done = command.run(advice);
         self.compiling.set(self.compiling.get() + start.elapsed());
@@ -43,7 +43,7 @@ impl Times {
     /// # Errors
     ///
     /// If one fails, and if there is none, because a test that did not run did not pass.
-    pub(crate) fn test(&self, command: Invocation, advice: &str) -> Result<()> {
+    pub(crate) fn run_tests(&self, command: Invocation, advice: &str) -> Result<()> {
         let mut program = String::new();
         let mut passed = 0;
         let mut tests = self.tests.borrow_mut();

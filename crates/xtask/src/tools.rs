@@ -49,7 +49,7 @@ pub(crate) fn build(context: &Context) -> Result<Tools> {
     ]);
     let advice = "Cargo's message above says why. If it could not download, check the network and \
                   run the same command again.";
-    context.times.compile(cargo, advice)?;
+    context.times.run_compilation(cargo, advice)?;
     let program = context.packages()?.target.join("debug/ringside-wasm");
     Ok(Tools(program.with_extension(EXE_EXTENSION)))
 }

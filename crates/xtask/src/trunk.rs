@@ -26,7 +26,7 @@ pub(crate) fn check(context: &Context) -> Result<()> {
         .args(["build", "--skip-version-check", "--dist"])
         .arg(&site)
         .quiet_env("PATH", path);
-    context.times.compile(build, "Trunk's message above says why.")?;
+    context.times.run_compilation(build, "Trunk's message above says why.")?;
     browser::playwright(context, "chromium", |playwright| {
         playwright.arg("engines/").env("RINGSIDE_DIST", &site)
     })
@@ -49,7 +49,7 @@ fn find_or_install(context: &Context) -> Result<PathBuf> {
             .arg(&root)
             .quiet_env("CARGO_PROFILE_DEV_DEBUG", "false");
         let advice = "Cargo's message above says why. Put trunk 0.21 on the PATH, or try again.";
-        context.times.compile(install, advice)?;
+        context.times.run_compilation(install, advice)?;
     }
     Ok(trunk)
 }

@@ -147,7 +147,7 @@ mod table {
             coordinator_label(setup.coordinator).to_owned(),
             trials.to_string(),
             format!("{:.3}", comparison.rmse_points()),
-            format!("{:.3}", comparison.max_points()),
+            format!("{:.3}", comparison.max_error_points()),
             percent(&comparison.reads),
             percent(&comparison.writes),
         ];

@@ -137,8 +137,8 @@ impl Checkers {
                 ("the invariants", status.and_then(|status| is_kept(&status.finding))),
                 ("the check of the history", history_verdicts.is_kept(guarantee)),
             ];
-            let checker_saying = |says: bool| {
-                verdicts.iter().find(|verdict| verdict.1 == Some(says)).map(|verdict| verdict.0)
+            let checker_saying = |holds: bool| {
+                verdicts.iter().find(|verdict| verdict.1 == Some(holds)).map(|verdict| verdict.0)
             };
             if let (Some(says_kept), Some(says_broken)) =
                 (checker_saying(true), checker_saying(false))

@@ -96,10 +96,10 @@ pub fn check(seed: u64) -> Result<()> {
 
 impl Model {
     /// Executes a command, and passes the resulting journal entries to the model.
-    fn execute(&mut self, lab: &mut Lab, execute: Command) {
+    fn execute(&mut self, lab: &mut Lab, command: Command) {
         let first_entry = lab.entries_written();
         // The cluster may refuse the command in its current state.
-        let _ = lab.command(execute);
+        let _ = lab.command(command);
         lab.journal(first_entry..lab.entries_written()).for_each(|entry| self.observe(entry));
     }
 

@@ -150,9 +150,9 @@ impl SwarmRun<'_> {
 
     /// Executes a command, and checks the resulting journal entries. The cluster may refuse a command that does not fit
     /// its current state. A refused command changes nothing, and does not fail the test.
-    fn execute(&mut self, execute: Command) -> Result<()> {
+    fn execute(&mut self, command: Command) -> Result<()> {
         let first_entry = self.lab.entries_written();
-        let _ = self.lab.command(execute);
+        let _ = self.lab.command(command);
         let entries: Vec<Entry> =
             self.lab.journal(first_entry..self.lab.entries_written()).cloned().collect();
         entries.iter().try_for_each(|entry| self.observe(entry))

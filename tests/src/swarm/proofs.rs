@@ -223,7 +223,7 @@ fn run_requests(
         lab.command(command).expect("the node exists")
     };
     wait(&mut lab, SETTLE_TIME);
-    let is_partitioned = scenario.store.quorum.sloppy && draws.below(4) > 0;
+    let should_partition = scenario.store.quorum.sloppy && draws.below(4) > 0;
     if has_old_value {
         let node = draw_node(draws, scenario);
         for (person, operation) in
@@ -236,7 +236,7 @@ fn run_requests(
     let side: Vec<NodeId> =
         (0..scenario.cluster.nodes).map(NodeId).filter(|_| draws.below(2) == 0).collect();
     // The cluster refuses a partition if `side` has no node or all nodes. The run then continues without a partition.
-    if is_partitioned && lab.command(Command::Partition(side)).is_ok() {
+    if should_partition && lab.command(Command::Partition(side)).is_ok() {
         wait(&mut lab, DETECTION_TIME);
     }
     let replicas = lab.cluster().preference_list(&Key::new(KEY));

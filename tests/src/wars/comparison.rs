@@ -132,7 +132,7 @@ impl Comparison {
     }
 
     /// Returns the largest difference between a measured and a predicted share of fresh reads, in percentage points.
-    pub fn max_points(&self) -> f64 {
+    pub fn max_error_points(&self) -> f64 {
         let differences = self.points.iter().map(|point| (point.measured - point.predicted).abs());
         differences.fold(0.0, f64::max) * 100.0
     }

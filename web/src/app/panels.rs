@@ -25,7 +25,7 @@ pub(super) fn request(_: &Runtime, model: &ViewModel) -> Html {
     let frame = &model.snapshot.frame;
     html! {
         <KeyForm node_count={frame.nodes.len()} form={model.form.clone()} previous_key={model.selection.previous_key.clone()}
-            reader={model.snapshot.reader.clone()} default_ttl={frame.settings.deletes.default_ttl} />
+            reader={model.snapshot.client_reads.clone()} default_ttl={frame.settings.deletes.default_ttl} />
     }
 }
 
@@ -100,7 +100,7 @@ pub(super) fn time(_: &Runtime, model: &ViewModel) -> Html {
             <Transport speed={model.speed} pace={snapshot.pace}
                 passed={snapshot.skipped_time} stride={model.time.stride} {now} />
             <MarkJumps ticks={position.ticks.clone()} kind={model.time.kind} runs={position.runs.clone()}
-                shown={position.shown} />
+                shown={position.shown_run} />
             <TimeBar position={position.clone()} {now} seeking={model.seeking} jump={model.time.jump.clone()} />
         </Panel>
     }

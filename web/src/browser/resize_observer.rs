@@ -6,12 +6,12 @@ use web_sys::{Element, ResizeObserver};
 
 /// Calls a function whenever an element's size changes, until it is dropped.
 #[derive(Debug)]
-pub(crate) struct Resizing {
+pub(crate) struct ResizeWatcher {
     observer: Option<ResizeObserver>,
     _on_resize: Closure<dyn FnMut()>,
 }
 
-impl Resizing {
+impl ResizeWatcher {
     /// Begins to observe an element; without one, or if the browser cannot, the function is never called.
     pub(crate) fn watch(element: Option<&Element>, on_resize: impl FnMut() + 'static) -> Self {
         let on_resize = Closure::<dyn FnMut()>::new(on_resize);
@@ -23,7 +23,7 @@ impl Resizing {
     }
 }
 
-impl Drop for Resizing {
+impl Drop for ResizeWatcher {
     fn drop(&mut self) {
         self.observer.iter().for_each(ResizeObserver::disconnect);
     }

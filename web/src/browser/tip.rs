@@ -16,7 +16,7 @@ pub(crate) type Texts = [String; 3];
 /// A tip that is shown until it is dropped.
 #[derive(Debug)]
 pub(crate) struct Tip {
-    pub(crate) about: Element,
+    pub(crate) anchor: Element,
     shown: HtmlElement,
     texts: Texts,
     /// The element whose description is the tip, with its description before.
@@ -28,8 +28,8 @@ impl Tip {
     ///
     /// The tip belongs to the dialog around the element, if there is one: what is outside an open dialog can neither
     /// be touched nor read. It is no part of what Yew renders, which leaves the last child of an element alone.
-    pub(crate) fn show(about: Element, texts: Texts, focused: Option<Element>) -> Option<Self> {
-        let around = about.closest("dialog").ok().flatten();
+    pub(crate) fn show(anchor: Element, texts: Texts, focused: Option<Element>) -> Option<Self> {
+        let around = anchor.closest("dialog").ok().flatten();
         let around = around.or_else(|| document().body().map(Into::into))?;
         let shown: HtmlElement = document().create_element("div").ok()?.dyn_into().ok()?;
         shown.set_id(ID);
@@ -44,7 +44,7 @@ impl Tip {
             let ids = before.iter().map(String::as_str).chain([ID]).collect::<Vec<_>>().join(" ");
             let _ = focused.set_attribute("aria-describedby", &ids);
         }
-        let mut tip = Self { about, shown, texts: Texts::default(), described };
+        let mut tip = Self { anchor, shown, texts: Texts::default(), described };
         tip.write(texts);
         let shown = js_sys::Reflect::get(&tip.shown, &"showPopover".into());
         if shown.is_ok_and(|method| method.is_function()) {
@@ -82,7 +82,7 @@ impl Tip {
 
     /// Whether the element that the tip explains is still in the document.
     pub(crate) fn is_anchor_connected(&self) -> bool {
-        self.about.is_connected()
+        self.anchor.is_connected()
     }
 
     /// Moves the tip below its element or, if there is more room, above it, within the window.
@@ -94,7 +94,7 @@ impl Tip {
         else {
             return;
         };
-        let about = self.about.get_bounding_client_rect();
+        let about = self.anchor.get_bounding_client_rect();
         let tip = self.shown.get_bounding_client_rect();
         let [left, top] = corner(
             [about.left(), about.top(), about.right(), about.bottom()],

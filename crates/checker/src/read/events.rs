@@ -220,8 +220,8 @@ impl HistoryBuilder {
             preceding_invocation: self.latest_invocation.clone(),
         });
         self.lines.push(line);
-        if let Some(read) = modifies {
-            self.link_to_read(operation, &read)?;
+        if let Some(read_id) = modifies {
+            self.link_to_read(operation, &read_id)?;
         }
         self.operations_by_file_id.extend(id_to_index.map(|id| (id, operation)));
         Ok(())

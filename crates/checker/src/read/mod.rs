@@ -7,7 +7,7 @@ mod json;
 mod log;
 
 use crate::{Datum, History, OperationId};
-pub(crate) use edn::datum;
+pub(crate) use edn::parse_datum;
 use events::Events;
 
 /// A history from a file, with the lines of its operations.

@@ -190,10 +190,10 @@ impl OmittedUpdates {
         subset: &[RegisterOp],
     ) -> Self {
         // For each index in the subset, the earliest return of a successful update at that index or later.
-        let mut first_ends = vec![u32::MAX; subset.len() + 1];
+        let mut earliest_returns = vec![u32::MAX; subset.len() + 1];
         for (index, op) in subset.iter().enumerate().rev() {
             let end = if op.effect.written().is_some() { op.returned } else { u32::MAX };
-            first_ends[index] = end.min(first_ends[index + 1]);
+            earliest_returns[index] = end.min(earliest_returns[index + 1]);
         }
         let mut omitted: BTreeMap<ValueId, Vec<(u32, u32)>> = BTreeMap::new();
         for op in omitted_updates {
@@ -202,7 +202,7 @@ impl OmittedUpdates {
             let first_later_index = subset.partition_point(|later| later.invoked <= op.returned);
             let updates = omitted.entry(value).or_default();
             let until = updates.last().map_or(0, |(_, until)| *until);
-            updates.push((op.invoked, until.max(first_ends[first_later_index])));
+            updates.push((op.invoked, until.max(earliest_returns[first_later_index])));
         }
         Self(omitted)
     }

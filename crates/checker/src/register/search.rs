@@ -98,7 +98,7 @@ struct Choice {
     /// The register's value before the update.
     previous_value: ValueId,
     /// The value of `Search::needs_observer` before the update.
-    needed_observer: bool,
+    previous_needs_observer: bool,
     /// The number of operations that were taken before the update.
     taken_count: usize,
 }
@@ -298,7 +298,7 @@ impl<'ops> Search<'ops> {
         let choice = Choice {
             op,
             previous_value: self.value,
-            needed_observer: self.needs_observer,
+            previous_needs_observer: self.needs_observer,
             taken_count: self.taken.len(),
         };
         self.take(op);
@@ -383,7 +383,7 @@ impl<'ops> Search<'ops> {
             self.relink(invocation_entry(op));
             self.remaining.put_back(op);
         }
-        (self.value, self.needs_observer) = (choice.previous_value, choice.needed_observer);
+        (self.value, self.needs_observer) = (choice.previous_value, choice.previous_needs_observer);
     }
 
     fn unlink(&mut self, entry: usize) {

@@ -175,15 +175,21 @@ impl<K: PartialEq, V: Ord + Display> WitnessExplainer<'_, K, V> {
     /// Explains a [`Contradiction::TwoOrders`]. `pair` holds the four operations that put the values A and B in both
     /// orders.
     fn explain_cycle(&self, pair: ZonePair) -> (Contradiction, String) {
-        let first = pair.first_end_of_a.map(|op| op.id);
-        let then = pair.last_begin_of_b.id;
-        let second = pair.first_end_of_b.id;
-        let again = pair.last_begin_of_a.id;
-        let value_a = self.value_text(again);
-        let value_b = self.value_text(then);
-        let beginning = first.map_or_else(
+        let earlier_on_a = pair.first_end_of_a.map(|op| op.id);
+        let later_on_b = pair.last_begin_of_b.id;
+        let earlier_on_b = pair.first_end_of_b.id;
+        let later_on_a = pair.last_begin_of_a.id;
+        let value_a = self.value_text(later_on_a);
+        let value_b = self.value_text(later_on_b);
+        let beginning = earlier_on_a.map_or_else(
             || format!("the register began with {value_a}"),
-            |first| format!("{} ended before {} began", self.describe(first), self.describe(then)),
+            |earlier_on_a| {
+                format!(
+                    "{} ended before {} began",
+                    self.describe(earlier_on_a),
+                    self.describe(later_on_b)
+                )
+            },
         );
         let uniqueness_clause = if self.has_unique_value(pair.last_begin_of_b)
             && self.has_unique_value(pair.last_begin_of_a)
@@ -195,10 +201,18 @@ impl<K: PartialEq, V: Ord + Display> WitnessExplainer<'_, K, V> {
         let why = format!(
             "{beginning}, so {value_a} came before {value_b}; {} ended before {} began, so {value_b} came \
              before {value_a}; and {uniqueness_clause}",
-            self.describe(second),
-            self.describe(again)
+            self.describe(earlier_on_b),
+            self.describe(later_on_a)
         );
-        (Contradiction::TwoOrders { first, then, second, again }, why)
+        (
+            Contradiction::TwoOrders {
+                first: earlier_on_a,
+                then: later_on_b,
+                second: earlier_on_b,
+                again: later_on_a,
+            },
+            why,
+        )
     }
 
     /// Explains a [`Contradiction::NoOrder`], by searching for the order that gets furthest.

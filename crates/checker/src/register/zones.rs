@@ -112,7 +112,7 @@ impl Cluster {
     }
 
     /// Lists the write, and the two operations whose end and beginning bound the zone.
-    fn bounds(&self) -> impl Iterator<Item = RegisterOp> {
+    fn defining_ops(&self) -> impl Iterator<Item = RegisterOp> {
         let first = if self.is_initial { None } else { self.first_to_end };
         [self.write, first, self.last_to_begin].into_iter().flatten()
     }
@@ -131,7 +131,7 @@ pub(super) fn check(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>> {
     // The zones are sorted by their starts, so if any two overlap, two neighbours overlap.
     let overlapping = forward.windows(2).filter(|pair| pair[1].first_end() < pair[0].last_begin());
     let mut conflicts: Vec<Vec<RegisterOp>> =
-        overlapping.map(|pair| bounding_ops(pair[0], pair[1])).collect();
+        overlapping.map(|pair| conflict_ops(pair[0], pair[1])).collect();
     if conflicts.is_empty() {
         // The forward zones are disjoint, so a backward zone can lie only within the last forward zone that begins
         // before it.
@@ -140,7 +140,7 @@ pub(super) fn check(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>> {
                 forward.partition_point(|outer| outer.first_end() < inner.last_begin());
             let outer = begun_count.checked_sub(1).map(|index| forward[index]);
             if let Some(outer) = outer.filter(|outer| inner.first_end() < outer.last_begin()) {
-                conflicts.push(bounding_ops(outer, inner));
+                conflicts.push(conflict_ops(outer, inner));
             }
         }
     }
@@ -172,8 +172,8 @@ fn group_into_clusters(ops: &[RegisterOp]) -> Result<Vec<Cluster>, Vec<RegisterO
 }
 
 /// Lists the operations that show a conflict between two clusters, in the order of invocation and without duplicates.
-fn bounding_ops(a: &Cluster, b: &Cluster) -> Vec<RegisterOp> {
-    let mut ops: Vec<RegisterOp> = a.bounds().chain(b.bounds()).collect();
+fn conflict_ops(a: &Cluster, b: &Cluster) -> Vec<RegisterOp> {
+    let mut ops: Vec<RegisterOp> = a.defining_ops().chain(b.defining_ops()).collect();
     sort_few_by_key(&mut ops, |op| op.id);
     ops.dedup();
     ops

@@ -216,9 +216,9 @@ impl KeyOps {
             let is_selected_kind = op.read.is_none() == is_write;
             is_selected_kind && history.get(op.id).is_some_and(|operation| operation.is_unordered)
         };
-        let mut suspects = self.ops.iter().filter(|op| is_unordered(op));
+        let mut unordered_ops = self.ops.iter().filter(|op| is_unordered(op));
         let is_observed = |op: &SessionOp| self.ops.iter().any(|other| other.read == op.written);
-        suspects.find(|op| op.returned != u32::MAX || is_observed(op)).map(|op| op.id)
+        unordered_ops.find(|op| op.returned != u32::MAX || is_observed(op)).map(|op| op.id)
     }
 
     /// Records an ambiguity, unless the key already has one. As an exception, any other kind of ambiguity replaces

@@ -116,9 +116,9 @@ pub(super) fn find_cycle(
         match rule {
             OrderingRule::Session(_) => add_chains(&mut edges, &op_boundaries, rule),
             OrderingRule::Time => {
-                let with_sources: Vec<SessionOp> =
+                let with_placeholder_writes: Vec<SessionOp> =
                     ops.iter().copied().chain(ops.iter().filter_map(placeholder_write)).collect();
-                add_chains(&mut edges, &boundaries(&with_sources), rule);
+                add_chains(&mut edges, &boundaries(&with_placeholder_writes), rule);
             }
         }
     }
@@ -159,17 +159,17 @@ fn ops_in_component(ops: &[SessionOp], components: &[u32], component: u32) -> Ve
     let is_inside = |version: VersionId| components[version as usize] == component;
     let mut uncertain_versions: BTreeSet<VersionId> = BTreeSet::new();
     loop {
-        let is_suspect = |op: &&SessionOp| {
+        let is_involved = |op: &&SessionOp| {
             [op.read, op.written].into_iter().flatten().any(is_inside)
                 || op.read.is_some_and(|version| uncertain_versions.contains(&version))
         };
-        let suspects: Vec<SessionOp> = ops.iter().filter(is_suspect).copied().collect();
-        let uncertain_ops = suspects.iter().filter(|op| op.returned == u32::MAX);
+        let involved_ops: Vec<SessionOp> = ops.iter().filter(is_involved).copied().collect();
+        let uncertain_ops = involved_ops.iter().filter(|op| op.returned == u32::MAX);
         let previous_count = uncertain_versions.len();
         let new_versions: Vec<VersionId> = uncertain_ops.filter_map(|op| op.written).collect();
         uncertain_versions.extend(new_versions);
         if uncertain_versions.len() == previous_count {
-            return suspects;
+            return involved_ops;
         }
     }
 }

@@ -122,14 +122,14 @@ fn collect_submissions(argument: &str, submissions: &mut Vec<Submission>) -> Res
     let looks_like_file_name = path.extension().is_some()
         && !argument.contains('#')
         && class_list::link_score(argument) == 0;
-    if !input::is_standard(path) && !path.exists() && !looks_like_file_name {
+    if !input::is_standard_stream(path) && !path.exists() && !looks_like_file_name {
         submissions
             .push(Submission { name: next_number(submissions), link: Some(argument.to_owned()) });
         return Ok(());
     }
     let entries = class_list::read(&input::read_whole(path)?);
     // A file with a single entry is probably named after its student, so the file's name serves for an unnamed entry.
-    let is_single_entry_file = entries.len() == 1 && !input::is_standard(path);
+    let is_single_entry_file = entries.len() == 1 && !input::is_standard_stream(path);
     let file_stem = path
         .file_stem()
         .filter(|_| is_single_entry_file)

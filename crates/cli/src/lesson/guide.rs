@@ -25,7 +25,9 @@ pub(super) struct AnsweredQuestion<'a> {
 /// Returns the Markdown page that lists how Ringside differs from a production store.
 pub(super) fn simplifications_page() -> Result<String> {
     let rows = lesson::simplified()?;
-    let rows = rows.iter().map(|row| format!("| {} | {} | {} |", row.about, row.here, row.there));
+    let rows = rows
+        .iter()
+        .map(|row| format!("| {} | {} | {} |", row.subject, row.in_ringside, row.in_production));
     let header_lines = [
         "# What is simplified here",
         "",

@@ -144,7 +144,7 @@ pub(crate) fn open(name: &str) -> Result<Lesson> {
         return lesson.with_context(|| name.to_owned());
     }
     let path = Path::new(name);
-    if !input::is_standard(path) && !path.exists() {
+    if !input::is_standard_stream(path) && !path.exists() {
         bail!(
             "{name}: there is no file or built-in lesson with this name; `ringside lessons` lists \
              the built-in lessons"

@@ -34,7 +34,7 @@ pub(super) fn format_table(summary: &PredictionSummary<'_>) -> String {
             format!("any of {nodes} nodes{read_clause}")
         }
     };
-    let quorum_sizes = summary.centres.quorums(summary.n, summary.r, summary.w);
+    let quorum_sizes = summary.centres.describe_quorum_sizes(summary.n, summary.r, summary.w);
     let trials = results.first().map_or(0, |prediction| prediction.results.report.trials);
     let confidence = CONFIDENCE * 100.0;
     let mut lines = vec![

@@ -8,7 +8,7 @@ use ringside_planning::sweep::{FinishedCells, RowMode, Sweep};
 
 use super::arguments::{Merge, Out};
 use super::output::{self, SweepSummary};
-use super::shard_file::replace;
+use super::shard_file::write_atomically;
 use crate::input;
 use crate::terminal::{print, warn};
 
@@ -44,7 +44,7 @@ pub(crate) fn merge(arguments: &Merge) -> Result<ExitCode> {
     let mut summary = SweepSummary::new(&sweep, &cells, 0);
     summary.out = arguments.out.as_ref().map(Out::to_string);
     if let Some(out @ Out::ShardFile(path)) = &arguments.out {
-        replace(path, cells.text(&sweep).as_bytes())?;
+        write_atomically(path, cells.text(&sweep).as_bytes())?;
         missing.iter().for_each(|missing| warn(missing));
         let text = format!("{} of {} runs are in {out}", cells.count(), sweep.cell_count());
         print(&if arguments.json { summary.json()? } else { text })?;
@@ -59,7 +59,7 @@ pub(crate) fn merge(arguments: &Merge) -> Result<ExitCode> {
     let of = if arguments.each_seed { RowMode::EachSeed } else { RowMode::Begun };
     let table = sweep.table(&cells, of);
     if let Some(out) = &arguments.out {
-        replace(out.path(), &output::csv(&table)?)?;
+        write_atomically(out.path(), &output::csv(&table)?)?;
     }
     summary.rows = Some(&table);
     print(&if arguments.json { summary.json()? } else { output::text_table(&table) })?;

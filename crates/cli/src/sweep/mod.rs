@@ -21,7 +21,7 @@ use ringside_planning::sweep::{
     FinishedCells, PlanError, RowMode, Sweep as PlannedSweep, SweepPlan,
 };
 
-use crate::identity::check_apart;
+use crate::identity::check_no_overwrite;
 use crate::source::Source;
 use crate::stop::{STOPPED, Stop};
 use crate::terminal::{note, print, warn};
@@ -31,7 +31,7 @@ use arguments::Out;
 pub(crate) use arguments::{Merge, Sweep};
 pub(crate) use merge::merge;
 use output::SweepSummary;
-use shard_file::{ShardFile, replace};
+use shard_file::{ShardFile, write_atomically};
 
 /// Runs a sweep, or one shard of it, and prints the results.
 pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode> {
@@ -46,39 +46,39 @@ pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode> {
         note(&format!("skipped: {}: {}", skipped.combination, skipped.reason));
     }
     let mut cells = FinishedCells::default();
-    let mut part = match &arguments.out {
+    let mut shard_file = match &arguments.out {
         None => None,
         Some(out) => Some(ShardFile::open(&out.shard_path(), &sweep, &mut cells, arguments.shard)?),
     };
-    let before = cells.count();
-    if before > 0 {
-        note(&format!("{before} of {} runs are already finished", sweep.cell_count()));
+    let previously_finished = cells.count();
+    if previously_finished > 0 {
+        note(&format!("{previously_finished} of {} runs are already finished", sweep.cell_count()));
     }
-    let mut due = cells.missing_cells(&sweep);
-    due.retain(|cell| arguments.shard.is_none_or(|shard| shard.contains(*cell)));
-    let mut programs = cells.programs();
-    if !due.is_empty() {
-        programs.insert(sweep.program().to_owned());
+    let mut remaining_cells = cells.missing_cells(&sweep);
+    remaining_cells.retain(|cell| arguments.shard.is_none_or(|shard| shard.contains(*cell)));
+    let mut program_versions = cells.programs();
+    if !remaining_cells.is_empty() {
+        program_versions.insert(sweep.program().to_owned());
     }
-    output::warn_of_mixed_versions(&programs);
+    output::warn_of_mixed_versions(&program_versions);
     let stop = Stop::on_signals()?;
     let jobs = arguments.jobs.or_else(|| thread::available_parallelism().ok());
     let jobs = jobs.unwrap_or(NonZero::<usize>::MIN);
-    let mut with_refusals = 0_u64;
-    workers::run(&sweep, &due, jobs, &stop, &mut |number, cell| {
-        with_refusals += u64::from(cell.refused > 0);
+    let mut runs_with_refusals = 0_u64;
+    workers::run(&sweep, &remaining_cells, jobs, &stop, &mut |number, cell| {
+        runs_with_refusals += u64::from(cell.refused > 0);
         let line = cells.add(&sweep, number, cell)?;
-        part.as_mut().map_or(Ok(()), |part| part.append(line))
+        shard_file.as_mut().map_or(Ok(()), |shard_file| shard_file.append(line))
     })?;
-    if with_refusals > 0 {
+    if runs_with_refusals > 0 {
         warn(&format!(
-            "in {with_refusals} of {} runs the cluster refused scheduled commands; `ringside run` \
+            "in {runs_with_refusals} of {} runs the cluster refused scheduled commands; `ringside run` \
              with the same settings lists them",
-            due.len()
+            remaining_cells.len()
         ));
     }
-    let is_finished = due.iter().all(|cell| cells.contains(*cell));
-    finish(arguments, &sweep, &cells, part, before, is_finished)?;
+    let is_finished = remaining_cells.iter().all(|cell| cells.contains(*cell));
+    finish(arguments, &sweep, &cells, shard_file, previously_finished, is_finished)?;
     Ok(if is_finished { ExitCode::SUCCESS } else { ExitCode::from(STOPPED) })
 }
 
@@ -92,8 +92,11 @@ fn plan(arguments: &Sweep) -> Result<PlannedSweep> {
     if let Some(out) = &arguments.out {
         let shard_path = out.shard_path();
         let out = out.path();
-        let part = (shard_path != out).then_some(&*shard_path);
-        check_apart(&[("--out", Some(out)), ("--out", part)], &[Path::new(name)])?;
+        let separate_shard_path = (shard_path != out).then_some(&*shard_path);
+        check_no_overwrite(
+            &[("--out", Some(out)), ("--out", separate_shard_path)],
+            &[Path::new(name)],
+        )?;
     }
     let scenario = source.scenario_json()?;
     // Warn about events that are scheduled after the end of the run. The scenario may be invalid until `--vary` is
@@ -128,15 +131,15 @@ fn finish(
     arguments: &Sweep,
     sweep: &PlannedSweep,
     cells: &FinishedCells,
-    part: Option<ShardFile>,
-    before: u64,
+    shard_file: Option<ShardFile>,
+    previously_finished: u64,
     is_finished: bool,
 ) -> Result<()> {
-    let mut summary = SweepSummary::new(sweep, cells, cells.count() - before);
+    let mut summary = SweepSummary::new(sweep, cells, cells.count() - previously_finished);
     summary.out = arguments.out.as_ref().map(Out::to_string);
     let counts = format!("{} of {} runs", cells.count(), sweep.cell_count());
     if let Some(out @ Out::ShardFile(_)) = &arguments.out {
-        part.map_or(Ok(()), |part| part.put_in_order(sweep, cells))?;
+        shard_file.map_or(Ok(()), |shard_file| shard_file.put_in_order(sweep, cells))?;
         if !is_finished {
             note(&format!("interrupted: run the same command to continue from {out}"));
         }
@@ -146,16 +149,16 @@ fn finish(
             format!("{counts} are in {out}")
         });
     }
-    let of = if arguments.each_seed { RowMode::EachSeed } else { RowMode::Finished };
-    let table = sweep.table(cells, of);
-    let is_whole = cells.count() == sweep.cell_count();
-    if let (Some(out), Some(part)) = (&arguments.out, part) {
+    let row_mode = if arguments.each_seed { RowMode::EachSeed } else { RowMode::Finished };
+    let table = sweep.table(cells, row_mode);
+    let is_sweep_complete = cells.count() == sweep.cell_count();
+    if let (Some(out), Some(shard_file)) = (&arguments.out, shard_file) {
         // If no row is complete yet, keep any existing file instead of overwriting it with an empty table.
         if !table.rows.is_empty() {
-            replace(out.path(), &output::csv(&table)?)?;
+            write_atomically(out.path(), &output::csv(&table)?)?;
         }
-        if is_whole {
-            part.remove()?;
+        if is_sweep_complete {
+            shard_file.remove()?;
         } else {
             note(&format!(
                 "interrupted: {counts} are finished and saved in {}; run the same command to \
@@ -164,7 +167,7 @@ fn finish(
                 table.rows.len()
             ));
         }
-    } else if !is_whole {
+    } else if !is_sweep_complete {
         note(&format!("interrupted: {counts} are finished, but not saved; use --out to save them"));
     }
     summary.rows = Some(&table);

@@ -69,7 +69,7 @@ impl ShardFile {
     pub(super) fn put_in_order(self, sweep: &Sweep, cells: &FinishedCells) -> Result<()> {
         let Self { path, file } = self;
         drop(file);
-        replace(&path, cells.text(sweep).as_bytes())
+        write_atomically(&path, cells.text(sweep).as_bytes())
     }
 
     /// Removes the file.
@@ -90,7 +90,7 @@ fn check_beginning(path: &Path, text: &str, sweep: &Sweep) -> Result<()> {
 }
 
 /// Writes a file whole or not at all.
-pub(super) fn replace(path: &Path, bytes: &[u8]) -> Result<()> {
+pub(super) fn write_atomically(path: &Path, bytes: &[u8]) -> Result<()> {
     let option = || format!("--out {}", path.display());
     let mut draft = path.as_os_str().to_owned();
     draft.push(".draft");

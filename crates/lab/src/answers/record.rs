@@ -10,7 +10,7 @@ use ringside_store::version::{Dot, Siblings, Version};
 use ringside_store::{Event, Instant, NodeId, Operation, RequestId, Response, Value};
 
 use super::{Status, describe_value};
-use crate::format::{capitalised, client_name, client_text, update_order};
+use crate::format::{capitalised, client_name, client_text, describe_update_command};
 use crate::views::frame::{OperationFrame, operation_frame};
 
 /// A request with its journal entries.
@@ -109,7 +109,7 @@ impl RequestRecord {
         if let Some(value) =
             value.as_ref().filter(|_| self.operation.is_update() && !self.is_preload)
         {
-            let order = update_order(self.operation, value, &client_text(&self.key));
+            let order = describe_update_command(self.operation, value, &client_text(&self.key));
             return text!("the update \u{201c}{order}\u{201d} by {who}", who = self.client_name());
         }
         match (value, ClientId::of(self.request).person().map(|_| self.client_name())) {

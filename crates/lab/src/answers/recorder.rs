@@ -76,11 +76,11 @@ impl Recorder {
         sink: &mut dyn FnMut(&Entry),
     ) -> bool {
         let stop = self.pending_shows.front().map_or(until, |(at, ..)| until.min(*at));
-        let has_arrived = lab.advance_with(stop, max_entries, &mut |entry| {
+        let has_reached_stop = lab.advance_with(stop, max_entries, &mut |entry| {
             self.observe(entry);
             sink(entry);
         });
-        while has_arrived
+        while has_reached_stop
             && let Some((at, event_index, command)) =
                 self.pending_shows.pop_front_if(|(at, ..)| *at <= stop)
             && let Command::Show(key) | Command::ShowClocks(key) = &command
@@ -101,7 +101,7 @@ impl Recorder {
                 subject: AnswerSubject::Show(holdings),
             });
         }
-        has_arrived && stop == until
+        has_reached_stop && stop == until
     }
 
     fn observe(&mut self, entry: &Entry) {
@@ -242,6 +242,6 @@ fn example_line(lab: &Lab, event_index: usize) -> Option<u32> {
 /// Returns the rule that orders versions, such as last write wins, if that rule alone decides. Returns `None` if vector
 /// clocks are truncated or keys are linearizable registers, because both also affect the order.
 fn sole_version_order(settings: &Settings) -> Option<Order> {
-    let is_exact = settings.versions.truncation.is_none() && !settings.quorum.register;
-    is_exact.then_some(settings.versions.order)
+    let is_sole_rule = settings.versions.truncation.is_none() && !settings.quorum.register;
+    is_sole_rule.then_some(settings.versions.order)
 }

@@ -36,7 +36,9 @@ pub use phrases::{
     client_name, client_text, describe_levels, endpoint_name, kind_name, loss_reason,
     operation_name, setting_changes,
 };
-pub(crate) use phrases::{hint_refusal_reason, read_result, update_clause, update_order};
+pub(crate) use phrases::{
+    describe_update_command, hint_refusal_reason, read_result, update_clause,
+};
 pub use quantities::{
     bytes, capitalised, configured_duration, configured_duration_ms, count, duration, first_few,
     fixed, joined, list, measured_duration, measured_duration_ms, moment, moment_ms, percent,

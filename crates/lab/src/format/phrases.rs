@@ -103,7 +103,7 @@ pub fn client_text(text: &str) -> String {
 }
 
 /// Returns an update of a counter or a set as an order: `add 2 to likes`.
-pub(crate) fn update_order(operation: Operation, value: &str, key: &str) -> String {
+pub(crate) fn describe_update_command(operation: Operation, value: &str, key: &str) -> String {
     match operation {
         Operation::Subtract => text!("subtract {value} from {key}"),
         Operation::Remove => text!("remove {value} from {key}"),

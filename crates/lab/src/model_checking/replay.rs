@@ -89,7 +89,7 @@ impl Replay {
                 message.kind == MessageKind::Write && message.to == Endpoint::Node(node)
             })
         };
-        self.steps.push((self.lab.now(), text::of_move(script, step, has_held_write)));
+        self.steps.push((self.lab.now(), text::describe_step(script, step, has_held_write)));
         self.has_faults |= !matches!(step, RunStep::Begin { .. } | RunStep::Deliver(_));
         // Each arm gives the time until the step has had its effect, in units of half a message delay. Messages are
         // held halfway, so a released message needs one unit to arrive. A new request or a duplicate needs two.

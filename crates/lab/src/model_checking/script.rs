@@ -226,9 +226,11 @@ fn can_show_anomaly(
     let may_find_value = |read: usize| puts().any(|put| may_precede(put, read));
     match question {
         Question::StaleRead => gets().any(may_find_value),
-        Question::BackwardRead => gets().any(|first| {
-            may_find_value(first)
-                && gets().any(|second| first < second && is_same_client(first, second))
+        Question::BackwardRead => gets().any(|earlier_read| {
+            may_find_value(earlier_read)
+                && gets().any(|later_read| {
+                    earlier_read < later_read && is_same_client(earlier_read, later_read)
+                })
         }),
         Question::OwnWriteMissed => gets().any(|read| {
             may_find_value(read)

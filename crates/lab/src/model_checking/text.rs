@@ -9,7 +9,7 @@ use super::Script;
 use crate::format::{Person, client_text, kind_name};
 
 /// Describes a move in a sentence. `is_behind` tells whether a write is on its way to a node.
-pub(super) fn of_move(
+pub(super) fn describe_step(
     script: &Script,
     chosen: RunStep,
     is_behind: impl Fn(NodeId) -> bool,

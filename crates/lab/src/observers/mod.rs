@@ -103,7 +103,7 @@ observers! {
     exchanges: Exchanges,
     histories: Histories,
     interventions: Interventions,
-    line: TimelineColumns,
+    timeline_columns: TimelineColumns,
     lineages: VersionLogs,
     phi: Option<PhiRecorder>,
     user_operations: UserOperations,

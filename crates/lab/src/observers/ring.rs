@@ -26,7 +26,7 @@ impl Shares {
     }
 
     /// Calculates the shares again if the ring or N is another one.
-    pub(crate) fn follow(&mut self, ring: &Arc<Ring>, n: u16) {
+    pub(crate) fn recompute_if_changed(&mut self, ring: &Arc<Ring>, n: u16) {
         if !Arc::ptr_eq(&self.ring, ring) || self.n != n {
             *self = Self::of(ring, n);
         }

@@ -16,7 +16,7 @@ use super::request::{DetailedRequest, UserRequest};
 use super::{Clock, LatencyModel, Legs, Service, Workload, legs};
 use crate::format::{
     Person, client_name, client_text, describe_coordinator_choice, describe_levels, describe_links,
-    joined, operation_name, update_order,
+    describe_update_command, joined, operation_name,
 };
 use crate::scenario::ScenarioError;
 
@@ -499,7 +499,7 @@ fn describe_request(request: UserRequest<'_>) -> String {
     let key = client_text(request.key);
     let description = match request.value {
         Some(value) if request.operation.is_update() => {
-            update_order(request.operation, &client_text(value), &key)
+            describe_update_command(request.operation, &client_text(value), &key)
         }
         Some(value) => {
             format!("{} {key} = {}", operation_name(request.operation), client_text(value))

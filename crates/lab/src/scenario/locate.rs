@@ -211,10 +211,10 @@ pub fn field_value(text: &str, path: &str) -> Option<String> {
 /// Anything else is inserted as a JSON string. Returns the new text, or `None` if there is no value at that path.
 pub fn replace_value(text: &str, path: &str, value: &str, force_string: bool) -> Option<String> {
     let range = find_value(text, path)?;
-    let is_scalar = |value: &Value| value.is_number() || value.is_boolean() || value.is_null();
+    let is_unquoted = |value: &Value| value.is_number() || value.is_boolean() || value.is_null();
     let scalar = serde_json::from_str::<Value>(value)
         .ok()
-        .filter(|parsed| is_scalar(parsed) && !force_string);
+        .filter(|parsed| is_unquoted(parsed) && !force_string);
     let json = scalar
         .map_or_else(|| Value::String(value.to_owned()).to_string(), |scalar| scalar.to_string());
     let before = text.get(..range.start)?;

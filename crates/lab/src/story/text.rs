@@ -30,16 +30,20 @@ impl Moment {
 
     /// Describes the condition as a clause: `a read of cart goes back in time`.
     pub fn describe(&self) -> String {
-        let describe_any = |filter| describe_operation_filter(filter, text!("an operation"));
+        let describe_operation = |filter| describe_operation_filter(filter, text!("an operation"));
         let describe_read = |filter| describe_operation_filter(filter, text!("a read"));
         let describe_write = |filter| describe_operation_filter(filter, text!("a write"));
         match self {
             Self::At(at) => text!("the time is {at}"),
-            Self::Begins(filter) => text!("{operation} begins", operation = describe_any(filter)),
-            Self::Succeeds(filter) => {
-                text!("{operation} succeeds", operation = describe_any(filter))
+            Self::Begins(filter) => {
+                text!("{operation} begins", operation = describe_operation(filter))
             }
-            Self::Fails(filter) => text!("{operation} fails", operation = describe_any(filter)),
+            Self::Succeeds(filter) => {
+                text!("{operation} succeeds", operation = describe_operation(filter))
+            }
+            Self::Fails(filter) => {
+                text!("{operation} fails", operation = describe_operation(filter))
+            }
             Self::StaleRead(filter) => text!("{read} is stale", read = describe_read(filter)),
             Self::BackwardRead(filter) => {
                 text!("{read} goes back in time", read = describe_read(filter))

@@ -215,7 +215,7 @@ impl Timeline {
         let replayed = (!has_full_journal).then(|| self.with_full_journal());
         let lab = replayed.as_ref().unwrap_or(&self.lab);
         let mut explanation = lab.explain(request)?;
-        self.explain_breach(&mut explanation, lab.checker.anomalies.for_request(request));
+        self.add_linearizability_note(&mut explanation, lab.checker.anomalies.for_request(request));
         Some(explanation)
     }
 

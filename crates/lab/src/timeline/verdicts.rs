@@ -62,7 +62,11 @@ impl Timeline {
 
     /// Adds to the explanation of an answer that it broke the history of its key, if it has come by now. `anomalies` are
     /// those of its operation.
-    pub(super) fn explain_breach(&self, explanation: &mut Explanation, anomalies: &[Anomaly]) {
+    pub(super) fn add_linearizability_note(
+        &self,
+        explanation: &mut Explanation,
+        anomalies: &[Anomaly],
+    ) {
         let breach = self.breaches.get(&explanation.request);
         let Some((breach, why)) =
             breach.filter(|(breach, _)| breach.entry < self.lab.entries_written())

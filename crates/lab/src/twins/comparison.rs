@@ -180,7 +180,7 @@ impl Comparison {
 
     /// Returns the comparison for export to a file. Its texts are in English, whatever the reader's language.
     pub(super) fn in_english(&self) -> ComparedAnswers {
-        let translate = |first: &Option<FirstDifference>| {
+        let to_english = |first: &Option<FirstDifference>| {
             first.as_ref().map(|first| {
                 in_english(|| build_difference(first.difference.request, &first.operations))
             })
@@ -188,8 +188,8 @@ impl Comparison {
         ComparedAnswers {
             compared: self.compared_count,
             different: self.different_count,
-            first: translate(&self.first_difference),
-            first_answer: translate(&self.first_answer_difference),
+            first: to_english(&self.first_difference),
+            first_answer: to_english(&self.first_answer_difference),
         }
     }
 

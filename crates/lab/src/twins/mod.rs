@@ -96,7 +96,7 @@ impl Twins {
     }
 
     /// Returns the earliest requested operation whose answers differ, or `None` if none is known.
-    pub const fn first_answer(&self) -> Option<&Difference> {
+    pub const fn first_answer_difference(&self) -> Option<&Difference> {
         self.comparison.first_answer_difference()
     }
 

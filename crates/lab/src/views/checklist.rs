@@ -90,7 +90,7 @@ impl ActionPlanner<'_> {
 
     /// Plans a write through one replica, and a read through a second replica that is cut off from the first.
     fn stale_read(&self) -> Result<Vec<TaskAction>, TaskError> {
-        let Some([first, second]) = self.two_replicas() else {
+        let Some([write_node, read_node]) = self.two_replicas() else {
             return Err(TaskError::TooFewRunningReplicas);
         };
         let quorum = self.frame.quorum;
@@ -99,10 +99,10 @@ impl ActionPlanner<'_> {
             TaskAction { label, commands: vec![Command::Quorum { n: quorum.n(), r: 1, w: 1 }] }
         });
         let mut actions: Vec<TaskAction> = set_quorum.into_iter().collect();
-        actions.extend((!self.is_cut(first, second)).then(|| cut_off_action(second)));
+        actions.extend((!self.is_cut(write_node, read_node)).then(|| cut_off_action(read_node)));
         actions.extend([
-            self.write_action(self.unused_value(0), Some(first)),
-            self.read_action(Some(second)),
+            self.write_action(self.unused_value(0), Some(write_node)),
+            self.read_action(Some(read_node)),
         ]);
         Ok(actions)
     }
@@ -141,12 +141,17 @@ impl ActionPlanner<'_> {
             return Err(TaskError::Registers);
         }
         let mut actions: Vec<TaskAction> = self.heal_if_cut().into_iter().collect();
-        let one = self.unused_value(0);
-        let other = self.unused_value(1);
-        let [first, second] = [0, 1].map(|index| self.coordinator(index));
-        let puts = [(Person::FIRST, one, first), (Person::SECOND, other, second)];
+        let first_value = self.unused_value(0);
+        let second_value = self.unused_value(1);
+        let [first_node, second_node] = [0, 1].map(|index| self.coordinator(index));
+        let puts =
+            [(Person::FIRST, first_value, first_node), (Person::SECOND, second_value, second_node)];
         actions.push(TaskAction {
-            label: text!("Write \u{201c}{one}\u{201d} and \u{201c}{other}\u{201d} at once"),
+            label: text!(
+                "Write \u{201c}{one}\u{201d} and \u{201c}{other}\u{201d} at once",
+                one = first_value,
+                other = second_value
+            ),
             commands: puts
                 .map(|(person, value, node)| self.request_command(person, Some(value), Some(node)))
                 .into(),
@@ -161,15 +166,16 @@ impl ActionPlanner<'_> {
         if settings.read_repair == ReadRepair::Off && !settings.anti_entropy.on {
             return Err(TaskError::NoRepair);
         }
-        let Some([first, second]) = self.two_replicas() else {
+        let Some([coordinator, missed_replica]) = self.two_replicas() else {
             return Err(TaskError::TooFewRunningReplicas);
         };
-        let cut = (!self.is_cut(first, second)).then(|| cut_off_action(second));
+        let cut =
+            (!self.is_cut(coordinator, missed_replica)).then(|| cut_off_action(missed_replica));
         let mut actions: Vec<TaskAction> = cut.into_iter().collect();
         actions.extend([
-            self.write_action(self.unused_value(0), Some(first)),
+            self.write_action(self.unused_value(0), Some(coordinator)),
             heal_action(),
-            self.read_action(Some(first)),
+            self.read_action(Some(coordinator)),
         ]);
         Ok(actions)
     }

@@ -41,7 +41,7 @@ impl<'a> From<&'a AdviceRow> for JsonRow<'a> {
     fn from(row: &'a AdviceRow) -> Self {
         Self {
             facts: row.facts,
-            meets: row.meets(),
+            meets: row.meets_slo(),
             verdict: in_english(|| row.verdict()),
             all_up: &row.all_up,
             with_nodes_down: row.degraded.as_ref(),
@@ -67,7 +67,7 @@ impl Advice {
             "down": self.down,
             "reads_to": self.reads_to,
             // A sentence that lists what the predictions do not model.
-            "left_out": in_english(Self::left_out),
+            "left_out": in_english(Self::describe_model_limits),
             "trials": self.trials,
             "rows": rows,
         })
@@ -97,7 +97,7 @@ impl Advice {
             ("n", facts.n.to_string()),
             ("r", facts.r.to_string()),
             ("w", facts.w.to_string()),
-            ("meets", row.meets().to_string()),
+            ("meets", row.meets_slo().to_string()),
             ("is_on_front", row.is_on_front.to_string()),
             ("messages_per_read", row.messages.read.to_string()),
             ("messages_per_write", row.messages.write.to_string()),

@@ -19,7 +19,7 @@
 //! advisor.run(5_000..10_000);
 //! let advice = advisor.advice();
 //! let best = &advice.rows[0];
-//! assert!(best.meets());
+//! assert!(best.meets_slo());
 //! let scenario = advisor.deployment().scenario(best)?;
 //! assert_eq!(scenario.cluster.n, best.facts.n);
 //! # Ok::<(), Box<dyn std::error::Error>>(())
@@ -239,7 +239,7 @@ impl Advisor {
                 failures.extend(self.degraded_failures(facts, &degraded, &failures));
             }
             // `false` sorts before `true`, so definite failures come before undecided ones.
-            sort_by_key(&mut failures, Failure::is_unknown);
+            sort_by_key(&mut failures, Failure::is_undecided);
             Some(AdviceRow {
                 facts,
                 all_up: all_up.figures(&self.slo)?,
@@ -276,7 +276,7 @@ impl Advisor {
         let is_new = |failure: &Failure| {
             !all_up_failures.iter().any(|existing| {
                 existing.requirement() == failure.requirement()
-                    && (!existing.is_unknown() || failure.is_unknown())
+                    && (!existing.is_undecided() || failure.is_undecided())
             })
         };
         degraded.failures(&self.slo, down).into_iter().filter(is_new).collect()
@@ -310,6 +310,6 @@ impl Advice {
 
     /// Returns the number of choices that meet the SLO. They come first in `rows`.
     pub fn passing_count(&self) -> usize {
-        self.rows.iter().take_while(|row| row.meets()).count()
+        self.rows.iter().take_while(|row| row.meets_slo()).count()
     }
 }

@@ -17,7 +17,7 @@ pub(super) fn rank(rows: &mut [AdviceRow]) {
         // Non-negative floats sort in the same order as their bits.
         let latency = (read_ms + write_ms).to_bits();
         let messages = row.messages.read + row.messages.write;
-        let missed = row.failures.iter().filter(|failure| !failure.is_unknown()).count();
+        let missed = row.failures.iter().filter(|failure| !failure.is_undecided()).count();
         let facts = row.facts;
         (missed, row.failures.len(), messages, facts.n, latency, facts.r, facts.w)
     });

@@ -138,14 +138,14 @@ impl PercentileBands {
 impl AdviceRow {
     /// Whether the choice meets the SLO under every latency model, both with all replicas up and with the requested
     /// number of replicas down.
-    pub const fn meets(&self) -> bool {
+    pub const fn meets_slo(&self) -> bool {
         self.failures.is_empty()
     }
 
     /// Whether the measurements leave open if the choice meets the SLO. This is so when no requirement is certainly
     /// missed, but at least one requirement cannot be decided.
     pub fn is_undecided(&self) -> bool {
-        !self.meets() && self.failures.iter().all(Failure::is_unknown)
+        !self.meets_slo() && self.failures.iter().all(Failure::is_undecided)
     }
 
     /// Returns the number of replicas that are guaranteed to have an acknowledged write, which is W.
@@ -163,7 +163,7 @@ impl AdviceRow {
 
 impl Failure {
     /// Whether the measurements are not enough to decide the requirement.
-    pub(super) const fn is_unknown(&self) -> bool {
+    pub(super) const fn is_undecided(&self) -> bool {
         matches!(self, Self::Unknown { .. })
     }
 

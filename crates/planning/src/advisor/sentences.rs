@@ -7,7 +7,7 @@ use ringside_lab::format::{configured_duration, duration, measured_duration, per
 
 impl Advice {
     /// Returns a sentence that lists what the predictions do not model.
-    pub fn left_out() -> &'static str {
+    pub fn describe_model_limits() -> &'static str {
         text!("Not modelled: extra load, repair, and failures other than an unresponsive replica.")
     }
 }
@@ -15,7 +15,7 @@ impl Advice {
 impl AdviceRow {
     /// Says whether the choice meets the SLO: `yes`, `no` or `not measured`.
     pub fn verdict(&self) -> &'static str {
-        match (self.meets(), self.is_undecided()) {
+        match (self.meets_slo(), self.is_undecided()) {
             (true, _) => text!("yes"),
             (false, true) => text!("not measured"),
             (false, false) => text!("no"),
@@ -30,7 +30,7 @@ impl AdviceRow {
     /// Answers the four questions that are asked of every choice, each in a sentence or two: are reads consistent, how
     /// many nodes can fail unnoticed, how many without a loss of data, and what share of the data each node holds.
     /// `nodes` is the number of nodes, if it is known.
-    pub fn answers(&self, advice: &Advice, nodes: Option<u16>) -> [String; 4] {
+    pub fn summary_sentences(&self, advice: &Advice, nodes: Option<u16>) -> [String; 4] {
         [
             self.consistency(advice),
             self.availability(),

@@ -104,7 +104,7 @@ impl Format {
             (Self::Hdr, any_line(hdr_log::is_log_line)),
             (Self::Nodetool, any_line(nodetool::is_header)),
             (Self::Prometheus, any_line(prometheus::is_exposition_line)),
-            (Self::Ycsb, ycsb::fits(&lines)),
+            (Self::Ycsb, ycsb::is_raw_ycsb(&lines)),
         ];
         let mut matching: Vec<Self> = tool_formats
             .iter()

@@ -179,8 +179,9 @@ impl RoundTrips {
         // If no series names its operation, the times count as reads of whole operations, but not as local work.
         let is_unnamed = read_kind == SeriesKind::Read
             && series.iter().all(|series| series.kind == SeriesKind::Unknown);
-        let reads = sum_of_kind(series, if is_unnamed { SeriesKind::Unknown } else { read_kind })?;
-        let writes = sum_of_kind(series, write_kind)?;
+        let reads =
+            merge_series_of_kind(series, if is_unnamed { SeriesKind::Unknown } else { read_kind })?;
+        let writes = merge_series_of_kind(series, write_kind)?;
         let reads_and_writes = reads.clone().or_else(|| writes.clone()).zip(writes.or(reads));
         Ok(reads_and_writes.map(|(reads, writes)| Self {
             max_known_quantile: reads.max_known_quantile().min(writes.max_known_quantile()),
@@ -246,7 +247,7 @@ impl RoundTrips {
 
 /// Merges all series of one kind into one distribution. For example, inserts and updates are both writes. Returns
 /// `None` if there is no series of that kind.
-fn sum_of_kind(
+fn merge_series_of_kind(
     series: &[Series],
     kind: SeriesKind,
 ) -> Result<Option<Distribution>, LatencyProblem> {

@@ -97,7 +97,7 @@ impl ParseLog {
     /// Fails if the file has no measurements, or if the user must provide a unit.
     pub(super) fn into_latencies(
         mut self,
-        format: &str,
+        format_description: &str,
         file_name: &str,
         mut series: Vec<Series>,
         options: &Options,
@@ -128,7 +128,7 @@ impl ParseLog {
         if is_kind_from_file_name {
             uses = vec![text!("{uses}, based on the file name", uses = uses.concat())];
         }
-        let summary = self.summary(format, uses);
+        let summary = self.summary(format_description, uses);
         Ok(Latencies {
             summary,
             content: LatencyData::Measured(series),
@@ -138,12 +138,13 @@ impl ParseLog {
     }
 
     /// Returns the one-line summary. `uses` has texts such as `reads: READ`; see [`describe_uses`].
-    pub(super) fn summary(&self, format: &str, uses: Vec<String>) -> String {
+    pub(super) fn summary(&self, format_description: &str, uses: Vec<String>) -> String {
         let units = self
             .units
             .iter()
             .map(|(unit, source)| format!("{} ({})", unit.name(), source.describe()));
-        let head: Vec<String> = std::iter::once(format.to_owned()).chain(units).collect();
+        let head: Vec<String> =
+            std::iter::once(format_description.to_owned()).chain(units).collect();
         let mut parts = vec![head.join(", ")];
         if !self.columns.is_empty() {
             let names: Vec<String> = self.columns.iter().map(|name| sheet::quoted(name)).collect();

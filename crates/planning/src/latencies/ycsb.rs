@@ -23,7 +23,7 @@ const SEPARATORS: [char; 3] = [',', ';', '\t'];
 
 /// Whether the first lines of a file are raw YCSB data. If a header names a unit other than microseconds, the file is
 /// an ordinary table instead.
-pub(super) fn fits(lines: &[&str]) -> bool {
+pub(super) fn is_raw_ycsb(lines: &[&str]) -> bool {
     // A timestamp in milliseconds since 1970 has 13 digits until the year 2286.
     let is_row =
         |line: &&str| parse_operation(line).is_some_and(|(_, time_ms, _)| time_ms.ilog10() == 12);

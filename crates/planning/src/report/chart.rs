@@ -97,7 +97,7 @@ fn draw(chart: &Chart, id: usize, attributes: &str, style: &str) -> String {
 }
 
 /// Converts a pair of axis values into SVG coordinates.
-fn position(plot: &Plot, x_value: f64, y_value: f64) -> (f64, f64) {
+fn to_svg_coordinates(plot: &Plot, x_value: f64, y_value: f64) -> (f64, f64) {
     let [left, top, right, bottom] = PLOT_AREA;
     let x_fraction = plot.x_axis.position(x_value);
     let y_fraction = plot.y_axis.position(y_value);
@@ -117,12 +117,12 @@ fn draw_axes(svg: &mut String, plot: &Plot) {
     let [left, _, right, bottom] = PLOT_AREA;
     let mut grid_path = String::new();
     for tick in &plot.y_axis.ticks {
-        let (_, y) = position(plot, 0.0, tick.value);
+        let (_, y) = to_svg_coordinates(plot, 0.0, tick.value);
         _ = write!(grid_path, "M{left} {y:.1}H{right}");
         draw_text(svg, left - 7.0, y + 4.0, "end", &tick.text);
     }
     for tick in &plot.x_axis.ticks {
-        let (x, _) = position(plot, tick.value, 0.0);
+        let (x, _) = to_svg_coordinates(plot, tick.value, 0.0);
         _ = write!(grid_path, "M{x:.1} {bottom}v5");
         draw_text(svg, x, bottom + 19.0, "middle", &tick.text);
     }
@@ -149,7 +149,7 @@ fn draw_line(svg: &mut String, plot: &Plot, line: &Line) {
             command = 'M';
             continue;
         };
-        let (x, y) = position(plot, *x_value, *value);
+        let (x, y) = to_svg_coordinates(plot, *x_value, *value);
         // `h0` adds a segment of length zero, which round line caps draw as a dot. Without it, a single value between
         // two gaps would be invisible.
         let dot = if command == 'M' { "h0" } else { "" };
@@ -166,14 +166,14 @@ fn draw_points(svg: &mut String, plot: &Plot, PointSeries { stroke, points, .. }
     let (colour, _) = run_style(*stroke);
     let mut interval_path = String::new();
     for point in points {
-        let (x, low) = position(plot, point.at, point.low);
-        let (_, high) = position(plot, point.at, point.high);
+        let (x, low) = to_svg_coordinates(plot, point.at, point.low);
+        let (_, high) = to_svg_coordinates(plot, point.at, point.high);
         _ = write!(interval_path, "M{x:.1} {low:.1}V{high:.1}");
     }
     _ = write!(svg, "<path d=\"{interval_path}\" {}/>", colour.stroke_attributes());
-    points
-        .iter()
-        .for_each(|point| draw_marker(svg, *stroke, position(plot, point.at, point.value)));
+    points.iter().for_each(|point| {
+        draw_marker(svg, *stroke, to_svg_coordinates(plot, point.at, point.value))
+    });
 }
 
 /// Draws a point's marker: a disc for the first run, a square for the second.

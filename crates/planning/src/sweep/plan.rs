@@ -272,8 +272,8 @@ impl Sweep {
                 }
             }
         }
-        let is_skipping_an_error = sweep.rows.is_empty() || !sweep.header.skip_impossible;
-        if let Some(first) = sweep.skipped.first().filter(|_| is_skipping_an_error) {
+        let rejects_impossible = sweep.rows.is_empty() || !sweep.header.skip_impossible;
+        if let Some(first) = sweep.skipped.first().filter(|_| rejects_impossible) {
             let count = sweep.skipped.len() as u32;
             let first = first.clone();
             let all = sweep.rows.is_empty();

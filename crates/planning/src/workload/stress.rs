@@ -165,8 +165,7 @@ fn parse_queries(text: &str) -> Result<SortedMap<&str, Query<'_>>, WorkloadError
             continue;
         }
         let name_indent = *name_indent.get_or_insert(indent);
-        let yaml_entry =
-            content.split_once(':').map(|(name, yaml_entry)| (name.trim(), yaml_entry.trim()));
+        let yaml_entry = content.split_once(':').map(|(name, value)| (name.trim(), value.trim()));
         match yaml_entry {
             Some((name, value))
                 if indent == name_indent && (value.is_empty() || value.starts_with('#')) =>

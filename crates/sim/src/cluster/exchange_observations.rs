@@ -158,15 +158,15 @@ impl Cluster {
         let key_counts =
             disks.map(|disk| u64::from(disk.live_keys()) + u64::from(disk.tombstones()));
         let key_budget = self.journal.written() + KEY_BUDGET_BASE;
-        let keys_counted =
-            self.observations.as_ref().map_or(0, |observations| observations.keys_counted)
+        let keys_visited =
+            self.observations.as_ref().map_or(0, |observations| observations.keys_visited)
                 + key_counts[0]
                 + key_counts[1];
-        let bucket_sizes = (keys_counted <= key_budget).then(|| {
+        let bucket_sizes = (keys_visited <= key_budget).then(|| {
             disks.map(|disk| ranges.iter().map(|&r| disk.bucket_sizes(r, depth)).collect())
         });
         if let (true, Some(observations)) = (bucket_sizes.is_some(), &mut self.observations) {
-            observations.keys_counted = keys_counted;
+            observations.keys_visited = keys_visited;
         }
         ExchangeBegun { exchange, ends, depth, ranges, bucket_sizes }
     }

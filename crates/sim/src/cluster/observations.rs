@@ -127,7 +127,7 @@ pub(super) struct Observations {
     pub(super) detector: Option<WatchedDetector>,
     /// The number of keys visited so far to measure the buckets of Merkle trees. A measurement is skipped if it would
     /// exceed the budget of key visits (see `KEY_BUDGET_BASE`).
-    pub(super) keys_counted: u64,
+    pub(super) keys_visited: u64,
     /// The ring last observed.
     ring: Arc<Ring>,
     /// The N last observed.
@@ -142,9 +142,9 @@ impl Cluster {
         let n = self.config.quorum.n();
         let pending = Vec::new();
         let detector = None;
-        let keys_counted = 0;
+        let keys_visited = 0;
         let mut observations =
-            Observations { pending, detector, keys_counted, ring: Arc::clone(&ring), n };
+            Observations { pending, detector, keys_visited, ring: Arc::clone(&ring), n };
         observations.push(self.journal.written(), self.now, ObservationKind::Ring { ring, n });
         self.observations = Some(observations);
         for host in self.hosts.members.iter_mut().chain(&mut self.hosts.people) {

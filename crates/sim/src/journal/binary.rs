@@ -55,8 +55,8 @@ impl Buffer {
 
     /// Writes numbers one after the other.
     #[inline]
-    fn write_numbers<const COUNT: usize>(&mut self, write_numbers: [u64; COUNT]) {
-        self.write(write_numbers.map(u64::to_le_bytes).as_flattened());
+    fn write_numbers<const COUNT: usize>(&mut self, numbers: [u64; COUNT]) {
+        self.write(numbers.map(u64::to_le_bytes).as_flattened());
     }
 }
 
@@ -175,8 +175,8 @@ impl BinarySerializer<'_> {
     /// Appends a number. This method is never inlined: only rare entries use it, and inlining it for every field would
     /// noticeably enlarge the app's download.
     #[inline(never)]
-    fn write_number(&mut self, write_number: u64) {
-        self.0.write(&write_number.to_le_bytes());
+    fn write_number(&mut self, number: u64) {
+        self.0.write(&number.to_le_bytes());
     }
 }
 

@@ -157,7 +157,7 @@ impl<S: StoreModel> Causality<S> {
     pub(super) fn past(&self, versions: &S::Copy, first_id: u64) -> Past {
         let skipped = (first_id - self.first_id) as usize;
         let mut is_in_past = vec![false; self.vertices.len() - skipped];
-        let offset_of = |id: u64| id.checked_sub(first_id).map(|offset_of| offset_of as usize);
+        let offset_of = |id: u64| id.checked_sub(first_id).map(|offset| offset as usize);
         for index in self.vertex_ids(versions).filter_map(offset_of) {
             is_in_past[index] = true;
         }

@@ -203,11 +203,12 @@ impl<S: StoreModel> KeyState<S> {
     ) {
         let number = self.history.append(write, committed_at);
         // This is the earliest time at which the write, or a write that replaces it, vanishes.
-        let vanishes_at = self.frontier.add(request.into(), write.write, versions, write.vanishes);
+        let vanishes_at =
+            self.frontier.add(request.into(), write.write, versions, write.vanishes_at);
         self.is_lost = false;
-        let AcknowledgedWrite { at, vanishes, .. } = write;
+        let AcknowledgedWrite { at, vanishes_at: vanishes, .. } = write;
         let request = request.into();
-        let guarded = GuardedWrite { write: write.write, number, request, vanishes };
+        let guarded = GuardedWrite { write: write.write, number, request, vanishes_at: vanishes };
         self.overwrites.acknowledge(guarded, versions);
         // Fast path: the write has already converged, so it never becomes pending.
         if vanishes_at == NEVER && self.is_settled() && self.is_everywhere(write.write, at) {
@@ -216,7 +217,7 @@ impl<S: StoreModel> KeyState<S> {
             return;
         }
         let chain = self.find_or_start_chain(versions, ledger);
-        let list_slot = ledger.follow(PendingEntry { key: self.index, number, at, request });
+        let list_slot = ledger.track_pending(PendingEntry { key: self.index, number, at, request });
         self.chains[chain].push(PendingWrite {
             number,
             write: write.write,
@@ -291,7 +292,7 @@ impl<S: StoreModel> KeyState<S> {
         for mut holder in old_nodes {
             // A node that is no longer an intended replica leaves the backlog without a repair.
             if holder.diverged_since.take().is_some() {
-                ledger.write_off();
+                ledger.leave_backlog_unrepaired();
             }
             if !is_empty::<S>(&holder.versions) {
                 self.nodes.push(holder);
@@ -341,7 +342,13 @@ impl<S: StoreModel> KeyState<S> {
     }
 
     /// Updates whether the intended replica in `slot` diverges, and updates the backlog.
-    fn compare_frontier(&mut self, slot: usize, at: u64, ledger: &mut Ledger, is_new: bool) {
+    fn compare_frontier(
+        &mut self,
+        slot: usize,
+        at: u64,
+        ledger: &mut Ledger,
+        has_new_versions: bool,
+    ) {
         let holder = &mut self.nodes[slot];
         let diverges = self.frontier.is_lacked_by(&holder.versions, at);
         if diverges == holder.diverged_since.is_some() {
@@ -349,10 +356,10 @@ impl<S: StoreModel> KeyState<S> {
         }
         holder.diverged_since = diverges.then_some(at);
         // A replica that stops diverging counts as repaired only if it has just received a nonempty set of versions.
-        match (diverges, is_new && !is_empty::<S>(&holder.versions)) {
-            (true, _) => ledger.accrue(),
-            (false, true) => ledger.pay(),
-            (false, false) => ledger.write_off(),
+        match (diverges, has_new_versions && !is_empty::<S>(&holder.versions)) {
+            (true, _) => ledger.enter_backlog(),
+            (false, true) => ledger.leave_backlog_repaired(),
+            (false, false) => ledger.leave_backlog_unrepaired(),
         }
     }
 
@@ -453,7 +460,7 @@ impl<S: StoreModel> KeyState<S> {
             match self.chains.iter_mut().find_map(|chain| chain.remove(lost.number)) {
                 Some(pending) => ledger.lost(&pending),
                 // The write had already converged, and so is in no chain.
-                None => ledger.gone(lost.request),
+                None => ledger.lost_after_converging(lost.request),
             }
             self.frontier.remove(lost.write);
             found_any = true;
@@ -495,7 +502,7 @@ impl<S: StoreModel> KeyState<S> {
         };
         frontier.remove_gone(at, is_gone, |request| {
             *is_lost = true;
-            ledger.gone(request);
+            ledger.lost_after_converging(request);
         })
     }
 

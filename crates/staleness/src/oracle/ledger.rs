@@ -40,7 +40,7 @@ impl Ledger {
     }
 
     /// Starts to follow a pending write and returns its slot in the list.
-    pub(super) fn follow(&mut self, write: PendingEntry) -> u32 {
+    pub(super) fn track_pending(&mut self, write: PendingEntry) -> u32 {
         *self.by_second.entry(write.at / SECOND_US).or_default() += 1;
         self.pending.push_back(write)
     }
@@ -74,7 +74,7 @@ impl Ledger {
     }
 
     /// Records that a write which is not followed any more is gone from every node.
-    pub(super) fn gone(&mut self, request: u64) {
+    pub(super) fn lost_after_converging(&mut self, request: u64) {
         self.findings.push(Finding::Lost { request, had_converged: true });
     }
 
@@ -84,19 +84,19 @@ impl Ledger {
     }
 
     /// Records that a pair of key and intended replica began to diverge.
-    pub(super) const fn accrue(&mut self) {
+    pub(super) const fn enter_backlog(&mut self) {
         self.backlog += 1;
         self.accrued += 1;
     }
 
     /// Records that a pair stopped diverging because the replica received new versions.
-    pub(super) const fn pay(&mut self) {
+    pub(super) const fn leave_backlog_repaired(&mut self) {
         self.backlog -= 1;
         self.paid += 1;
     }
 
     /// Records that a pair stopped diverging, although the replica's versions have not changed.
-    pub(super) const fn write_off(&mut self) {
+    pub(super) const fn leave_backlog_unrepaired(&mut self) {
         self.backlog -= 1;
         self.written_off += 1;
     }

@@ -323,14 +323,16 @@ impl<S: StoreModel> Oracle<S> {
             // Record from when an answer without a value may be correct: at any time for a value that expires, and from
             // now on for a delete. If the write was expected to vanish but does not, undo the `begin` in `invoked`.
             match vanishes {
-                Some(_) if S::has_value(versions) => state.history.vanishing_writes.stay(),
+                Some(_) if S::has_value(versions) => {
+                    state.history.vanishing_writes.may_vanish_at_any_time()
+                }
                 Some(_) => state.history.vanishing_writes.delete(at),
                 None if operation.vanishes => state.history.vanishing_writes.undo(),
                 None => {}
             }
             let vanishes = vanishes.unwrap_or(NEVER);
             let acknowledged =
-                AcknowledgedWrite { write, at, began: start, known_at: at, vanishes };
+                AcknowledgedWrite { write, at, began: start, known_at: at, vanishes_at: vanishes };
             let ledger = &mut self.ledger;
             state.acknowledge(request, acknowledged, committed_at, versions, ledger);
             schedule_wake(state, key, at, &mut self.wakes);
@@ -367,7 +369,7 @@ impl<S: StoreModel> Oracle<S> {
             match (operation.vanishes, has_no_effect) {
                 (false, _) => {}
                 (true, true) => vanishing_writes.undo(),
-                (true, false) => vanishing_writes.stay(),
+                (true, false) => vanishing_writes.may_vanish_at_any_time(),
             }
             self.ledger.findings.push(Finding::Failed(operation.kind));
         }

@@ -8,7 +8,7 @@ use super::write_history::NEVER;
 /// answer does not tell which. A delete without an answer may take effect at any time, and a value with a time to
 /// live may be gone at any time for a node whose clock is off.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Nothing {
+pub(super) struct VanishingWrites {
     /// The deletes in progress.
     open: u32,
     /// Whether there was a delete without an answer, or a value that expires.
@@ -17,7 +17,7 @@ pub(super) struct Nothing {
     deleted: u64,
 }
 
-impl Nothing {
+impl VanishingWrites {
     /// Records that a write that leaves no value in the end has begun.
     pub(super) const fn begin(&mut self) {
         self.open += 1;
@@ -35,13 +35,13 @@ impl Nothing {
     }
 
     /// Records that the value may vanish at any time from now on.
-    pub(super) const fn stay(&mut self) {
+    pub(super) const fn may_vanish_at_any_time(&mut self) {
         self.at_any_time = true;
     }
 
     /// Returns the instant from which on clients knew that there was nothing, or [`NEVER`] if it may still
     /// become true.
-    pub(super) const fn known(self) -> u64 {
+    pub(super) const fn absence_known_at(self) -> u64 {
         if self.at_any_time || self.open > 0 { NEVER } else { self.deleted }
     }
 }

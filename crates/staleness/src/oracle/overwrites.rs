@@ -35,7 +35,7 @@ pub(super) struct GuardedWrite<W> {
     pub(super) number: u64,
     pub(super) request: u64,
     /// The time at which the write's value is deleted or expires, or `u64::MAX` for never.
-    pub(super) vanishes: u64,
+    pub(super) vanishes_at: u64,
 }
 
 /// The state of a guarded write.
@@ -136,7 +136,7 @@ impl<S: StoreModel> Overwrites<S> {
         // during the run, so some sets may use timestamps instead.
         let is_claimed =
             version_sets.clone().any(|versions| S::has(versions, write) && is_causal(versions));
-        if !is_claimed || guarded.vanishes <= at {
+        if !is_claimed || guarded.vanishes_at <= at {
             return Fate::Released;
         }
         let mut unseen_count = 0;

@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 use smallvec::SmallVec;
 
 use super::StoreModel;
-use super::store_model::{begun, is_empty};
+use super::store_model::{adjusted_start, is_empty};
 use super::write_history::{NewestWrite, WriteHistory};
 use crate::report::{ClientSessions, Sessions};
 
@@ -234,10 +234,8 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
     /// from another.
     pub(super) fn went_back(&self, state: &SessionState<S>) -> bool {
         let has_value = S::has_value(self.versions);
-        let mut seen_versions = state
-            .seen_versions
-            .iter()
-            .filter(|seen_versions| has_value || seen_versions.had_value());
+        let mut seen_versions =
+            state.seen_versions.iter().filter(|seen| has_value || seen.had_value());
         // A seen version is newer than the answer if the answer was already known when the client began to read that
         // version, or when that version's write was invoked. The second test uses `>=`, because a read-modify-write
         // invokes its write at the very instant at which its read returns.
@@ -256,8 +254,7 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
     /// return an expired value.)
     fn returns_superseded(&self, state: &SessionState<S>) -> bool {
         let is_superseded = |write| {
-            let mut same_write =
-                state.seen_versions.iter().filter(|same_write| same_write.write == write);
+            let mut same_write = state.seen_versions.iter().filter(|seen| seen.write == write);
             same_write.any(|seen| {
                 seen.is_superseded
                     || matches!(seen.value, SeenValue::Gone(at) if self.known_at < at)
@@ -271,7 +268,9 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
     pub(super) fn missed_own(&self, state: &SessionState<S>) -> bool {
         // `adjusted_start` normally returns `began` unchanged. For an answer without a value, it turns time 0 into 1,
         // so that the key's initial empty state counts as older even than a write at time 0.
-        state.last_write_began.is_some_and(|began| self.known_at < begun::<S>(self.versions, began))
+        state
+            .last_write_began
+            .is_some_and(|began| self.known_at < adjusted_start::<S>(self.versions, began))
     }
 }
 

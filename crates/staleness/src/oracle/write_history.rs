@@ -8,8 +8,8 @@ use smallvec::SmallVec;
 
 use super::StoreModel;
 use super::chunked_queue::ChunkedQueue;
-use super::nothing::Nothing;
-use super::store_model::{begun, is_empty};
+use super::nothing::VanishingWrites;
+use super::store_model::{adjusted_start, is_empty};
 use super::version_times::VersionTimes;
 
 /// The vanishing time of a write that never vanishes.
@@ -37,7 +37,7 @@ pub(super) struct AcknowledgedWrite<W> {
     /// The time at which any client first learned of the write, from its acknowledgement or from an earlier read.
     pub(super) known_at: u64,
     /// The time at which the value is deleted or expires, or [`NEVER`].
-    pub(super) vanishes: u64,
+    pub(super) vanishes_at: u64,
 }
 
 /// The newest write that was acknowledged before a read began.
@@ -85,7 +85,7 @@ pub(super) struct WriteHistory<S: StoreModel> {
     /// The writes that a coordinator has accepted but that are not acknowledged, each with the time of its invocation.
     pub(super) announced: VersionTimes<S::Announced>,
     /// Tracks deletes and expiring values, to tell since when an answer without a value has been correct.
-    pub(super) vanishing_writes: Nothing,
+    pub(super) vanishing_writes: VanishingWrites,
     writes: ChunkedQueue<AcknowledgedWrite<S::Write>, CHUNK_LEN>,
     /// The maximum number of writes that this key may currently remember. All keys share one limit: each write raises
     /// its key's capacity, and the owner of the histories calls `shrink` when the total is too high.
@@ -119,7 +119,7 @@ impl<S: StoreModel> WriteHistory<S> {
             latest_began: 0,
             read_early: VersionTimes::new(),
             announced: VersionTimes::new(),
-            vanishing_writes: Nothing::default(),
+            vanishing_writes: VanishingWrites::default(),
             writes: ChunkedQueue::new(),
             capacity: 0,
             vanishing_count: 0,
@@ -156,7 +156,7 @@ impl<S: StoreModel> WriteHistory<S> {
         if self.newest_number == 1 {
             self.first_acknowledged_at = write.at;
         }
-        self.vanishing_count += usize::from(write.vanishes != NEVER);
+        self.vanishing_count += usize::from(write.vanishes_at != NEVER);
         self.writes.push_back(write);
         self.capacity += 1;
         self.forget_beyond_capacity();
@@ -173,7 +173,7 @@ impl<S: StoreModel> WriteHistory<S> {
     fn forget_beyond_capacity(&mut self) {
         while self.writes.len() > self.capacity.max(1) {
             let forgotten = self.writes.pop_front();
-            if forgotten.is_some_and(|entry| entry.vanishes != NEVER) {
+            if forgotten.is_some_and(|entry| entry.vanishes_at != NEVER) {
                 self.vanishing_count -= 1;
                 self.has_forgotten_vanishing_write = true;
             }
@@ -248,7 +248,7 @@ impl<S: StoreModel> WriteHistory<S> {
         // `adjusted_start` changes a start time only for an answer without a value, and only from 0 to 1. This puts the
         // key's initial empty state before a write that began at time 0.
         let missed = if highest_included == newest.number
-            || known_at >= begun::<S>(answer, self.latest_began)
+            || known_at >= adjusted_start::<S>(answer, self.latest_began)
         {
             None
         } else {
@@ -256,9 +256,9 @@ impl<S: StoreModel> WriteHistory<S> {
                 let newest = (*number == newest.number).then_some(&newest.acknowledged);
                 // A forgotten write's start time is unknown. It counts as later only if `known_at` is 0, which means
                 // that the answer is the key's initial state.
-                newest
-                    .or_else(|| self.get(*number))
-                    .map_or(known_at == 0, |entry| begun::<S>(answer, entry.began) > known_at)
+                newest.or_else(|| self.get(*number)).map_or(known_at == 0, |entry| {
+                    adjusted_start::<S>(answer, entry.began) > known_at
+                })
             };
             (highest_included + 1..=newest.number).find(began_after_answer)
         };
@@ -283,7 +283,7 @@ impl<S: StoreModel> WriteHistory<S> {
         }
         // A client that gets no value cannot tell which delete it has found. So use the time of the latest acknowledged
         // delete, or `NEVER` while a delete or an expiry may still take effect.
-        if S::has_value(answer) { known_at } else { self.vanishing_writes.known() }
+        if S::has_value(answer) { known_at } else { self.vanishing_writes.absence_known_at() }
     }
 
     /// Returns the time at which a client first learned of an acknowledged write, or `None` if the write is not found.
@@ -306,7 +306,7 @@ impl<S: StoreModel> WriteHistory<S> {
     /// Finds the writes up to `newest` that had vanished when a read began at `start`. Returns the highest of their
     /// numbers, or 0 if there are none. An empty answer counts as having all writes up to that number.
     pub(super) fn highest_vanished(&self, newest: &NewestWrite<S::Write>, start: u64) -> u64 {
-        if newest.acknowledged.vanishes <= start {
+        if newest.acknowledged.vanishes_at <= start {
             return newest.number;
         }
         let forgotten_count = self.forgotten_count();
@@ -322,7 +322,7 @@ impl<S: StoreModel> WriteHistory<S> {
                         .newest_first()
                         .skip((self.newest_number - newest.number + 1) as usize),
                 )
-                .find_map(|(number, entry)| (entry.vanishes <= start).then_some(number))
+                .find_map(|(number, entry)| (entry.vanishes_at <= start).then_some(number))
         };
         // If no remembered write has vanished but a forgotten write may have, assume that all forgotten writes have.
         // The empty answer then does not count as missing them.

@@ -33,7 +33,7 @@ pub struct QuorumGrid {
     /// The settings and message delays of the WARS model. Its R and W are not used.
     wars: Wars,
     /// The number of replicas that answer.
-    up: u16,
+    up_count: u16,
     seed: u64,
     times_ms: Vec<f64>,
     trial_runner: Trials,
@@ -83,8 +83,8 @@ impl QuorumGrid {
     pub fn new(wars: Wars, down: u16, times_ms: &[f64], seed: u64) -> Result<Self, TimesError> {
         let n = wars.n();
         check_times(times_ms)?;
-        let up = n.saturating_sub(down);
-        let histograms = || (0..up).map(|_| CoarseHistogram::new()).collect();
+        let up_count = n.saturating_sub(down);
+        let histograms = || (0..up_count).map(|_| CoarseHistogram::new()).collect();
         let new_pair = |r, w| {
             let thresholds = CoarseHistogram::new();
             let fresh_counts = vec![0; times_ms.len()];
@@ -93,26 +93,28 @@ impl QuorumGrid {
         Ok(Self {
             trial_runner: Trials::new(&wars, seed),
             wars,
-            up,
+            up_count,
             seed,
             times_ms: times_ms.to_vec(),
             completed_trials: TrialSet::default(),
             reads: histograms(),
             writes: histograms(),
-            pairs: (1..up).flat_map(|r| (1..=up - r).map(move |w| new_pair(r, w))).collect(),
+            pairs: (1..up_count)
+                .flat_map(|r| (1..=up_count - r).map(move |w| new_pair(r, w)))
+                .collect(),
         })
     }
 
     /// Runs the trials in a range of ordinals, skipping any that have already run. Does nothing if all replicas are
     /// down.
     pub fn run(&mut self, ordinals: Range<u32>) {
-        if self.up == 0 {
+        if self.up_count == 0 {
             return;
         }
         for range in self.completed_trials.missing(&ordinals) {
             // `outcomes.reads[r - 1]` has the read latencies and the `gap_ms` values for R = r, and
             // `outcomes.writes[w - 1]` has the write latencies for W = w.
-            self.trial_runner.run_ranked(range.clone(), usize::from(self.up), |outcomes| {
+            self.trial_runner.run_ranked(range.clone(), usize::from(self.up_count), |outcomes| {
                 let count = outcomes.count;
                 for (histogram, [read_ms, _]) in self.reads.iter_mut().zip(outcomes.reads) {
                     histogram.record(&read_ms[..count]);
@@ -136,7 +138,7 @@ impl QuorumGrid {
     ///
     /// Returns an error if the grids differ in any of these, or if they share a trial. `self` is then unchanged.
     pub fn merge(&mut self, other: &Self) -> Result<(), MergeError> {
-        let is_same = (self.seed, self.up) == (other.seed, other.up)
+        let is_same = (self.seed, self.up_count) == (other.seed, other.up_count)
             && self.wars == other.wars
             && self.times_ms == other.times_ms;
         if !is_same {
@@ -209,7 +211,7 @@ impl QuorumGrid {
     /// Returns the number of trials, or `None` if no trial has run or `quorum_size` is not between 1 and `up_count`.
     fn trial_count_if_reachable(&self, quorum_size: u16) -> Option<f64> {
         let trials = self.trials();
-        (trials > 0 && (1..=self.up).contains(&quorum_size)).then_some(f64::from(trials))
+        (trials > 0 && (1..=self.up_count).contains(&quorum_size)).then_some(f64::from(trials))
     }
 
     /// Returns the results for this R and W, or `None` if their quorums always overlap, so that no read is stale.

@@ -161,7 +161,7 @@ impl Trials {
     pub(super) fn run_ranked(
         &self,
         ordinals: Range<u32>,
-        up: usize,
+        up_count: usize,
         mut visit: impl FnMut(RankedOutcomes<'_>),
     ) {
         let mut acks = vec![[[0.0; BLOCK_LEN]; 1]; self.n];
@@ -171,27 +171,27 @@ impl Trials {
             self.draw_legs(start, sites.as_deref(), &mut acks, &mut answers);
             let mut read_coordinators =
                 sites.as_deref().map(read_coordinator_indices).unwrap_or_default();
-            if up < self.n && self.topology.distinguishes_replicas() {
+            if up_count < self.n && self.topology.distinguishes_replicas() {
                 self.take_replicas_down(
                     start,
-                    up,
+                    up_count,
                     sites.as_deref(),
                     &mut read_coordinators,
                     &mut acks,
                     &mut answers,
                 );
             }
-            let writes = &mut acks[..up];
-            let reads = &mut answers[..up];
-            sort_smallest(writes, up);
+            let writes = &mut acks[..up_count];
+            let reads = &mut answers[..up_count];
+            sort_smallest(writes, up_count);
             match self.reads_to {
-                ReadsTo::All => _ = sort_smallest(reads, up),
+                ReadsTo::All => _ = sort_smallest(reads, up_count),
                 ReadsTo::Quorum => move_coordinator_first(reads, &read_coordinators),
             }
             // A read takes as long as its slowest answer, and is fresh if any of its answers is fresh. So compute the
             // running maximum of the latencies and the running minimum of the gaps. `reads[r - 1]` then has the result
             // for R = r.
-            for rank in 1..up {
+            for rank in 1..up_count {
                 let [longest_ms, least_ms] = reads[rank - 1];
                 let [read_ms, gap_ms] = &mut reads[rank];
                 read_ms
@@ -211,7 +211,7 @@ impl Trials {
     fn take_replicas_down(
         &self,
         start: u32,
-        up: usize,
+        up_count: usize,
         sites: Option<&[[CoordinatorSite; 2]]>,
         read_coordinators: &mut [Option<usize>],
         acks: &mut [[Column; 1]],
@@ -224,7 +224,7 @@ impl Trials {
             // Bit i is set if replica i coordinates the write or the read.
             let mut coordinator_mask: u64 =
                 coordinator_indices.into_iter().flatten().fold(0, |all, own| all | 1 << own);
-            for last in (up..self.n).rev() {
+            for last in (up_count..self.n).rev() {
                 let others = (0..=last).filter(|replica| coordinator_mask >> replica & 1 == 0);
                 let count = others.clone().count() as u64;
                 let chosen = match count {

@@ -109,7 +109,7 @@ impl TargetMeter {
 
     /// Adds a finding to `counts`, if the finding is relevant to this target's indicator.
     pub(super) fn count(&self, finding: &Finding, counts: &mut TargetCounts) {
-        let us = match (self.indicator, finding) {
+        let duration_us = match (self.indicator, finding) {
             (Indicator::StalenessAge { .. }, Finding::Read(read)) => read.age_us,
             (Indicator::Convergence { .. }, Finding::Converged { took_us }) => *took_us,
             (Indicator::StaleReadRate, Finding::Read(read)) => {
@@ -125,11 +125,11 @@ impl TargetMeter {
         };
         counts.events += 1;
         let limits = counts.over_limit.iter_mut().zip(self.limits_us);
-        limits.for_each(|(over, limit_us)| *over += u64::from(us > limit_us));
+        limits.for_each(|(over, limit_us)| *over += u64::from(duration_us > limit_us));
     }
 
     /// Whether the indicator also counts writes that have not converged yet.
-    pub(super) const fn counts_pending(&self) -> bool {
+    pub(super) const fn includes_pending_writes(&self) -> bool {
         matches!(self.indicator, Indicator::Convergence { .. })
     }
 
@@ -169,8 +169,11 @@ impl<'a> Span<'a> {
         [ages, convergence]: [&'a Bins; 2],
         pending: PendingWrites<'a>,
     ) -> Self {
-        let (bins, pending) =
-            if meter.counts_pending() { (convergence, Some(pending)) } else { (ages, None) };
+        let (bins, pending) = if meter.includes_pending_writes() {
+            (convergence, Some(pending))
+        } else {
+            (ages, None)
+        };
         if let Some(pending) = pending {
             let over_limit = meter.limits_us.map(|limit_us| pending.count_older_than(limit_us));
             counts.add(&TargetCounts { events: pending.total, over_limit });
@@ -187,7 +190,7 @@ impl<'a> Span<'a> {
 
     /// Whether the indicator exceeds the limit of a rule: 0 for the warning rule, or 1 for the paging rule. Returns
     /// `false` if the span has no events.
-    pub(super) fn is_above(&self, rule_index: usize) -> bool {
+    pub(super) fn exceeds_rule_limit(&self, rule_index: usize) -> bool {
         self.exceeds(1 + rule_index)
     }
 

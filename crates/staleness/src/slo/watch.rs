@@ -192,7 +192,7 @@ impl SloWatch {
                 let is_stuck = track.counts.over_limit == [pending_count; 1 + RULE_COUNT]
                     && track.consecutive_parts_above.iter().all(|parts| *parts > part_count);
                 *counts == TargetCounts::default()
-                    && (is_quiet || (track.meter.counts_pending() && is_stuck))
+                    && (is_quiet || (track.meter.includes_pending_writes() && is_stuck))
             })
     }
 
@@ -259,7 +259,10 @@ impl TargetTrack {
         window_span: Span<'_>,
         alerts: &mut Alerts,
     ) {
-        self.record_part([latest_span.is_above(0), latest_span.is_above(1)], timing.count);
+        self.record_part(
+            [latest_span.exceeds_rule_limit(0), latest_span.exceeds_rule_limit(1)],
+            timing.count,
+        );
         self.value = window_span.value();
         self.counts = window_span.counts();
         // With very few events, a single bad event would raise an alert. So an `AtOnce` rule on the share of stale
@@ -271,7 +274,7 @@ impl TargetTrack {
         for (index, (rule, severity)) in rules.into_iter().enumerate() {
             // `are_enough` returns whether the given number of parts covers the duration that the rule requires.
             let is_broken = match rule.lasting {
-                Lasting::AtOnce => has_enough_events && window_span.is_above(index),
+                Lasting::AtOnce => has_enough_events && window_span.exceeds_rule_limit(index),
                 Lasting::Within { .. } => {
                     timing.are_enough(self.total_parts_above[index], rule.lasting)
                 }
@@ -291,7 +294,7 @@ impl TargetTrack {
                 limit: rule.above,
                 at_ms,
                 value: span.value(),
-                is_above: span.is_above(index),
+                is_above: span.exceeds_rule_limit(index),
             };
             if is_broken {
                 // `hold` begins the alert, or continues it if it is already active.

@@ -172,13 +172,13 @@ impl Node {
         match (&mut operation.core, answer) {
             (Core::Get(get), ReadAnswer::Versions(siblings)) => {
                 if from != replica.id {
-                    get.note_first(from);
+                    get.note_first_responder(from);
                 }
                 get.add_answer(from, siblings.clone(), order);
                 replica.emit(Event::Answered { request, from, siblings, have, needed, counts });
             }
             (Core::Get(get), ReadAnswer::Digest(digest)) => {
-                get.note_first(from);
+                get.note_first_responder(from);
                 get.add_digest(from, digest);
                 replica.emit(Event::DigestAnswered { request, from, have, needed, counts });
             }
@@ -305,7 +305,9 @@ impl Node {
             "a get must reply once, but {:?} replies again",
             operation.request
         );
-        let (request, Some(response)) = (operation.request, operation.reply()) else { return };
+        let (request, Some(response)) = (operation.request, operation.take_response()) else {
+            return;
+        };
         let tally = &operation.tally;
         // The speculative retry decided the read if the quorum would not be met without its answer.
         if let Some(replica) = operation.speculative

@@ -72,7 +72,7 @@ impl GetCore {
     }
 
     /// Records that a replica answered, unless another replica answered earlier.
-    pub(super) fn note_first(&mut self, from: NodeId) {
+    pub(super) fn note_first_responder(&mut self, from: NodeId) {
         self.first.get_or_insert(from);
     }
 

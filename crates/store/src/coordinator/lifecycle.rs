@@ -137,7 +137,7 @@ impl Node {
             }
             (QuorumState::Met, Core::Put(_)) => {
                 // `operation.take_response` returns `Some` only once, so later acknowledgements cause no second reply.
-                if let Some(response) = operation.reply() {
+                if let Some(response) = operation.take_response() {
                     self.replica.reply(operation, response);
                 }
             }

@@ -111,7 +111,7 @@ impl Coordination {
     }
 
     /// Returns the response of an operation that met its quorum, once.
-    fn reply(&mut self) -> Option<Response> {
+    fn take_response(&mut self) -> Option<Response> {
         let response = match &self.core {
             Core::Get(get) => get.response(),
             Core::Put(put) => put.response()?,

@@ -7,7 +7,7 @@ use ringside_lab::checker::{Call, Datum, History, RecordedHistory};
 use ringside_language::text;
 
 use super::error::{ExampleError, Suggestion};
-use super::line::{check_size, normalized, strip_bullets};
+use super::line::{check_size_and_characters, normalized, strip_bullets};
 
 /// The maximum number of operations in a history.
 const MAX_OPERATIONS: usize = 10_000;
@@ -65,7 +65,7 @@ impl TextbookHistory {
     /// Returns an error at the first word that cannot be parsed, or if the text exceeds a size limit.
     pub fn parse(text: &str) -> Result<Self, ExampleError> {
         let text = normalized(text);
-        check_size(&text)?;
+        check_size_and_characters(&text)?;
         let mut history = History::new();
         let mut line_numbers = Vec::new();
         let mut process_names: Vec<String> = Vec::new();

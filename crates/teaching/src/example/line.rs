@@ -89,7 +89,7 @@ pub fn normalized(text: &str) -> String {
 }
 
 /// Checks that the text is within the size limits and has no control characters.
-pub(super) fn check_size(text: &str) -> Result<(), ExampleError> {
+pub(super) fn check_size_and_characters(text: &str) -> Result<(), ExampleError> {
     let mut bytes = 0;
     for (line, number) in text.lines().zip(1..) {
         bytes += line.len() + 1;
@@ -119,7 +119,7 @@ pub(super) fn check_size(text: &str) -> Result<(), ExampleError> {
 
 /// Tokenizes each line, and drops the lines that have no tokens. `text` must be a result of [`normalized`].
 pub(super) fn tokenize_lines(text: &str) -> Result<Vec<Line>, ExampleError> {
-    check_size(text)?;
+    check_size_and_characters(text)?;
     let mut lines = Vec::new();
     for (line, number) in text.lines().zip(1..) {
         lines.push(Line::tokenize(number, line)?);

@@ -189,7 +189,7 @@ fn declare_types(
         // `Update::of` is called only for its check that the operation and the value suit the key's type.
         if let Err(error) = Update::of(data_type, operation, value) {
             let name = &line.text[key.start..key.end];
-            let sample = match data_type {
+            let example_line = match data_type {
                 Some(DataType::Counter) => format!("Ann adds 1 to {name}"),
                 Some(DataType::Set) => format!("Ann adds milk to {name}"),
                 None if operation != Operation::Remove && value.parse::<u32>().is_ok() => {
@@ -198,7 +198,11 @@ fn declare_types(
                 None => format!("{name} is a set"),
             };
             let word = if error == TypeError::Amount { &values[0] } else { key };
-            return Err(line.error(word, format!("{}.", capitalised(&error.reason())), sample));
+            return Err(line.error(
+                word,
+                format!("{}.", capitalised(&error.reason())),
+                example_line,
+            ));
         }
     }
     Ok(())

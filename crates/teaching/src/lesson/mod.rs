@@ -170,14 +170,14 @@ impl LessonRun {
         // texts for both, so drop those of the story.
         (story.rules, story.suggestion) = (Vec::new(), String::new());
         for question in &self.questions {
-            if let Some(step) = story.steps.get_mut(question.index()) {
+            if let Some(step) = story.steps.get_mut(question.step_index()) {
                 step.stop = true;
                 step.look.view = question.look.view.or(step.look.view);
                 step.look.nodes.extend(&question.look.nodes);
             }
             // If the question selects a key of the store, select that key both at the question's step and at the step
             // that shows the answer.
-            for index in [question.index()].into_iter().chain(question.shown_index()) {
+            for index in [question.step_index()].into_iter().chain(question.answer_step_index()) {
                 if let (Some(step), Some(key)) = (story.steps.get_mut(index), &question.look.key) {
                     step.look.key = Some(key.clone());
                 }

@@ -77,12 +77,12 @@ impl Question {
     }
 
     /// Returns the index of the step that shows the answer, if the question specifies that step.
-    pub fn shown_index(&self) -> Option<usize> {
+    pub fn answer_step_index(&self) -> Option<usize> {
         self.shown_by.map(|step| usize::from(step).saturating_sub(1))
     }
 
     /// Returns the index of the step after which the question is asked.
-    pub const fn index(&self) -> usize {
+    pub const fn step_index(&self) -> usize {
         (self.after as usize).saturating_sub(1)
     }
 
@@ -101,7 +101,7 @@ impl Question {
             let reason = text!("the run does not reach step {step}", step = self.after);
             ScenarioError::new("after", reason)
         };
-        let from = timed_story.steps.get(self.index()).ok_or_else(unreached_error)?.at;
+        let from = timed_story.steps.get(self.step_index()).ok_or_else(unreached_error)?.at;
         if let Some(step) =
             self.shown_by.filter(|step| usize::from(*step) > timed_story.steps.len())
         {
@@ -110,7 +110,7 @@ impl Question {
                 text!("the run does not reach step {step}"),
             ));
         }
-        let next = timed_story.steps.get(self.index() + 1).map(|step| step.at);
+        let next = timed_story.steps.get(self.step_index() + 1).map(|step| step.at);
         let end = Instant::ZERO + scenario.duration;
         let until = self.within.map(|within| from + within).or(next).unwrap_or(end);
         let conditions = self.choices.iter().map(|choice| choice.when.clone());

@@ -10,11 +10,14 @@ use ringside_lab::scenario::{deserialize, read_json};
 #[serde(deny_unknown_fields)]
 pub struct Simplified {
     /// The subject in a few words.
-    pub about: String,
+    #[serde(rename = "about")]
+    pub subject: String,
     /// How Ringside behaves.
-    pub here: String,
+    #[serde(rename = "here")]
+    pub in_ringside: String,
     /// How a production store behaves, or what it has to cope with.
-    pub there: String,
+    #[serde(rename = "there")]
+    pub in_production: String,
 }
 
 /// Lists the differences.

@@ -275,10 +275,10 @@ impl Leaf {
         {
             self.decided_at = Some(entry.at);
         }
-        if let (Condition::Returns(filter), EntryKind::Returned { outcome, .. }) =
+        if let (Condition::Returns(expected_read), EntryKind::Returned { outcome, .. }) =
             (&self.condition, &entry.kind)
             && let (Some(request), Some(request_info)) = (request, request_info)
-            && request_info.is_get_of(request, filter.key.as_deref(), filter.through)
+            && request_info.is_get_of(request, expected_read.key.as_deref(), expected_read.through)
             && let Outcome::Answered(Response::Found { siblings, .. }) = outcome
         {
             let values = siblings.iter().filter_map(|version| version.value.as_ref());

@@ -113,7 +113,7 @@ impl GossipFrame {
 
     /// Whether the subject really answers other nodes, which means that it is neither crashed nor paused.
     pub(crate) fn is_subject_responsive(&self) -> bool {
-        self.peer_views.truths[self.subject.index()].answers()
+        self.peer_views.truths[self.subject.index()].is_responsive()
     }
 
     /// Returns the true state of the subject as one word.
@@ -174,7 +174,7 @@ impl Gossip {
                 is_cut_off || (sides.is_empty() && opinions.any(|opinion| opinion != Opinion::Up));
             let is_middle = *node == members[members.len() / 2];
             (
-                !peer_views.truths[node.index()].answers(),
+                !peer_views.truths[node.index()].is_responsive(),
                 is_doubted,
                 Some(*node) == self.shown_subject,
                 is_middle,
@@ -253,7 +253,7 @@ impl Feature for Gossip {
             recent_gossip: recent_gossip(lab),
             phi_trace: lab.phi_trace(),
         };
-        snapshot.view_sentence = Some(caption(&frame));
+        snapshot.view_caption = Some(caption(&frame));
         session.add_offers(snapshot, Vec::from_iter(offer(&frame, session.lab())));
         snapshot.view_frame = ViewFrame::Gossip(Rc::new(frame));
     }

@@ -73,7 +73,7 @@ pub struct HashRingFrame {
 impl HashRingFrame {
     /// Converts a fraction of a full turn to a position in the scenario's units. Returns `None` unless the scenario
     /// places the tokens explicitly.
-    pub(crate) fn position(&self, turn: f64) -> Option<u32> {
+    pub(crate) fn to_scenario_units(&self, turn: f64) -> Option<u32> {
         // Add 1e-6 before truncating, so that a rounding error such as 24.9999999 still gives 25.
         self.position_count
             .map(|position_count| (turn.rem_euclid(1.0) * f64::from(position_count) + 1e-6) as u32)
@@ -164,7 +164,7 @@ impl Feature for HashRing {
                 _ => None,
             },
         };
-        snapshot.view_sentence =
+        snapshot.view_caption =
             frame.handover.as_deref().map(handover_caption).or_else(|| key.map(walk_caption));
         snapshot.view_frame = ViewFrame::HashRing(Rc::new(frame));
     }

@@ -130,7 +130,7 @@ impl Feature for Messages {
         // Use this view's caption only if the ring's caption does not describe an operation. Such a description
         // explains more.
         if snapshot.ring.answer.is_none() {
-            snapshot.view_sentence = Some(caption(operation.as_ref()));
+            snapshot.view_caption = Some(caption(operation.as_ref()));
         }
         if operation.is_none() && key.is_some() {
             session.add_offers(snapshot, vec![Offer::Write, Offer::Read]);

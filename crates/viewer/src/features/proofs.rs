@@ -14,7 +14,7 @@ use crate::workers::{WorkerKind, decode, encode};
 use crate::{Effect, Feature, Message, Session, Snapshot};
 
 /// The questions that each row of Compare answers.
-pub const COMPARED: [Question; 2] = [Question::StaleRead, Question::BackwardRead];
+pub const COMPARED_QUESTIONS: [Question; 2] = [Question::StaleRead, Question::BackwardRead];
 
 /// The most questions that are remembered.
 const REMEMBERED: usize = 100;
@@ -117,8 +117,8 @@ fn shown_questions(session: &Session, in_force: Quorum) -> Vec<(Quorum, Question
         }
     }
     if session.layout.view == ViewKind::Compare && !session.layout.is_advisor_open {
-        for row in compare::rows(in_force) {
-            for question in COMPARED {
+        for row in compare::quorums_to_compare(in_force) {
+            for question in COMPARED_QUESTIONS {
                 add((row, question));
             }
         }

@@ -105,7 +105,8 @@ impl Feature for SecondWindow {
         };
         match message {
             WindowMessage::Open => {
-                let url = format!("{}{}", session.environment.page, Embedding::Screen.written());
+                let url =
+                    format!("{}{}", session.environment.page, Embedding::Screen.url_parameters());
                 session.emit(Effect::OpenSecondWindow(url));
                 self.sent = Some(Sent::default());
             }
@@ -138,7 +139,7 @@ impl Feature for SecondWindow {
         let view = (session.view_params(), slide(session, snapshot));
         if sent.view.as_ref() != Some(&view) {
             post_to_window(session, "view", vec![view.0.append_to("")]);
-            post_to_window(session, "slide", view.1.written());
+            post_to_window(session, "slide", view.1.to_texts());
             sent.view = Some(view);
         }
     }
@@ -155,7 +156,7 @@ fn slide(session: &Session, snapshot: &Snapshot) -> Slide {
     if let Some(slide) = &session.slide {
         return slide.clone();
     }
-    let sentence = snapshot.override_sentence.as_ref().unwrap_or(&snapshot.ring.caption);
+    let sentence = snapshot.override_caption.as_ref().unwrap_or(&snapshot.ring.caption);
     Slide::new(match session.story.as_ref().and_then(|story| story.step()) {
         Some(step) => step.step.caption.clone(),
         None => format!("{} {}", sentence.headline, sentence.detail),
@@ -168,7 +169,7 @@ fn go_to(session: &mut Session, position: Position) {
         session.seek(Goal::Moment(position.at), Arrival::Silent);
     }
     // Finish the seek, and pause.
-    session.stand_still();
+    session.pause_for_user();
     let timeline = &mut session.run.timeline;
     timeline.advance_to(position.at);
     // Several events can happen at the same instant, and `advance_to` runs all of them. If the first window stopped

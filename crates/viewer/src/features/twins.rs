@@ -273,21 +273,21 @@ impl Twins {
         let entry_limit = session.lab().entries_written() + MAX_SEARCHED_ENTRIES;
         // Both runs advance in short steps, so that neither gets far ahead of the other.
         let mut moment = session.lab().now();
-        while pair.first_answer().is_none()
+        while pair.first_answer_difference().is_none()
             && moment < until
             && pair.sides()[0].entries_written() < entry_limit
         {
             moment = moment + Duration::from_ms(50);
             pair.advance_to(moment);
         }
-        match pair.first_answer().or(companion.first_answer_difference()) {
+        match pair.first_answer_difference().or(companion.first_answer_difference()) {
             Some(difference) => {
                 session.post(TimeMessage::ToOperation(
                     difference.both_answered_at,
                     difference.request,
                 ));
             }
-            None => session.notify_of_moment(text!(
+            None => session.notify_no_effect(text!(
                 "No answer differs up to {moment}.",
                 moment = format::moment(moment)
             )),
@@ -366,7 +366,7 @@ impl Feature for Twins {
             self.frame_built_ms = Some(now_ms);
         }
         snapshot.view_frame = ViewFrame::Twins(self.frame.clone());
-        snapshot.view_sentence = Some(caption(&self.frame));
+        snapshot.view_caption = Some(caption(&self.frame));
         if !session.lab().workload().on {
             session.add_offers(snapshot, vec![Offer::StartTraffic]);
         }

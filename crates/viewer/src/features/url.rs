@@ -47,7 +47,7 @@ impl Feature for UrlWriter {
 impl Session {
     /// Writes the URL now. If that is not possible yet, the URL stays outdated and the timer tries again.
     pub(crate) fn save_url(&mut self) {
-        if !self.can_save() || !self.count_url_write() {
+        if !self.can_save() || !self.try_reserve_url_write() {
             return;
         }
         match self.fragment() {
@@ -94,7 +94,7 @@ impl Session {
     }
 
     /// Counts a URL that is about to be written. Returns `false` if the browser would refuse it.
-    pub(crate) fn count_url_write(&mut self) -> bool {
+    pub(crate) fn try_reserve_url_write(&mut self) -> bool {
         let now_ms = self.now_ms();
         let written_ms = &mut self.url_state.write_times_ms;
         written_ms.retain(|at_ms| now_ms - at_ms < WINDOW_MS);

@@ -75,7 +75,7 @@ pub(super) fn draw(frame: &GossipFrame, snapshot: &Snapshot, lab: &Lab, size: Si
 /// Draws a node: in ink if it suspects the subject, and dashed if it does not answer.
 fn draw_node(scene: &mut Scene, frame: &GossipFrame, node: NodeId, at: Point, radius: f64) {
     let suspects = frame.opinion(node) == Some(Opinion::Down);
-    let answers = frame.peer_views.truths[node.index()].answers();
+    let answers = frame.peer_views.truths[node.index()].is_responsive();
     let paint = match (answers, suspects) {
         (false, _) => Paint::Absent,
         (true, true) => Paint::Ink,

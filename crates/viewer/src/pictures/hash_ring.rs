@@ -75,7 +75,7 @@ pub(super) fn draw(frame: &HashRingFrame, snapshot: &Snapshot, size: Size) -> Sc
     }
     // If the scenario places the tokens explicitly, label each token with its position.
     for (_, turn) in &frame.single_tokens {
-        if let Some(position) = frame.position(*turn) {
+        if let Some(position) = frame.to_scenario_units(*turn) {
             band.try_label(&mut scene, *turn, Text::note(centre, position.to_string()));
         }
     }
@@ -282,7 +282,7 @@ fn draw_walk(scene: &mut Scene, frame: &HashRingFrame, key: &KeyFrame, band: Ran
     const OUTWARDS: f64 = BAND_WIDTH / 2.0 + 10.0;
     let replicas: Vec<NodeId> = key.replicas.iter().map(|replica| replica.node).collect();
     let mut name = TextStyle::Word.fit(&key.key, 130.0);
-    if let Some(position) = frame.position(key.position) {
+    if let Some(position) = frame.to_scenario_units(key.position) {
         name = format!("{name}: {position}");
     }
     scene.describe(&text!(
@@ -348,8 +348,9 @@ fn draw_handover(scene: &mut Scene, frame: &HashRingFrame, handover: &Handover, 
         scene.text(Text::new(TextStyle::Huge, at, figure));
         scene.text(Text::note(at.moved(0.0, 30.0), label));
     }
-    if let Some(join) = frame.join.filter(|join| join.taken > 0) {
-        let label = text!("{arrived} of {taken} keys", arrived = join.arrived, taken = join.taken);
+    if let Some(join) = frame.join.filter(|join| join.keys_to_fetch > 0) {
+        let label =
+            text!("{arrived} of {taken} keys", arrived = join.arrived, taken = join.keys_to_fetch);
         scene.describe(&format!("{}: {label}.", join.node));
         scene.try_text(Text::word(band.centre, label));
     }

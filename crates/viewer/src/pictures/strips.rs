@@ -32,7 +32,7 @@ pub struct Strip {
     /// The end of each second in milliseconds, with its value or `None` if nothing was measured in it.
     pub values: Vec<(f64, Option<f64>)>,
     /// The present value, or `None` if nothing was measured.
-    pub present: Option<String>,
+    pub current_value: Option<String>,
     /// Whether any value above zero is bad, and so drawn in red.
     pub is_harm: bool,
     /// Whether the present value is bad.
@@ -105,7 +105,7 @@ impl Strip {
             _ => axis.format_value(value),
         };
         Self {
-            present: last.map(write),
+            current_value: last.map(write),
             is_alarming: is_harm && last > Some(0.0),
             axis,
             values,

@@ -80,10 +80,10 @@ fn draw_ring(scene: &mut Scene, side: &Side, marks: &ValueMarks, centre: Point, 
     }
     ring.draw_track(scene, side.is_partitioned);
     let answer = side.ring.answer.as_ref();
-    let seat = answer
+    let seat_index = answer
         .and_then(|answer| answer.coordinator)
         .map_or(0, |node| ring.arrangement.seat_of(node));
-    let seat = ring.arrangement.seats[seat];
+    let seat = ring.arrangement.seats[seat_index];
     let client = ring.to_scene(seat.centre);
     // Draw a line from the client to each replica whose answer counted towards the read's quorum.
     for holder in holder_frames.iter().filter(|holder| holder.is_read && answer.is_some()) {

@@ -118,7 +118,7 @@ impl Session {
         if self.example.is_some() {
             return;
         }
-        let elapsed_ms = self.pacing.automatic.frame(now_ms);
+        let elapsed_ms = self.pacing.automatic.begin_frame(now_ms);
         let elapsed_ms = if is_feature_busy { 0.0 } else { elapsed_ms };
         let paced_ms = elapsed_ms * self.speed.tempo.factor();
         self.pacing.is_fast_forwarding = false;
@@ -134,7 +134,9 @@ impl Session {
                 self.run_until(start + Duration::from_us(due_us), deadline);
             }
             // Report how much virtual time was actually run, so that the app can say when it falls behind the speed.
-            self.pacing.fixed.ran(self.run.timeline.now().since(start).as_us(), speed.ratio());
+            self.pacing
+                .fixed
+                .record_progress(self.run.timeline.now().since(start).as_us(), speed.ratio());
             self.follow_latest(now_ms);
         } else if self.layout.view == ViewKind::Merkle {
             self.watch_exchanges(paced_ms, deadline);
@@ -165,7 +167,8 @@ impl Session {
         remaining_ms: &mut f64,
         deadline: &Deadline,
     ) -> bool {
-        let until = self.pacing.automatic.take(self.run.timeline.now(), stretch, remaining_ms);
+        let until =
+            self.pacing.automatic.spend_real_time(self.run.timeline.now(), stretch, remaining_ms);
         self.run_until(until, deadline)
             && *remaining_ms > 0.0
             && !self.is_challenge_over()
@@ -211,7 +214,7 @@ impl Session {
             self.pacing.is_fast_forwarding = stretch.is_too_fast_for_messages();
             let before_ms = remaining_ms;
             has_time = self.run_stretch(stretch, &mut remaining_ms, deadline);
-            self.pacing.key_watcher.pass(before_ms - remaining_ms);
+            self.pacing.key_watcher.add_elapsed(before_ms - remaining_ms);
         }
     }
 
@@ -223,7 +226,7 @@ impl Session {
             let stretch = self.pacing.exchange_watcher.stretch(self.run.timeline.lab());
             let before_ms = remaining_ms;
             has_time = self.run_stretch(stretch, &mut remaining_ms, deadline);
-            self.pacing.exchange_watcher.pass(before_ms - remaining_ms);
+            self.pacing.exchange_watcher.add_elapsed(before_ms - remaining_ms);
         }
     }
 
@@ -251,7 +254,7 @@ impl Session {
         }
         let mut has_time = true;
         while has_time {
-            let selection = if self.follows() {
+            let selection = if self.selection_follows_run() {
                 Selection::Following
             } else {
                 // The user has fixed the selection. Slow down only for the shown request, or else for a repair of the
@@ -283,7 +286,7 @@ impl Session {
         };
         let is_done = deadline.repeat(&mut || search.advance(1));
         if is_done {
-            follower.follow(*search);
+            follower.accept_preview(*search);
         } else {
             *preview = Some(search);
         }
@@ -296,10 +299,10 @@ impl Session {
         let now = self.run.timeline.now();
         // Ignore a selection that lies in the future because the user has rewound.
         let selected_at = self.pacing.selected_at.filter(|(at, _)| *at <= now);
-        let is_early = selected_at.is_some_and(|(_, at_ms)| now_ms - at_ms < MIN_SELECTED_MS);
+        let is_too_soon = selected_at.is_some_and(|(_, at_ms)| now_ms - at_ms < MIN_SELECTED_MS);
         let is_under_way =
             self.shown_operation().is_some_and(|request| self.lab().is_under_way(request));
-        if !self.follows() || is_early || is_under_way {
+        if !self.selection_follows_run() || is_too_soon || is_under_way {
             return;
         }
         let since = selected_at.map_or(Instant::ZERO, |(at, _)| at);
@@ -331,14 +334,14 @@ impl Session {
         }
         // The checklist lists things for the user to try. Tasks that were done in the replay do not count, because the
         // link's author did them.
-        self.checklist.open_run(self.run.timeline.lab().tasks_done());
+        self.checklist.exclude_tasks(self.run.timeline.lab().tasks_done());
     }
 
     /// Begins a measurement at the furthest moment of the run. If no workload with reads is running, this starts one,
     /// except during a challenge.
     pub(crate) fn start_measurement(&mut self) {
         // Pause, and suspend any story.
-        self.stand_still();
+        self.pause_for_user();
         self.run.timeline.seek(self.run.timeline.furthest());
         self.run.undo.push(self.undo_point());
         self.run.opening = None;
@@ -359,7 +362,7 @@ impl Session {
         }
         let target_reads = self.lab().reads_ended() + MEASURED_READS;
         self.set_playback(Playback::Measuring(Box::new(Measurement {
-            reads: target_reads,
+            target_reads,
             previous_workload,
         })));
     }
@@ -372,7 +375,7 @@ impl Session {
             self.run_until(end, deadline);
             return;
         }
-        let target_reads = measurement.reads;
+        let target_reads = measurement.target_reads;
         let timeline = &mut self.run.timeline;
         let is_over = deadline.repeat(&mut || {
             let remaining_reads = target_reads.saturating_sub(timeline.lab().reads_ended());

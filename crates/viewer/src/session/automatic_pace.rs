@@ -39,7 +39,7 @@ impl AutomaticPace {
     }
 
     /// Returns the real time since the last frame, in milliseconds.
-    pub(crate) fn frame(&mut self, now_ms: f64) -> f64 {
+    pub(crate) fn begin_frame(&mut self, now_ms: f64) -> f64 {
         let last_ms = self.frame_ms.replace(now_ms).unwrap_or(now_ms);
         let elapsed_ms = (now_ms - last_ms).clamp(0.0, LONGEST_FRAME_MS);
         self.skipped.take_if(|(_, since_ms)| {
@@ -58,7 +58,12 @@ impl AutomaticPace {
     }
 
     /// Returns the moment that the run reaches along a stretch, and subtracts the real time for it from `left_ms`.
-    pub(crate) fn take(&mut self, now: Instant, stretch: Stretch, left_ms: &mut f64) -> Instant {
+    pub(crate) fn spend_real_time(
+        &mut self,
+        now: Instant,
+        stretch: Stretch,
+        left_ms: &mut f64,
+    ) -> Instant {
         if stretch.skips {
             self.skipping_from.get_or_insert(now);
         } else if let Some(from) = self.skipping_from.take()

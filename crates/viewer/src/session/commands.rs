@@ -119,9 +119,9 @@ impl Session {
             self.go_to_challenge_start();
         }
         let undo_point = self.undo_point();
-        self.drop_notice_of_action();
+        self.dismiss_action_notice();
         self.prepare_for_command(&mut command);
-        let overlap = self.overlap_with_own_write(&command);
+        let overlap = self.overlapping_write_warning(&command);
         // Only a put makes the form propose a new value. After an add to a set, the value stays in the form, so that
         // the user can remove it again.
         let put = command.request().filter(|request| request.operation == Operation::Put);
@@ -225,7 +225,7 @@ impl Session {
         let stays_paused = (is_setting && self.challenge.is_some())
             || (self.is_lesson_shown() && command.request().is_none());
         // The opening pauses at the answer of its first read. Any command resumes it from there.
-        self.is_at_first_answer()
+        self.is_opening_at_first_answer()
             || (self.speed.is_automatic && !stays_paused && !is_about_one_message(command))
     }
 
@@ -270,7 +270,7 @@ impl Session {
 
     /// Detects a command that writes a key while the same client's previous write of that key is still in progress. It
     /// returns the `Cause` of the warning, which keeps the warning visible until the writes have ended.
-    fn overlap_with_own_write(&self, command: &Command) -> Option<Cause> {
+    fn overlapping_write_warning(&self, command: &Command) -> Option<Cause> {
         let UserRequest { key, client, .. } =
             // Updates of a counter or a set are merged, so they may overlap.
             write_of(command).filter(|write| !write.operation.is_update())?;

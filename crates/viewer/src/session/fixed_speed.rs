@@ -42,7 +42,7 @@ impl FixedSpeed {
     }
 
     /// Records how many of the due microseconds were run. The rest is dropped, not owed.
-    pub(crate) fn ran(&mut self, ran_us: u64, ratio: f64) {
+    pub(crate) fn record_progress(&mut self, ran_us: u64, ratio: f64) {
         self.ran_us += ran_us as f64;
         if self.real_ms >= WINDOW_MS {
             let behind = self.ran_us < self.wanted_us * TOLERANCE;
@@ -84,7 +84,7 @@ mod tests {
         let mut run = |share: f64| {
             for frame in 0..400 {
                 let due = speed.due_us(f64::from(frame) * 10.0, 100.0);
-                speed.ran((due as f64 * share) as u64, 100.0);
+                speed.record_progress((due as f64 * share) as u64, 100.0);
             }
             speed.pace()
         };

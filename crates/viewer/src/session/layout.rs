@@ -32,7 +32,7 @@ impl Session {
             }
             LayoutMessage::SetKeySettings(keys) => {
                 self.layout.key_settings = keys;
-                self.store(StorageKey::KeySettings, keys.written());
+                self.store(StorageKey::KeySettings, keys.encode());
             }
             LayoutMessage::SetTimescale(timescale) => self.layout.timescale = timescale,
             LayoutMessage::SetReadOut(read_out_ms) => self.layout.read_out_ms = read_out_ms,
@@ -97,7 +97,7 @@ impl Session {
 
     fn toggle_disclosure(&mut self, disclosure: Disclosure) {
         self.layout.disclosures = self.layout.disclosures.toggled(disclosure);
-        self.store(StorageKey::Disclosures, &self.layout.disclosures.written());
+        self.store(StorageKey::Disclosures, &self.layout.disclosures.encode());
     }
 
     /// Closes the explanation of an operation's outcome, and clears the nodes that the explanation highlighted.

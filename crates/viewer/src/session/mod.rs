@@ -171,7 +171,7 @@ impl Session {
         } else {
             // The tag lets the app recognise this run after the browser's Back or a reload.
             session.tag_history_entry();
-                session.report_start();
+            session.report_startup_problems();
         }
         if session.embedding() == Some(Embedding::Screen) {
             session.post(WindowMessage::Follow);

@@ -53,7 +53,7 @@ impl Session {
     }
 
     /// Tells the user why an action has no effect at this moment of the run.
-    pub(crate) fn notify_of_moment(&mut self, text: impl Into<String>) {
+    pub(crate) fn notify_no_effect(&mut self, text: impl Into<String>) {
         // While time runs, the position changes before anybody could read the notice.
         let cause =
             if self.is_playing() { Cause::Refusal } else { Cause::Position(self.run.position()) };
@@ -79,7 +79,7 @@ impl Session {
     }
 
     /// Removes a notice about the last action, or one whose Undo would now take back another action.
-    pub(crate) fn drop_notice_of_action(&mut self) {
+    pub(crate) fn dismiss_action_notice(&mut self) {
         self.notice.take_if(|(notice, cause)| *cause == Cause::Action || notice.can_undo);
     }
 
@@ -123,7 +123,7 @@ impl Session {
     }
 
     /// Tells the user what could not be used at the start: a parameter of the URL, or a language.
-    pub(crate) fn report_start(&mut self) {
+    pub(crate) fn report_startup_problems(&mut self) {
         let environment = &self.environment;
         let fragment = environment.fragment.as_deref();
         let has_misplaced_parameters = fragment.is_none()

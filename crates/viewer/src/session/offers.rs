@@ -55,7 +55,7 @@ impl Session {
         match ring.topic {
             // The app automatically selects the operations of a workload or of scheduled commands. The selected key
             // would change before the user could click, so offer nothing.
-            _ if self.follows() && self.lab().has_own_activity() => Vec::new(),
+            _ if self.selection_follows_run() && self.lab().has_own_activity() => Vec::new(),
             Topic::Repair(repair) if repair.kind.is_anti_entropy() => vec![Offer::CompareTrees],
             _ if self.is_at_rest(frame) => self.offers_at_rest(frame, ring),
             _ => Vec::new(),

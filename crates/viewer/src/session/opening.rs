@@ -37,7 +37,7 @@ impl Session {
         self.run.opening.map(|opening| opening.stage())
     }
 
-    pub(super) fn is_at_first_answer(&self) -> bool {
+    pub(super) fn is_opening_at_first_answer(&self) -> bool {
         self.opening_stage() == Some(OpeningStage::Answered)
     }
 

@@ -28,7 +28,7 @@ pub(crate) enum Playback {
 /// A run at full speed, for a number of reads or to the end of a challenge.
 pub(crate) struct Measurement {
     /// The number of ended reads at which the measurement is over.
-    pub(super) reads: u64,
+    pub(super) target_reads: u64,
     /// The workload to return to, if the measurement has changed it.
     pub(super) previous_workload: Option<Workload>,
 }
@@ -113,7 +113,7 @@ impl Session {
     }
 
     /// Stops time for a step of the user's own. A seek is completed, a replay ends where it is, and a story waits.
-    pub(crate) fn stand_still(&mut self) {
+    pub(crate) fn pause_for_user(&mut self) {
         self.complete_seek();
         self.suspend_story();
         self.set_playback(Playback::Paused);

@@ -131,7 +131,7 @@ impl Session {
         self.twin.take_if(|twin| !twin.exists_in_every_run());
         // The user has a checklist of things to try. Do not credit the user with tasks that the new run already
         // contains.
-        self.checklist.open_run(self.run.timeline.lab().tasks_done());
+        self.checklist.exclude_tasks(self.run.timeline.lab().tasks_done());
         self.last_shown.forget_run(self.run.timeline.lab());
 
         if previous.origin != self.run.origin {

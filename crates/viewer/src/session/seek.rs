@@ -176,7 +176,7 @@ impl Session {
         self.record_change(Change::Seek);
         self.arrive(arrival, request);
         if let Some(landmark) = missed_landmark {
-            self.notify_of_moment(describe_missed_landmark(landmark));
+            self.notify_no_effect(describe_missed_landmark(landmark));
         }
     }
 

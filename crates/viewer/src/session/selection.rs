@@ -22,7 +22,7 @@ impl Session {
             }
             SelectionMessage::SelectOperation(request) => {
                 if self.select_operation(request).is_none() {
-                    self.notify_of_moment(text!(
+                    self.notify_no_effect(text!(
                         "That operation is too old: its steps are no longer kept."
                     ));
                 }
@@ -87,7 +87,7 @@ impl Session {
         (!self.is_story_in_control()).then_some(self.selection.is_following)
     }
 
-    pub(super) fn follows(&self) -> bool {
+    pub(super) fn selection_follows_run(&self) -> bool {
         self.following() == Some(true)
     }
 
@@ -104,7 +104,7 @@ impl Session {
 
     /// Shows the operation that the run has come to, if the view follows the run.
     pub(super) fn follow(&mut self, request: RequestId, key: String) {
-        if self.follows() {
+        if self.selection_follows_run() {
             self.selection.operation = Some(request);
             self.selection.followed_key = Some(key);
             self.is_model_outdated = true;

@@ -47,7 +47,7 @@ impl Session {
             Shortcut::ShowView(other) => {
                 self.show_view(if other == view { ViewKind::Ring } else { other });
             }
-            Shortcut::Ask(verb) => self.send_request(verb, None),
+            Shortcut::SendRequest(verb) => self.send_request(verb, None),
             Shortcut::Partition => self.partition_selected_or_default(),
             Shortcut::Heal => self.heal_by_key(),
             Shortcut::Mechanisms => {
@@ -73,7 +73,9 @@ impl Session {
             Some(Guide::Lesson) => self.post(LessonMessage::Next),
             Some(Guide::Story) => self.post(StoryMessage::Next),
             Some(Guide::Example) => self.post(ExampleMessage::Next),
-            Some(Guide::Opening) if !self.is_at_first_answer() => self.skip_to_first_answer(),
+            Some(Guide::Opening) if !self.is_opening_at_first_answer() => {
+                self.skip_to_first_answer()
+            }
             Some(Guide::Opening | Guide::Tour(_)) | None => {
                 if !self.take_first_offer() {
                     self.step(self.time.stride, true);

@@ -77,7 +77,7 @@ impl Session {
         self.checklist.tick(lab.tasks_done());
         let refusal = lab.refusals().last().cloned();
         if self.checklist.count() != done_before {
-            self.store(StorageKey::Checklist, &self.checklist.written());
+            self.store(StorageKey::Checklist, &self.checklist.encode());
         }
         if let Some(refusal) = &refusal
             && self.last_shown.refusal.as_ref() != Some(refusal)
@@ -98,7 +98,7 @@ impl Session {
         self.record_shown(&frame, &ring);
         let position = self.timeline_position();
         let lab = self.lab();
-        let reader = match self.selection.shown_key() {
+        let client_reads = match self.selection.shown_key() {
             Some(key) if self.layout.panel == Some(SidePanel::Request) => {
                 Some(lab.client_reads(key, self.request_form().person.client()))
             }
@@ -119,7 +119,7 @@ impl Session {
             frame,
             opening,
             read_counts: lab.reads_in_force(),
-            reader,
+            client_reads,
             flights: self.listed_flights(),
             in_flight_count: lab.in_flight().count(),
             pace: self.pacing.fixed.pace(),
@@ -141,8 +141,8 @@ impl Session {
             proofs: Rc::default(),
             view_frame: ViewFrame::Nothing,
             diagram: None,
-            view_sentence: None,
-            override_sentence: None,
+            view_caption: None,
+            override_caption: None,
             example: None,
             lesson: None,
             find: None,
@@ -240,13 +240,13 @@ impl Session {
         TimelinePosition {
             alerts: alerts.collect(),
             // The number of columns that lie before the current moment.
-            behind: columns
+            past_column_count: columns
                 .partition_point(|column| column.entry < timeline.lab().entries_written()),
-            line: Rc::new(columns.to_vec()),
+            columns: Rc::new(columns.to_vec()),
             furthest,
             ticks: self.last_shown.ticks.clone(),
             runs: self.run.branches.names(),
-            shown: self.run.branches.shown(),
+            shown_run: self.run.branches.shown(),
         }
     }
 

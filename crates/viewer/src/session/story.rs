@@ -29,7 +29,7 @@ impl Session {
 
     /// Whether opening a built-in scenario also starts its story. It does if the user has chosen the automatic pace
     /// rather than a fixed speed.
-    pub(crate) fn tells_stories(&self) -> bool {
+    pub(crate) fn starts_stories_automatically(&self) -> bool {
         let speed_before_story = self.story.as_ref().and_then(|story| story.speed_before);
         speed_before_story.unwrap_or(self.speed).is_automatic
     }

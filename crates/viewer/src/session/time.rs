@@ -92,7 +92,7 @@ impl Session {
             (Stride::Operation, _) => Landmark::AnyEnd,
             (Stride::Message, Some(request)) => Landmark::Message(request),
             (Stride::Message, None) => {
-                return self.notify_of_moment(text!(
+                return self.notify_no_effect(text!(
                     "No operation is selected. Write or read, or select an operation in the event \
                      log."
                 ));
@@ -111,13 +111,13 @@ impl Session {
     }
 
     fn step_by_event(&mut self, forward: bool) {
-        self.stand_still();
+        self.pause_for_user();
         // Remove a notice about an earlier action that was refused or had no effect.
         self.drop_refusal();
         if forward && !self.run.timeline.step() {
-            self.notify_of_moment(text!("Nothing is left to happen: no message is in flight."));
+            self.notify_no_effect(text!("Nothing is left to happen: no message is in flight."));
         } else if !forward && !self.run.timeline.step_back() {
-            self.notify_of_moment(text!("This is the start of the run."));
+            self.notify_no_effect(text!("This is the start of the run."));
         }
     }
 
@@ -129,7 +129,7 @@ impl Session {
         let mark = if forward { timeline.next_mark(kind) } else { timeline.previous_mark(kind) };
         match mark.copied() {
             Some(mark) => self.seek_mark(mark, Arrival::Mark(mark)),
-            None => self.notify_of_moment(describe_missing_mark(kind, forward)),
+            None => self.notify_no_effect(describe_missing_mark(kind, forward)),
         }
     }
 
@@ -171,7 +171,7 @@ impl Session {
 
     /// Pauses, and shows the branch with this index. The undo stack is cleared, because it belongs to the old branch.
     fn switch_branch(&mut self, index: usize) {
-        self.stand_still();
+        self.pause_for_user();
         self.run.timeline = self.run.branches.switch(index, self.run.timeline.clone());
         if let Some(story) = &mut self.story {
             story.is_run_changed = true;

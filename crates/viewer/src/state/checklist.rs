@@ -24,7 +24,7 @@ impl Checklist {
     }
 
     /// Notes the tasks that are done in a run that was opened: they do not count for this visit.
-    pub fn open_run(&mut self, done: &SortedSet<Task>) {
+    pub fn exclude_tasks(&mut self, done: &SortedSet<Task>) {
         self.known.clone_from(done);
     }
 
@@ -34,13 +34,13 @@ impl Checklist {
         self.done.extend(done.iter().filter(|task| !self.known.contains(*task)));
     }
 
-    /// Reads the form that [`Checklist::written`] returns; words without a meaning do nothing.
+    /// Reads the form that [`Checklist::encode`] returns; words without a meaning do nothing.
     pub fn read(text: &str) -> Self {
         Self { done: text.split(' ').filter_map(Task::find).collect(), known: SortedSet::new() }
     }
 
     /// The form that the browser stores.
-    pub fn written(&self) -> String {
+    pub fn encode(&self) -> String {
         let names = self.done.iter().map(|task| task.name());
         names.collect::<Vec<_>>().join(" ")
     }
@@ -53,7 +53,7 @@ mod tests {
     #[test]
     fn a_checklist_is_stored_and_read_again() {
         let mut list = Checklist::default();
-        assert_eq!(Checklist::read(&list.written()), list);
+        assert_eq!(Checklist::read(&list.encode()), list);
         list.tick(&SortedSet::from([Task::Siblings]));
         list.tick(&SortedSet::from([Task::FailedPut]));
         list.tick(&SortedSet::new());
@@ -61,8 +61,8 @@ mod tests {
             (list.count(), list.has(Task::Siblings), list.has(Task::Repair)),
             (2, true, false)
         );
-        assert_eq!(Checklist::read(&list.written()), list);
-        list.open_run(&SortedSet::from([Task::Repair]));
+        assert_eq!(Checklist::read(&list.encode()), list);
+        list.exclude_tasks(&SortedSet::from([Task::Repair]));
         list.tick(&SortedSet::from([Task::Repair, Task::ReadBack]));
         assert!(
             !list.has(Task::Repair) && list.has(Task::ReadBack),

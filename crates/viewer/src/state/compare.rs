@@ -8,7 +8,7 @@ const fn levels(n: u16) -> [(Level, u16); 3] {
 }
 
 /// Lists the rows for the N in force: each pair of levels, and the R and W in force.
-pub fn rows(in_force: Quorum) -> Vec<Quorum> {
+pub fn quorums_to_compare(in_force: Quorum) -> Vec<Quorum> {
     let n = in_force.n();
     let pairs = (1..=n).flat_map(|r| (1..=n).filter_map(move |w| Quorum::new(n, r, w).ok()));
     pairs.filter(|row| *row == in_force || level_names(*row).is_some()).collect()
@@ -30,7 +30,7 @@ mod tests {
     fn the_rows_follow_n_and_include_the_one_in_force() {
         for (n, r, w, count) in [(1, 1, 1, 1), (3, 1, 2, 9), (5, 3, 3, 9), (100, 2, 7, 10)] {
             let in_force = Quorum::new(n, r, w).expect("it is possible");
-            let rows = rows(in_force);
+            let rows = quorums_to_compare(in_force);
             assert_eq!(rows.len(), count);
             assert!(rows.contains(&in_force) && rows.iter().all(|row| row.n() == n));
         }

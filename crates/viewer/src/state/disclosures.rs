@@ -64,13 +64,13 @@ impl Disclosures {
         Self(self.0 ^ disclosure.bit())
     }
 
-    /// Reads the form that [`Self::written`] returns; bits without a meaning do nothing.
+    /// Reads the form that [`Self::encode`] returns; bits without a meaning do nothing.
     pub fn read(text: &str) -> Self {
         Self(text.parse().unwrap_or_default())
     }
 
     /// The form that the browser stores.
-    pub fn written(self) -> String {
+    pub fn encode(self) -> String {
         self.0.to_string()
     }
 }

@@ -26,7 +26,7 @@ impl Embedding {
     }
 
     /// Returns the parameters that embed the app in this way.
-    pub const fn written(self) -> &'static str {
+    pub const fn url_parameters(self) -> &'static str {
         match self {
             Self::Acting => "?embed=1",
             Self::ReadOnly => "?embed=1&readonly=1",
@@ -42,7 +42,7 @@ mod tests {
     #[test]
     fn the_parameters_are_read_again() {
         for way in [Embedding::Acting, Embedding::ReadOnly, Embedding::Screen] {
-            assert_eq!(Embedding::read(way.written()), Some(way));
+            assert_eq!(Embedding::read(way.url_parameters()), Some(way));
         }
         assert_eq!(Embedding::read("?utm=1&embed"), Some(Embedding::Acting));
         assert_eq!(["", "?readonly=1", "?embed=0"].map(Embedding::read), [None; 3]);

@@ -16,14 +16,14 @@ impl Default for KeySettings {
 }
 
 impl KeySettings {
-    /// Reads the form that [`Self::written`] returns; words without a meaning are ignored.
+    /// Reads the form that [`Self::encode`] returns; words without a meaning are ignored.
     pub fn read(text: &str) -> Self {
         let is = |word| text.split(' ').any(|other| other == word);
         Self { on: !is("off"), remote: is("remote") }
     }
 
     /// The form that the browser stores.
-    pub const fn written(self) -> &'static str {
+    pub const fn encode(self) -> &'static str {
         match (self.on, self.remote) {
             (true, true) => "on remote",
             (true, false) => "on",
@@ -42,7 +42,7 @@ mod tests {
         for on in [true, false] {
             for remote in [true, false] {
                 let settings = KeySettings { on, remote };
-                assert_eq!(KeySettings::read(settings.written()), settings);
+                assert_eq!(KeySettings::read(settings.encode()), settings);
             }
         }
         assert_eq!(KeySettings::read("nonsense"), KeySettings::default());

@@ -44,7 +44,7 @@ impl LessonPosition {
     }
 
     /// Reads the value of a URL's parameter.
-    pub fn read(text: &str) -> Self {
+    pub fn parse(text: &str) -> Self {
         match challenge_lesson_name(text) {
             Some(name) => Self::goal(name).at(Section::Challenge),
             None => Self::goal(text),
@@ -52,7 +52,7 @@ impl LessonPosition {
     }
 
     /// Returns the value of the URL's parameter.
-    pub fn written(&self) -> String {
+    pub fn encode(&self) -> String {
         match &self.section {
             Section::Challenge => challenge_parameter_value(&self.name),
             _ => self.name.to_string(),
@@ -67,16 +67,16 @@ mod tests {
     #[test]
     fn a_position_in_a_url_is_read_again() {
         let goal = LessonPosition::goal("hints");
-        assert_eq!(LessonPosition::read(&goal.written()), goal);
+        assert_eq!(LessonPosition::parse(&goal.encode()), goal);
         assert_eq!(
-            LessonPosition::read(&goal.at(Section::Run(1)).written()),
+            LessonPosition::parse(&goal.at(Section::Run(1)).encode()),
             goal,
             "a run begins again"
         );
         let challenge = goal.at(Section::Challenge);
-        assert_eq!(LessonPosition::read(&challenge.written()), challenge);
+        assert_eq!(LessonPosition::parse(&challenge.encode()), challenge);
         assert_eq!(
-            LessonPosition::read("hints~01ab23cd"),
+            LessonPosition::parse("hints~01ab23cd"),
             challenge,
             "as earlier versions wrote it"
         );

@@ -16,7 +16,7 @@ impl Slide {
     }
 
     /// Returns the slide as texts.
-    pub fn written(&self) -> Vec<String> {
+    pub fn to_texts(&self) -> Vec<String> {
         let choices =
             self.choices.iter().flat_map(|(said, hands)| [said.clone(), hands.to_string()]);
         std::iter::once(self.sentence.clone()).chain(choices).collect()
@@ -44,7 +44,7 @@ mod tests {
         let choices = vec![("Red".to_owned(), 12), ("Blue".to_owned(), 0)];
         let question = Slide { sentence: "Which?".to_owned(), choices };
         for slide in [question, Slide::new("It is so.".to_owned()), Slide::default()] {
-            assert_eq!(Slide::read(&slide.written()), slide);
+            assert_eq!(Slide::read(&slide.to_texts()), slide);
         }
     }
 }

@@ -23,15 +23,15 @@ pub struct TimelinePosition {
     /// The marks of the run.
     pub ticks: Rc<Ticks>,
     /// Its operations and changes.
-    pub line: Rc<Vec<Column>>,
+    pub columns: Rc<Vec<Column>>,
     /// The indices of the columns at which an alert began or ended.
     pub alerts: Vec<usize>,
     /// The number of columns that lie behind the present moment.
-    pub behind: usize,
+    pub past_column_count: usize,
     /// The run and its forks, in the order in which they began.
     pub runs: Rc<Vec<RunName>>,
     /// The index of the run that is shown.
-    pub shown: usize,
+    pub shown_run: usize,
 }
 
 /// The name of a run or a fork.

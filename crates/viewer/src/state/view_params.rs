@@ -86,7 +86,7 @@ impl ViewParams {
                 "tour" if run.is_empty() => params.tour = value.parse().ok(),
                 "example" => params.example = value.parse().ok(),
                 "speed" => params.speed = SpeedChoice::parse(&value),
-                "lesson" => params.lesson = Some(LessonPosition::read(&value)),
+                "lesson" => params.lesson = Some(LessonPosition::parse(&value)),
                 Language::PARAMETER => params.language = Language::find(&value),
                 "at" => params.position = Position::parse(&value),
                 _ => {}
@@ -129,7 +129,7 @@ impl ViewParams {
         let at = self.position.map(|position| {
             ("at", format!("{}{SEPARATOR}{}", position.at.as_us(), position.entry_count))
         });
-        let lesson = self.lesson.as_ref().map(|position| ("lesson", position.written()));
+        let lesson = self.lesson.as_ref().map(|position| ("lesson", position.encode()));
         let language =
             self.language.map(|language| (Language::PARAMETER, language.tag().to_owned()));
         let tour = self.tour.map(|part| ("tour", part.to_string()));
@@ -204,7 +204,7 @@ mod tests {
                 let key = Some(key.to_owned());
                 let operation = Some(RequestId(7));
                 let twin = Some(TwinSetting::Loss(0.05));
-                let lesson = Some(LessonPosition::read("hints~01ab23cd"));
+                let lesson = Some(LessonPosition::parse("hints~01ab23cd"));
                 let speed = SpeedChoice::parse("1-200");
                 let position =
                     Some(Position { at: Instant::from_us(1_500_000), entry_count: 4_711 });

@@ -291,7 +291,7 @@ fn a_new_node_takes_over_some_of_forty_keys_and_a_link_repeats_that() {
         let Topic::Join(join) = tab.model().snapshot.ring.topic else {
             panic!("{}", tab.caption())
         };
-        let point = format!("F takes over {} of 40 keys.", join.taken);
+        let point = format!("F takes over {} of 40 keys.", join.keys_to_fetch);
         assert!(
             seen.captions.iter().all(|(caption, _)| caption.starts_with(&point)),
             "{:#?}",
@@ -299,7 +299,9 @@ fn a_new_node_takes_over_some_of_forty_keys_and_a_link_repeats_that() {
         );
         seen.assert_read(&["Streaming from", "Streaming is complete."]);
         assert!(seen.payloads.iter().any(|(contents, _)| matches!(contents, Contents::Keys(_))));
-        assert!(join.taken > 5 && join.taken == u64::from(tab.cluster().nodes[5].keys));
+        assert!(
+            join.keys_to_fetch > 5 && join.keys_to_fetch == u64::from(tab.cluster().nodes[5].keys)
+        );
         tab.pause();
         assert_eq!(Browser::default().open(&tab.share()).moment(), tab.moment());
     }

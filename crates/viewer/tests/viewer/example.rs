@@ -83,9 +83,9 @@ fn the_last_good_run_stays_while_a_line_is_broken_and_after_a_reload() {
 #[test]
 fn a_starter_does_not_replace_the_draft() {
     let mut tab = typed(TEXT);
-    tab.send(ExampleMessage::Start(Some(1)));
+    tab.send(ExampleMessage::LoadStarter(Some(1)));
     assert_eq!(*editor(&tab).text, *STARTERS[1].text);
-    tab.send(ExampleMessage::Start(None));
+    tab.send(ExampleMessage::LoadStarter(None));
     assert_eq!(*editor(&tab).text, *TEXT);
 }
 

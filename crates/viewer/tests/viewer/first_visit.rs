@@ -59,7 +59,7 @@ fn the_logo_plays_the_opening_again() {
 #[test]
 fn the_timeline_leads_back_to_each_operation() {
     let mut tab = at_first_answer();
-    let line = tab.model().snapshot.position.line.clone();
+    let line = tab.model().snapshot.position.columns.clone();
     let [.., write, read] = line.as_slice() else { panic!("{line:?}") };
     tab.send(TimeMessage::ToColumn(Some(write.clone())));
     assert_says(tab.caption(), "The write succeeds.");

@@ -106,7 +106,7 @@ fn check_answer(model: &ViewModel, question: &Question) {
     let step = model.story.as_ref().and_then(|story| story.shown);
     assert_eq!(
         step,
-        Some(question.shown_index().unwrap_or_else(|| panic!("{id} names no step"))),
+        Some(question.answer_step_index().unwrap_or_else(|| panic!("{id} names no step"))),
         "{id}"
     );
     if let Some(key) = &question.look.key {

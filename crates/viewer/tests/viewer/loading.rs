@@ -54,7 +54,7 @@ fn a_view_that_does_not_arrive_is_asked_for_again_only_by_the_user() {
     let part = Part::View(ViewKind::Merkle);
     tab.browser.missing = vec![part];
     tab.look(ViewKind::Merkle);
-    assert!(tab.write_at(C, "blue").ok && tab.model().is_missing(part));
+    assert!(tab.write_at(C, "blue").ok && tab.model().has_download_failed(part));
     assert_eq!(loaded(&tab).iter().filter(|other| **other == part).count(), 1);
     tab.browser.missing.clear();
     tab.send(BrowserMessage::RetryParts);

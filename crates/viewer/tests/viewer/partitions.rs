@@ -112,7 +112,7 @@ fn writes_on_both_sides_are_read_as_siblings() {
     tab.click_partition();
     tab.write_at(A, "yellow");
     tab.open_panel(SidePanel::Request);
-    let reader = tab.model().snapshot.reader.clone().expect("the form is open");
+    let reader = tab.model().snapshot.client_reads.clone().expect("the form is open");
     assert_eq!(reader.unread[0].value.as_deref(), Some("yellow"), "the form foretells the sibling");
     tab.write_at(C, "green");
     tab.send(Command::Heal);

@@ -12,9 +12,9 @@ use crate::harness::{A, Tab, assert_says, at_ms};
 #[test]
 fn keys_write_read_partition_and_heal() {
     let mut tab = Tab::quiet();
-    tab.send(Shortcut::Ask(Verb::Put));
+    tab.send(Shortcut::SendRequest(Verb::Put));
     assert!(tab.outcome().ok);
-    tab.send(Shortcut::Ask(Verb::Get));
+    tab.send(Shortcut::SendRequest(Verb::Get));
     assert_eq!(tab.outcome().versions.len(), 1);
     tab.send(Shortcut::Heal);
     assert_says(tab.notice(), "No link is cut");

@@ -106,7 +106,7 @@ fn back_after_the_first_actions_leads_to_the_opening_and_forward_to_the_run() {
 #[test]
 fn a_write_in_the_past_of_the_opening_keeps_the_caption() {
     let mut tab = at_first_answer();
-    let line = tab.model().snapshot.position.line.clone();
+    let line = tab.model().snapshot.position.columns.clone();
     tab.send(TimeMessage::ToColumn(Some(line[line.len() - 2].clone())));
     tab.click_write();
     tab.wait_ms(30_000);
@@ -120,10 +120,10 @@ fn only_a_change_of_the_quorum_lets_the_opening_go_on() {
     tab.set_quorum(3, 2, 2);
     tab.wait_ms(3_000);
     tab.click_partition();
-    let operations = tab.model().snapshot.position.line.len();
+    let operations = tab.model().snapshot.position.columns.len();
     tab.wait_ms(20_000);
     assert_eq!(
-        (tab.model().snapshot.opening, tab.model().snapshot.position.line.len()),
+        (tab.model().snapshot.opening, tab.model().snapshot.position.columns.len()),
         (None, operations)
     );
 }

@@ -12,13 +12,13 @@ use crate::context::Context;
 
 /// A build in the background.
 #[derive(Debug)]
-pub(crate) struct Ahead {
+pub(crate) struct BackgroundBuild {
     build: Child,
     /// The file with its output.
     output: PathBuf,
 }
 
-impl Ahead {
+impl BackgroundBuild {
     /// Starts `cargo xtask build`.
     pub(crate) fn start(context: &Context) -> Result<Self> {
         let target = &context.packages()?.target;

@@ -10,7 +10,7 @@ use anyhow::{Context as _, Result, bail};
 use crate::project::{self, Project};
 
 /// The script that starts the program, in the program's folder.
-pub(super) const START: &str = "start.js";
+pub(super) const START_SCRIPT: &str = "start.js";
 
 /// The element after which the content security policy is inserted.
 const CHARSET: &str = "<meta charset=\"utf-8\" />";
@@ -23,7 +23,7 @@ const MARK: &str = "data-trunk";
 pub(super) struct Document {
     pub(super) text: String,
     /// The files and folders to copy: their paths from the root, and their names in the site.
-    pub(super) copied: Vec<(String, String)>,
+    pub(super) files_to_copy: Vec<(String, String)>,
 }
 
 impl Document {
@@ -75,12 +75,12 @@ impl Document {
         let text = text.replace("</style><style>", "");
         let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
         let text = lines.collect::<Vec<_>>().join("\n").replace("</style>\n<style>", "");
-        Ok(Self { text, copied })
+        Ok(Self { text, files_to_copy: copied })
     }
 
     /// Adds a content security policy that permits only the site's own files. Call this last, because the policy
     /// contains a hash of the styles.
-    pub(super) fn secure(&mut self, policy: impl FnOnce(&str) -> String) {
+    pub(super) fn add_security_policy(&mut self, policy: impl FnOnce(&str) -> String) {
         let policy = policy(between("<style>", "</style>", &self.text).unwrap_or_default());
         let element = format!(
             "{CHARSET}\n<meta http-equiv=\"Content-Security-Policy\" content=\"{policy}\">"
@@ -89,7 +89,7 @@ impl Document {
     }
 
     /// Adds the version, which the app shows.
-    pub(super) fn name_version(&mut self, version: &str) {
+    pub(super) fn add_version(&mut self, version: &str) {
         let element = format!("{CHARSET}\n<meta name=\"version\" content=\"{version}\">");
         self.text = self.text.replacen(CHARSET, &element, 1);
     }
@@ -105,7 +105,7 @@ fn program(folder: &str) -> String {
     format!(
         r#"<link rel="preload" href="./{folder}/main_bg.wasm" as="fetch" type="application/wasm" crossorigin>
 <link rel="modulepreload" href="./{folder}/main.js">
-<script type="module" src="./{folder}/{START}"></script>"#
+<script type="module" src="./{folder}/{START_SCRIPT}"></script>"#
     )
 }
 
@@ -163,7 +163,7 @@ mod tests {
                       <link data-trunk rel=\"copy-dir\" href=\"static/gallery\" />";
         let document = made(source).unwrap();
         assert!(document.text.contains("src=\"./program-1/start.js\""), "{}", document.text);
-        assert_eq!(document.copied, [("static/gallery".to_owned(), "gallery".to_owned())]);
+        assert_eq!(document.files_to_copy, [("static/gallery".to_owned(), "gallery".to_owned())]);
     }
 
     #[test]
@@ -179,6 +179,6 @@ mod tests {
         assert!(
             document.text.contains("<div id=\"page\">") && !document.text.contains("data-trunk")
         );
-        assert!(document.copied.iter().all(|(from, _)| project.path(from).exists()));
+        assert!(document.files_to_copy.iter().all(|(from, _)| project.path(from).exists()));
     }
 }

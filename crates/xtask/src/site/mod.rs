@@ -22,8 +22,8 @@ use crate::packages::WASM;
 use crate::progress::Progress;
 use crate::project;
 use crate::tools;
-pub(crate) use ahead::Ahead;
-use document::{Document, START};
+pub(crate) use ahead::BackgroundBuild;
+use document::{Document, START_SCRIPT};
 
 /// The package with the bundler, the tool that turns the compiled app into the files that a browser loads.
 const BUNDLER: &str = "ringside-bundler";
@@ -79,7 +79,7 @@ pub(crate) fn build_single(context: &Context) -> Result<()> {
 pub(crate) fn build_single_in(context: &Context, profile: Profile, folder: &Path) -> Result<()> {
     let program = compile_and_bundle(context, profile)?;
     recreate_folder(folder)?;
-    write_file(&folder.join(SINGLE_FILE_NAME), &single::single(context, &program)?)
+    write_file(&folder.join(SINGLE_FILE_NAME), &single::build_html(context, &program)?)
 }
 
 /// Builds the site with the settings of `profile`, and writes it to `folder`.
@@ -130,25 +130,25 @@ fn compile(context: &Context, profile: Profile) -> Result<()> {
 fn write_site(context: &Context, program: &Path, dist: &Path) -> Result<()> {
     recreate_folder(dist)?;
     let mut hasher = DefaultHasher::new();
-    let start_script = context.project.path("static").join(START);
+    let start_script = context.project.path("static").join(START_SCRIPT);
     for file in files(program)?.iter().chain([&start_script]) {
         read(file)?.hash(&mut hasher);
     }
     let folder = format!("program-{:016x}", hasher.finish());
     copy(program, &dist.join(&folder))?;
-    copy(&start_script, &dist.join(&folder).join(START))?;
+    copy(&start_script, &dist.join(&folder).join(START_SCRIPT))?;
     let mut document = Document::read(&context.project, &folder)?;
-    for (from, name) in &document.copied {
+    for (from, name) in &document.files_to_copy {
         copy(&context.project.path(from), &dist.join(name))?;
     }
-    document.secure(policy::of_site);
+    document.add_security_policy(policy::of_site);
     let index_path = dist.join("index.html");
     write_file(&index_path, &document.text)?;
     let worker_source = project::read(&context.project.path("static").join(offline::NAME))?;
     write_file(&dist.join(offline::NAME), &offline::worker(dist, &worker_source)?)?;
     // Add the version only now, after `offline::worker` has put a hash of the site into the service worker. Otherwise
     // every commit would change that hash, and browsers would download an unchanged site again.
-    document.name_version(&version(context.project.root()));
+    document.add_version(&version(context.project.root()));
     write_file(&index_path, &document.text)
 }
 

@@ -17,12 +17,12 @@ use crate::project;
 const FOLDER: &str = "program";
 
 /// Makes the document from the compiled program, which is in one piece.
-pub(super) fn single(context: &Context, program: &Path) -> Result<String> {
+pub(super) fn build_html(context: &Context, program: &Path) -> Result<String> {
     let text = |path: &str| project::read(&context.project.path(path));
     let mut document = Document::read(&context.project, FOLDER)?;
     let mut contents = BTreeMap::new();
     // A file has no link to preview.
-    for (from, name) in document.copied.iter().filter(|(_, name)| name != "preview.png") {
+    for (from, name) in document.files_to_copy.iter().filter(|(_, name)| name != "preview.png") {
         let from = context.project.path(from);
         let found = if from.is_dir() { files(&from)? } else { vec![from.clone()] };
         for file in found {
@@ -53,7 +53,7 @@ pub(super) fn single(context: &Context, program: &Path) -> Result<String> {
          <script type=\"module\">{start}</script>\n</body>"
     );
     document.text = document.text.replacen("</body>", &parts, 1);
-    document.secure(|styles| policy::of_single(styles, &[&failure, &start]));
-    document.name_version(&version(context.project.root()));
+    document.add_security_policy(|styles| policy::of_single(styles, &[&failure, &start]));
+    document.add_version(&version(context.project.root()));
     Ok(document.text)
 }

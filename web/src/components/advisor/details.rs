@@ -50,14 +50,14 @@ pub(super) fn Details(props: &DetailsProps) -> Html {
                 <button type="button" class="primary" onclick={on_run}>{ text!("Run it") }</button>
                 <button type="button" onclick={on_compare}>{ text!("Compare") }</button>
             </div>
-            if !row.meets() {
+            if !row.meets_slo() {
                 <p>{ if row.is_undecided() { text!("The deciding latencies were not measured:") } else { text!("It does not meet the SLO:") } }</p>
                 <ul class="advisor-notes">
                     { for row.reasons().into_iter().map(|reason| html! { <li>{ reason }</li> }) }
                 </ul>
             }
             <ul class="advisor-answers">
-                { for row.answers(advice, nodes).into_iter().map(|answer| html! { <li>{ answer }</li> }) }
+                { for row.summary_sentences(advice, nodes).into_iter().map(|answer| html! { <li>{ answer }</li> }) }
                 <li>{ monotonic }</li>
             </ul>
             { percentiles(advice, row) }

@@ -78,7 +78,7 @@ fn cells(row: &AdviceRow, quorum: Quorum, measured: Option<&QuorumFigures>) -> V
     let p99_ms = [whole.read_ms, whole.write_ms].map(|percentiles| percentiles.p99.map(span));
     let share = |band| Cell::figure(Some(span(band)), format::percent);
     let mut cells = vec![Cell::word(row.verdict(), row.failures.len())];
-    cells.extend(common_cells(quorum, Figures { old, p99_ms, measured }));
+    cells.extend(common_cells(quorum, Figures { stale_share: old, p99_ms, measured }));
     cells.extend(later(row).map(|fresh| share(fresh.share)));
     cells.extend([
         Cell::figure(whole.t_visibility_ms.p99_9.map(span), format::measured_duration_ms),

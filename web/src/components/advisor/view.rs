@@ -107,7 +107,7 @@ fn found(
                     { text!("from {trials} trials each", trials = thousands(advice.trials.into())) }
                 </span>
             </div>
-            <p class="advisor-hint">{ Advice::left_out() }</p>
+            <p class="advisor-hint">{ Advice::describe_model_limits() }</p>
             if let Some(row) = selected {
                 <Details state={SharedAdvisorState(state.clone())} advice={advice.clone()} row={row.clone()} />
             }
@@ -124,7 +124,7 @@ fn summary(advice: &Advice) -> String {
         )
         .to_owned();
     }
-    let Some(best) = advice.rows.first().filter(|row| row.meets()) else {
+    let Some(best) = advice.rows.first().filter(|row| row.meets_slo()) else {
         return text!("No choice meets the SLO. The first choice misses the fewest parts of it.")
             .to_owned();
     };

@@ -58,7 +58,7 @@ impl Cell {
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Figures<'a> {
     /// The predicted share of old reads right after a write.
-    pub(crate) old: Option<Span>,
+    pub(crate) stale_share: Option<Span>,
     /// The predicted 99th percentiles of reads and writes, in milliseconds.
     pub(crate) p99_ms: [Option<Span>; 2],
     /// What was measured while the choice was in force.
@@ -86,7 +86,7 @@ pub(crate) fn common_heads() -> [Head; 6] {
 
 /// Returns what a choice buys and what it costs.
 pub(crate) fn common_cells(quorum: Quorum, figures: Figures<'_>) -> [Cell; 6] {
-    let Figures { old, p99_ms: [read, write], measured } = figures;
+    let Figures { stale_share: old, p99_ms: [read, write], measured } = figures;
     let stale = measured
         .filter(|figures| figures.reads > 0)
         .map(|figures| format::share_of(figures.stale, figures.reads));
@@ -131,8 +131,11 @@ mod tests {
             read_p99_ms: Some(21.26),
             write_p99_ms: None,
         };
-        let figures =
-            Figures { old: Some((0.25, 0.25)), measured: Some(&measured), ..Figures::default() };
+        let figures = Figures {
+            stale_share: Some((0.25, 0.25)),
+            measured: Some(&measured),
+            ..Figures::default()
+        };
         let cells = common_cells(quorum, figures);
         assert_eq!(
             cells.clone().map(|cell| cell.text),

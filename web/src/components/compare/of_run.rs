@@ -5,8 +5,8 @@ use ringside_lab::model_checking::{ModelCheckResult, Question};
 use ringside_lab::pbs::Quantile;
 use ringside_lab::{Command, Instant, Quorum};
 use ringside_language::text;
-use ringside_viewer::features::proofs::COMPARED;
-use ringside_viewer::state::compare::rows;
+use ringside_viewer::features::proofs::COMPARED_QUESTIONS;
+use ringside_viewer::state::compare::quorums_to_compare;
 use ringside_viewer::workers::forecast::Forecast;
 use ringside_viewer::{ViewModel, format};
 use yew::prelude::*;
@@ -32,7 +32,7 @@ pub(super) fn full_table(runtime: &Runtime, model: &ViewModel) -> Html {
         // Each row is model checked for two anomalies: a stale read, and a read of the new value followed by a stale
         // read.
         let cells = cells
-            .chain(COMPARED.map(|question| {
+            .chain(COMPARED_QUESTIONS.map(|question| {
                 model_check_cell(model_checks.get(quorum, question).map(AsRef::as_ref))
             }))
             .collect();
@@ -52,7 +52,7 @@ pub(super) fn full_table(runtime: &Runtime, model: &ViewModel) -> Html {
     ];
     let heads: Vec<Head> =
         std::iter::once(first_head).chain(common_heads()).chain(last_heads).collect();
-    let rows: Vec<ChoiceRow> = rows(current_quorum).into_iter().map(row).collect();
+    let rows: Vec<ChoiceRow> = quorums_to_compare(current_quorum).into_iter().map(row).collect();
     let runtime = runtime.clone();
     let on_press = move |quorum: Quorum| {
         runtime.send(Command::Quorum { n: quorum.n(), r: quorum.r(), w: quorum.w() });
@@ -71,7 +71,7 @@ pub(crate) fn compare_details(model: &ViewModel) -> Html {
     // The scope of a model checking result says which runs were searched. Show the scope of the first row that has one.
     let scope_of = |question: Question| {
         let model_checks = &model.snapshot.proofs;
-        let scope = rows(current_quorum)
+        let scope = quorums_to_compare(current_quorum)
             .into_iter()
             .find_map(|row| model_checks.get(row, question)?.scope())?;
         Some(scope_details(
@@ -83,7 +83,7 @@ pub(crate) fn compare_details(model: &ViewModel) -> Html {
         <>
             <p>{ details.guarantee(current_quorum).map(|guarantee| describe_quorum(current_quorum, guarantee)) }</p>
             <p>{ legend(details.by_quorum_since) }</p>
-            <>{ for COMPARED.into_iter().filter_map(scope_of) }</>
+            <>{ for COMPARED_QUESTIONS.into_iter().filter_map(scope_of) }</>
         </>
     }
 }
@@ -175,7 +175,7 @@ fn figures_from_forecast(
     // The first point of the forecast is for reads that begin right after the write.
     let stale_share = forecast.fresh.first().map(|(_, share)| 1.0 - share.value);
     Figures {
-        old: stale_share.map(|stale_share| {
+        stale_share: stale_share.map(|stale_share| {
             (stale_share, if strength == Some(Strength::Broken) { 1.0 } else { stale_share })
         }),
         p99_ms: [p99(&forecast.read_ms), p99(&forecast.write_ms)],
@@ -191,7 +191,7 @@ mod tests {
     fn a_broken_guarantee_leaves_its_prediction_as_a_bound() {
         let share = ringside_lab::pbs::Share { value: 1.0, low: 1.0, high: 1.0 };
         let certain = Forecast { fresh: vec![(0.0, share)], ..Forecast::default() };
-        let old = |strength| figures_from_forecast(Some(&certain), Some(strength), 0.0).old;
+        let old = |strength| figures_from_forecast(Some(&certain), Some(strength), 0.0).stale_share;
         assert_eq!(old(Strength::Kept), Some((0.0, 0.0)));
         assert_eq!(old(Strength::Broken), Some((0.0, 1.0)));
     }

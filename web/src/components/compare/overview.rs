@@ -3,7 +3,7 @@
 use ringside_lab::guarantees::{ReadGuarantee, Strength};
 use ringside_lab::{Command, Quorum};
 use ringside_language::text;
-use ringside_viewer::state::compare::{level_names, rows};
+use ringside_viewer::state::compare::{level_names, quorums_to_compare};
 use ringside_viewer::{ViewModel, format};
 use yew::prelude::*;
 
@@ -13,7 +13,7 @@ use crate::runtime::Runtime;
 
 pub(super) fn overview(runtime: &Runtime, model: &ViewModel) -> Html {
     let in_force = model.snapshot.frame.quorum;
-    let choices: Vec<(Quorum, Figures<'_>)> = rows(in_force)
+    let choices: Vec<(Quorum, Figures<'_>)> = quorums_to_compare(in_force)
         .into_iter()
         .map(|quorum| (quorum, predicted_figures(model, quorum)))
         .collect();
@@ -25,7 +25,7 @@ pub(super) fn overview(runtime: &Runtime, model: &ViewModel) -> Html {
         let strength = details
             .and_then(|details| details.guarantee(*quorum))
             .map(ReadGuarantee::strength_for_new_writes);
-        let stale = match (strength, figures.old) {
+        let stale = match (strength, figures.stale_share) {
             (Some(Strength::Kept), _) => text!("never").to_owned(),
             (Some(Strength::Broken), _) => text!("possible").to_owned(),
             (_, Some((share, _))) if share < 0.005 => format!("< {}", format::percent(0.01)),

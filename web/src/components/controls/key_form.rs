@@ -35,8 +35,8 @@ pub(crate) struct KeyFormProps {
 const AUTOMATIC: &str = "";
 
 /// The option values for the two people who can send a request.
-const YOU: &str = "you";
-const OTHER: &str = "other";
+const FIRST_PERSON: &str = "you";
+const SECOND_PERSON: &str = "other";
 
 /// The option value that uses the store's default expiry time.
 const DEFAULT_TTL: &str = "0";
@@ -125,13 +125,13 @@ fn previous_key_button(runtime: &Runtime, key: &str) -> Html {
 fn person_select(runtime: &Runtime, props: &KeyFormProps) -> Html {
     let runtime = runtime.clone();
     let on_choose = Callback::from(move |text: String| {
-        let person = if text == OTHER { Person::SECOND } else { Person::FIRST };
+        let person = if text == SECOND_PERSON { Person::SECOND } else { Person::FIRST };
         runtime.send(FormMessage::SetPerson(person));
     });
     html! {
         <Select label={text!("As")}
-            choices={vec![Choice::new(YOU, Person::FIRST.name()), Choice::new(OTHER, Person::SECOND.name())]}
-            value={if props.form.person == Person::SECOND { OTHER } else { YOU }} {on_choose} />
+            choices={vec![Choice::new(FIRST_PERSON, Person::FIRST.name()), Choice::new(SECOND_PERSON, Person::SECOND.name())]}
+            value={if props.form.person == Person::SECOND { SECOND_PERSON } else { FIRST_PERSON }} {on_choose} />
     }
 }
 

@@ -45,18 +45,18 @@ pub(super) fn details(runtime: &Runtime, frame: &MerkleFrame) -> Html {
 fn exchange_details(runtime: &Runtime, frame: &ExchangeFrame) -> Html {
     let selected_range = frame.trees.as_ref().map_or(0, |trees| trees.index);
     let name = |index: usize| range_name(index, &frame.ranges[index], frame.ranges.len());
-    let is_offered = |index: &usize| {
+    let is_listed = |index: &usize| {
         *index < ALWAYS_LISTED_RANGES
             || *index == selected_range
             || frame.ranges[*index].differing > 0
     };
     let ranges = (0..frame.ranges.len())
-        .filter(is_offered)
+        .filter(is_listed)
         .map(|index| (name(index), MerkleMessage::SetRange(index).into()));
     // `ends` are the two nodes of the exchange.
-    let [first_head, second_head] = frame.ends.map(|node| text!("{node} held"));
-    let key_heads = [text!("Key"), &first_head, &second_head, text!("Afterwards")];
-    let message_heads =
+    let [first_heading, second_heading] = frame.ends.map(|node| text!("{node} held"));
+    let key_headings = [text!("Key"), &first_heading, &second_heading, text!("Afterwards")];
+    let message_headings =
         [text!("Link" in "the network"), text!("Content"), text!("Bytes"), text!("Arrived")];
     html! {
         <>
@@ -64,13 +64,13 @@ fn exchange_details(runtime: &Runtime, frame: &ExchangeFrame) -> Html {
                 { select(runtime, text!("Range"), ranges.collect(), &name(selected_range)) }
             }
             if !frame.keys.is_empty() {
-                { text_table(text!("Keys that differ"), &key_heads, frame.keys.iter().map(key_row).collect()) }
+                { text_table(text!("Keys that differ"), &key_headings, frame.keys.iter().map(key_row).collect()) }
             }
             if frame.deferred_keys > 0 {
                 <p>{ text!("Postponed to a later exchange by the rate limit: {keys}.", keys = count!(frame.deferred_keys, "# key", "# keys")) }</p>
             }
             if frame.exchange.is_some() {
-                { text_table(text!("Messages of the exchange"), &message_heads, frame.messages.iter().map(message_row).collect()) }
+                { text_table(text!("Messages of the exchange"), &message_headings, frame.messages.iter().map(message_row).collect()) }
                 <p>{ how_bytes_are_counted(frame) }</p>
             }
         </>

@@ -98,7 +98,8 @@ fn comparison_selects(runtime: &Runtime, twins: &TwinsFrame, position: &Timeline
     let mut options: Vec<_> = settings
         .map(|setting| option(setting.display_name().to_owned(), CompareWith::Setting(*setting)))
         .collect();
-    let branches = position.runs.iter().enumerate().filter(|(index, _)| *index != position.shown);
+    let branches =
+        position.runs.iter().enumerate().filter(|(index, _)| *index != position.shown_run);
     options.extend(branches.map(|(_, run)| option(run.short(), CompareWith::Run(run.number))));
     let Some(CompareWith::Setting(setting)) = twins.versus else {
         let [_, twin_name] = twins.names();
@@ -207,7 +208,7 @@ fn describe_missing_prerequisite(twins: &TwinsFrame, setting: TwinSetting) -> St
 /// Describes the operations that are not compared, because only one of the runs has answered them. In each `Unpaired`,
 /// `open` counts the operations that are still in progress in the other run, and `alone` counts the operations that the
 /// other run never requested.
-fn describe_unpaired([this_run, other_run]: [Unpaired; 2], other: &str) -> String {
+fn describe_unpaired([this_run, other_run]: [Unpaired; 2], twin_name: &str) -> String {
     let mut parts = Vec::new();
     let mut add_if_nonzero = |number: u64, text: String| parts.extend((number > 0).then_some(text));
     add_if_nonzero(
@@ -215,7 +216,8 @@ fn describe_unpaired([this_run, other_run]: [Unpaired; 2], other: &str) -> Strin
         count!(
             this_run.open,
             "# operation answered in this run, and still in progress in the other ({other})",
-            "# operations answered in this run, and still in progress in the other ({other})"
+            "# operations answered in this run, and still in progress in the other ({other})",
+            other = twin_name
         ),
     );
     add_if_nonzero(
@@ -223,7 +225,8 @@ fn describe_unpaired([this_run, other_run]: [Unpaired; 2], other: &str) -> Strin
         count!(
             other_run.open,
             "# operation answered in the other run ({other}), and still in progress in this one",
-            "# operations answered in the other run ({other}), and still in progress in this one"
+            "# operations answered in the other run ({other}), and still in progress in this one",
+            other = twin_name
         ),
     );
     let one_run_only = this_run.alone + other_run.alone;

@@ -19,7 +19,7 @@ use crate::runtime::Runtime;
 
 pub(super) fn details(runtime: &Runtime, frame: &VersionsFrame) -> Html {
     let lineage = &frame.lineage;
-    let heads = [text!("Version"), text!("Vector clock"), text!("Held by"), text!("Written")];
+    let headings = [text!("Version"), text!("Vector clock"), text!("Held by"), text!("Written")];
     let rows =
         (0..lineage.versions.len()).rev().map(|version| version_row(lineage, version)).collect();
     html! {
@@ -27,7 +27,7 @@ pub(super) fn details(runtime: &Runtime, frame: &VersionsFrame) -> Html {
             if frame.can_merge {
                 { resolve_siblings_form(runtime, lineage) }
             }
-            { text_table(text!("All versions, newest first"), &heads, rows) }
+            { text_table(text!("All versions, newest first"), &headings, rows) }
             <p><Explained of={Term::Clock}>{ describe_clock_kind(lineage) }</Explained>{ " " }{ describe_recording_start(lineage) }</p>
             <p><Explained of={Term::LastWriteWins}>{ text!("Last write wins") }</Explained>{ ": " }{ describe_lost_writes(lineage) }</p>
         </>
@@ -100,14 +100,14 @@ fn resolve_siblings_form(runtime: &Runtime, lineage: &Lineage) -> Html {
             </button>
         }
     };
-    let sender = runtime.clone();
+    let submit_runtime = runtime.clone();
     let on_submit = move |event: SubmitEvent| {
         event.prevent_default();
         let field = event
             .target_dyn_into::<Element>()
             .and_then(|form| form.query_selector("input").ok()?);
         if let Some(field) = field.and_then(|field| field.dyn_into::<HtmlInputElement>().ok()) {
-            sender.send(VersionsMessage::Replace(Some(field.value())));
+            submit_runtime.send(VersionsMessage::Replace(Some(field.value())));
         }
     };
     html! {

@@ -83,7 +83,7 @@ fn starters(runtime: &Runtime, frame: &ExampleFrame) -> Html {
     let runtime = runtime.clone();
     let on_choose = Callback::from(move |value: String| {
         if !value.is_empty() {
-            runtime.send(ExampleMessage::Start(value.parse().ok()));
+            runtime.send(ExampleMessage::LoadStarter(value.parse().ok()));
         }
     });
     html! { <Select label={text!("Starter")} {choices} value="" {on_choose} /> }

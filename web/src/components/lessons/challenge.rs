@@ -21,7 +21,7 @@ pub(super) fn challenge(
 ) -> Html {
     let Some(challenge) = &lesson.challenge else { return Html::default() };
     let grade = frame.grade.as_deref();
-    let failed: u64 = model.snapshot.position.line.iter().map(|column| column.failed).sum();
+    let failed: u64 = model.snapshot.position.columns.iter().map(|column| column.failed).sum();
     let text = &lesson.text;
     html! {
         <div class="lesson-body">

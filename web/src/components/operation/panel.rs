@@ -157,11 +157,11 @@ fn why_button(runtime: &Runtime, request: RequestId) -> Html {
 /// Renders how many replicas were asked, and how many answered in time, late or never.
 fn vote_counts(operation: &OperationFrame) -> Html {
     // A node that was asked to keep a hint is counted only if its acknowledgement was a vote, in time or late.
-    let has_vote = |replica: &&ReplicaProgress| {
+    let is_voter = |replica: &&ReplicaProgress| {
         replica.request_kind != ReplicaRequest::Hint
             || matches!(replica.vote, Vote::Counted(_) | Vote::Late(_))
     };
-    let asked: Vec<&ReplicaProgress> = operation.replicas.iter().filter(has_vote).collect();
+    let asked: Vec<&ReplicaProgress> = operation.replicas.iter().filter(is_voter).collect();
     let count = |predicate: fn(&Vote) -> bool| {
         asked.iter().filter(|replica| predicate(&replica.vote)).count()
     };

@@ -12,7 +12,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use super::shapes::group;
-use crate::browser::resize_observer::Resizing;
+use crate::browser::resize_observer::ResizeWatcher;
 use crate::components::ring::FlyingMessages;
 use crate::graphics::css_number;
 use crate::runtime::{Painter, Runtime, use_runtime};
@@ -44,7 +44,7 @@ pub(super) fn ScenePicture(ScenePictureProps { playing }: &ScenePictureProps) ->
         painter.measure();
         runtime.add_painter(&(painter.clone() as Rc<dyn Painter>));
         let runtime = runtime.clone();
-        let resizing = Resizing::watch(painter.room.clone().as_ref(), move || {
+        let resizing = ResizeWatcher::watch(painter.room.clone().as_ref(), move || {
             painter.measure();
             runtime.paint();
         });

@@ -90,6 +90,7 @@ fn Appendix() -> Html {
 }
 
 fn difference(row: &Simplified) -> Html {
-    let [about, here, there] = [&row.about, &row.here, &row.there].map(|text| translated(text));
+    let [about, here, there] =
+        [&row.subject, &row.in_ringside, &row.in_production].map(|text| translated(text));
     html! { <tr><th scope="row">{ about }</th><td>{ here }</td><td>{ there }</td></tr> }
 }

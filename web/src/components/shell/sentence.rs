@@ -20,7 +20,7 @@ pub(crate) const CHOICES: &str = "caption-choices";
 /// Renders the sentence, with the actions that it offers. `story_bar` is the way through a story, if one is told.
 pub(crate) fn sentence(runtime: &Runtime, model: &ViewModel, story_bar: Html) -> Html {
     let snapshot = &model.snapshot;
-    let shown = snapshot.sentence();
+    let shown = snapshot.caption();
     // A load would talk over everything else.
     let is_busy = model.playing
         && model.story.is_none()

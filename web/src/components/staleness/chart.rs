@@ -9,7 +9,7 @@ use wasm_bindgen::closure::Closure;
 use web_sys::{Element, HtmlCanvasElement, IntersectionObserver, IntersectionObserverEntry};
 use yew::prelude::*;
 
-use crate::browser::resize_observer::Resizing;
+use crate::browser::resize_observer::ResizeWatcher;
 use crate::components::widgets::glossary::Term;
 use crate::components::widgets::label_text;
 use crate::graphics::charts::{Plot, Table, paint};
@@ -199,7 +199,7 @@ pub(super) fn use_visibility(canvas: &NodeRef) -> Visibility {
                     setter.set(*latest);
                 }
             });
-        let resize_observer = Resizing::watch(element.as_ref(), on_resize);
+        let resize_observer = ResizeWatcher::watch(element.as_ref(), on_resize);
         let intersection_observer =
             IntersectionObserver::new(on_intersect.as_ref().unchecked_ref()).ok();
         if let Some(element) = &element {

@@ -76,7 +76,7 @@ fn present_value(strip: &Strip) -> Html {
         <div>
             <dt data-term={strip.standing.map(|_| Term::Slo.name())}>{ &strip.axis.name }</dt>
             <dd class={classes!(strip.is_alarming.then_some("is-alarming"))}>
-                <b>{ strip.present.as_deref().unwrap_or("\u{2013}") }</b>
+                <b>{ strip.current_value.as_deref().unwrap_or("\u{2013}") }</b>
                 { strip.standing.map(badge) }
             </dd>
         </div>

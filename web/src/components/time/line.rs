@@ -43,7 +43,7 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
             </button>
             <div class="line-track">
                 <div class="line-marks">
-                    <Columns line={position.line.clone()} behind={position.behind} alerts={position.alerts.clone()} />
+                    <Columns line={position.columns.clone()} behind={position.past_column_count} alerts={position.alerts.clone()} />
                     if snapshot.opening.is_none() && !model.is_lesson_shown() && model.embedding.is_none() {
                         { plans(runtime, &snapshot.frame) }
                     }
@@ -77,7 +77,7 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
 
 /// Says what the red signs on the timeline stand for, if it has any.
 fn legend(position: &TimelinePosition) -> Html {
-    let failed: u64 = position.line.iter().map(|column| column.failed).sum();
+    let failed: u64 = position.columns.iter().map(|column| column.failed).sum();
     let failed =
         (failed > 0).then(|| text!("\u{d7} {number} failed", number = format::thousands(failed)));
     let alert = (!position.alerts.is_empty()).then(|| text!("! SLO alert").to_owned());
@@ -103,7 +103,7 @@ fn plans(runtime: &Runtime, frame: &Frame) -> Html {
 
 /// Renders the other branches of the run, each as a thin line that switches to that branch.
 fn other_runs(runtime: &Runtime, position: &TimelinePosition) -> Html {
-    let others = position.runs.iter().enumerate().filter(|(index, _)| *index != position.shown);
+    let others = position.runs.iter().enumerate().filter(|(index, _)| *index != position.shown_run);
     let run = |(index, name): (usize, &RunName)| {
         html! {
             <button type="button" title={name.long()} onclick={runtime.send_callback(TimeMessage::SwitchBranch(index))}>

@@ -10,7 +10,7 @@ use ringside_viewer::state::timeline_position::Ticks;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-use crate::browser::resize_observer::Resizing;
+use crate::browser::resize_observer::ResizeWatcher;
 
 /// The props of `TickRows`.
 #[derive(PartialEq, Properties)]
@@ -204,7 +204,7 @@ fn use_width(element: &NodeRef) -> u32 {
             }
         };
         measure();
-        let resize_observer = Resizing::watch(element.as_deref(), measure);
+        let resize_observer = ResizeWatcher::watch(element.as_deref(), measure);
         move || drop(resize_observer)
     });
     *width

@@ -7,7 +7,7 @@ use ringside_viewer::Message;
 use web_sys::{HtmlCanvasElement, HtmlElement};
 use yew::prelude::*;
 
-use crate::browser::resize_observer::Resizing;
+use crate::browser::resize_observer::ResizeWatcher;
 use crate::runtime::{Painter, Runtime, use_runtime};
 
 /// A canvas that fills the element around it, its room.
@@ -46,7 +46,7 @@ where
         let observed = room.clone();
         let fit = move || fit_canvas(&runtime, &painted, room.as_ref());
         fit();
-        let resizing = Resizing::watch(observed.as_deref(), fit);
+        let resizing = ResizeWatcher::watch(observed.as_deref(), fit);
         move || drop(resizing)
     });
     shared

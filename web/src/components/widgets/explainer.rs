@@ -107,7 +107,7 @@ impl ExplainerState {
         self.snapshot.replace(Some(snapshot.clone()));
         let mut tip = self.tip.borrow_mut();
         if let Some(tip) = tip.as_mut().filter(|tip| tip.is_anchor_connected()) {
-            if let Some(texts) = self.tip_texts(&tip.about) {
+            if let Some(texts) = self.tip_texts(&tip.anchor) {
                 tip.update(texts);
             }
         } else {
@@ -180,7 +180,7 @@ impl ExplainerState {
         let term_element = target.closest(TERM_SELECTOR).ok().flatten();
         let is_shown =
             self.tip.borrow().as_ref().is_some_and(|tip| {
-                tip.contains(&target) || Some(&tip.about) == term_element.as_ref()
+                tip.contains(&target) || Some(&tip.anchor) == term_element.as_ref()
             });
         self.timer.take();
         if is_shown {
@@ -209,7 +209,7 @@ impl ExplainerState {
             .borrow()
             .as_ref()
             .filter(|tip| !is_inside_tip(tip))
-            .map(|tip| tip.about.clone());
+            .map(|tip| tip.anchor.clone());
         if dismissed_term.is_some() {
             self.hide();
         }

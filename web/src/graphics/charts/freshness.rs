@@ -149,9 +149,9 @@ impl Freshness<'_> {
     /// `READ_OUT_MS`.
     pub(crate) fn table(&self) -> Table {
         let predicted = |ms: f64| self.predicted_at(ms).map_or_else(empty_cell, format_chance);
-        let heads =
+        let headers =
             [text!("since the write"), "PBS", text!("measured"), text!("interval"), text!("reads")];
-        let heads = heads.map(str::to_owned).into();
+        let headers = headers.map(str::to_owned).into();
         let rows = if self.measured.is_empty() {
             let row = |ms: &f64| {
                 vec![
@@ -176,7 +176,7 @@ impl Freshness<'_> {
             };
             self.measured.iter().map(row).collect()
         };
-        Table { headers: heads, rows, left_out: 0 }
+        Table { headers, rows, left_out: 0 }
     }
 }
 

@@ -251,10 +251,10 @@ fn parse_pixels(text: &str) -> f64 {
 
 /// Parses a corner's radius, in pixels or as a percentage of the width.
 fn parse_radius(text: &str, width: f64) -> f64 {
-    let first = text.split(' ').next().unwrap_or_default();
-    match first.strip_suffix('%') {
+    let horizontal_radius = text.split(' ').next().unwrap_or_default();
+    match horizontal_radius.strip_suffix('%') {
         Some(percentage) => percentage.parse::<f64>().unwrap_or(0.0) / 100.0 * width,
-        None => parse_pixels(first),
+        None => parse_pixels(horizontal_radius),
     }
 }
 

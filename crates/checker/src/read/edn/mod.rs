@@ -61,7 +61,7 @@ pub(super) fn parse_first(text: &str) -> Option<Datum> {
 }
 
 /// Parses a text that consists of exactly one datum. Returns `None` for any other text.
-pub(crate) fn datum(text: &str) -> Option<Datum> {
+pub(crate) fn parse_datum(text: &str) -> Option<Datum> {
     let mut reader = EdnReader { text, offset: 0, line: 1 };
     let datum = reader.read_datum(0).ok()?;
     reader.skip_ignored(0).ok()?;

@@ -50,7 +50,7 @@ pub(crate) struct KeyOperation<'log> {
     /// The number of the journal entry that ended the operation. While the operation is in progress, this is the number
     /// of the entry that began it.
     pub(crate) entry_number: u64,
-    pub(crate) answer: OperationResult<'log>,
+    pub(crate) result: OperationResult<'log>,
 }
 
 /// The outcome of an operation.
@@ -126,7 +126,7 @@ impl Histories {
         }
         // The dot of a write in progress is not in the log yet, so take it from `open_operations`.
         for key_operation in &mut history.operations {
-            if matches!(key_operation.answer, OperationResult::Open) {
+            if matches!(key_operation.result, OperationResult::Open) {
                 key_operation.dot =
                     self.open_operations.get(&key_operation.request).and_then(|open| open.dot);
             }
@@ -159,13 +159,13 @@ impl<'log> KeyHistory<'log> {
                 invoked: at,
                 returned: None,
                 entry_number,
-                answer: OperationResult::Open,
+                result: OperationResult::Open,
             });
             return;
         }
         let Some(&index) = operation_indices.get(&request) else { return };
         let key_operation = &mut self.operations[index];
-        let answer = match &record.kind {
+        let result = match &record.kind {
             RecordKind::Requested { .. } => return,
             RecordKind::TtlAdded => return key_operation.has_ttl = true,
             RecordKind::DotAssigned(dot) => return key_operation.dot = Some(*dot),
@@ -179,7 +179,7 @@ impl<'log> KeyHistory<'log> {
             RecordKind::Failed => OperationResult::Failed,
             RecordKind::Unknown => OperationResult::Unknown,
         };
-        (key_operation.answer, key_operation.returned) = (answer, Some(at));
+        (key_operation.result, key_operation.returned) = (result, Some(at));
         key_operation.entry_number = entry_number;
         self.events.push(HistoryEvent::Ended(index));
     }

@@ -141,9 +141,9 @@ enum VersionRef<'text> {
         /// The version's position in the order of writes if the key is a linearizable register, or else zero.
         rank: u64,
         /// The time of the write minus the time of the record.
-        written_us: i64,
+        written_offset_us: i64,
         /// The time of expiry minus the time of the write, or `None` if the version does not expire.
-        expires_us: Option<i64>,
+        ttl_us: Option<i64>,
         #[serde(borrow)]
         value: PackedValue<'text>,
     },
@@ -339,8 +339,8 @@ impl DeltaCodec {
             dot: version.dot,
             past: self.encode_context(&version.past),
             rank: version.rank,
-            written_us: signed_difference(version.written.as_us(), at.as_us()),
-            expires_us: version
+            written_offset_us: signed_difference(version.written.as_us(), at.as_us()),
+            ttl_us: version
                 .expires
                 .map(|expires| signed_difference(expires.as_us(), version.written.as_us())),
             value,
@@ -357,9 +357,14 @@ impl DeltaCodec {
             VersionRef::Recent(distance) => {
                 return Arc::clone(&self.versions[self.versions.len() - 1 - distance as usize]);
             }
-            VersionRef::New { dot, past, rank, written_us, expires_us, value } => {
-                (dot, past, rank, written_us, expires_us, value)
-            }
+            VersionRef::New {
+                dot,
+                past,
+                rank,
+                written_offset_us: written_us,
+                ttl_us: expires_us,
+                value,
+            } => (dot, past, rank, written_us, expires_us, value),
         };
         let written = at.as_us().wrapping_add_signed(written_us);
         let value = match value {

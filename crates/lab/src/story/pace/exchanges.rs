@@ -32,11 +32,11 @@ impl ExchangeWatcher {
     }
 
     /// Adds real time that has passed, in milliseconds at the default pace.
-    pub fn pass(&mut self, real_ms: f64) {
+    pub fn add_elapsed(&mut self, real_ms: f64) {
         self.since_ms += real_ms;
     }
 
-    /// Returns the next stretch of the run. Call [`ExchangeWatcher::pass`] with the real time that the stretch took,
+    /// Returns the next stretch of the run. Call [`ExchangeWatcher::add_elapsed`] with the real time that the stretch took,
     /// and then ask again.
     pub fn stretch(&mut self, lab: &Lab) -> Stretch {
         let until = lab.next_event();

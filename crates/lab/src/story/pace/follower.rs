@@ -104,7 +104,7 @@ impl Follower {
     }
 
     /// Takes the result of a finished preview as the next highlight.
-    pub fn follow(&mut self, preview: Preview) {
+    pub fn accept_preview(&mut self, preview: Preview) {
         (self.is_selected, self.gap_start, self.result_shown_ms) = (false, None, 0.0);
         match preview.result() {
             Ok(highlight) => self.highlight = Some(highlight),

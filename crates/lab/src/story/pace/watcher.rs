@@ -37,11 +37,11 @@ pub struct Watcher {
 
 impl Watcher {
     /// Adds real time that has passed, in milliseconds at the default pace.
-    pub fn pass(&mut self, real_ms: f64) {
+    pub fn add_elapsed(&mut self, real_ms: f64) {
         self.since_ms += real_ms;
     }
 
-    /// Returns the next stretch of the run. `request` is the operation that is shown. Call [`Watcher::pass`] with the
+    /// Returns the next stretch of the run. `request` is the operation that is shown. Call [`Watcher::add_elapsed`] with the
     /// real time that the stretch took, and then ask again.
     pub fn stretch(&mut self, lab: &Lab, key: &str, request: Option<RequestId>) -> Stretch {
         let until = lab.next_event();

@@ -58,8 +58,8 @@ pub(super) fn stored_entry<'lab>(
     node: NodeId,
     write: RequestId,
 ) -> Option<&'lab Entry> {
-    evidence.find_event(write, |at, event| {
-        at == node && matches!(event, Event::Stored { changed: true, .. })
+    evidence.find_event(write, |event_node, event| {
+        event_node == node && matches!(event, Event::Stored { changed: true, .. })
     })
 }
 

@@ -74,10 +74,10 @@ impl<'lab> OperationEvidence<'lab> {
     /// the entry in which the writer received the acknowledgement, and the written version.
     pub(super) fn last_acknowledged_write(&self) -> Option<(&'lab Entry, &'lab Version)> {
         let EntryKind::Invoked { key, .. } = &self.invoked().kind else { return None };
-        let before = self.invoked().number;
+        let invocation_number = self.invoked().number;
         let mut requests_on_key = SortedSet::new();
         let mut newest_write = None;
-        for entry in self.journal.iter().take_while(|entry| entry.number < before) {
+        for entry in self.journal.iter().take_while(|entry| entry.number < invocation_number) {
             match &entry.kind {
                 EntryKind::Invoked { request, key: entry_key, .. } if entry_key == key => {
                     requests_on_key.insert(*request);
@@ -102,11 +102,11 @@ impl<'lab> OperationEvidence<'lab> {
     /// Lists the versions of the key that the operation's client had already read or written, oldest first.
     pub(super) fn versions_seen_by_client(&self) -> Vec<SeenVersion<'lab>> {
         let EntryKind::Invoked { key, .. } = &self.invoked().kind else { return Vec::new() };
-        let before = self.invoked().number;
+        let invocation_number = self.invoked().number;
         let client = ClientId::of(self.request);
         let mut requests_on_key = SortedSet::new();
         let mut seen_versions = Vec::new();
-        for &entry in self.journal.iter().take_while(|entry| entry.number < before) {
+        for &entry in self.journal.iter().take_while(|entry| entry.number < invocation_number) {
             match &entry.kind {
                 EntryKind::Invoked { request, key: entry_key, .. }
                     if entry_key == key && ClientId::of(*request) == client =>

@@ -33,7 +33,7 @@ impl Lab {
     /// Returns the frame of the present moment.
     pub fn frame(&self, focus: &Focus) -> Frame {
         let cluster = &self.run.cluster;
-        let to_vec = |to_vec: &SortedSet<(NodeId, NodeId)>| to_vec.iter().copied().collect();
+        let to_vec = |links: &SortedSet<(NodeId, NodeId)>| links.iter().copied().collect();
         let quorum = cluster.quorum();
         Frame {
             now: self.now(),

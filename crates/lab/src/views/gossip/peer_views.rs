@@ -63,7 +63,7 @@ pub enum PeerViewError {
 
 impl TrueNodeState {
     /// Whether the node answers others.
-    pub const fn answers(&self) -> bool {
+    pub const fn is_responsive(&self) -> bool {
         self.up && !self.paused
     }
 
@@ -72,7 +72,7 @@ impl TrueNodeState {
             return Some(PeerViewError::OldStanding);
         }
         // Liveness is compared only for nodes that are in the cluster.
-        match (standing.is_some_and(|status| !status.is_gone()), self.answers(), suspected) {
+        match (standing.is_some_and(|status| !status.is_gone()), self.is_responsive(), suspected) {
             (true, true, true) => Some(PeerViewError::TakenForDown),
             (true, false, false) => Some(PeerViewError::TakenForUp),
             _ => None,

@@ -52,7 +52,7 @@ impl CentresGuarantee {
 impl Lab {
     /// Returns the current guarantees across data centres, or `None` if there are no data centres.
     pub fn centres_guarantee(&self) -> Option<CentresGuarantee> {
-        self.run.cluster.placement().map(|placement| self.guarantee_between(placement))
+        self.run.cluster.placement().map(|placement| self.guarantee_between_centres(placement))
     }
 
     /// Returns, for each data centre, the answers that an operation needs if it is coordinated there.
@@ -66,7 +66,7 @@ impl Lab {
         coordinators.map(|node| self.run.cluster.needed(operation, node)).collect()
     }
 
-    pub(super) fn guarantee_between(&self, placement: &Placement) -> CentresGuarantee {
+    pub(super) fn guarantee_between_centres(&self, placement: &Placement) -> CentresGuarantee {
         let replicas = &placement.replicas[..];
         let reads = self.needed_by_centre(placement, Operation::Get);
         let writes = self.needed_by_centre(placement, Operation::Put);

@@ -25,7 +25,7 @@ impl Lab {
         if self.rings_differ() {
             found.push(Exception::TwoRings);
         }
-        let off = self.clocks_off();
+        let off = self.nodes_with_wrong_clocks();
         if !off.is_empty() && self.values_expire() {
             found.push(Exception::Expiry(off.clone()));
         }
@@ -51,7 +51,7 @@ impl Lab {
     }
 
     /// Whether a member is joining or leaving, or has still to fetch a range and does so.
-    pub(super) fn ranges_move(&self) -> bool {
+    pub(super) fn are_ranges_moving(&self) -> bool {
         let streams = self.run.cluster.settings().streaming.on;
         self.member_views().any(|view| {
             let fetches = streams && view.node.is_some_and(|node| node.fetching() > 0);
@@ -126,7 +126,7 @@ impl Lab {
     }
 
     /// Lists the members and people whose wall clocks are off.
-    pub(super) fn clocks_off(&self) -> Vec<NodeId> {
+    pub(super) fn nodes_with_wrong_clocks(&self) -> Vec<NodeId> {
         let is_off = |view: &NodeView<'_>| view.clock.skew_us != 0 || view.clock.drift_ppm != 0;
         let people = self.run.cluster.nodes_and_people().filter(|view| view.id.person().is_some());
         self.member_views().chain(people).filter(is_off).map(|view| view.id).collect()

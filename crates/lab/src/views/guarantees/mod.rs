@@ -212,7 +212,7 @@ impl Lab {
             return ReadGuarantee { has_levels, ..self.guarantee_under(quorum) };
         };
         // With data centres, take the smallest overlap of a read and a write, wherever each is coordinated.
-        let shared = self.guarantee_between(placement).shared();
+        let shared = self.guarantee_between_centres(placement).shared();
         let reads = self.needed_by_centre(placement, Operation::Get);
         ReadGuarantee { has_levels, ..self.guarantee_for_overlap(shared, quorum, &reads) }
     }
@@ -243,7 +243,7 @@ impl Lab {
         ReadGuarantee {
             shared,
             exceptions,
-            is_moving: self.ranges_move(),
+            is_moving: self.are_ranges_moving(),
             has_levels: false,
             is_sloppy,
         }

@@ -24,7 +24,11 @@ impl Lab {
     /// [`Lab::exchange`].
     ///
     /// A node that is down, or has anti-entropy off, keeps no trees. Its trees are built from its disk.
-    pub fn standing_trees(&self, ends: [NodeId; 2], range: Option<usize>) -> Option<ExchangeFrame> {
+    pub fn current_merkle_trees(
+        &self,
+        ends: [NodeId; 2],
+        range: Option<usize>,
+    ) -> Option<ExchangeFrame> {
         let depth = self.cluster().settings().anti_entropy.depth;
         let shared = self.shared_ranges(ends);
         if shared.is_empty() {

@@ -51,7 +51,11 @@ impl EndedOperation<'_> {
 }
 
 impl Lab {
-    pub(super) fn history(&self, operation: &OperationFrame, key: &Key) -> EarlierOperations {
+    pub(super) fn earlier_operations(
+        &self,
+        operation: &OperationFrame,
+        key: &Key,
+    ) -> EarlierOperations {
         let earlier = self.ended_before(operation.invoked, key);
         let mut history = EarlierOperations::default();
         let last_write = earlier.iter().find(|ended| ended.acknowledged().is_some());

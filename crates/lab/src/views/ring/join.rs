@@ -15,7 +15,7 @@ pub struct Join {
     /// The number of keys in the cluster.
     pub keys: u64,
     /// The number of keys of which the new node becomes a replica.
-    pub taken: u64,
+    pub keys_to_fetch: u64,
     /// The number of these that it holds.
     pub arrived: u64,
     /// Whether the node owns its ranges.
@@ -42,12 +42,17 @@ impl Lab {
         }
         let ring = view.node?.ring_after_transition();
         let n = self.cluster().quorum().n();
-        let mut join =
-            Join { node, keys: 0, taken: 0, arrived: 0, is_complete: status == Status::Normal };
+        let mut join = Join {
+            node,
+            keys: 0,
+            keys_to_fetch: 0,
+            arrived: 0,
+            is_complete: status == Status::Normal,
+        };
         for key in self.held_keys() {
             join.keys += 1;
             if ring.preference_list(key.position(), n).contains(&node) {
-                join.taken += 1;
+                join.keys_to_fetch += 1;
                 join.arrived += u64::from(view.disk.get(key).is_some());
             }
         }
@@ -57,7 +62,7 @@ impl Lab {
 
 impl Join {
     pub(super) fn caption(self, is_streaming_on: bool) -> Caption {
-        let Self { node, keys, taken, arrived, is_complete } = self;
+        let Self { node, keys, keys_to_fetch: taken, arrived, is_complete } = self;
         let headline = count!(
             keys,
             "{node} takes over {taken} of # key.",

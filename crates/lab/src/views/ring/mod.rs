@@ -96,7 +96,7 @@ impl Lab {
         let (answer, caption) = if let Some(operation) = subject.operation() {
             // The earlier operations on the key help to explain the selected operation. For example, they include the
             // write that a read missed.
-            let earlier_operations = self.history(operation, &replica_versions.key);
+            let earlier_operations = self.earlier_operations(operation, &replica_versions.key);
             self.mark_operation(operation, &earlier_operations, &mut holders);
             let request = RequestContext {
                 operation,

@@ -10,7 +10,7 @@ use crate::observers::verdict::{KeyOperation, OperationResult, Versions};
 /// Names an operation, as `client 2's read of v17 (A4)` or `the write of blue (B1) through B`.
 pub(super) fn name(key_operation: &KeyOperation) -> String {
     let client = key_operation.client();
-    let what = match (key_operation.operation, key_operation.answer) {
+    let what = match (key_operation.operation, key_operation.result) {
         (Operation::Get, OperationResult::Found(versions)) => {
             text!("read of {value}", value = found(versions))
         }

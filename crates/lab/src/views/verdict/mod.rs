@@ -174,13 +174,13 @@ fn check_history(key: &str, history: &KeyHistory) -> Verdict {
         witness: register_verdict.witness,
         broken_by,
         sessions: sessions::check(history, register_verdict.linearizable, broken_by),
-        clients_note: session_note(history),
+        clients_note: clients_note(history),
         false_siblings: siblings::find_false_siblings(history),
     }
 }
 
 /// Returns the `clients_note` of a [`Verdict`], if the user's requests count as more than one client.
-fn session_note(history: &KeyHistory) -> Option<&'static str> {
+fn clients_note(history: &KeyHistory) -> Option<&'static str> {
     let clients = history.operations.iter().map(KeyOperation::client);
     // The user counts as one client at each node, and as one more client for requests that name no node.
     let mut user_clients =

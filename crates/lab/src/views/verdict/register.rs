@@ -135,7 +135,7 @@ const fn violated(witness: WitnessFrame) -> RegisterVerdict {
 /// Builds the witness for the read at `read_index`, which returned siblings.
 fn siblings_witness(history: &KeyHistory, read_index: usize) -> WitnessFrame {
     let key_operation = &history.operations[read_index];
-    let count = match key_operation.answer {
+    let count = match key_operation.result {
         OperationResult::Found(versions) => versions.live().count(),
         _ => 0,
     };
@@ -174,7 +174,7 @@ fn translate<'log>(history: &KeyHistory<'log>, event_count: usize) -> Translatio
             }
             HistoryEvent::Ended(index) => {
                 let (id, expiry) = ids[index];
-                match history.operations[index].answer {
+                match history.operations[index].result {
                     OperationResult::Found(versions) => {
                         let Some(value) = Value::from_read(versions) else {
                             siblings_read = Some(index);

@@ -39,7 +39,7 @@ impl<'log> OperationVersions<'log> {
         seen_versions: &SeenVersions,
     ) -> Self {
         let all = versions.into_iter().flat_map(Versions::iter);
-        let latest_rank = all.map(|version| seen_versions.standing(version)).max();
+        let latest_rank = all.map(|version| seen_versions.rank(version)).max();
         Self { versions, latest_rank, is_last_write_wins }
     }
 
@@ -146,7 +146,7 @@ fn missed_operation(
     read_index: usize,
 ) -> Option<usize> {
     let read = &history.operations[read_index];
-    let OperationResult::Found(found) = read.answer else { return None };
+    let OperationResult::Found(found) = read.result else { return None };
     let read_lacks = |older: &Version| {
         !found.iter().any(|newer| seen_versions.includes(newer, older, read.latest_wins))
     };
@@ -155,12 +155,12 @@ fn missed_operation(
         operation.client() == read.client()
             && operation.returned.is_some_and(|at| at <= read.invoked)
     };
-    let is_relevant = |index: &usize| match history.operations[*index].answer {
+    let is_relevant = |index: &usize| match history.operations[*index].result {
         OperationResult::Found(_) => guarantee == Guarantee::MonotonicReads,
         OperationResult::Stored(_) => guarantee == Guarantee::ReadYourWrites,
         OperationResult::Open | OperationResult::Failed | OperationResult::Unknown => false,
     };
-    let is_missed = |index: &usize| match history.operations[*index].answer {
+    let is_missed = |index: &usize| match history.operations[*index].result {
         OperationResult::Found(versions) => versions.iter().any(read_lacks),
         OperationResult::Stored(version) => read_lacks(version),
         OperationResult::Open | OperationResult::Failed | OperationResult::Unknown => false,
@@ -188,7 +188,7 @@ fn first_answer_showing<'log>(
     seen_versions: &SeenVersions<'log>,
 ) -> Option<Breach> {
     let written = seen_versions.written(&history.operations[operation_index]);
-    let shows_result = |index: usize| match history.operations[index].answer {
+    let shows_result = |index: usize| match history.operations[index].result {
         OperationResult::Found(_) | OperationResult::Stored(_) if index == operation_index => true,
         OperationResult::Found(versions) => written.is_some_and(|written| {
             let latest_wins = history.operations[index].latest_wins;
@@ -268,7 +268,7 @@ fn translate<'log>(
             HistoryEvent::Ended(index) => {
                 let key_operation = &history.operations[index];
                 let id = OperationId(index as u32);
-                match key_operation.answer {
+                match key_operation.result {
                     OperationResult::Found(versions) => {
                         let returned = OperationVersions::new(
                             Some(versions),

@@ -34,7 +34,7 @@ pub(super) fn find_false_siblings(history: &KeyHistory) -> Option<FalseSiblings>
         let (HistoryEvent::Invoked(number) | HistoryEvent::Ended(number)) = *event;
         let operation = &history.operations[number];
         let client = operation.client();
-        match (event, operation.answer) {
+        match (event, operation.result) {
             (HistoryEvent::Invoked(_), _) => {
                 if let (true, Some(dot)) = (operation.operation != Operation::Get, operation.dot) {
                     received.writers.insert(dot, (client, position));

@@ -30,7 +30,7 @@ impl<'log> SeenVersions<'log> {
     pub(super) fn new(history: &KeyHistory<'log>) -> Self {
         let mut seen = Self::default();
         for key_operation in &history.operations {
-            match key_operation.answer {
+            match key_operation.result {
                 OperationResult::Found(versions) => {
                     for version in versions.iter() {
                         seen.versions.entry(version.dot).or_insert(version);
@@ -48,14 +48,14 @@ impl<'log> SeenVersions<'log> {
 
     /// Returns the version that a write made, or `None` if no client has seen it.
     pub(super) fn written(&self, key_operation: &KeyOperation<'log>) -> Option<&'log Version> {
-        match key_operation.answer {
+        match key_operation.result {
             OperationResult::Stored(version) => Some(version),
             _ => self.versions.get(&key_operation.dot?).copied(),
         }
     }
 
     /// Returns the position of a version if the latest timestamp wins.
-    pub(super) fn standing(&self, version: &Version) -> Standing {
+    pub(super) fn rank(&self, version: &Version) -> Standing {
         // The ranks of a register never decrease, whatever the clocks do.
         let stamp = if version.rank == 0 { self.stamps.get(&version.dot) } else { None };
         let (rank, written, is_delete, dot) = version.last_write_rank();
@@ -65,7 +65,7 @@ impl<'log> SeenVersions<'log> {
     /// Whether `newer` is the version `older`, or comes after it.
     pub(super) fn includes(&self, newer: &Version, older: &Version, latest_wins: bool) -> bool {
         if latest_wins {
-            self.standing(newer) >= self.standing(older)
+            self.rank(newer) >= self.rank(older)
         } else {
             newer.dot == older.dot || newer.past.contains(older.dot)
         }

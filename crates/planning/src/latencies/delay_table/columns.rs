@@ -30,14 +30,14 @@ pub(super) struct Column {
     /// Empty if the column is left out, or if it has no name. An unnamed column must have no values.
     pub(super) legs: &'static [char],
     /// The column's name, if the column is left out because it is not for a leg.
-    pub(super) left_out: Option<String>,
+    pub(super) name_if_ignored: Option<String>,
     pub(super) unit: Option<Unit>,
     pub(super) values_ms: Vec<f64>,
 }
 
 impl Column {
     const fn new(legs: &'static [char], unit: Option<Unit>) -> Self {
-        Self { legs, left_out: None, unit, values_ms: Vec::new() }
+        Self { legs, name_if_ignored: None, unit, values_ms: Vec::new() }
     }
 }
 
@@ -50,7 +50,7 @@ pub(super) fn from_header(row: &[String]) -> Result<Vec<Column>, LatencyProblem>
             None if SUMMARIES.contains(&&*cell.to_lowercase()) => {
                 return Err(LatencyProblem::SummaryColumn { name: cell.clone() });
             }
-            None => Column { left_out: Some(cell.clone()), ..Column::new(&[], None) },
+            None => Column { name_if_ignored: Some(cell.clone()), ..Column::new(&[], None) },
         };
         let duplicate_leg =
             column.legs.iter().find(|leg| columns.iter().any(|other| other.legs.contains(leg)));
@@ -61,7 +61,7 @@ pub(super) fn from_header(row: &[String]) -> Result<Vec<Column>, LatencyProblem>
     }
     let missing_leg =
         LEGS.iter().find(|leg| !columns.iter().any(|column| column.legs.contains(leg)));
-    match (missing_leg, columns.iter().find_map(|column| column.left_out.as_ref())) {
+    match (missing_leg, columns.iter().find_map(|column| column.name_if_ignored.as_ref())) {
         (None, _) => Ok(columns),
         (Some(&leg), None) => Err(LatencyProblem::LegWithoutColumn { leg }),
         (Some(_), Some(name)) => Err(match row.iter().find(|cell| is_summary(cell)) {

@@ -47,7 +47,7 @@ pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Latenc
     let (mut columns, header_rows) = detect_columns(sheet)?;
     let data_rows = || sheet.rows().skip(header_rows);
     let is_used =
-        |column: usize| columns.get(column).is_none_or(|column| column.left_out.is_none());
+        |column: usize| columns.get(column).is_none_or(|column| column.name_if_ignored.is_none());
     let decimal_mark = sheet::detect_decimal_mark(data_rows(), is_used)?;
     // `parse_log` records the units and the ignored columns, for the summary that the user sees.
     let mut parse_log = ParseLog::default();
@@ -78,7 +78,7 @@ pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Latenc
             return Err(LatencyProblem::TooManyDelays { max: DELAYS_MAX }.at_line(row.line));
         }
     }
-    for name in columns.iter().filter_map(|column| column.left_out.as_ref()) {
+    for name in columns.iter().filter_map(|column| column.name_if_ignored.as_ref()) {
         parse_log.leave_out_column(name);
     }
     let mut notes: Vec<Note> = Vec::new();
@@ -119,28 +119,31 @@ fn decimal_comma_warning(sheet: &Sheet, decimal_mark: DecimalMark) -> Option<Not
     let is_ambiguous = sheet.separator == b','
         && decimal_mark == DecimalMark::Point
         && sheet.rows().all(has_only_integers);
-    let first = sheet.rows().next().filter(|_| is_ambiguous)?;
-    let cells: Vec<&str> = first.non_empty_cells().map(|(_, cell)| cell).collect();
+    let first_row = sheet.rows().next().filter(|_| is_ambiguous)?;
+    let cells: Vec<&str> = first_row.non_empty_cells().map(|(_, cell)| cell).collect();
     let message = text!(
         "{cells} are read as the delays of w, a, r and s; if they are two numbers with a decimal comma, \
          write them with a point",
         cells = quoted(&cells.join(","))
     );
-    let message = text!("line {line}: {error}", line = first.line, error = message);
+    let message = text!("line {line}: {error}", line = first_row.line, error = message);
     Some(Note { message, setting: None, is_warning: true })
 }
 
 /// Determines the columns from the table's header, or from its first row if there is no header. Also returns the number
 /// of rows that come before the first row of delays.
 fn detect_columns(sheet: &Sheet) -> Result<(Vec<Column>, usize), LatencyFileError> {
-    let Some(first) = sheet.rows().next() else {
+    let Some(first_row) = sheet.rows().next() else {
         return Err(LatencyProblem::NoDelays.into());
     };
-    if first.has_only_numbers() {
-        return Ok((without_header(&first).map_err(|problem| problem.at_line(first.line))?, 0));
+    if first_row.has_only_numbers() {
+        return Ok((
+            without_header(&first_row).map_err(|problem| problem.at_line(first_row.line))?,
+            0,
+        ));
     }
     // If no row looks like a header, use the first row as one, so that an error can name its invalid cell.
-    let header = sheet.best_header(is_header).unwrap_or_else(|| first.to_header(1));
+    let header = sheet.best_header(is_header).unwrap_or_else(|| first_row.to_header(1));
     Ok((
         from_header(&header.names).map_err(|problem| problem.at_line(header.line))?,
         header.rows_before_data,
@@ -161,7 +164,7 @@ fn column_for_cell<'a>(
             column: index + 1,
             header_width,
         }),
-        Some(column) if column.left_out.is_some() => Ok(None),
+        Some(column) if column.name_if_ignored.is_some() => Ok(None),
         Some(column) if column.legs.is_empty() => {
             Err(LatencyProblem::UnnamedColumn { cell: cell.to_owned() })
         }

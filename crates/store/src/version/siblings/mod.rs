@@ -262,8 +262,8 @@ impl Siblings {
     fn merge_dotted_in_bulk(&mut self, other: &Self) -> bool {
         let only_ours = self.without(other);
         let only_theirs = other.without(self);
-        let is_obsolete = only_theirs.replaced_by(&only_ours);
-        let added = only_theirs.filtered(|index, _| !is_obsolete[index]);
+        let is_theirs_replaced = only_theirs.replaced_by(&only_ours);
+        let added = only_theirs.filtered(|index, _| !is_theirs_replaced[index]);
         let is_replaced = self.replaced_by(&added);
         let replaced = self.filtered(|index, _| is_replaced[index]);
         // The settings may truncate clocks by dropping old entries, and then "replaces" is not transitive. One of our
@@ -281,8 +281,9 @@ impl Siblings {
                 self.versions.push(earlier);
             }
             // If `other` has the same write and its value has already expired there, take that tombstone.
-            let sent = other.search_dot(held.dot).ok().map(|index| &other.versions[index]);
-            let expired = sent.filter(|sent| sent.is_tombstone() && !held.is_tombstone());
+            let their_version = other.search_dot(held.dot).ok().map(|index| &other.versions[index]);
+            let expired = their_version
+                .filter(|their_version| their_version.is_tombstone() && !held.is_tombstone());
             changed |= expired.is_some();
             self.versions.push(expired.cloned().unwrap_or(held));
         }

@@ -237,9 +237,9 @@ impl AdvisorState {
         let number = |field: Field| self.text(field).parse::<u16>().ok();
         // N cannot exceed the number of nodes.
         let max_replicas = deployment.max_replicas();
-        let [one, other] =
+        let [first_bound, second_bound] =
             [number(Field::MinN)?.min(max_replicas), number(Field::MaxN)?.min(max_replicas)];
-        let n_range = [one.min(other), one.max(other)];
+        let n_range = [first_bound.min(second_bound), first_bound.max(second_bound)];
         let down = number(Field::ReplicasDown)?;
         Some(AdviceJob { deployment, slo: self.slo().ok()?, n: n_range, down })
     }

@@ -190,7 +190,7 @@ impl Diagram {
     fn fit_operation(&mut self, session: &mut Session) {
         stop_time(session);
         let Some((from, to)) = self.operation_span(session) else {
-            return session.notify_of_moment(text!(
+            return session.notify_no_effect(text!(
                 "No recent operation is selected. Write or read, or select an operation in the \
                  event log."
             ));
@@ -316,7 +316,7 @@ impl Feature for Diagram {
 /// Stops time, so that the events that the user inspects stay in view.
 fn stop_time(session: &mut Session) {
     if session.is_playing() {
-        session.stand_still();
+        session.pause_for_user();
     }
 }
 

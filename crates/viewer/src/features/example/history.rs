@@ -100,7 +100,7 @@ impl History {
         frame.is_asking = self.slide.is_multiple_of(2);
         let verdict = (!frame.is_asking).then_some(&self.verdicts[model_index]);
         let headline_of = |index: usize| headline(MODELS[index], &self.verdicts[index]);
-        snapshot.override_sentence = Some(match (verdict, model_index) {
+        snapshot.override_caption = Some(match (verdict, model_index) {
             (None, 0) => Caption::new(text!("Is this history sequentially consistent?"), ""),
             (None, _) => Caption::new(text!("Is this history causally consistent?"), ""),
             _ if frame.is_presenting => Caption::new(headline_of(model_index), ""),

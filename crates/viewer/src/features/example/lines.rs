@@ -319,7 +319,7 @@ impl Lines {
         }
         frame.is_asking = self.current_step().is_some_and(|step| self.is_hidden(step.start));
         if frame.is_asking || matches!(session.layout.view, ViewKind::Messages | ViewKind::Ring) {
-            snapshot.override_sentence = Some(self.caption(snapshot, frame.is_asking));
+            snapshot.override_caption = Some(self.caption(snapshot, frame.is_asking));
         }
     }
 
@@ -355,7 +355,7 @@ impl Lines {
         // line's request.
         let is_shown_on_ring = snapshot.ring.answer.as_ref().map(|ring_answer| ring_answer.request)
             == answer.request().map(|requested| requested.request);
-        let votes = if is_shown_on_ring && answer.request().is_some() {
+        let votes_text = if is_shown_on_ring && answer.request().is_some() {
             snapshot.ring.caption.detail.as_str()
         } else {
             ""
@@ -364,11 +364,11 @@ impl Lines {
             Caption::new(guessing_prompt(answer), text!("Guess first, and then show the answer."))
         } else if answer.ended.is_none_or(|ended| ended > now) {
             // The request is still running, so describe it without its result, as in "Ann writes x = v1".
-            Caption::new(format!("{}.", capitalised(&answer.describe_request())), votes)
+            Caption::new(format!("{}.", capitalised(&answer.describe_request())), votes_text)
         } else {
             Caption::new(
                 answer.sentence(),
-                if answer.reason.is_empty() { votes } else { &answer.reason },
+                if answer.reason.is_empty() { votes_text } else { &answer.reason },
             )
         }
     }

@@ -49,7 +49,7 @@ pub enum ExampleMessage {
     OpenFile(String, String),
     /// Replaces the text with the starter at this index, or with the draft for `None`. A starter does not overwrite the
     /// stored draft until the user types.
-    Start(Option<usize>),
+    LoadStarter(Option<usize>),
     /// Reports the text that the user has typed, and the line of the cursor.
     Edit(String, u32),
     /// Reports the line of the cursor.
@@ -363,7 +363,7 @@ impl Feature for Editor {
             ExampleMessage::Resume(line) => self.resume(session, line),
             // The remaining messages are ignored while the editor is closed.
             _ if session.example.is_none() => {}
-            ExampleMessage::Start(starter) => self.load_starter_or_draft(session, starter),
+            ExampleMessage::LoadStarter(starter) => self.load_starter_or_draft(session, starter),
             ExampleMessage::Edit(text, line) => self.edit(session, &text, line),
             // While the text has an error, its line numbers may not match the run, so the cursor is not followed.
             ExampleMessage::MoveTo(line) => {

@@ -292,7 +292,7 @@ impl Lessons {
         if session.challenge.is_none() {
             return;
         }
-        session.drop_notice_of_action();
+        session.dismiss_action_notice();
         if session.is_challenge_over() {
             self.begin_grading(session, should_copy_link);
         } else {

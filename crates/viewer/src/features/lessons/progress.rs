@@ -176,7 +176,7 @@ mod tests {
             for (index, run) in lesson.runs.iter().enumerate() {
                 let story = run.scenario(&lesson.text).expect("a scenario").story.expect("a story");
                 let mut progress =
-                    Progress::new(run.questions.iter().map(Question::index).collect());
+                    Progress::new(run.questions.iter().map(Question::step_index).collect());
                 let mut explained = 0;
                 for (step, story_step) in story.steps.iter().enumerate() {
                     progress.apply(Event::Reach(step));

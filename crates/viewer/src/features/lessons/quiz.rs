@@ -40,7 +40,7 @@ pub(super) struct Quiz {
 
 impl Quiz {
     pub(super) fn new(position: LessonPosition, questions: &[Question]) -> Self {
-        let progress = Progress::new(questions.iter().map(Question::index).collect());
+        let progress = Progress::new(questions.iter().map(Question::step_index).collect());
         Self { position, progress, trial: None, solution: None }
     }
 
@@ -87,11 +87,11 @@ impl Quiz {
         let steps = &session.story.as_ref()?.prepared.as_ref()?.timed_story.steps;
         let decided = || {
             let at = self.solution.as_ref()?.shown_at();
-            Some(steps.partition_point(|step| step.at < at).max(questions[open].index() + 1))
+            Some(steps.partition_point(|step| step.at < at).max(questions[open].step_index() + 1))
         };
         let latest =
-            questions.get(open + 1).map_or(usize::MAX, Question::index).min(steps.len() - 1);
-        Some(questions[open].shown_index().or_else(decided)?.min(latest))
+            questions.get(open + 1).map_or(usize::MAX, Question::step_index).min(steps.len() - 1);
+        Some(questions[open].answer_step_index().or_else(decided)?.min(latest))
     }
 
     /// Whether the run is shown now. It is hidden during an arithmetic question, and throughout a run that has only

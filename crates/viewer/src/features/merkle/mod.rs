@@ -113,7 +113,7 @@ impl Merkle {
             recent_exchanges.iter().any(|summary| summary.exchange == *exchange)
         };
         let story_exchange = exchanges_of_story(session).find(is_recent);
-        let mut followed_exchanges =
+        let mut picked_exchanges =
             [self.chosen_exchange, story_exchange, session.followed_exchange()]
                 .into_iter()
                 .flatten();
@@ -128,7 +128,7 @@ impl Merkle {
                 .find(|summary| summary.has_repaired && !is_stale)
                 .map(|summary| summary.exchange)
         };
-        let exchange = followed_exchanges
+        let exchange = picked_exchanges
             .find(is_recent)
             .or_else(|| lab.repairing_exchange())
             .or_else(last_repair);
@@ -261,7 +261,7 @@ impl Feature for Merkle {
             exchange,
             recent_exchanges,
         };
-        snapshot.view_sentence = Some(caption::caption(&frame, settings));
+        snapshot.view_caption = Some(caption::caption(&frame, settings));
         session.add_offers(snapshot, offers(&frame, session.lab()));
         snapshot.view_frame = ViewFrame::Merkle(Rc::new(frame));
     }
@@ -287,7 +287,7 @@ fn exchange_trees(lab: &Lab, exchange: RequestId, range: Option<usize>) -> Optio
     let mut exchange_frame = lab.exchange(exchange, range)?;
     if exchange_frame.trees.as_ref().is_none_or(|trees| trees.nodes.is_empty()) {
         exchange_frame.trees =
-            lab.standing_trees(exchange_frame.ends, range).and_then(|current| current.trees);
+            lab.current_merkle_trees(exchange_frame.ends, range).and_then(|current| current.trees);
         if let Some(trees) = &mut exchange_frame.trees {
             trees.nodes.truncate(1);
         }
@@ -305,7 +305,7 @@ fn current_trees(lab: &Lab, key: Option<&KeyFrame>, range: Option<usize>) -> Opt
         let cluster = lab.cluster();
         *cluster.ring().preference_list(0, cluster.quorum().n()).first_chunk()?
     };
-    lab.standing_trees(ends, range)
+    lab.current_merkle_trees(ends, range)
 }
 
 /// Lists the actions that the caption suggests. It suggests none while an exchange is running or about to repair a

@@ -83,7 +83,7 @@ impl Session {
         if self.url_state.fragment.as_deref() == Some(fragment) {
             self.mark_url_saved();
         }
-        self.report_start();
+        self.report_startup_problems();
     }
 
     /// Shows the view of a link whose run was just opened. A run stands at its moment, and a scenario begins.

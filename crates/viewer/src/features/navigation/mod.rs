@@ -152,12 +152,12 @@ impl Session {
     /// Opens the part of the tour with this index. Undo is offered on entering the tour, but not between its parts.
     fn open_tour(&mut self, part: usize) {
         self.layout.dialog = None;
-        let is_open = if self.tour.is_some() {
+        let was_opened = if self.tour.is_some() {
             self.open_scenario(opening::scenario(), Origin::Own)
         } else {
             self.open_with_undo(opening::scenario(), Origin::Own, false)
         };
-        if is_open {
+        if was_opened {
             self.begin_tour(part);
         }
     }
@@ -188,7 +188,7 @@ impl Session {
 
     /// Begins a built-in scenario that was just opened, either by telling its story or by starting time.
     fn begin_scenario(&mut self) {
-        if self.tells_stories() && self.lesson.is_none() {
+        if self.starts_stories_automatically() && self.lesson.is_none() {
             self.tell_story();
         } else {
             self.set_playing(!self.environment.reduced_motion);
@@ -271,7 +271,7 @@ impl Session {
         }
         match self.fragment() {
             // Browsers limit how often the URL may change, so `try_reserve_url_write` can refuse.
-            Ok(fragment) if self.count_url_write() => {
+            Ok(fragment) if self.try_reserve_url_write() => {
                 self.url_state.fragment = Some(fragment.clone());
                 self.emit(Effect::History(HistoryEffect::Push(entry, fragment)));
             }

@@ -30,7 +30,8 @@ impl Session {
             Ok(fragment) => fragment,
             Err(error) => return self.refuse(text!("No code was copied: {error}.")),
         };
-        let url = escaped(&format!("{}{}#{fragment}", self.environment.page, embedding.written()));
+        let url =
+            escaped(&format!("{}{}#{fragment}", self.environment.page, embedding.url_parameters()));
         let title = escaped(&format!("Ringside: {}", translated(&self.run.scenario.title)));
         self.emit(Effect::CopyToClipboard {
             text: format!(

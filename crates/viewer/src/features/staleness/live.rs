@@ -107,7 +107,7 @@ fn slo_strip(status: &TargetStatus, seconds: &[Window]) -> Option<Strip> {
     // The standing says whether the target is met, and whether an alert is firing.
     let standing = status.standing();
     Some(Strip {
-        present: status.value.map(|value| indicator_value(indicator, value)),
+        current_value: status.value.map(|value| indicator_value(indicator, value)),
         is_alarming: !matches!(standing, Standing::NoData | Standing::Measuring | Standing::Fine),
         threshold: Some(target),
         standing: Some(standing),
@@ -194,13 +194,13 @@ fn marks(lab: &Lab, chart_start: Instant) -> Vec<Mark> {
     // If the latest mark is a change of N, R and W, this holds the values from before that change.
     let mut quorum_before_last_mark: Option<Quorum> = None;
     for (at, change) in changes {
-        let quorum_before_previous_mark = quorum_before_last_mark.take();
+        let mergeable_quorum = quorum_before_last_mark.take();
         let label = match change {
             ClusterChange::Quorum(before, after) => {
                 // A user who changes R and then W means that as one change, so replace the previous mark.
                 let is_close =
                     marks.last().is_some_and(|last| ms(at) - last.at_ms < MERGE_CHANGES_MS);
-                let before = match quorum_before_previous_mark {
+                let before = match mergeable_quorum {
                     Some(original_quorum) if is_close => {
                         marks.pop();
                         original_quorum

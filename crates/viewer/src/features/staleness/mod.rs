@@ -23,7 +23,7 @@ use predictions::WorkerRequests;
 pub use predictions::{ForecastResult, Predictions, READ_OUT_MS, times_ms};
 
 use crate::pictures::strips::Strips;
-use crate::state::compare::rows;
+use crate::state::compare::quorums_to_compare;
 use crate::state::layout::StalenessChart;
 use crate::state::view::ViewKind;
 use crate::state::view_params::Position;
@@ -197,15 +197,15 @@ impl Feature for Staleness {
         }
         match (session.layout.view, session.layout.staleness_chart) {
             (ViewKind::Compare, _) => {
-                snapshot.view_sentence = Some(compare_caption(&snapshot.frame));
+                snapshot.view_caption = Some(compare_caption(&snapshot.frame));
             }
             (ViewKind::Staleness, StalenessChart::AfterWrite) => {
-                snapshot.view_sentence = curve_caption(&snapshot.frame, &self.predictions);
+                snapshot.view_caption = curve_caption(&snapshot.frame, &self.predictions);
             }
             (ViewKind::Staleness, StalenessChart::OverTime | StalenessChart::Slos) => {
                 let live_chart = self.live_chart(session);
                 snapshot.view_frame = ViewFrame::Strips(live_chart.strips.clone());
-                snapshot.view_sentence = Some(live_chart.caption.clone());
+                snapshot.view_caption = Some(live_chart.caption.clone());
             }
             _ => {}
         }
@@ -216,7 +216,7 @@ fn details(lab: &Lab, timescale: Timescale) -> Details {
     let current_quorum = lab.cluster().quorum();
     // Consistency levels, such as `LOCAL_QUORUM`, can override R and W. The levels apply only to the row of the current
     // N, R and W, so that row uses `Lab::guarantee`. The other rows use `Lab::guarantee_under`, which ignores levels.
-    let guarantees = rows(current_quorum).into_iter().map(|quorum| {
+    let guarantees = quorums_to_compare(current_quorum).into_iter().map(|quorum| {
         let is_current = quorum == current_quorum;
         (quorum, if is_current { lab.guarantee() } else { lab.guarantee_under(quorum) })
     });

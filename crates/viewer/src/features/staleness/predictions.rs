@@ -97,9 +97,9 @@ impl Predictions {
 /// so that answers to older requests can be dropped.
 #[derive(Debug, Default)]
 pub(super) struct WorkerRequests {
-    curve_number: u32,
+    curve_request_number: u32,
     curve_model: Option<Wars>,
-    rows_number: u32,
+    rows_request_number: u32,
     rows_inputs: Option<RowsInputs>,
 }
 
@@ -135,13 +135,13 @@ impl WorkerRequests {
         };
         let model_quorum = [wars.n(), wars.r(), wars.w()];
         if self.curve_model.as_ref() != Some(wars) {
-            self.curve_number += 1;
+            self.curve_request_number += 1;
             self.curve_model = Some(wars.clone());
             let job = job(wars, model_quorum, times_ms(), CURVE_TRIALS);
-            send(session, &PredictorRequest::Curve(self.curve_number, Box::new(job)));
+            send(session, &PredictorRequest::Curve(self.curve_request_number, Box::new(job)));
         }
         let rows_inputs = RowsInputs {
-            quorums: compare::rows(session.lab().cluster().quorum()),
+            quorums: compare::quorums_to_compare(session.lab().cluster().quorum()),
             legs: wars.legs().clone(),
             reads_to: wars.reads_to(),
             coordinator: wars.coordinator(),
@@ -151,9 +151,9 @@ impl WorkerRequests {
             let job_of =
                 |row: &Quorum| job(wars, [row.n(), row.r(), row.w()], vec![0.0], ROW_TRIALS);
             let jobs = rows_inputs.quorums.iter().map(job_of).collect();
-            self.rows_number += 1;
+            self.rows_request_number += 1;
             self.rows_inputs = Some(rows_inputs);
-            send(session, &PredictorRequest::Rows(self.rows_number, jobs));
+            send(session, &PredictorRequest::Rows(self.rows_request_number, jobs));
         }
     }
 
@@ -161,7 +161,9 @@ impl WorkerRequests {
     pub(super) fn store_answer(&self, answer: Answer, predictions: &mut Predictions) {
         let outcome = answer.outcome.map(Rc::new);
         match (answer.purpose, &self.curve_model, &self.rows_inputs) {
-            (Purpose::Curve, Some(wars), _) if answer.request_number == self.curve_number => {
+            (Purpose::Curve, Some(wars), _)
+                if answer.request_number == self.curve_request_number =>
+            {
                 let quorum = Quorum::new(wars.n(), wars.r(), wars.w()).ok();
                 // The worker answers one request several times, with more trials each time. Only the first answer moves
                 // the old curve to `previous_curve`.
@@ -176,7 +178,7 @@ impl WorkerRequests {
                 predictions.curve = Some(outcome);
             }
             (Purpose::Row(index), _, Some(rows_inputs))
-                if answer.request_number == self.rows_number =>
+                if answer.request_number == self.rows_request_number =>
             {
                 let quorum = rows_inputs.quorums[index as usize];
                 predictions.rows.retain(|(other, _)| *other != quorum);

@@ -225,9 +225,9 @@ impl Feature for Versions {
         session.assign_value_marks(snapshot, &values);
 
         let merge_report = self.merge_caption_and_offers(&frame.lineage, snapshot);
-        let (sentence, offers) = merge_report
+        let (view_caption, offers) = merge_report
             .unwrap_or_else(|| (caption::of_versions(&frame), offers(&frame, snapshot)));
-        snapshot.view_sentence = Some(sentence);
+        snapshot.view_caption = Some(view_caption);
         session.add_offers(snapshot, offers);
         snapshot.view_frame = ViewFrame::Versions(Rc::new(frame));
     }

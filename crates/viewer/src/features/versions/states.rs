@@ -71,7 +71,7 @@ impl Cell {
 /// Adds the table, its caption and a suggested action to the snapshot.
 pub(super) fn show(session: &mut Session, snapshot: &mut Snapshot, merge: &Merge) {
     let mut frame = StatesFrame::new(merge);
-    snapshot.view_sentence = Some(caption(merge, &frame));
+    snapshot.view_caption = Some(caption(merge, &frame));
     // A story, or a lesson's question (`slide`), must not give the result away. Hide the result until some node holds
     // the merged state.
     if (session.slide.is_some() || session.is_story_in_control()) && merge.result.nodes.is_empty() {

@@ -72,7 +72,7 @@ pub(super) fn draw(frame: &MerkleFrame, lab: &Lab, marks: &ValueMarks, size: Siz
     trees.draw_comparison_sign(&mut scene);
     if let Some(summary) = &exchange.exchange {
         draw_bytes(&mut scene, exchange);
-        trees.draw_flights(&mut scene, lab, marks);
+        trees.draw_repairs_and_message(&mut scene, lab, marks);
         scene.is_animated = lab.is_under_way(summary.exchange);
     }
     scene
@@ -204,7 +204,7 @@ impl Trees<'_> {
     }
 
     /// Draws an arrow for each key that the exchange has repaired, and the exchange's message in flight.
-    fn draw_flights(&self, scene: &mut Scene, lab: &Lab, marks: &ValueMarks) {
+    fn draw_repairs_and_message(&self, scene: &mut Scene, lab: &Lab, marks: &ValueMarks) {
         let ends = self.exchange.ends;
         let exchange_id = self.exchange.exchange.as_ref().map(|summary| summary.exchange);
         let flight = lab.in_flight().find(|flight| Some(flight.request) == exchange_id);

@@ -99,8 +99,9 @@ impl Arrangement {
         let mut shifts = vec![Point::default(); count];
         // Exactly two pieces are separated by one straight line. More pieces each move outwards, with a radial line in
         // each gap.
-        if let [one, other] = piece_starts[..] {
-            let boundary = Boundary::between(grouped_nodes, [one, other], plan.drawn_line);
+        if let [first_start, second_start] = piece_starts[..] {
+            let boundary =
+                Boundary::between(grouped_nodes, [first_start, second_start], plan.drawn_line);
             ring.track = boundary.track();
             ring.gaps = boundary.path();
             for (index, shift) in shifts.iter_mut().enumerate() {

@@ -223,7 +223,7 @@ impl Tab {
     /// Returns the sentence about the picture.
     pub(crate) fn caption(&self) -> String {
         let model = self.model();
-        let sentence = model.snapshot.sentence();
+        let sentence = model.snapshot.caption();
         format!("{} {}", sentence.headline, sentence.detail)
     }
 

@@ -78,7 +78,7 @@ impl Action {
                 Some(TimeMessage::Scrub(Instant::from_us(to_us as u64)).into())
             }
             Self::ClickColumn(index) => {
-                Some(TimeMessage::ToColumn(pick(*index, &snapshot.position.line)).into())
+                Some(TimeMessage::ToColumn(pick(*index, &snapshot.position.columns)).into())
             }
             Self::ClickWhy => {
                 snapshot.ring.answer.as_ref().map(|answer| Message::Explain(answer.request))

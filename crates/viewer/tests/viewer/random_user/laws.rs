@@ -28,7 +28,7 @@ impl Before {
             wanted_frame: tab.wants_frame,
             could_store: tab.model().is_ready(Part::Url)
                 && tab.loading.is_empty()
-                && !tab.model().is_missing(Part::Navigation),
+                && !tab.model().has_download_failed(Part::Navigation),
             person: form.chosen_through.is_none().then_some(form.person),
             commands: lab.commands().to_vec(),
             position: position(lab),
@@ -61,7 +61,8 @@ impl Laws {
         let model = tab.model();
         let fragment = tab.fragment();
         let is_saving = tab.has_timer(Timer::SaveUrl) || !tab.loading.is_empty();
-        let lacks_code = model.is_missing(Part::Url) || model.is_missing(Part::Navigation);
+        let lacks_code =
+            model.has_download_failed(Part::Url) || model.has_download_failed(Part::Navigation);
         if !is_paused(&model) || is_saving || lacks_code {
             return;
         }
@@ -105,7 +106,7 @@ impl Laws {
             ("Type a key first", &|| model.form.key.is_empty()),
             ("This is the start of the run", &|| lab.entries_written() == 0),
             ("The scheduled command", &|| !lab.refusals().is_empty()),
-            ("You started a new branch", &|| model.snapshot.position.shown > 0),
+            ("You started a new branch", &|| model.snapshot.position.shown_run > 0),
             ("No link is cut", &|| model.playing || lab.cluster().cuts().is_empty()),
             ("The challenge has ended", &|| model.lesson.is_some()),
             ("is not allowed here", &|| model.lesson.is_some()),

@@ -10,7 +10,8 @@ use ringside_store::version::Siblings;
 use ringside_store::{Instant, Operation, RequestId, Response, UnavailableReason};
 
 use crate::format::{
-    capitalised, client_name, endpoint_name, kind_name, loss_reason, read_result, update_order,
+    capitalised, client_name, describe_update_command, endpoint_name, kind_name, loss_reason,
+    read_result,
 };
 use crate::format::{describe_intervention, operation_name};
 use crate::lab::Lab;
@@ -144,7 +145,7 @@ pub(crate) fn entry_line(entry: &Entry) -> Option<LogLine> {
                 // Any other operation with a value updates a counter or a set, such as `add 2 to likes`.
                 (operation, Some(value)) => format!(
                     "{who}: {}",
-                    update_order(*operation, &value.to_string(), &key.to_string())
+                    describe_update_command(*operation, &value.to_string(), &key.to_string())
                 ),
                 (operation, None) => format!("{who}: {} {key}", operation_name(*operation)),
             };

@@ -263,7 +263,7 @@ impl Lab {
 
     /// Returns the reason why timestamps can put writes in the wrong order.
     fn why_clocks_misorder(&self) -> Option<String> {
-        let wrong_clocks = self.clocks_off();
+        let wrong_clocks = self.nodes_with_wrong_clocks();
         let is_last_write_wins = self.run.cluster.settings().versions.order == Order::LastWriteWins;
         (is_last_write_wins && !wrong_clocks.is_empty())
             .then(|| Exception::Clocks(wrong_clocks).describe())
