@@ -48,7 +48,7 @@ mod sweep {
         /// Run the slow checks on one seed in this many.
         #[arg(long, alias = "judge-every", default_value_t = 1)]
         check_every: u64,
-        /// Also replay the seeds in tests/swarm-regressions.txt, with all laws.
+        /// Also replay the seeds in tests/swarm-regressions.txt, always with the slow checks.
         #[arg(long)]
         saved: bool,
         /// Write the journal of the first seed to a file, one JSON object per line.
