@@ -32,8 +32,6 @@ use crate::version::{VERSION, WITH_FORMATS};
 
 /// Simulate a Dynamo-style replicated key-value store, and measure what its reads return
 #[derive(Debug, Parser)]
-// `WITH_FORMATS` is the text of `--version`: the program's version, followed by the versions of its file and link
-// formats.
 #[command(name = "ringside", version = VERSION, long_version = &**WITH_FORMATS)]
 pub(crate) struct Arguments {
     #[command(subcommand)]

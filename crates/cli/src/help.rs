@@ -238,7 +238,6 @@ pub(crate) fn topics() -> impl Iterator<Item = &'static Topic> {
 
 /// Builds the clap command with its complete help.
 pub(crate) fn command() -> Command {
-    // `WIDEST` is the maximum width of a line of help, in columns.
     let mut command = Arguments::command().max_term_width(WIDEST);
     let mut command_list = String::new();
     for (group, topics) in GROUPS {

@@ -18,9 +18,9 @@ struct OpenCall {
     key: Datum,
     line: u32,
     time: Option<Time>,
-    /// The value of `HistoryBuilder::latest_invocation` when this invocation was read: the start time and the line of
-    /// an operation that the file lists as already ended. If this operation ends before that start time, the order of
-    /// the lines contradicts the timestamps.
+    /// The value of `HistoryBuilder::latest_ended_invocation` when this invocation was read: the start time and the
+    /// line of an operation that the file lists as already ended. If this operation ends before that start time, the
+    /// order of the lines contradicts the timestamps.
     preceding_invocation: Option<(Time, u32)>,
 }
 
@@ -316,11 +316,12 @@ impl HistoryBuilder {
         Ok(())
     }
 
-    /// Rejects `call` if the order of the lines is the opposite of what the timestamps say: the file lists all of
-    /// another operation before `call`, but by the timestamps, `call` ended before that operation began. A mere overlap
-    /// of their times is accepted, because a program reads the clock shortly before it writes a line.
+    /// Rejects `operation` if the order of the lines is the opposite of what the timestamps say. That is the case if
+    /// the file lists both events of some operation A before `operation`, but by the timestamps, `operation` ended
+    /// before A began. A mere overlap of their times is accepted, because a program reads the clock shortly before it
+    /// writes a line.
     ///
-    /// Also updates `latest_invocation`, for checking later operations.
+    /// Also updates `latest_ended_invocation`, for checking later operations.
     fn check_and_record_times(&mut self, call: OpenCall, end: Option<&Time>) -> Result<(), String> {
         if let (Some((began, other_line)), Some(end)) = (&call.preceding_invocation, end)
             && end < began

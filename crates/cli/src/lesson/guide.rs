@@ -56,7 +56,6 @@ pub(super) fn guide(lesson: &Lesson) -> Result<String> {
             how_to_open(&lesson.name)
         ),
     ];
-    // `after` has the names of the lessons that this lesson builds on.
     if !lesson.after.is_empty() {
         let prerequisites = lesson.after.iter().map(|name| {
             let title =

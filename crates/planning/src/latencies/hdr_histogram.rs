@@ -264,8 +264,8 @@ impl BucketCounts {
         Some(())
     }
 
-    /// Returns the non-empty buckets with their bounds in milliseconds. `unit_ms` converts a recorded value to
-    /// milliseconds: it is 0.001 if the histogram recorded microseconds.
+    /// Returns the non-empty buckets with their bounds in milliseconds. `ms_per_value` is 0.001 if the histogram
+    /// recorded microseconds.
     pub(super) fn buckets(&self, unit_ms: f64) -> impl Iterator<Item = Bucket> {
         let non_empty = self.counts.iter().enumerate().filter(|(_, count)| **count > 0);
         non_empty.map(move |(index, &count)| {

@@ -6,6 +6,7 @@
 //!
 //! A client's *session* holds a *context* for each key: the writes that the client has seen, and that its next write
 //! replaces.
+//!
 //! An *update* is an operation on a counter or a set. A [`Handling`] scripts the fate of one request's messages, such
 //! as "lost to C".
 
@@ -76,7 +77,7 @@ impl Cluster {
         self.request_as(client, Operation::Put, key, Some(value), Some(ttl), through)
     }
 
-    /// Starts an operation of one of the user's clients now, and returns its request id. If the client is a person
+    /// Starts an operation of one of the user's clients now, and returns its request ID. If the client is a person
     /// with their own node, that node coordinates, unless `through` names another node.
     ///
     /// # Errors
@@ -386,6 +387,7 @@ impl Cluster {
         self.journal
             .write(self.now, EntryKind::Invoked { request: id, operation, key, value, ttl });
         if let Some(siblings) = replaced_versions {
+            // Tell the observers which versions this write replaces.
             self.observe_client(ObservationKind::Basis { request: id, siblings });
         }
         self.clients.add_pending(id, request, candidates, modification);

@@ -167,8 +167,8 @@ impl Cluster {
         let mut planned_loss = fate.lost.then_some(Loss::Chance);
         let mut delay = fate.delay;
         let mut is_held = false;
-        // A typed example can script the fate of a request's messages, which overrides the random fate. The messages
-        // that write an initial value (a preload) are not lost at random.
+        // A `Handling` scripts the fate of a request's messages, as in a typed example, and overrides the random fate.
+        // The messages that write an initial value (a preload) are not lost at random.
         if let Some(handling) = self.handlings.get(&request) {
             if handling.loses(&identity) {
                 planned_loss = Some(Loss::Dropped);

@@ -8,7 +8,7 @@ use strum::{IntoStaticStr, VariantNames};
 
 use ringside_lab::Lab;
 
-/// A metric of a run. Counts and percentiles cover the whole run so far.
+/// A figure: one metric of a run. Counts and percentiles cover the whole run so far.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr, VariantNames,
 )]
@@ -66,12 +66,12 @@ pub enum Figure {
 }
 
 impl Figure {
-    /// Returns the metric's name as it is spelled in lesson files.
+    /// Returns the figure's name as it is spelled in lesson files.
     pub fn name(self) -> &'static str {
         self.into()
     }
 
-    /// Returns the metric's current value, or `None` if nothing was measured. `initial_placement` is the placement of
+    /// Returns the figure's current value, or `None` if nothing was measured. `initial_placement` is the placement of
     /// replicas at the time when the lesson asked its question. Only [`Figure::RingMoved`] uses it.
     pub(super) fn value(self, lab: &Lab, initial_placement: &Placement) -> Option<f64> {
         let count = |number: u64| Some(number as f64);
@@ -96,12 +96,14 @@ impl Figure {
                     Self::LostWrites => count(measured.convergence_ms.lost),
                     Self::Pending => count(measured.convergence_ms.pending),
                     Self::Conflicts => count(measured.conflicts.reads),
+                    // `monotonic_reads` counts the reads that violate that guarantee.
                     Self::BackwardReads => count(measured.sessions.monotonic_reads),
+                    // The backlog is counted in pairs of a key and a replica that is stale for that key.
                     Self::Backlog => count(measured.debt.pairs),
                     Self::HintsMost => count(measured.hint_queue.most),
                     Self::Hints => count(measured.hint_queue.held),
                     Self::ReadRepairs => count(measured.repairs.read_repairs),
-                    // The only remaining metric is `MerkleRepairs`.
+                    // The only remaining figure is `MerkleRepairs`.
                     _ => count(measured.repairs.merkle_fixed),
                 }
             }
@@ -121,7 +123,7 @@ impl Figure {
         }
     }
 
-    /// Describes the metric in a phrase, without its unit.
+    /// Describes the figure in a phrase, without its unit.
     pub fn describe(self) -> &'static str {
         match self {
             Self::StaleShare => text!("the share of stale reads"),

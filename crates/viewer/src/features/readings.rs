@@ -78,7 +78,7 @@ struct VerdictCheck {
     verdict: Option<Rc<Verdict>>,
 }
 
-/// Returns up to `LOG_LINES_PAUSED` recent lines of the log, ending with the line that has this number.
+/// Returns up to `LOG_LINES_PAUSED` recent lines of the log, ending with the line numbered `number`.
 pub fn log_up_to(viewer: &Viewer, number: u64) -> Rc<Vec<LogLine>> {
     // Fetch twice as many lines as needed, because the lines after `number` are dropped.
     let mut lines = viewer.session().run.timeline.log(2 * LOG_LINES_PAUSED);

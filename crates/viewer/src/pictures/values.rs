@@ -1,10 +1,9 @@
-//! Value marks. A *mark* is the colour and the shape with which a stored value is drawn in every part of the app.
+//! Value marks. A *mark* is the colour ([`Hue`]) and the shape ([`Outline`]) with which a stored value is drawn in
+//! every part of the app.
 //!
 //! Each value has a default mark that depends only on its text, so that it looks the same in every view and in every
 //! run. [`ValueMarks`] picks another mark if two values of one key would have the same shape. Shapes distinguish values
 //! for people who cannot tell the colours apart.
-//!
-//! `VALUES` are the values that the request form proposes in turn: "blue", "yellow" and "green".
 
 use ringside_lab::story::opening::VALUES;
 
@@ -187,8 +186,9 @@ impl ValueMarks {
         let marks = || self.assigned_marks.iter().map(|(_, mark)| mark);
         let word = value.trim().to_lowercase();
         let is_colour = NAMED_COLOURS.iter().any(|named| named.0 == word);
-        // The user may write one of `VALUES` at any time, and that value should then get its usual shape. So the shapes
-        // of `VALUES` are reserved: a value that is not a colour's name takes one only if no other shape is free.
+        // The request form proposes the values "blue", "yellow" and "green". The user may write one of them at any time,
+        // and that value should then get its usual shape. So these three shapes are reserved: a value that is not a
+        // colour's name gets a reserved shape only if no other shape is free.
         let is_reserved = |outline| {
             !is_colour
                 && VALUES.iter().any(|value| ValueMark::default_for(value).outline == outline)

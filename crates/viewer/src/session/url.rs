@@ -164,7 +164,7 @@ impl Session {
     /// Whether the URL has to be written again. A change of the position in time counts only while the run is paused,
     /// so that the URL is not rewritten constantly during playback.
     pub(crate) fn is_url_outdated(&self) -> bool {
-        // The second window (`Embedding::Screen`) only mirrors the first, so it saves nothing.
+        // The second window only mirrors the first, so it saves nothing.
         if self.matches_empty_url() || self.embedding() == Some(Embedding::Screen) {
             return false;
         }

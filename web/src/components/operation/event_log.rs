@@ -24,7 +24,7 @@ pub(crate) struct EventLogProps {
     pub(crate) on_why: Callback<RequestId>,
     /// Called with a line's operation when the user selects it.
     pub(crate) on_select: Callback<RequestId>,
-    /// Fetches more lines than `lines` holds. It takes a line number, and returns all stored lines up to that number.
+    /// Takes a line number, and returns the recent lines up to that number. These can reach further back than `lines`.
     pub(crate) fetch_older_lines: Callback<u64, Rc<Vec<LogLine>>>,
 }
 
@@ -133,8 +133,8 @@ fn assign_yew_keys(
         .collect()
 }
 
-/// Returns the lines to freeze when the user scrolls up: `shown_lines`, preceded by all older lines that are still
-/// stored.
+/// Returns the lines to freeze when the user scrolls up: `shown_lines`, preceded by the older lines that can be
+/// fetched.
 fn scrollable_lines(
     shown_lines: &Rc<Vec<LogLine>>,
     fetch_older_lines: &Callback<u64, Rc<Vec<LogLine>>>,

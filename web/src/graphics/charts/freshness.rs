@@ -101,8 +101,8 @@ impl Freshness<'_> {
         previous: Option<(&str, &Forecast)>,
         slowest_ms: f64,
     ) -> Plot {
-        // Round up to 1, 2 or 5 times a power of ten. The axis ends no later than the last time in `READ_OUT_MS`, which
-        // lists the times that the user can select.
+        // Round up to 1, 2 or 5 times a power of ten. The axis ends no later than the last time that the user can
+        // select.
         let axis_end_ms = round_step(slowest_ms.max(1.0)).min(READ_OUT_MS[READ_OUT_MS.len() - 1]);
         let visible_points = |forecast: &Forecast| -> Vec<(f64, Share)> {
             // The tolerance of 0.1% prevents a rounding error from dropping a point that lies at the very end of the
@@ -146,7 +146,7 @@ impl Freshness<'_> {
     }
 
     /// Builds the table, with one row for each measured point. If nothing was measured, it has one row for each time in
-    /// `READ_OUT_MS`.
+    /// `SELECTABLE_TIMES_MS`.
     pub(crate) fn table(&self) -> Table {
         let predicted = |ms: f64| self.predicted_at(ms).map_or_else(empty_cell, format_chance);
         let headers =

@@ -280,7 +280,7 @@ impl RequestContext<'_> {
             };
             return Caption::new(text!("The read gets siblings: {value}."), detail);
         }
-        // If `failed` holds a value (`is_live`), the read returned a value whose write had failed.
+        // The read returned a value whose write had failed. `is_live` is false if there are only tombstones.
         if self.earlier_operations.failed.is_live() {
             return Caption::new(
                 text!("The read gets {value}, from the write that failed."),

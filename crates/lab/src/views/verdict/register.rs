@@ -96,7 +96,7 @@ enum OperationSource {
 /// A key's history as the history of a register, up to the first read that returned siblings.
 struct Translation<'log> {
     register: RegisterHistory<(), Value<'log>>,
-    /// The source of each operation in `register`, indexed by `OperationId`.
+    /// The source of each operation in `register_history`, indexed by `OperationId`.
     sources: Vec<OperationSource>,
     /// The index of the client's read that returned siblings, if there is one.
     siblings_read: Option<usize>,
@@ -151,8 +151,8 @@ fn siblings_witness(history: &KeyHistory, read_index: usize) -> WitnessFrame {
 fn translate<'log>(history: &KeyHistory<'log>, event_count: usize) -> Translation<'log> {
     let mut register = RegisterHistory::new();
     let mut sources = Vec::new();
-    // Each client operation has two IDs in `register`: its own, and that of its expiry if its value has a time to live.
-    // `OperationId(0)` is a placeholder until the operation is invoked.
+    // Each client operation has an ID in `register_history`. If its value has a time to live, the expiry has a second
+    // ID. `OperationId(0)` is a placeholder until the operation is invoked.
     let mut ids = vec![(OperationId(0), None); history.operations.len()];
     let mut siblings_read = None;
     for event in &history.events[..event_count] {

@@ -251,7 +251,7 @@ impl Lines {
         let end = self.steps.last().map_or(self.setup_end, |step| step.end);
         let stop_at = self.stop_at.or(question.map(just_before)).unwrap_or(end);
         let timeline = &mut session.run.timeline;
-        // `repeat` calls the closure until it returns `true`, or until this frame's computing time is used up.
+        // Call the closure until it returns `true`, or until this frame's computing time is used up.
         deadline.repeat(&mut || {
             let lab = timeline.lab();
             let has_message_in_flight = lab.in_flight().any(|flight| {

@@ -227,8 +227,8 @@ impl Arrangement {
         Some(bent_path(distance.unwrap_or(preferred_distance) + direction_offset))
     }
 
-    /// Splits the nodes by the line through `from` and `to`, and returns the smaller group. The list is empty if all
-    /// nodes are on one side of the line.
+    /// Splits the nodes by the line through `from` and `to`, and returns the nodes on the side that has fewer. The list
+    /// is empty if all nodes are on one side of the line.
     pub fn smaller_side(&self, from: Point, to: Point) -> Vec<NodeId> {
         // The sign of the cross product tells which side of the line a point is on.
         let is_left =
