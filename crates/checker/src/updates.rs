@@ -73,7 +73,8 @@ pub struct UpdateWitness<K> {
 /// Finds the read-modify-writes that replaced the same version. `initial` is the initial value of every register.
 ///
 /// `siblings` splits a read's result into its siblings, and returns an empty slice for a single value. If several
-/// writes wrote the same value, as deletes do, a read is assumed to return the write that was not yet overwritten.
+/// writes wrote the same value, as deletes do, a read of that value is attributed to the write that had not yet been
+/// overwritten.
 pub fn check<K: Ord + Clone, V: Ord + Display>(
     history: &History<K, V>,
     initial: &V,

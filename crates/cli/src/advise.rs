@@ -254,8 +254,8 @@ fn table_lines(advice: &Advice) -> Vec<String> {
     cells.truncate(MAX_TABLE_ROWS + 1);
     let width = |column: usize| cells.iter().map(|row| row[column].len()).max().unwrap_or(0);
     let widths: Vec<usize> = (0..cells[0].len()).map(width).collect();
-    // The normal gap before a column is two spaces, but N, R and W have gaps of one space. So the sum is 3 too large,
-    // which `+ 3` makes up for.
+    // The normal gap before a column is two spaces, but N, R and W have gaps of one space. So the sum overstates the
+    // table's width by three characters, and the limit is raised by as much.
     let is_too_wide = widths.iter().map(|width| width + 2).sum::<usize>() > TERMINAL_WIDTH + 3;
     let line = |row: &Vec<String>| {
         let cells = row.iter().zip(&widths).enumerate().map(|(column, (cell, width))| {

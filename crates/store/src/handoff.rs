@@ -123,7 +123,8 @@ impl Node {
             self.deliver_hints(now);
         }
         // Keep misplaced keys until all peers have heard of the last change of membership, because a peer with an old
-        // ring may still read them here. A node that is not a member hears of no changes, so it does not wait.
+        // ring may still read those keys from this node. A node that is not a member hears of no changes, so it does
+        // not wait.
         let is_member = self.replica.disk.membership.get(self.replica.id).is_some();
         let settled = !is_member || self.cluster_view.is_settled(now);
         let Settings { gossip, streaming, .. } = &*self.config.settings;
@@ -194,8 +195,8 @@ impl Node {
         );
     }
 
-    /// Hands over keys that other nodes own now, as fast as the throttle permits. A key is dropped here only after
-    /// one of its owners has acknowledged it.
+    /// Hands over keys that other nodes own now, as fast as the throttle permits. This node drops a key only after one
+    /// of the key's owners has acknowledged the handoff.
     fn hand_over_misplaced_keys(&mut self, now: Instant) {
         let n = self.config.quorum.n();
         let own_id = self.replica.id;
@@ -243,7 +244,7 @@ impl Node {
         siblings: Siblings,
         is_hint: bool,
     ) {
-        // `begin_task` allocates a new id, which the target repeats in its acknowledgement.
+        // `cause` identifies this handoff. The target repeats it in its acknowledgement.
         let cause = self.replica.begin_task();
         let timeout_us = self.config.request_timeout.as_us().saturating_mul(2);
         let deadline = now + Duration::from_us(timeout_us);

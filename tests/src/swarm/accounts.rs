@@ -48,9 +48,10 @@ impl Accounts {
     fn totals(&self, lab: &Lab, report: &SummaryReport, measured: &Measured) -> [Total; 8] {
         let hints = &report.mechanisms.hints;
         let queue = &measured.hint_queue;
-        // The repair backlog has a (key, replica) pair for each replica that is out of date for a key. `accrued` counts
-        // the pairs that were ever added, and `paid` counts the repaired pairs. `written_off` counts the pairs that no
-        // longer need a repair, for example because the write was lost.
+        // The repair backlog (`debt`) has a (key, replica) pair for each replica that is out of date for a key.
+        // `pairs` counts the pairs that it has now, `accrued` counts the pairs that were ever added, and `paid` counts
+        // the repaired pairs. `written_off` counts the pairs that no longer need a repair, for example because the
+        // write was lost.
         let backlog = &measured.debt;
         let convergence = &measured.convergence_ms;
         let reads = &report.reads;

@@ -53,14 +53,14 @@ pub enum Model {
 /// The result of checking a history against a [`Model`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum OrderingVerdict {
-    /// These orders explain all reads. Sequential consistency has one order; causal memory has one order for each
+    /// These orders explain all reads. Sequential consistency has one order; causal consistency has one order for each
     /// process that reads.
     Explained(Vec<Explanation>),
     /// No order explains the reads.
     Contradicted(OrderingContradiction),
     /// The search reached a limit before it could decide.
     Unknown(Exhausted),
-    /// This operation is a compare-and-set, but causal memory is defined only for reads and writes.
+    /// This operation is a compare-and-set, but causal consistency is defined only for reads and writes.
     Unsupported(OperationId),
 }
 

@@ -85,8 +85,9 @@ impl RegisterWitness {
         limits: SearchLimits,
     ) -> Self {
         let explainer = WitnessExplainer { history, initial, all_updates };
-        // The zone check gives the most specific explanations, but applies only if no value in `ops` is written twice
-        // and there is no compare-and-set.
+        // The zone check compares the time spans (zones) in which each value was written and read. It gives the most
+        // specific explanations, but applies only if no value in `ops` is written twice and there is no
+        // compare-and-set.
         let conflict = if zones::applies(ops) { zones::explain(ops) } else { None };
         let (contradiction, why) = match conflict {
             Some(ZoneConflict::NeverWritten { read }) => explainer.explain_never_written(read),
@@ -172,8 +173,8 @@ impl<K: PartialEq, V: Ord + Display> WitnessExplainer<'_, K, V> {
         (Contradiction::BeforeItsWrite { read: read.id, write: write.id }, why)
     }
 
-    /// Explains a [`Contradiction::TwoOrders`]. `pair` holds the four operations that put the values A and B in both
-    /// orders.
+    /// Explains a [`Contradiction::TwoOrders`]. `zones_in_conflict` holds the four operations that put the values A and
+    /// B in both orders.
     fn explain_cycle(&self, pair: ZonePair) -> (Contradiction, String) {
         let earlier_on_a = pair.first_end_of_a.map(|op| op.id);
         let later_on_b = pair.last_begin_of_b.id;

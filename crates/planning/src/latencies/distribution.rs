@@ -34,7 +34,8 @@ pub struct Bucket {
 }
 
 impl Bucket {
-    /// Returns the time below which `share` of the bucket's times lie. An unbounded bucket gives its lower bound.
+    /// Returns the time below which this `fraction` of the bucket's times lie. An unbounded bucket gives its lower
+    /// bound.
     fn interpolate(&self, share: f64) -> f64 {
         let Self { from_ms, to_ms, .. } = *self;
         if to_ms.is_infinite() {
@@ -99,8 +100,8 @@ impl Distribution {
         })
     }
 
-    /// Creates a distribution from a table of percentiles. `percentiles` has pairs of a share from 0 to 1 and a time,
-    /// in ascending order, such as `(0.99, 12.0)` for a p99 of 12 ms. Returns `None` if there are no pairs.
+    /// Creates a distribution from a table of percentiles. `percentiles` has pairs of a quantile from 0 to 1 and a
+    /// time, in ascending order, such as `(0.99, 12.0)` for a p99 of 12 ms. Returns `None` if there are no pairs.
     ///
     /// The tool that printed the table took each time from its own histogram, as the upper bound of a bucket.
     /// `bucket_ratio` is the upper bound of such a bucket divided by its lower bound. With a ratio of 1.2, a p99 of 12

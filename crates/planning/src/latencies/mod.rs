@@ -156,8 +156,8 @@ impl Latencies {
             return Err(LatencyProblem::CannotCombineDelays.into());
         };
         // `describe_uses` says which series are used, with one text for each kind of operation, such as `reads: READ`.
-        // Compare the number of texts before and after joining. If it changes, the files' own summaries no longer say
-        // what is used, so a note is added below.
+        // If the joined series give a different number of texts than the two files did together, the files' own
+        // summaries no longer say what is used, so a note is added below.
         let mut separate_uses = parse_log::describe_uses(series);
         separate_uses.extend(parse_log::describe_uses(&other_series));
         series.extend(other_series);

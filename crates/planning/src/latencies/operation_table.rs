@@ -1,5 +1,6 @@
 //! Reads tables in which each row has the time of one whole operation, as an application or a script logs them. Either
-//! a column names each row's operation (left), or each kind of operation has its own column (right).
+//! a column names each row's operation (the left example), or each kind of operation has its own column (the right
+//! example).
 //!
 //! ```text
 //! operation,latency_ms        read_us;write_us
@@ -176,8 +177,8 @@ pub(super) fn read(
     let sample: Vec<SheetRow> = data_rows().take(SAMPLE_ROWS).collect();
     let (latency_columns, tag) = find_latency_columns(&names, &sample, options)?;
     let is_not_latency = |column: usize| !latency_columns.contains(&column);
-    // If there are several latency columns, their headers name the operations. The closure then rejects every column,
-    // so `operation_column` is `None`.
+    // If there are several latency columns, their headers name the operations. The closure below then rules out every
+    // column as the operation column, so `operation_column` is `None`.
     let operation_column = columns::find_operation_column(&names, &sample, |column| {
         latency_columns.len() == 1 && is_not_latency(column)
     });
@@ -245,7 +246,7 @@ pub(super) fn read(
     )
 }
 
-/// Builds one series (a named distribution of latencies) for each operation that `tag` selects. `counts` maps an
+/// Builds one series (a named distribution of latencies) for each operation that `tag` selects. `histograms` maps an
 /// operation's name to the number of latencies in each bucket.
 fn series_from_counts(
     counts: &BTreeMap<String, BTreeMap<u64, f64>>,

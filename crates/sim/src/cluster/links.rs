@@ -90,7 +90,8 @@ impl Cluster {
         }
     }
 
-    /// Adds a delay to messages sent from now on over one direction of a link. Zero restores the link's usual delay.
+    /// Adds a delay to messages sent from now on over the link from `from` to `to`. Zero restores the link's usual
+    /// delay.
     ///
     /// # Errors
     ///
@@ -106,7 +107,7 @@ impl Cluster {
         Ok(())
     }
 
-    /// Sets the loss rate for messages sent from now on over one direction of a link. `None` restores the link's
+    /// Sets the loss rate for messages sent from now on over the link from `from` to `to`. `None` restores the link's
     /// usual rate.
     ///
     /// # Errors

@@ -64,8 +64,8 @@ impl<W> SeenVersion<W> {
 /// What a client has read of a key, and when it last wrote the key.
 #[derive(Debug)]
 pub(super) struct SessionState<S: StoreModel> {
-    /// The versions that the client has read, oldest first. A version is removed once a later nonempty answer includes
-    /// it.
+    /// The versions that the client has read, oldest first. A version is removed once a later nonempty answer contains
+    /// or replaces it.
     pub(super) seen_versions: SmallVec<[SeenVersion<S::Write>; 1]>,
     /// The latest invocation time among the client's acknowledged writes.
     pub(super) last_write_began: Option<u64>,
@@ -126,7 +126,7 @@ impl<W: Copy + PartialEq> OwnWrites<W> {
         });
     }
 
-    /// Records that a read returned `write` and nothing else. Returns whether the read is a violation, which it is if
+    /// Records that a read returned `write` and nothing else. Returns whether the read is a violation, that is, whether
     /// earlier reads contradict it. `read_sequence` is the sequence number of the read's invocation. A read without a
     /// value is never a violation, because its client cannot tell which delete the read has found.
     ///
@@ -341,7 +341,7 @@ impl<S: StoreModel> SessionState<S> {
 #[derive(Clone, Debug)]
 pub(super) struct SessionTable<S: StoreModel> {
     sessions: Vec<Session<S>>,
-    /// The index in `sessions` (the *slot*) for each key and client.
+    /// For each key, a map from a client to its session's *slot*, which is an index into `sessions`.
     slots: Vec<BTreeMap<S::Client, u32>>,
     limit: usize,
     /// The slot that is considered next for eviction.

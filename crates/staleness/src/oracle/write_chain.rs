@@ -126,9 +126,9 @@ impl<S: StoreModel> WriteChain<S> {
         }
     }
 
-    /// Recounts the writes that the intended replica at index `slot` has, given its current `versions`. `is_merge` is
-    /// whether these versions are the result of a merge. If so, the writes that the replica no longer has are marked as
-    /// `dropped`.
+    /// Recounts the writes that the intended replica at `replica_index` has, given its current `versions`. `is_merge`
+    /// is whether these versions are the result of a merge. If so, the writes that the replica no longer has are marked
+    /// as `dropped`.
     pub(super) fn update_replica(
         &mut self,
         slot: usize,

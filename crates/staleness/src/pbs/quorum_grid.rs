@@ -58,9 +58,9 @@ struct QuorumPair {
 }
 
 impl QuorumPair {
-    /// Records the results of `count` trials. `gap_ms` and `write_ms` hold one value for each trial, and only their
-    /// first `count` values are valid. `gap_ms` is the time after the write's start from which a read is fresh, and
-    /// `write_ms` is the write's latency.
+    /// Records the results of `count` trials. `fresh_from_ms` and `write_ms` hold one value for each trial, and only
+    /// their first `count` values are valid. `fresh_from_ms` is the time after the write's start from which a read is
+    /// fresh, and `write_ms` is the write's latency.
     fn record(&mut self, gap_ms: &Column, write_ms: &Column, count: usize, times_ms: &[f64]) {
         let threshold_ms: Column =
             std::array::from_fn(|index| threshold_ms(gap_ms[index], write_ms[index]));
@@ -112,7 +112,7 @@ impl QuorumGrid {
             return;
         }
         for range in self.completed_trials.missing(&ordinals) {
-            // `outcomes.reads[r - 1]` has the read latencies and the `gap_ms` values for R = r, and
+            // `outcomes.reads[r - 1]` has the read latencies and the `fresh_from_ms` values for R = r, and
             // `outcomes.writes[w - 1]` has the write latencies for W = w.
             self.trial_runner.run_ranked(range.clone(), usize::from(self.up_count), |outcomes| {
                 let count = outcomes.count;
@@ -144,7 +144,6 @@ impl QuorumGrid {
         if !is_same {
             return Err(MergeError::Different);
         }
-        // `join` adds the other grid's ordinals. If any are shared, it changes nothing and returns `false`.
         if !self.completed_trials.join(&other.completed_trials) {
             return Err(MergeError::Overlapping);
         }

@@ -95,7 +95,7 @@ impl<'a> PendingWrites<'a> {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct TargetMeter {
     pub(super) indicator: Indicator,
-    /// The target, the warning limit and the paging limit, in the indicator's unit.
+    /// The target value, the warning limit and the paging limit, in the indicator's unit.
     limits: [f64; 1 + RULE_COUNT],
     /// The limits in whole microseconds, for indicators that measure time.
     limits_us: [u64; 1 + RULE_COUNT],

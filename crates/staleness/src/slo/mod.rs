@@ -4,7 +4,7 @@
 //! An SLO has several *targets*. Each target limits one *indicator*, such as the share of stale reads, over a sliding
 //! window. Each target also has two *alert rules*: one raises a warning, and one pages the operator. A rule is *broken*
 //! while its condition for an alert holds. The window is divided into about sixty *parts*, and slides by one part at a
-//! time.
+//! time. Some fields say `objective` where this text says target: stored files depend on that spelling.
 
 mod alerts;
 mod check;
@@ -42,7 +42,7 @@ pub enum Timescale {
 pub struct Slo {
     /// The sliding window in milliseconds.
     pub window_ms: f64,
-    /// The targets that the run must meet.
+    /// The targets that the run must meet. Stored files call them `objectives`.
     pub objectives: Vec<SloTarget>,
 }
 
@@ -52,7 +52,7 @@ pub struct Slo {
 pub struct SloTarget {
     /// The measured indicator.
     pub indicator: Indicator,
-    /// The value that the indicator must not exceed: milliseconds for an age or a time, and a share from 0
+    /// The *target value*, which the indicator must not exceed: milliseconds for an age or a time, and a share from 0
     /// to 1 for a rate.
     pub target: f64,
     /// The rule that raises a warning.
@@ -106,14 +106,15 @@ pub struct AlertRule {
 pub enum Lasting {
     /// The alert is raised as soon as the indicator over the whole window exceeds the limit.
     AtOnce,
-    /// The indicator is measured separately for each part of the window. The alert is raised once the parts in which
-    /// the indicator exceeds the limit last for `ms` in total. These parts need not be consecutive.
+    /// A total time *within* the window. The indicator is measured separately for each part of the window. The alert is
+    /// raised once the parts in which the indicator exceeds the limit last for `ms` in total. These parts need not be
+    /// consecutive.
     Within {
         /// The time in milliseconds.
         ms: f64,
     },
-    /// The indicator is measured separately for each part of the window. The alert is raised once the indicator has
-    /// exceeded the limit in consecutive parts for longer than `ms`.
+    /// An uninterrupted time, as in "five minutes *running*". The indicator is measured separately for each part of the
+    /// window. The alert is raised once the indicator has exceeded the limit in consecutive parts for longer than `ms`.
     Running {
         /// The time in milliseconds.
         ms: f64,
@@ -185,7 +186,7 @@ pub type Board = SloStatus;
 /// The status of one SLO target.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct TargetStatus {
-    /// The target and its alert rules.
+    /// The target and its alert rules. Stored files call a target an `objective`.
     pub objective: SloTarget,
     /// The indicator over the whole window, or `None` if nothing was measured. For convergence, the value is also
     /// `None` while it is too early to tell: every write was acknowledged within the last second and is still on its
@@ -200,10 +201,10 @@ pub struct TargetStatus {
     pub budget_left: Option<f64>,
     /// The number of reads or writes in the window that count towards the target.
     pub events: u64,
-    /// The number of these events that were bad: stale, lost, or above the target.
+    /// The number of these events that were bad: stale, lost, or above the target value.
     pub bad: u64,
-    /// The number of reads or writes that are too recent to be in `events`. They will count once the current part of
-    /// the window ends.
+    /// The number of reads or writes that are too recent to have been evaluated, and so are not in `events`. They will
+    /// count once the current part of the window ends.
     pub unjudged: u64,
 }
 
@@ -214,7 +215,7 @@ pub type ObjectiveStatus = TargetStatus;
 /// An alert: a rule that is or was broken.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Alert {
-    /// The index of the alert's target in the SLO.
+    /// The index of the alert's target in [`Slo::objectives`].
     pub objective: usize,
     /// Which of the target's two rules raised the alert.
     pub severity: Severity,

@@ -238,7 +238,8 @@ impl Node {
             return;
         }
         let is_written_back = get.holders().map(|holders| holders.state() == QuorumState::Met);
-        // `None` means that no write-back has started, so start it now if the settings require one.
+        // `None` means that no write-back has started. `start_write_back` then starts one if the settings require it,
+        // and returns whether the get may reply now.
         if is_written_back.unwrap_or_else(|| self.start_write_back(now, operation)) {
             self.reply_to_get(operation);
         }

@@ -319,8 +319,8 @@ impl<'script> ActionRunner<'script> {
             scheduler.command(Command::Heal)?;
         }
         // Each `Partition` command cuts one side off from all other nodes, so one side needs no command of its own.
-        // Skip the side with the most cluster nodes. It might contain all of them, if the other sides have only people,
-        // and a command that names all cluster nodes would be refused.
+        // Skip the side with the most cluster nodes. If the other sides have only people, that side has all cluster
+        // nodes, and a command that names all cluster nodes would be refused.
         let count_nodes =
             |members: &[NodeId]| members.iter().filter(|node| node.person().is_none()).count();
         let largest_side =

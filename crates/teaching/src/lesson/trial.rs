@@ -47,9 +47,9 @@ pub struct Trial {
 #[derive(Debug)]
 struct Leaf {
     condition: Condition,
-    /// The time that the finding will report, if there is one yet. For `Happens` and `Never`, it is the time of the first
-    /// matching event. For `Returns`, it is the time of the latest matching read. For `Figure`, it is the time since which
-    /// the metric has been out of bounds.
+    /// The time that the finding will report, or `None` while there is no evidence. For `Happens` and `Never`, it is
+    /// the time of the first matching event. For `Returns`, it is the time of the latest matching read. For `Figure`,
+    /// it is the time since which the metric has been out of bounds.
     decided_at: Option<Instant>,
     /// The values of the latest matching read, for a `Condition::Returns`.
     last_read_values: Option<Vec<String>>,
@@ -185,8 +185,8 @@ impl Trial {
         }
     }
 
-    /// Samples the metric of each `Condition::Figure`. While a metric is out of bounds, `decided_at` holds the time at
-    /// which it left them. When the metric is within bounds again, `decided_at` is cleared.
+    /// Samples the metric of each `Condition::Figure`. While a metric is out of bounds, `evidence_at` holds the time at
+    /// which it left the bounds. When the metric is within bounds again, `evidence_at` is cleared.
     fn sample_metrics(&mut self, now: Instant) {
         let (lab, Some(initial_placement)) = (&self.lab, &self.initial_placement) else { return };
         for leaf in &mut self.leaves {

@@ -92,8 +92,8 @@ pub struct TwinsFrame {
     pub number: u64,
     /// The run to compare with, or `None` until the comparison has begun.
     pub versus: Option<CompareWith>,
-    /// The twin differs in one setting, and this is the shown run's value of that setting. It is `None` if the other
-    /// run is not a twin, or if a `TwinSetting` cannot express the value.
+    /// The shown run's value of the setting in which the twin differs. This is `None` if the other run is not a twin,
+    /// or if a `TwinSetting` cannot express the value.
     pub shown_setting: Option<TwinSetting>,
     /// The reason why there is nothing to compare with.
     pub problem: Option<String>,
@@ -158,7 +158,8 @@ pub struct Twins {
 
 #[derive(Debug)]
 struct Comparison {
-    /// The value of `Session::twin` when the comparison began. If that value changes, the comparison starts again.
+    /// The value of `Session::compare_with` when the comparison began. If that value changes, the comparison starts
+    /// again.
     user_choice: Option<CompareWith>,
     /// The run to compare with: the user's choice, or a default.
     versus: CompareWith,
@@ -191,8 +192,8 @@ impl Twins {
     fn begin_comparison(&self, session: &Session) -> Comparison {
         let timeline = &session.run.timeline;
         let branches = &session.run.branches;
-        // The user may have switched to the very branch that she chose to compare with. Ignore the choice then, so that
-        // a run is not compared with itself.
+        // The user may have switched to the very branch that was chosen for the comparison. Ignore the choice then, so
+        // that a run is not compared with itself.
         let user_choice =
             session.twin.filter(|twin| *twin != CompareWith::Run(branches.name().number));
         let versus = user_choice.unwrap_or_else(|| CompareWith::Setting(default_setting(timeline)));
@@ -393,8 +394,8 @@ fn caption(frame: &TwinsFrame) -> Caption {
     };
     let setting = twin_setting.display_name();
     let same_inputs_text = text!("Both runs get the same requests and the same delays.");
-    // Collect the values that the selected operation returned in each run. `verb` is set once the client has its
-    // answer.
+    // Collect the values that the selected operation returned in each run. `outcome_text` is set once the client has
+    // its answer.
     let answers = frame.sides.iter().flatten().filter_map(|side| side.ring.answer.as_ref());
     let answers: Vec<_> =
         answers.filter(|answer| answer.verb.is_some()).map(|answer| &answer.values).collect();

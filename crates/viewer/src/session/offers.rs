@@ -62,7 +62,7 @@ impl Session {
         }
     }
 
-    /// Whether the user is free to act: the app has controls, and no lesson or story is guiding her.
+    /// Whether the user is free to act: the app has controls, and no lesson or story is guiding the user.
     fn may_offer(&self) -> bool {
         !self.is_read_only() && self.lesson.is_none() && !self.is_story_in_control()
     }

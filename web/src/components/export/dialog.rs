@@ -145,8 +145,7 @@ fn scenario_buttons(runtime: &Runtime, scenario: &Rc<Scenario>, close: &Callback
             let saved_scenario = runtime.read_when_finished(|viewer| viewer.lab().to_scenario());
             match saved_scenario.check().map(|()| saved_scenario.to_json()) {
                 Ok(text) => {
-                    // `save_text` starts the download, and `report` tells the user whether the browser allowed the
-                    // download.
+                    // `save_text` starts the download, and returns whether the browser allowed it.
                     report(&runtime, &name, files::save_text(&name, "application/json", &text));
                 }
                 Err(reason) => runtime.send(Notice::refused(text!(

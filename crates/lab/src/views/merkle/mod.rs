@@ -121,9 +121,10 @@ pub struct DifferingFrame {
 pub struct BytesFrame {
     /// The sum of the sizes of the exchange's messages so far.
     pub moved: u64,
-    /// The bytes needed to list every key in the ranges with a digest of its versions, for the node that needs more.
+    /// The bytes needed to list every key in the ranges with a digest of its versions. This is the larger of the two
+    /// nodes' totals.
     pub digest_list: u64,
-    /// The bytes needed to send every key in the ranges with its versions, for the node that needs more.
+    /// The bytes needed to send every key in the ranges with its versions. This is the larger of the two nodes' totals.
     pub full: u64,
     /// The number of keys in the ranges, on the node that has more.
     pub keys: u64,
@@ -205,7 +206,6 @@ fn exchange_summary(record: &ExchangeRecord) -> ExchangeSummary {
         ended: record.ended,
         ranges: record.start.ranges.len() as u32,
         differing: record.differing_key_count,
-        // `transfers` lists the deliveries of a key's versions, each with whether it changed the receiver's versions.
         has_repaired: record
             .keys
             .iter()

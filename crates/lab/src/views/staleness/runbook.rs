@@ -68,7 +68,8 @@ fn lagging_replicas(frame: &Frame, measured: &Measured) -> String {
         "# replica lacks an acknowledged write",
         "# replicas lack an acknowledged write"
     );
-    // When a write reaches its quorum, some replicas may not have acknowledged it yet. `replica_lag` counts them.
+    // When a write reaches its quorum, some replicas may not have acknowledged it yet. `replica_lag` counts those
+    // replicas.
     let Some(mean) = measured.replica_lag.mean else { return behind };
     let n = frame.quorum.n();
     let at_ack = text!("when a write succeeds, {mean:.1} of its {n} replicas lack it");

@@ -72,7 +72,7 @@ pub struct LineageVersion {
     pub expired: bool,
     /// The context that the write carried, as text, or `None` if only the version's dot was recorded.
     pub past: Option<String>,
-    /// The version's clock, including its own write, as one cell for each of [`Lineage::actors`].
+    /// The version's clock, including its own write, as one entry for each of [`Lineage::actors`].
     pub cells: Vec<ClockCell>,
     /// The length of the version's longest chain of ancestors.
     pub generation: u16,
@@ -178,7 +178,8 @@ impl std::fmt::Display for ClockCell {
 }
 
 impl Lab {
-    /// Returns the lineage of a key. [`Lineage::seen`] and [`Lineage::unseen`] are based on what `client` has seen.
+    /// Returns the lineage of a key. [`Lineage::seen_context`] and [`Lineage::unseen_versions`] are based on what
+    /// `client` has seen.
     pub fn lineage(&self, key: &str, client: ClientId) -> Lineage {
         collect::lineage(self, &self.key(key), client)
     }
@@ -193,7 +194,7 @@ impl Lab {
     }
 }
 
-/// Splits a context into one cell per actor.
+/// Splits a context into one clock entry per actor.
 fn cells(context: &Context, actors: &[ringside_store::version::Actor]) -> Vec<ClockCell> {
     let cell = |actor: &ringside_store::version::Actor| ClockCell {
         upto: context.vector().get(*actor),

@@ -42,8 +42,8 @@ pub enum ExampleMessage {
     /// Opens the editor with the user's draft, or with the first starter example if there is no draft.
     Open,
     /// Opens the editor on the example that the current run was compiled from, or on the draft if the run has no
-    /// example. The number is the line to go to. It is `u32::MAX` if a link gave no line, and the editor then opens at
-    /// the end of the text.
+    /// example. The number is the line to go to. That number is `u32::MAX` if a link gave no line, and the editor then
+    /// opens at the end of the text.
     Resume(u32),
     /// Opens the text of a file, given the file's name and its text.
     OpenFile(String, String),

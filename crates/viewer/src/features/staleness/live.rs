@@ -1,8 +1,8 @@
 //! The two charts of the last minute, "Over time" and "SLOs", and their captions.
 //!
 //! A chart is a stack of *strips*, each of which plots one quantity with a point for each second. A `Window` holds the
-//! measurements of one second. A *mark* is a label on the time axis for a change to the cluster. An SLO's *indicator*
-//! is the quantity that it measures.
+//! measurements of one second. A *mark* is a label on the time axis for a change to the cluster. The app calls each
+//! target of the SLO (in `objectives`) simply an SLO. Its *indicator* is the quantity that it limits.
 
 use ringside_lab::axis::{Scale, Unit};
 use ringside_lab::format::{indicator_name, indicator_value};

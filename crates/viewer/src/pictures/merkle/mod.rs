@@ -86,8 +86,8 @@ impl Trees<'_> {
 
     /// Lists the keys below a node that are known to differ.
     fn keys_below(&self, node: TreeNode) -> impl Iterator<Item = &DifferingFrame> {
-        // Nodes are numbered as in a binary heap, so shifting a leaf's number right by one bit gives its parent's
-        // number.
+        // Nodes are numbered as in a binary heap, so shifting a leaf's number right by `levels_below` bits gives the
+        // number of its ancestor at the level of `node`.
         let levels_below = self.exchange.depth - node.level;
         self.exchange.keys.iter().filter(move |key| {
             key.range == self.range_index && key.leaf >> levels_below == node.node

@@ -225,7 +225,7 @@ impl Lab {
         let Some(placement) = self.run.cluster.placement() else {
             return 2 * quorum.r() > quorum.n();
         };
-        // The replies that a read needs depend on its coordinator's data centre, so compare every pair of data centres.
+        // The answers that a read needs depend on its coordinator's data centre, so compare every pair of data centres.
         let reads = self.needed_by_centre(placement, Operation::Get);
         let overlaps_all =
             |read: &Needed| reads.iter().all(|other| read.overlap(other, &placement.replicas) > 0);
