@@ -367,8 +367,8 @@ impl Lab {
         let mut observations = self.run.cluster.take_observations().into_iter();
         let has_details = self.interest.has_details();
         for entry in journal.since(self.observed_entries) {
-            // First pass on the observations that were made before this entry. `observation.before` is the number of
-            // the entry that follows the observation.
+            // Record the observations that were made before this entry. `observation.before` is the number of the
+            // entry that follows the observation.
             let is_earlier = |observation: &Observation| observation.before <= entry.number;
             while observations.as_slice().first().is_some_and(is_earlier) {
                 observations

@@ -111,15 +111,17 @@ pub enum Message {
         /// The entries that are newer than those in the gossip, or missing from it.
         members: Vec<Member>,
     },
-    /// A replica sends hashes of nodes of its Merkle trees. For each tree node whose hash differs, the receiver answers
-    /// with the hashes of the node's children, or with `TreeKeys` if the node is a leaf. If no hash differs, the
-    /// replica that began the exchange ends it, whereas the other replica answers with an empty list.
+    /// A replica sends the hashes of some subtrees of its Merkle trees. For each subtree whose hash differs, the
+    /// receiver answers with the hashes of the subtree's children, or with `TreeKeys` if the subtree is a leaf. If no
+    /// hash differs and the receiver began the exchange, the exchange ends. If no hash differs and the sender began it,
+    /// the receiver answers with an empty list.
     TreeHashes {
         /// The exchange.
         exchange: RequestId,
         /// The number of earlier messages in the exchange.
         step: u32,
-        /// For each range of the ring, some nodes of its Merkle tree as pairs of index and hash. The root has index 1.
+        /// For each range of the ring, some subtrees of its Merkle tree as pairs of index and hash. The root has
+        /// index 1.
         trees: Vec<(Range, Vec<(u32, u64)>)>,
     },
     /// A replica lists its keys in the buckets whose hashes differ. A bucket is the part of the ring that one leaf of a

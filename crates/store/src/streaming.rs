@@ -218,7 +218,6 @@ impl Node {
                 continue;
             };
             free_slots -= 1;
-            // `begin_task` only allocates a new ID.
             let stream = self.replica.begin_task();
             job.running = Some(RunningStream { stream, source, first_step: 0, step: 0, deadline });
             let after = self.replica.disk.progress.get(&range).cloned();

@@ -25,8 +25,8 @@ mod sweep {
     use ringside_tests::swarm::sometimes::CaseCounts;
     use ringside_tests::swarm::{self, SeedReport};
 
-    /// The minimum number of seeds at which a sweep must reach every *case*, or else fail. A case is a rare situation
-    /// whose occurrences the swarm counts.
+    /// A *case* is a rare situation whose occurrences the swarm counts. A sweep of at least this many seeds fails if it
+    /// does not reach every case.
     const SEEDS_FOR_ALL_CASES: u64 = 1_000;
     /// The number of failures after which the sweep stops.
     const FAILURES_MAX: usize = 10;

@@ -5,7 +5,7 @@
 //! consecutive. A cluster's *first end* is the earliest time at which one of its operations ended, and its *last
 //! beginning* is the latest time at which one of them began. Times are positions in the list of all events.
 //!
-//! The value was certainly written by the first end, and was certainly not overwritten before the last beginning. The
+//! The value was written no later than the first end, and was not overwritten before the last beginning. The
 //! interval between these two times is the cluster's *zone*. If the first end is earlier than the last beginning, the
 //! register holds the value throughout the zone (a *forward zone*). Otherwise the register holds the value at some time
 //! in the zone (a *backward zone*). There is a violation if two forward zones overlap, or if a backward zone lies
@@ -44,11 +44,11 @@ pub(super) enum ZoneConflict {
 pub(super) struct ZonePair {
     /// The first operation of A to end, or `None` if A is the cluster of the initial value, which precedes everything.
     pub(super) first_end_of_a: Option<RegisterOp>,
-    /// An operation of B that began after `first_end_of_a` ended. This puts A before B.
+    /// An operation of B that began after `first_to_end_in_a` ended. This puts A before B.
     pub(super) last_begin_of_b: RegisterOp,
     /// The first operation of B to end.
     pub(super) first_end_of_b: RegisterOp,
-    /// An operation of A that began after `first_end_of_b` ended. This puts B before A.
+    /// An operation of A that began after `first_to_end_in_b` ended. This puts B before A.
     pub(super) last_begin_of_a: RegisterOp,
 }
 

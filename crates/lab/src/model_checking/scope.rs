@@ -174,8 +174,8 @@ fn describe_starting_states(setup: &ModelSetup, script: &Script) -> Vec<String> 
         clauses.push(text!(
             "all writes are closer together than the clocks differ, or all are further apart"
         ));
-    // `register` means that keys are linearizable registers.
     } else if setup.has_skew() && store.quorum.register {
+        // `register` means that keys are linearizable registers.
         clauses.push(text!("the slowest and the fastest clock take part"));
     } else if setup.has_skew() {
         clauses.push(text!("the old value has the timestamp of the slowest or the fastest clock"));

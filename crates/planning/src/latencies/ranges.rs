@@ -23,7 +23,7 @@ use super::model::{Model, RoundTrips};
 const REFERENCE_QUANTILES: [f64; 3] = [0.5, 0.95, 0.99];
 /// A time after which every read is fresh, in milliseconds: eleven days.
 const FOREVER_MS: f64 = 1e9;
-/// The sampling error that is tolerated in a predicted quantile, in standard deviations; see [`ModelRanges::time`].
+/// The sampling error that is tolerated in a predicted quantile, in standard deviations; see [`ModelRangePlan::time`].
 const SLACK_DEVIATIONS: f64 = 3.0;
 
 /// The kinds of time that are predicted.
@@ -40,7 +40,7 @@ pub(crate) trait TrialResults {
     fn trials(&self) -> u32;
 
     /// Returns the lower and upper bound of the chance that a read `t_ms` after a write is fresh. `t_ms` must be one of
-    /// the times that [`Ranges::times_to_predict_ms`] returns.
+    /// the times that [`RangePlan::times_to_predict_ms`] returns.
     fn fresh(&self, t_ms: f64) -> Option<[f64; 2]>;
 
     /// Returns a quantile of one kind of time, such as p99 of the read latency.
@@ -73,7 +73,7 @@ pub(crate) struct Ranges {
     pub(crate) models: Vec<ModelRanges>,
 }
 
-/// The inputs for one model's ranges. A prediction is identified by its index in [`Ranges::legs`]. The `results`
+/// The inputs for one model's ranges. A prediction is identified by its index in [`RangePlan::legs`]. The `results`
 /// argument of each method must list the predictions in that same order.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct ModelRanges {
@@ -136,7 +136,7 @@ impl Ranges {
     }
 
     /// Returns all times after a write at which freshness must be predicted, so that the caller can get a range of
-    /// freshness at each of `times_ms`. The result contains `times_ms` and their [`ModelRanges::equivalent_times`].
+    /// freshness at each of `times_ms`. The result contains `times_ms` and their [`ModelRangePlan::equivalent_times`].
     pub(crate) fn times_to_predict_ms(&self, times_ms: &[f64]) -> Vec<f64> {
         let scaled = self
             .models
@@ -219,7 +219,7 @@ impl ModelRanges {
         })
     }
 
-    /// Calls `bounds` with the index of each prediction in `tail_legs`, and combines the two results.
+    /// Calls `bounds` with the index of each prediction in `tail_predictions`, and combines the two results.
     fn over_both_tails(&self, bounds: impl Fn(usize) -> Option<[f64; 2]>) -> Option<ShareRange> {
         let measured = bounds(self.tail_legs[0])?;
         let slow = bounds(self.tail_legs[1])?;

@@ -79,8 +79,8 @@ fn table(runs: &[ReportedRun<'_>]) -> ReportTable {
         }
     }
     rows.push(row("fresh at any time after it", runs, |run| freshness_cells(run, &run.curve)));
-    // `t_visibility_ms` has two entries: how long after a write 99% of the reads are fresh, and how long until 99.9%
-    // are.
+    // `t_visibility_ms` has two entries: the time after a write until 99% of the reads are fresh, and the time until
+    // 99.9% are fresh.
     for (index, name) in ["99%", "99.9%"].into_iter().enumerate() {
         rows.push(row(&format!("{name} are fresh after"), runs, |run| {
             let t_visibility = |forecast: &Forecast| {

@@ -44,7 +44,7 @@ pub enum Condition {
         /// The key.
         key: String,
     },
-    /// At the end, a metric (a [`Figure`]) is within bounds.
+    /// At the end, a [`Figure`], which is a number measured on the run, is within bounds.
     Figure(Bounds),
     /// Two vector clocks have this relation. This does not depend on the run.
     Clocks {
@@ -55,7 +55,7 @@ pub enum Condition {
         /// The expected relation of the first clock to the second.
         are: Relation,
     },
-    /// A choice of N, R and W has the given properties. This does not depend on the run.
+    /// A combination of N, R and W has the given properties. This does not depend on the run.
     Quorum(QuorumClaim),
     /// All of these conditions hold.
     All(Vec<Self>),
@@ -91,11 +91,11 @@ pub struct ExpectedValues {
     pub values: Vec<String>,
 }
 
-/// The range that a metric is expected to be in.
+/// The range that a [`Figure`] is expected to be in.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Bounds {
-    /// The metric to check.
+    /// The figure to check.
     pub of: Figure,
     /// The minimum value, or `None` for no limit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -105,7 +105,7 @@ pub struct Bounds {
     pub max: Option<f64>,
 }
 
-/// A choice of N, R and W, with the properties that it is expected to have. Properties that are `None` are not checked.
+/// A combination of N, R and W, with the properties that it is expected to have. Properties that are `None` are not checked.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct QuorumClaim {
@@ -130,7 +130,7 @@ pub struct QuorumClaim {
 }
 
 impl Bounds {
-    /// Whether `value` is within the bounds. A metric that was not measured (`None`) is never within bounds.
+    /// Whether `value` is within the bounds. A figure that was not measured (`None`) is never within bounds.
     pub(super) fn contains(&self, value: Option<f64>) -> bool {
         value.is_some_and(|value| {
             self.min.is_none_or(|min| value >= min) && self.max.is_none_or(|max| value <= max)

@@ -39,7 +39,7 @@ pub fn challenge_lesson_name(value: &str) -> Option<&str> {
 pub struct Grading {
     /// The verdict on each criterion, in order.
     pub verdicts: Vec<CriterionVerdict>,
-    /// The metric that scores the attempt, as text with its name and value, or `None` if the challenge has no score.
+    /// The figure that scores the attempt, as text with its name and value, or `None` if the challenge has no score.
     pub score: Option<String>,
 }
 
@@ -216,7 +216,7 @@ impl Grader {
             at: finding.at,
         }));
         let score = challenge.score.map(|figure| {
-            // Only the metric `RingMoved` uses the initial placement of replicas. An empty placement is passed here, so
+            // Only `Figure::RingMoved` uses the initial placement of replicas. An empty placement is passed here, so
             // a score that uses `RingMoved` is always 0.
             let value = figure.value(trial.lab(), &Placement::default());
             let value = value.map_or_else(

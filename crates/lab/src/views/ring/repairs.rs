@@ -99,8 +99,8 @@ impl Lab {
 
     /// Lists the repairs of a key that have messages in flight, sorted by task.
     ///
-    /// `read` is the selected operation, if any. Its coordinator may itself be a stale replica. In that case, an answer
-    /// that brings the coordinator a new value also counts as a read repair.
+    /// If `selected_operation` is a read, its coordinator may itself be a stale replica. In that case, an answer that
+    /// brings the coordinator a new value also counts as a read repair.
     pub(super) fn repairs_under_way(
         &self,
         replica_versions: &ReplicaVersions,
