@@ -31,7 +31,7 @@ pub enum Phase {
     Ok,
     /// The operation did not take effect and never will.
     Fail,
-    /// The client gave up, so the outcome is unknown. The name comes from Jepsen.
+    /// The client gave up, so the result is unknown. The name comes from Jepsen.
     Info,
 }
 
@@ -71,7 +71,7 @@ impl<K, V> History<K, V> {
     }
 
     /// Records that a process invokes an operation. Returns the operation's ID, which the caller passes in later to
-    /// record the result. Until then the outcome is unknown. If `call` is a read, any value in it is ignored, because
+    /// record the result. Until then the result is unknown. If `call` is a read, any value in it is ignored, because
     /// [`Self::ok_read`] sets the value later.
     pub fn invoke(&mut self, process: u64, key: K, call: Call<V>) -> OperationId {
         let id = OperationId(self.operations.len() as u32);
@@ -91,7 +91,7 @@ impl<K, V> History<K, V> {
         id
     }
 
-    /// Records that `write` and `read` form a read-modify-write. Does nothing unless all of the following hold:
+    /// Links `write` to `read`, to record that they form a read-modify-write. Does nothing unless all of these hold:
     ///
     /// - `write` is a write, and `read` is a successful read;
     /// - both have the same process and the same key;

@@ -245,6 +245,7 @@ pub(crate) fn warn_of_refusals(lab: &Lab) {
 fn staleness_lines(lab: &Lab) -> Vec<String> {
     let measured = lab.measured();
     let format_ms = |value: Option<f64>| value.map_or("-".to_owned(), |ms| format!("{ms:.2}"));
+    // The repair backlog has a (key, replica) pair for each replica that is out of date for a key.
     let Measured { staleness, convergence_ms: convergence, debt: backlog, .. } = &measured;
     let rate = match staleness.reads {
         0 => "-".to_owned(),
@@ -275,8 +276,8 @@ fn staleness_lines(lab: &Lab) -> Vec<String> {
             format_ms(convergence.p99),
             format_ms(convergence.p99_9)
         ),
-        // The backlog has a (key, replica) pair for each replica that is out of date for a key. `pairs` is its current
-        // size. `accrued` counts the pairs that were added during the run, and `paid` counts the repaired pairs.
+        // `pairs` is the backlog's current size. `accrued` counts the pairs that were added during the run, and `paid`
+        // counts the repaired pairs.
         format!(
             "{:<14} {:>18}  {} added, {} repaired",
             "repair backlog", backlog.pairs, backlog.accrued, backlog.paid
@@ -322,6 +323,8 @@ fn slo_lines(lab: &Lab) -> Vec<String> {
         String::new(),
         format!("{title:<28} {:>11} {:>11} {:>11}  alert", "value", "target", "budget left"),
     ];
+    // `objectives` has a status for each of the SLO's targets. A status's `objective` is the definition of that target:
+    // what is measured (`indicator`), and the limit (`target`).
     for status in &slo_status.objectives {
         let indicator = status.objective.indicator;
         let format_value = |value: Option<f64>| {

@@ -75,7 +75,7 @@ struct QuorumSummary {
     /// be split into one-way delays in several ways, and each way gives its own chance. This is the highest chance.
     #[serde(skip_serializing_if = "Option::is_none")]
     p_stale: Option<f64>,
-    /// Like `p_stale`, but the lowest chance. `None` unless the round trips are split in at least two ways.
+    /// Like `max_p_stale`, but the lowest chance. `None` unless the round trips are split in at least two ways.
     #[serde(skip_serializing_if = "Option::is_none")]
     p_stale_least: Option<f64>,
     /// The result of model checking for each anomaly, by the anomaly's ID. `None` if model checking does not support

@@ -205,7 +205,7 @@ fn ones_twos_fives(first_exponent: i32, last_exponent: i32) -> impl Iterator<Ite
     decades.flat_map(|decade| [decade, decade * 2.0, decade * 5.0])
 }
 
-/// Returns the smallest step between ticks that is at least `min_value`, and is 1, 2 or 5 times a power of ten.
+/// Returns the smallest step between ticks that is at least `min_step`, and is 1, 2 or 5 times a power of ten.
 pub fn round_step(min_value: f64) -> f64 {
     let decade = libm::pow(10.0, libm::log10(min_value).floor());
     let steps = [1.0, 2.0, 5.0, 10.0].map(|factor| factor * decade);

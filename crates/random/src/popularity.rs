@@ -3,14 +3,13 @@
 
 use crate::Draws;
 
-/// A distribution over the key numbers `0..keys`. Keys can be added later.
+/// A distribution over the key numbers `0..key_count`. Keys can be added later.
 ///
 /// Zipf's law gives the `k`-th most popular key a weight of `1 / k^exponent`, so an exponent of zero gives the uniform
 /// distribution. The YCSB benchmark (Cooper et al., `SoCC` 2010) made 0.99 the usual exponent. YCSB calls the
 /// newest-first distribution *latest*, and the distribution with hot keys *hotspot*.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Popularity {
-    /// The number of keys.
     keys: u32,
     shape: Shape,
 }
@@ -99,8 +98,8 @@ impl Popularity {
         Ok(popularity)
     }
 
-    /// Creates a distribution with a set of hot keys (YCSB's *hotspot*). For example, with `hot_keys` 0.2 and
-    /// `hot_draws` 0.8, a fifth of the keys get 80% of the samples. At least one key is hot.
+    /// Creates a distribution with a set of hot keys (YCSB's *hotspot*). For example, with `hot_key_share` 0.2 and
+    /// `hot_sample_share` 0.8, a fifth of the keys get 80% of the samples. At least one key is hot.
     ///
     /// # Errors
     ///
@@ -116,7 +115,7 @@ impl Popularity {
         }
     }
 
-    /// Adds keys until their number is `keys`, up to a million. Never removes keys.
+    /// Adds keys until their number is `key_count`, up to a million. Never removes keys.
     pub fn grow_to(&mut self, keys: u32) {
         let keys = keys.min(Self::MAX_KEYS).max(self.keys);
         if let Shape::Zipf { exponent, cumulative, .. } = &mut self.shape {

@@ -21,8 +21,8 @@ impl ClientId {
     /// The user, whose operations go to any suitable node.
     pub const USER: Self = Self(0);
 
-    /// Person 1. [`ClientId::USER`] and the clients at nodes tell each other which writes they have seen, but this
-    /// person does not take part in that.
+    /// Person 1, a client that is independent of the user: [`ClientId::USER`] and the clients at nodes tell each other
+    /// which writes they have seen, but person 1 is not told.
     pub const OTHER: Self = Self(0x3FFF);
 
     /// Returns the client of the person with this number, which is below [`NodeId::MAX_PEOPLE`]. The first two are
@@ -71,7 +71,8 @@ impl ClientId {
         self.0 >= Self::BACKGROUND && self.0 < Self::AT_NODES
     }
 
-    /// Whether the user controls this client: it is a person or the client at a node.
+    /// Whether the user controls this client. This is true for [`ClientId::USER`], for every other person, and for the
+    /// clients at nodes.
     pub const fn is_user(self) -> bool {
         self.person().is_some() || self.0 >= Self::AT_NODES
     }
@@ -91,12 +92,13 @@ impl ClientId {
     /// same ID as its get.
     const MODIFICATION_BIT: u64 = 1 << 47;
 
-    /// Given the ID `read` of the get of a read-modify-write, returns the ID of its put.
+    /// A read-modify-write is a get followed by a put. Given the get's ID, returns the put's ID.
     pub const fn modification_of(read: RequestId) -> RequestId {
         RequestId(read.0 | Self::MODIFICATION_BIT)
     }
 
-    /// Given the ID of the put of a read-modify-write, returns the ID of its get. Returns `None` for any other request.
+    /// The inverse of [`ClientId::modification_of`]: given the put's ID, returns the get's ID. Returns `None` if
+    /// `request` is not the put of a read-modify-write.
     pub const fn modified_by(request: RequestId) -> Option<RequestId> {
         let client = Self::of(request);
         let has_modification_bit = request.0 & Self::MODIFICATION_BIT != 0;
@@ -281,7 +283,7 @@ pub struct InFlight {
     /// The time at which it arrives, unless it is lost on the way. For a held message, this time does not yet include
     /// the current wait, which is added on release.
     pub arrives: Instant,
-    /// The time since which it is held, or `None` if it is moving.
+    /// The time since which it has been held, or `None` if it is moving.
     pub held: Option<Instant>,
 }
 

@@ -300,9 +300,9 @@ impl ScheduleBuilder {
         self.next_at = Duration::from_us(self.next_at.as_us() + COMMAND_INTERVAL.as_us());
     }
 
-    /// Schedules writes, where `counts` gives the number of writes that each node coordinates. Each writer reads first, so
-    /// that its write descends from the earlier writes. The last write has the value `last_value`, if that is given. All
-    /// other writes have filler values.
+    /// Schedules writes, where `counts` gives the number of writes that each node coordinates. Each writer reads first,
+    /// so that its write descends from the earlier writes. The last write has the value `last_value`, if that is given.
+    /// All other writes have filler values.
     fn push_writes(&mut self, counts: &[(NodeId, u64)], last_value: Option<&str>) {
         let total: u64 = counts.iter().map(|(_, counter)| counter).sum();
         let coordinators = counts.iter().flat_map(|(node, counter)| (0..*counter).map(|_| *node));

@@ -161,7 +161,7 @@ impl Message {
     }
 }
 
-/// Implements `From<$group> for Message` for each listed `Variant(Type)`, so that a value of that type can be sent
+/// Implements `From<Type> for Message` for each listed `Variant(Type)`, so that a value of that type can be sent
 /// directly.
 macro_rules! groups {
     ($($variant:ident($group:ty)),* $(,)?) => {$(

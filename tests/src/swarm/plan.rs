@@ -84,8 +84,8 @@ impl Plan {
     }
 
     /// Whether every acknowledged write must survive this plan. That requires that no disk is lost, no tombstone is
-    /// garbage collected, and no clock is truncated. With a sloppy quorum, hints must also outlast the run, because a
-    /// hint may be the only copy of a write.
+    /// garbage collected, and no vector clock is truncated. With a sloppy quorum, hints must also outlast the run,
+    /// because a hint may be the only copy of a write.
     pub fn must_keep_all_writes(&self) -> bool {
         let Settings { versions, quorum, hints, deletes, .. } = &self.scenario.store;
         let loses_disk = |(_, step): &(Instant, Command)| {
@@ -266,6 +266,8 @@ fn draw_settings(draws: &mut Draws) -> Settings {
             draws,
             &[ReadRepair::Off, ReadRepair::Asynchronous, ReadRepair::Blocking],
         ),
+        // `holder` is the node that keeps a hint: a fallback (`StandIn`) or the coordinator. `count` says whether the
+        // acknowledgement of a hint counts towards W.
         hints: Hints {
             on: draws.happens(0.7),
             holder: one_of(draws, &[Holder::StandIn, Holder::Coordinator]),
@@ -315,6 +317,7 @@ fn draw_workload(draws: &mut Draws) -> Workload {
             &[Distribution::Uniform, Distribution::Zipf { exponent: 0.99 }],
         ),
         delete_share: one_of(draws, &[0.0, 0.1, 0.5]),
+        // The share of writes that are sent without the versions that the client has read.
         blind: one_of(draws, &[0.0, 0.0, 0.3]),
         shared_keys: draws.happens(0.5),
         modify_share: one_of(draws, &[0.0, 0.0, 0.3, 1.0]),

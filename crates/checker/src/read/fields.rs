@@ -57,7 +57,7 @@ pub(super) enum KeyLocation {
     /// The event has no key field, and its value is not a pair.
     NotInValue,
     /// The event is a read or a delete with neither a key field nor a value. This shows that the file does not keep its
-    /// keys inside the values, because then even a read would have the value `[key nil]`.
+    /// keys inside the values, because in such a file even a read has the value `[key nil]`.
     NoValue,
 }
 
@@ -89,6 +89,7 @@ impl Time {
 
 /// The fields of a client's event.
 pub(super) struct EventFields {
+    /// The number of the event's line in the file.
     pub(super) line: u32,
     pub(super) process: Datum,
     /// The event's `type` field: whether this is an invocation, or which kind of result it is.
@@ -111,8 +112,8 @@ pub(super) struct EventFields {
 }
 
 impl EventFields {
-    /// Parses the fields of an event. Returns `Ok(Err(process))` for an event that is not a client's operation, such as
-    /// an event of the nemesis, which is Jepsen's fault injector.
+    /// Parses the fields of an event. If the event is not a client's operation, returns only the event's process, as
+    /// `Ok(Err(process))`. An example is an event of the nemesis, which is Jepsen's fault injector.
     ///
     /// # Errors
     ///

@@ -2,10 +2,10 @@
 //! trying every order, it collects constraints of the form "version x is not newer than version y", and looks for a
 //! cycle. A session is one client process.
 //!
-//! The constraints are the edges of a graph of versions. A rule can add a constraint for every pair of operations in
-//! which one ended before the other began. One edge per pair would be too many, so the graph has a chain of extra
-//! vertices, called moments. When an operation ends, an edge leads from its version into the chain. When an operation
-//! begins, an edge leads from the chain to its version:
+//! The constraints are the edges of a graph of versions. An [`OrderingRule`] can add a constraint for every pair of
+//! operations in which one ended before the other began. One edge per pair would be too many, so the graph has a chain
+//! of extra vertices, called moments. When an operation ends, an edge leads from its version into the chain. When an
+//! operation begins, an edge leads from the chain to its version:
 //!
 //! ```text
 //!    write of 1 ends      write of 2 ends
@@ -145,6 +145,7 @@ fn boundaries(ops: &[SessionOp]) -> Vec<Boundary> {
     let mut boundaries: Vec<(u32, Boundary)> = Vec::with_capacity(2 * ops.len());
     for &op in ops {
         boundaries.push((op.invoked, Boundary { op, is_end: false }));
+        // An operation of unknown outcome never ends, and has `u32::MAX` as its end.
         if op.returned != u32::MAX {
             boundaries.push((op.returned, Boundary { op, is_end: true }));
         }
@@ -174,7 +175,7 @@ fn ops_in_component(ops: &[SessionOp], components: &[u32], component: u32) -> Ve
     }
 }
 
-/// Adds the constraints of a rule as chains of moments: one chain per session, or a single chain for the time rule.
+/// Adds the constraints of a rule as chains of moments: one chain per session, or one in total for `WritesInRealTime`.
 fn add_chains(edges: &mut Vec<Vec<u32>>, boundaries: &[Boundary], rule: OrderingRule) {
     let (earlier_is_write, later_is_write) = rule.which_are_writes();
     // The last moment of each chain, by the scope of the chain.

@@ -44,7 +44,7 @@ pub(super) struct RunCounts {
 }
 
 impl<'a> SweepSummary<'a> {
-    /// Creates a summary without an output file or a table. `ran` is the number of runs that this invocation finished.
+    /// Creates a summary without an output file or a table.
     pub(super) fn new(sweep: &'a Sweep, cells: &FinishedCells, ran: u64) -> Self {
         Self {
             title: sweep.rows().first().map_or("", |row| row.title.as_str()),

@@ -52,7 +52,7 @@ pub enum ModelCheckResult {
 /// The shortest run that shows an anomaly.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ShortestRun {
-    /// The text of a link that opens the run just after the anomaly.
+    /// The packed run, for a link that opens the run just after the anomaly.
     pub link: String,
     /// The time at which the link opens the run.
     pub at: Instant,

@@ -110,7 +110,7 @@ impl ModelSetup {
         let fastest = skews.iter().copied().max().unwrap_or(0);
         let mut clocks = Vec::new();
         // If timestamps order the versions, the worst case is the pair of clocks that differ most. So keep only the
-        // slowest and the fastest clock, and give them to the first nodes.
+        // lowest and the highest skew, and give them to the first nodes.
         if uses_timestamp_order(store) && slowest < fastest {
             let extremes = [slowest.min(0), fastest.max(0)].into_iter().filter(|skew| *skew != 0);
             let clock = |(skew, node)| Clock { node: NodeId(node), skew: Skew(skew), drift_ppm: 0 };
@@ -179,7 +179,7 @@ impl ModelSetup {
             return cluster.nodes;
         }
         // N nodes are usually enough. But in two cases, a write can be lost only if its coordinator is not a replica.
-        // In these cases, a search for lost writes (`watches_disks`) gets one extra node:
+        // In these cases, a search for lost writes gets one extra node:
         // - With plain version vectors, such a coordinator does not know the versions that the write replaces.
         // - With last write wins and N = 1, the only replica can replace a write before the coordinator has answered.
         let needs_non_replica = match store.versions.order {

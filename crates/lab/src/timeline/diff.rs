@@ -12,7 +12,7 @@ use crate::views::frame::{Frame, NodeFrame};
 /// The maximum number of network links that are listed by name.
 const MAX_NAMED_LINKS: usize = 3;
 
-/// The differences between two moments of one run.
+/// The differences between two frames of one run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FrameDiff {
     /// Whether the diff goes back in time, as after a rewind. If so, the phrases describe how things were at the
@@ -315,7 +315,7 @@ fn describe_links(links: &[(NodeId, NodeId)]) -> String {
     count!(links.len() as u64, "link {names}", "links {names}", names = joined(&names))
 }
 
-/// The operations of one kind that ended between two moments.
+/// The operations of one kind that ended between two frames.
 struct EndedOperations {
     total: u64,
     failed: u64,

@@ -122,8 +122,9 @@ impl Advice {
             }
         };
         all_up.iter().for_each(|(name, band)| add_band(name, *band));
-        // Repeat every figure for the case that `self.down` replicas are down. `degraded` is `None` if operations would
-        // then fail. The row still needs these columns, so their names come from `all_up` and their values are empty.
+        // Repeat every figure for the case that `self.down` replicas are down. If operations would then fail, there
+        // are no such figures. The row still needs the columns, so their names come from `all_up` and their values are
+        // empty.
         if self.down > 0 {
             for (index, (name, _)) in all_up.iter().enumerate() {
                 let band = degraded

@@ -97,7 +97,7 @@ pub struct Advice {
     pub slo: AdvisorSlo,
     /// The mean time between two writes of a key, on which the share of stale reads depends.
     pub write_every: Duration,
-    /// The number of a key's replicas that are down in [`AdviceRow::degraded`].
+    /// The number of a key's replicas that are down in [`AdviceRow::with_nodes_down`].
     pub down: u16,
     /// The replicas that a read asks.
     pub reads_to: ReadsTo,
@@ -108,14 +108,14 @@ pub struct Advice {
 }
 
 impl Advisor {
-    /// Creates an advisor that considers every N in the range `n`, with every R and W. N may be at most 12. The SLO
+    /// Creates an advisor that considers every N in `n_range`, with every R and W. N may be at most 12. The SLO
     /// must also be met while `down` of a key's replicas are down. The new advisor has run no trials, so call
     /// [`Advisor::run`] next.
     ///
     /// # Errors
     ///
-    /// Fails if a field of `deployment` is invalid, or if `n` goes outside 1 to 12 or exceeds the number of nodes. The
-    /// error names the field.
+    /// Fails if a field of `deployment` is invalid, or if `n_range` goes outside 1 to 12 or exceeds the number of
+    /// nodes. The error names the field.
     pub fn new(
         deployment: Deployment,
         slo: AdvisorSlo,
@@ -300,7 +300,7 @@ impl Advice {
     /// latencies if [`Self::has_p99`] is true, and medians otherwise. Choices whose latencies are unknown are left out.
     pub fn total_latencies(&self) -> impl Iterator<Item = (&AdviceRow, f64)> {
         let has_p99 = self.has_p99();
-        // `criteria` returns the read latency, the write latency and the share of stale reads. An unknown latency is
+        // The criteria are the read latency, the write latency and the share of stale reads. An unknown latency is
         // infinite.
         let criteria = self.rows.iter().map(move |row| (row, ranking::criteria(row, has_p99)));
         criteria

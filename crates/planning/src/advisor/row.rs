@@ -20,8 +20,8 @@ pub struct AdviceRow {
     pub messages: PerOperation,
     /// The total size of those messages in bytes.
     pub bytes: PerOperation,
-    /// The reasons why the choice does not meet the SLO, or an empty list if it does. Any [`Failure::Unknown`] comes
-    /// last.
+    /// The reasons why the choice does not meet the SLO, or an empty list if it does. Any [`Failure::Undecided`]
+    /// comes last.
     pub failures: Vec<Failure>,
     /// Whether the choice is on the Pareto front of read latency, write latency and staleness. This means that no other
     /// choice is better in one of the three and at least as good in the other two.
@@ -142,8 +142,8 @@ impl AdviceRow {
         self.failures.is_empty()
     }
 
-    /// Whether the measurements leave open if the choice meets the SLO. This is so when no requirement is certainly
-    /// missed, but at least one requirement cannot be decided.
+    /// Whether the measurements are not enough to tell if the choice meets the SLO. This is so when no requirement is
+    /// certainly missed, but at least one requirement cannot be decided.
     pub fn is_undecided(&self) -> bool {
         !self.meets_slo() && self.failures.iter().all(Failure::is_undecided)
     }

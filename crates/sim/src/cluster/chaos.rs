@@ -23,7 +23,7 @@ enum Undo {
     Resume(NodeId),
     /// Heal the links that the fault cut.
     Heal(Vec<Link>),
-    /// The fault slowed `node` by `by`. Restore the `previous` delay, unless an intervention has changed the delay
+    /// The fault set the node's extra delay to `delay`. Restore `previous`, unless an intervention has changed the delay
     /// since.
     Slow { node: NodeId, previous: Duration, by: Duration },
     /// Let messages flow again on the clogged link. The fields are the link's sender and receiver.
@@ -47,12 +47,12 @@ impl Undo {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Chaos {
     intensity: f64,
-    /// The number of times that the intensity was set. Each scheduled fault carries this number, and is skipped if the
-    /// number has changed since.
+    /// The number of times that the intensity was set. Each scheduled fault carries this count, and is skipped if the
+    /// count has changed since.
     epoch: u64,
-    /// The number of the next fault.
+    /// The ordinal of the next fault. Faults are numbered in the order in which they start.
     next_ordinal: u64,
-    /// How to end each active fault, by the fault's number.
+    /// How to end each active fault, by the fault's ordinal.
     active_faults: SortedMap<u64, Undo>,
 }
 

@@ -89,7 +89,7 @@ pub(super) struct LastObserved {
 /// The state of a node, for observers.
 #[derive(Clone, Copy, Debug)]
 pub struct NodeView<'a> {
-    /// The node.
+    /// The node's ID.
     pub id: NodeId,
     /// Whether the node is running. A paused node counts as running.
     pub up: bool,
@@ -133,7 +133,7 @@ impl Host {
         }
     }
 
-    /// Whether the node runs and is not paused.
+    /// Whether the node is running and is not paused.
     pub(super) fn is_live(&self) -> bool {
         self.node().is_some() && !self.mailbox.is_paused()
     }

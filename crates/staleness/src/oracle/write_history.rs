@@ -74,15 +74,16 @@ pub(super) struct Comparison {
 pub(super) struct WriteHistory<S: StoreModel> {
     /// The number of the newest write, which equals the total number of acknowledged writes.
     newest_number: u64,
-    /// The instant at which the coordinator of the newest write had its quorum.
+    /// The time at which the coordinator of the newest write had its quorum.
     newest_committed_at: u64,
-    /// The instant at which the very first write was acknowledged.
+    /// The time at which the very first write was acknowledged.
     first_acknowledged_at: u64,
     /// The latest invocation time among the acknowledged writes.
     latest_began: u64,
     /// The versions that clients read before their writes were acknowledged, each with the time of the first such read.
     read_early: VersionTimes<S::Write>,
-    /// The writes that a coordinator has accepted but that are not acknowledged, each with the time of its invocation.
+    /// The *announced* writes: a coordinator has accepted them, but they are not acknowledged yet. Each has the time of
+    /// its invocation.
     pub(super) announced: VersionTimes<S::Announced>,
     /// Tracks deletes and expiring values, to tell since when an answer without a value has been correct.
     pub(super) vanishing_writes: VanishingWrites,
@@ -196,7 +197,7 @@ impl<S: StoreModel> WriteHistory<S> {
         Some(self.newest_number - distance as u64)
     }
 
-    /// Returns the instant at which a write was invoked, or `None` if the write is forgotten. The write need not be
+    /// Returns the time at which a write was invoked, or `None` if the write is forgotten. The write need not be
     /// acknowledged.
     pub(super) fn invoked_at(&self, write: S::Write) -> Option<u64> {
         let acknowledged =
@@ -214,13 +215,13 @@ impl<S: StoreModel> WriteHistory<S> {
         self.read_early.get(write).or_else(|| self.find_known_at(write, self.newest_number))
     }
 
-    /// Whether `write` is unacknowledged and was invoked after the time `known_at`.
+    /// Whether `write` is unacknowledged and was invoked after `time`.
     pub(super) fn announced_after(&self, write: S::Write, known_at: u64) -> bool {
         self.announced.get(S::announced(write)).is_some_and(|began| began > known_at)
     }
 
     /// Compares the answer to a read with the writes that were acknowledged before the read began. `newest` is the last
-    /// of these writes. The read began at `start` and returned at `at`.
+    /// of these writes.
     pub(super) fn compare(
         &mut self,
         answer: &S::Copy,
@@ -242,11 +243,11 @@ impl<S: StoreModel> WriteHistory<S> {
             self.highest_included_write(answer, newest.number - 1)
         };
         let known_at = self.record_answer_known_at(answer, highest_included, at);
-        // A write counts as missed only if it began after `known_at`. A write that began earlier may have taken effect
-        // before the versions in the answer, so the answer need not have it.
+        // A write counts as missed only if it was invoked after `known_at`. A write that was invoked earlier may have
+        // taken effect before the versions in the answer, so the answer need not have it.
         //
-        // `adjusted_start` changes a start time only for an answer without a value, and only from 0 to 1. This puts the
-        // key's initial empty state before a write that began at time 0.
+        // `adjusted_start` changes an invocation time only for an answer without a value, and only from 0 to 1. This
+        // puts the key's initial empty state before a write that was invoked at time 0.
         let missed = if highest_included == newest.number
             || known_at >= adjusted_start::<S>(answer, self.latest_began)
         {
@@ -254,8 +255,8 @@ impl<S: StoreModel> WriteHistory<S> {
         } else {
             let began_after_answer = |number: &u64| {
                 let newest = (*number == newest.number).then_some(&newest.acknowledged);
-                // A forgotten write's start time is unknown. It counts as later only if `known_at` is 0, which means
-                // that the answer is the key's initial state.
+                // A forgotten write's invocation time is unknown. The write counts as later only if `known_at` is 0,
+                // which means that the answer is the key's initial state.
                 newest.or_else(|| self.get(*number)).map_or(known_at == 0, |entry| {
                     adjusted_start::<S>(answer, entry.began) > known_at
                 })
@@ -265,8 +266,8 @@ impl<S: StoreModel> WriteHistory<S> {
         Comparison { known_at, missed: missed.map(|first| self.missed_from(first, newest)) }
     }
 
-    /// Returns the earliest time by which every version in an answer had reached some client. `at` is the time at which
-    /// the answer was received. Versions that no client knew before are recorded in `read_early` with the time `at`.
+    /// Returns the earliest time by which every version in an answer had reached some client. Versions that no client
+    /// knew before are recorded in `read_early` with the time `read_returned_at`.
     /// `highest_included` is the highest number of a write that the answer has, or 0.
     fn record_answer_known_at(&mut self, answer: &S::Copy, highest_included: u64, at: u64) -> u64 {
         let mut known_at = 0;
@@ -287,10 +288,9 @@ impl<S: StoreModel> WriteHistory<S> {
     }
 
     /// Returns the time at which a client first learned of an acknowledged write, or `None` if the write is not found.
-    /// `number` is the caller's guess of the write's number. The search covers only that write, the writes shortly
-    /// before it, and the newest writes.
+    /// The search covers only the write with `guessed_number`, the writes shortly before it, and the newest writes.
     fn find_known_at(&self, write: S::Write, number: u64) -> Option<u64> {
-        // The write with this number is nearly always the match.
+        // The guess is nearly always right.
         if let Some(acknowledged) = self.get(number).filter(|entry| entry.write == write) {
             return Some(acknowledged.known_at);
         }
@@ -303,7 +303,7 @@ impl<S: StoreModel> WriteHistory<S> {
         candidates.find(|entry| entry.write == write).map(|entry| entry.known_at)
     }
 
-    /// Finds the writes up to `newest` that had vanished when a read began at `start`. Returns the highest of their
+    /// Finds the writes up to `newest` that had vanished when a read began. Returns the highest of their
     /// numbers, or 0 if there are none. An empty answer counts as having all writes up to that number.
     pub(super) fn highest_vanished(&self, newest: &NewestWrite<S::Write>, start: u64) -> u64 {
         if newest.acknowledged.vanishes_at <= start {

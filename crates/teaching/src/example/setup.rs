@@ -353,8 +353,8 @@ impl RingLayout {
             at: (0..ring_size).step_by(NODE_SPACING as usize).collect(),
         };
         while ring_tokens.at.len() < cast.names.nodes.len() {
-            // Compare the arcs by length, and then by `end - 1` modulo the ring's size. Subtracting 1 makes the arc
-            // that ends at position 0 sort last.
+            // Compare the arcs by length, and then by where they end. The arc that ends at position 0 is the last one
+            // clockwise, so the comparison uses `end - 1` modulo the ring's size.
             let arcs = ring_tokens.at.iter().map(|end| {
                 (
                     arc_before(&ring_tokens.at, ring_size, *end),

@@ -18,7 +18,7 @@ use crate::format;
 const NAME_HEIGHT: f64 = 30.0;
 /// The height reserved below each ring, for the number of stale reads.
 const COUNT_HEIGHT: f64 = 62.0;
-/// The minimum radius of the client's circle, so that the answer fits into it.
+/// The minimum radius of the client's circle, so that the operation's result fits into it.
 const MIN_CLIENT_RADIUS: f64 = 33.0;
 
 pub(super) fn draw(frame: &TwinsFrame, marks: &ValueMarks, size: Size) -> Scene {
@@ -85,7 +85,7 @@ fn draw_ring(scene: &mut Scene, side: &Side, marks: &ValueMarks, centre: Point, 
         .map_or(0, |node| ring.arrangement.seat_of(node));
     let seat = ring.arrangement.seats[seat_index];
     let client = ring.to_scene(seat.centre);
-    // Draw a line from the client to each replica whose answer counted towards the read's quorum.
+    // Draw a line from the client to each replica whose reply counted towards the read's quorum.
     for holder in holder_frames.iter().filter(|holder| holder.is_read && answer.is_some()) {
         if let Some(replica) = ring.node(holder.node) {
             scene.line(Paint::Line, client, replica);
@@ -112,7 +112,7 @@ fn draw_ring(scene: &mut Scene, side: &Side, marks: &ValueMarks, centre: Point, 
 }
 
 /// Draws the values that a replica holds. A half circle on the left shows that the replica has the write, and a half
-/// circle on the right shows that the replica answered the read.
+/// circle on the right shows that the replica replied to the read.
 fn draw_replica(
     scene: &mut Scene,
     holder: &HolderFrame,
@@ -155,7 +155,6 @@ fn draw_answer(
     let is_warning = answer.is_some_and(|answer| answer.is_warning);
     scene.disc(if is_warning { Paint::Warning } else { Paint::Card }, centre, radius);
     let fit_to_circle = |text: &str| TextStyle::StrongNote.fit(text, 1.75 * radius);
-    // `verb` is the outcome in a word or two, such as "Ann read". It is `None` while the client waits.
     match answer {
         Some(AnswerFrame { values: Some(values), verb: Some(verb), .. }) => {
             let values: Vec<Option<&str>> = values.iter().map(Option::as_deref).collect();

@@ -116,7 +116,7 @@ impl ViewParams {
             .find(|name| !KNOWN_NAMES.contains(name))
     }
 
-    /// Appends the parameters to `run`, which is a run encoded as a link, and returns the resulting fragment.
+    /// Appends the parameters to `packed_run`, and returns the resulting fragment.
     pub fn append_to(&self, run: &str) -> String {
         let scenario = self.scenario.clone().map(|name| ("scenario", name));
         let view = self.view.map(|view| ("lens", view.name().to_ascii_lowercase()));

@@ -79,7 +79,7 @@ pub(crate) fn KeyForm(props: &KeyFormProps) -> Html {
                         { previous_key_button(&runtime, previous_key) }
                     }
                 </div>
-                // `mark` shows the coloured shape that represents this value in the views.
+                // A mark is the coloured shape that represents this value in the views.
                 <TextField label={text!("Value")} mark=true text={value.clone()} max_length={MAX_VALUE_LENGTH}
                     placeholder={text!("empty")} on_text={on_text_input(&runtime, FormMessage::SetValue)} />
                 // `data_type` is set only for counters and sets. The form offers no expiry time for such keys.

@@ -53,7 +53,6 @@ fn exchange_details(runtime: &Runtime, frame: &ExchangeFrame) -> Html {
     let ranges = (0..frame.ranges.len())
         .filter(is_listed)
         .map(|index| (name(index), MerkleMessage::SetRange(index).into()));
-    // `ends` are the two nodes of the exchange.
     let [first_heading, second_heading] = frame.ends.map(|node| text!("{node} held"));
     let key_headings = [text!("Key"), &first_heading, &second_heading, text!("Afterwards")];
     let message_headings =

@@ -31,7 +31,7 @@ const MAX_NAMED_NODES: usize = 30;
 pub(super) struct RingDrawingProps {
     /// The positions of the nodes and the clients.
     pub(super) arrangement: Rc<Arrangement>,
-    /// The selected key's holders, and the answer that is shown at the client.
+    /// The selected key's holders, and the operation's result, which is shown at the client.
     pub(super) ring: Rc<RingFrame>,
     pub(super) nodes: Vec<NodeAppearance>,
     /// A description of the partition for screen readers, or `None` if the network is not partitioned.
@@ -156,7 +156,7 @@ fn node_group(
             if let Some(holder) = holder {
                 <g transform={format!("scale({:.2})", spot.radius / HOLDER_RADIUS)}>
                     // A solid half circle on the left means that the node has the write. A dotted half circle on the
-                    // right means that its answer counted towards the read. `pathLength` spaces the dots evenly.
+                    // right means that its reply counted towards the read. `pathLength` spaces the dots evenly.
                     if holder.is_written {
                         { path("half", "M0-53A53 53 0 0 0 0 53".to_owned()) }
                     }

@@ -196,7 +196,7 @@ impl ExplainerState {
         self.timer.replace(Some(timer));
     }
 
-    /// Hides the explanation when the user clicks or taps elsewhere, because the tooltip may cover the user's target.
+    /// Hides the explanation when the user clicks or taps outside the tooltip, which may cover what the user wants next.
     fn on_pointer_down(self: &Rc<Self>, event: &Event) {
         let Some(mouse) = event.dyn_ref::<MouseEvent>() else { return };
         self.pointer_position.set((mouse.client_x(), mouse.client_y()));

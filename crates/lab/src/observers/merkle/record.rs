@@ -27,11 +27,11 @@ pub(crate) struct ExchangeRecord {
     pub(crate) comparisons: Vec<HashComparison>,
     pub(crate) buckets: Vec<BucketComparison>,
     pub(crate) keys: Vec<KeyDifference>,
-    /// The number of keys that were found to differ, including any that did not fit into `keys`.
+    /// The number of keys that were found to differ, including any that did not fit into `differing_keys`.
     pub(crate) differing_key_count: u32,
     /// The number of keys that were postponed to a later exchange, because a node had reached its rate limit.
     pub(crate) postponed_key_count: u32,
-    /// The total number of hash pairs that are stored in `comparisons`.
+    /// The total number of hash pairs that are stored in `hash_comparisons`.
     stored_pair_count: usize,
 }
 
@@ -165,7 +165,7 @@ impl ExchangeRecord {
     pub(crate) fn add_differing_key(&mut self, at: Instant, differing_key: DifferingKey) {
         self.differing_key_count += 1;
         if self.keys.len() < MAX_KEYS {
-            // The first of `ends` is the node that found the difference.
+            // `ends` are the two nodes of the exchange, and the first of them found the difference.
             let DifferingKey { ends: [by, _], key, held, .. } = differing_key;
             self.keys.push(KeyDifference { at, by, key, held, transfers: Vec::new() });
         }

@@ -147,7 +147,7 @@ impl Follower {
             self.is_selected = true;
             return FollowerCue::Select(request, key.clone());
         }
-        // Only a client's operation has a key. Background tasks are played at the faster, secondary speed.
+        // A highlight without a key is a background task, which is played at the faster, secondary speed.
         let is_main_operation = selection == Selection::Following && highlight.key.is_some();
         if let Some(request) = highlight.request.filter(|request| lab.is_under_way(*request)) {
             self.result_shown_ms = 0.0;
@@ -163,8 +163,7 @@ impl Follower {
             if highlight.kind.is_some() { NOTABLE_RESULT_MS } else { ORDINARY_RESULT_MS };
         if self.result_shown_ms < result_ms {
             let stretch = lab.pace(Attention::Messages);
-            // `stretch.skips` is set if no message is moving. Pause in that case, instead of skipping ahead while the
-            // user reads the result.
+            // If no message is moving, the stretch would skip ahead. Pause instead, while the user reads the result.
             return FollowerCue::Run(if stretch.skips { Stretch::paused(now) } else { stretch });
         }
         self.finish_highlight();
@@ -185,7 +184,7 @@ impl Follower {
         };
     }
 
-    /// Returns the speed at which the whole gap up to `until` takes `GAP_MS` of real time.
+    /// Returns the speed at which the whole gap up to `until` takes `FAST_FORWARD_MS` of real time.
     fn fast_forward(&mut self, now: Instant, until: Instant) -> Stretch {
         let gap_start = *self.gap_start.get_or_insert(now);
         let us_per_ms = until.since(gap_start).as_us().max(1) as f64 / GAP_MS;

@@ -163,7 +163,7 @@ impl Lab {
             return Some(stretch);
         }
         // No message is in flight, so the operation is waiting for a node's work or for its timeout. Choose the speed
-        // at which the whole timeout takes `TIMEOUT_MS`.
+        // at which the whole timeout takes `TIMEOUT_PLAYBACK_MS`.
         let (_, deadline) = self.run.cluster.deadline(request)?;
         let timeout = self.scenario().cluster.request_timeout;
         let us_per_ms = timeout.as_us().max(1) as f64 / TIMEOUT_MS;

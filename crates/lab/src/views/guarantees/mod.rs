@@ -228,8 +228,8 @@ impl Lab {
         self.guarantee_for_overlap(shared, quorum, &[Needed::Any(quorum.r())])
     }
 
-    /// Builds the guarantee for quorums that share `shared` replicas. `reads` says which answers a read needs. That can
-    /// depend on the data centre of the read's coordinator, so there may be several entries.
+    /// Builds the guarantee for quorums that share `shared` replicas. `read_needs` says which answers a read needs.
+    /// That can depend on the data centre of the read's coordinator, so there may be several entries.
     fn guarantee_for_overlap(
         &self,
         shared: i32,

@@ -63,8 +63,8 @@ impl<'log> OperationVersions<'log> {
 /// in `history.violations`. The two guarantees for writes are checked here, by comparing versions.
 ///
 /// A linearizable history keeps all four guarantees, even if the store's clocks leave two writes unordered. So a
-/// guarantee for writes can count as broken only once the history is no longer linearizable. `register_breach` is the
-/// answer that first made the history non-linearizable.
+/// guarantee for writes can count as broken only once the history is no longer linearizable. `linearizability_breach`
+/// is the answer that first made the history non-linearizable.
 pub(super) fn check(
     history: &KeyHistory,
     linearizable: Option<bool>,
@@ -95,8 +95,8 @@ pub(super) fn check(
         let operation_indices: Vec<usize> =
             witness.operations.iter().map(|id| id.0 as usize).collect();
         let why = explain_violation(history, guarantee, &operation_indices);
-        // The violation is revealed when a client sees the result of the witness's last operation. If `register_breach`
-        // comes later, the violation is attributed to that answer instead.
+        // The violation is revealed when a client sees the result of the witness's last operation. If
+        // `linearizability_breach` comes later, the violation is attributed to that answer instead.
         let revealing_answer = operation_indices
             .last()
             .and_then(|last_index| first_answer_showing(history, *last_index, &seen_versions));
@@ -181,7 +181,7 @@ const fn guarantee_name(guarantee: Guarantee) -> &'static str {
 }
 
 /// Returns the first answer that reveals the result of the operation at `operation_index`. That is either the
-/// operation's own answer, or the answer of a read that includes the version which the operation wrote.
+/// operation's own answer, or the answer of a read that saw the operation's version or a newer one.
 fn first_answer_showing<'log>(
     history: &KeyHistory<'log>,
     operation_index: usize,
@@ -232,7 +232,7 @@ fn explain_violation(
     )
 }
 
-/// Translates a history for the session checker. The `OperationId` of each operation equals its index in the history.
+/// Converts a history for the session checker. The `OperationId` of each operation equals its index in the history.
 fn translate<'log>(
     history: &KeyHistory<'log>,
     seen_versions: &SeenVersions<'log>,

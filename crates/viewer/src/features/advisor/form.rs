@@ -36,7 +36,7 @@ pub enum Field {
     Nodes,
     /// The unit of the times in the file; empty if the file states its unit.
     Unit,
-    /// The name (tag) of the series of measurements to read from the file; empty for all series.
+    /// The name of the series of measurements to read from the file; empty for all series.
     Tag,
     /// The time of a round trip in the network; empty if it is not known.
     RoundTrip,
@@ -346,7 +346,7 @@ impl AdvisorState {
 
     /// Records the measurements of a run, unless its latencies, workload or settings have changed since it began.
     pub(super) fn record_measurements(&mut self, lab: &Lab) {
-        // `by_quorum_since` is the time of the last such change, and zero if there was none.
+        // The measurements restart at each such change, so they start at zero only if there was none.
         if lab.by_quorum_since().as_us() > 0 {
             return;
         }

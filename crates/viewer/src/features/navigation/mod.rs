@@ -139,7 +139,6 @@ impl Session {
         self.reopen_scenario(text!("The run was reset."));
         self.reset_form();
         if opening::is_opening_scenario(&self.run.scenario) {
-            // Advance to the moment at which all replicas have the scenario's initial value.
             self.show_first_value();
         } else if challenge.is_some() {
             self.challenge = challenge;

@@ -2,7 +2,7 @@
 //!
 //! There are two kinds. The *curve* is the chance of a fresh read against the time since a write, for the run's own N,
 //! R and W. The *rows* fill the table of the Compare view, which has one row for each choice of N, R and W. `Wars` is
-//! the input of PBS: N, R and W, and the delays of the four message legs (write, acknowledgement, read and answer).
+//! the input of PBS: N, R and W, and the delays of the four message legs (write, acknowledgement, read and reply).
 
 use std::rc::Rc;
 
@@ -22,8 +22,8 @@ const CURVE_TRIALS: u32 = 1_000_000;
 /// The number of trials for one row. It makes the row accurate to about a third of a percentage point.
 const ROW_TRIALS: u32 = 100_000;
 
-/// The seed of all predictions. Two settings then share their random draws, so any difference between two curves is
-/// caused by the settings.
+/// The seed of all predictions. All predictions therefore use the same random draws, so any difference
+/// between two curves is caused by the settings.
 const SEED: u64 = 1;
 
 /// The times after a write for which the user can display the curve's exact value, in milliseconds. They are zero, and
@@ -74,8 +74,8 @@ impl Predictions {
     }
 
     /// Returns the time after a write, in milliseconds, from which nearly all reads are fresh even with R = W = 1.
-    /// Returns `None` until the row for R = W = 1 is predicted. This is the slowest setting, so a time axis of this
-    /// length fits the curve of every R and W.
+    /// Returns `None` until the row for R = W = 1 is predicted. That setting stays stale longest, so a time axis of
+    /// this length fits the curve of every R and W.
     pub fn slowest_visibility_ms(&self, n: u16) -> Option<f64> {
         let weakest = Quorum::new(n, 1, 1).ok()?;
         let (_, outcome) = self.rows.iter().find(|(quorum, _)| *quorum == weakest)?;
