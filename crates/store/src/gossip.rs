@@ -89,7 +89,7 @@ impl Node {
         let Some(&to) = peers.get(((random_bits * peers.len() as u128) >> 64) as usize) else {
             return;
         };
-        // `begin_task` allocates a new id, which the peer repeats in its answer.
+        // `cause` is a new ID for this exchange. The peer repeats it in its answer.
         let cause = self.replica.begin_task();
         let members = self.replica.disk.membership.iter().copied().collect();
         let suspected = self.cluster_view.suspects.contains(&to);
@@ -148,6 +148,7 @@ impl Node {
         cause: RequestId,
         members: &[Member],
     ) {
+        // The peer is up to date only if it answers our latest gossip, and no status has changed since we sent it.
         let answers_latest_gossip =
             self.cluster_view.last_gossip == Some((cause, self.cluster_view.status_changes));
         self.merge_members(now, members);
@@ -162,9 +163,9 @@ impl Node {
         self.settle_if_spread(now);
     }
 
-    /// Checks whether all peers that are up have heard of all changes. If so, no new read will use an old ring, so the
-    /// old rings are dropped. Key ranges may start to move one request timeout later, because the operations that are
-    /// now in progress have ended by then.
+    /// Checks whether all peers that are up have heard of all status changes. If so, no new read will use a past ring,
+    /// so the past rings are dropped. The changes then *settle* one request timeout later (`settles_at`). Key ranges
+    /// may start to move at that time, because the operations that are now in progress have ended by then.
     fn settle_if_spread(&mut self, now: Instant) {
         if self.cluster_view.settles_at.is_none() && self.cluster_view.has_spread() {
             self.cluster_view.settles_at = Some(now + self.config.request_timeout);

@@ -186,12 +186,12 @@ impl HintStore {
         self.bytes
     }
 
-    /// Returns the time at which the oldest hint was stored.
+    /// Returns the time at which the oldest hint was first kept.
     pub fn oldest(&self) -> Option<Instant> {
         self.by_age.first().map(|(since, ..)| *since)
     }
 
-    /// The number of hints that were ever stored. Merging a write into an existing hint does not count.
+    /// The number of hints that were ever kept. Merging a write into an existing hint does not count.
     pub const fn kept(&self) -> u64 {
         self.total_kept
     }

@@ -85,7 +85,7 @@ impl Changes {
         Ok(Self { files: changed.lines().chain(untracked.lines()).map(str::to_owned).collect() })
     }
 
-    /// Whether the path of a changed file starts with one of `paths`, or a build setting has changed.
+    /// Whether the path of a changed file starts with one of `prefixes`, or a build setting has changed.
     fn touches_any(&self, paths: &[&str]) -> bool {
         self.any_file_matches(|file| starts_with_any(file, paths))
     }

@@ -68,7 +68,8 @@ mod table {
         }
         let exceeds_tolerance = |(setup, _, comparison): &&Row| {
             // Setups with `Coordinator::Replica` are printed, but cannot fail the program, because WARS assumes a
-            // coordinator that is not a replica of the key (`Coordinator::Apart`).
+            // coordinator that is not a replica of the key (`Coordinator::Apart`). Setups with consistency levels are
+            // checked too.
             let is_checked = setup.coordinator == Coordinator::Apart || setup.levels.is_some();
             is_checked && comparison.rmse_points() > MAX_RMSE_POINTS
         };
@@ -132,6 +133,7 @@ mod table {
 
     fn measure_setup(arguments: &Arguments, setup: &Setup) -> Row {
         let times_us = times_us(setup);
+        // `arguments.predicted` is the predictor's number of trials, and `arguments.fewest` is the cluster's minimum.
         let predicted = Predicted::new(setup, &times_us, arguments.predicted);
         // Run enough trials to bring the sampling noise down to `noise_points` percentage points.
         let trials = predicted.trials_for(arguments.noise_points).max(arguments.fewest);

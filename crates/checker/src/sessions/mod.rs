@@ -37,7 +37,7 @@
 //!
 //! The table is applied key by key. That is enough for read your writes and monotonic reads, because a read returns
 //! only one key. Monotonic writes and writes follow reads also order writes on different keys. So [`check`] also checks
-//! that a session which has seen a write sees the earlier writes on the other keys.
+//! this rule: once a session has seen a write, it must see the writes on other keys that are ordered before that write.
 //!
 //! # Values that were written more than once
 //!
@@ -163,7 +163,7 @@ pub struct SessionWitness<K> {
 /// The verdicts on the four guarantees.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SessionReport<K> {
-    /// One verdict per guarantee, in the order of [`Guarantee::ALL`].
+    /// One verdict per guarantee, in the order of [`Guarantee::ALL`]. The field keeps its old name for compatibility.
     pub judgements: [(Guarantee, GuaranteeVerdict<K>); 4],
 }
 
@@ -348,6 +348,7 @@ fn unordered_verdict<K: Clone, V: Display>(
     operation: OperationId,
 ) -> GuaranteeVerdict<K> {
     let name = history.describe(operation);
+    // `returned` gives `u32::MAX` for an operation that is not known to have succeeded.
     let has_succeeded =
         history.get(operation).is_some_and(|operation| operation.returned() != u32::MAX);
     let sentence_start = if has_succeeded {

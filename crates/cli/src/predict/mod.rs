@@ -158,8 +158,8 @@ pub(crate) fn predict(arguments: &Predict) -> Result<()> {
     }
 }
 
-/// Builds the error for an invalid WARS model, and names the option at fault. `latency` is the name of the latency
-/// preset or files.
+/// Builds the error for an invalid WARS model, and names the option at fault. `latency_name` is the name of the
+/// latency preset or files.
 fn model_error(error: &WarsError, arguments: &Predict, latency: &str) -> anyhow::Error {
     let reason = error.reason();
     let is_n_from_centres = arguments.centres.n(arguments.n) != arguments.n;

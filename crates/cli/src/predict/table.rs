@@ -1,7 +1,7 @@
 //! Formats a prediction as a text table.
 //!
 //! Measured round trips can be split into the one-way delays of the four legs (W, A, R and S) in several ways. Each way
-//! is called an assumption, or a splitting. The table has one column for each assumption. Its last column is a range
+//! is called an assumption. The table has one column for each assumption. Its last column is a range
 //! that covers the confidence intervals of all assumptions.
 
 use ringside_lab::pbs::{self, CONFIDENCE, KStaleness, Point, Quantile};
@@ -146,8 +146,8 @@ fn freshness_row(points: &[&Point]) -> String {
 /// Returns a row for each percentile of one predicted duration, such as the read latency.
 ///
 /// `select_quantiles` picks two lists of that duration's quantiles from a prediction. The first list has the quantiles
-/// whose values are known. The second list has the quantiles, such as 0.999, for which the latency file has too little
-/// data. An unknown value is shown as `?`.
+/// whose values are known. The second list has the probabilities, such as 0.999, for whose quantiles the latency file
+/// has too little data. An unknown value is shown as `?`.
 fn percentile_rows(
     name: &str,
     results: &[AssumptionResults],

@@ -239,8 +239,8 @@ impl<'run> ReadExplainer<'run> {
         })
     }
 
-    /// Under last write wins, names an acknowledged write that was dropped in favour of another write whose writer had
-    /// not seen the dropped write.
+    /// Under last write wins, names an acknowledged write that was dropped, although the writer of the winning version
+    /// had not seen it.
     fn explain_dropped_write(&self) -> Option<String> {
         let winning_version = self
             .result

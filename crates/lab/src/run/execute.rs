@@ -13,7 +13,7 @@ use crate::scenario::{
 };
 
 impl Run {
-    /// Executes a command. Returns the request ID if the command is a put, get or delete.
+    /// Executes a command. Returns the request ID if the command sends a client request.
     ///
     /// # Errors
     ///

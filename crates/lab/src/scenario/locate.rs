@@ -146,8 +146,8 @@ fn find_value(text: &str, path: &str) -> Option<Range<usize>> {
 }
 
 /// Converts the byte offset of a parser error into a path, such as `events[2].do.crash`. The path names the field or
-/// item that ends or begins at `position`. If `position` is at the end of an object or an array, the path names that
-/// object or array. The JSON in `text` must contain no white space.
+/// item that ends or begins at `error_offset`. If the offset is at the end of an object or an array, the path names
+/// that object or array. The JSON in `text` must contain no white space.
 pub(super) fn path_at(text: &str, position: usize) -> String {
     let prefix = text.get(..position).unwrap_or(text);
     // When the parser reports an error in an item, it has already consumed the comma after the item. Remove that comma,

@@ -35,7 +35,7 @@ pub enum Moment {
     /// A read returns siblings.
     Conflict(OperationFilter),
     /// A lost write: a write is acknowledged and later dropped. Files spell this `lost_update`, but a lost update in
-    /// the usual sense is [`Moment::Overwritten`].
+    /// the usual sense is [`Trigger::Overwritten`].
     #[serde(alias = "lost_write")]
     #[serde(rename = "lost_update")]
     #[strum(serialize = "lost_update")]

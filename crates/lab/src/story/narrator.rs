@@ -38,7 +38,7 @@ pub enum Cue {
 pub struct Narrator {
     /// The number of steps that have been shown.
     steps_shown: usize,
-    /// The real time since the last step was shown, at the default pace, in milliseconds.
+    /// The real time since the latest step was shown, at the default pace, in milliseconds.
     since_last_step_ms: f64,
     /// The virtual time at which the run began to fast-forward to the next step, or `None` if it has not begun.
     gap_start: Option<Instant>,
@@ -58,7 +58,7 @@ impl Narrator {
         self.steps_shown
     }
 
-    /// Whether the last caption has been shown for as long as it takes to read it.
+    /// Whether the current caption has been shown for as long as it takes to read it.
     pub fn is_caption_read(&self, timed_story: &TimedStory) -> bool {
         let last_step =
             self.steps_shown.checked_sub(1).and_then(|index| timed_story.steps.get(index));
@@ -109,7 +109,7 @@ impl Narrator {
             let attention = next_step.request.map_or(Attention::Messages, Attention::Operation);
             return Cue::Run(lab.pace(attention).ending_by(next_step.caption_at));
         }
-        // Before the gap begins, let the last step's operation end and its caption be read.
+        // Before the gap begins, let the shown step's operation end and its caption be read.
         if self.gap_start.is_none()
             && let Some(stretch) =
                 last_step.and_then(|last_step| pace_after_step(last_step, is_caption_read, lab))

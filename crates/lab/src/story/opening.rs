@@ -127,12 +127,12 @@ impl Opening {
     pub fn cue(&mut self, lab: &Lab) -> OpeningCue {
         let now = lab.now();
         if now < self.last_start {
-            // Run at real-time speed until the planned operation begins.
+            // Run until the planned operation begins. `Attention::Measurements` selects real-time speed.
             return OpeningCue::Run(lab.pace(Attention::Measurements).ending_by(self.last_start));
         }
         let last_request = lab.observers.user_operations.last();
         // An operation has a deadline only while it is in progress. Play such an operation slowly enough to watch its
-        // messages.
+        // messages. `Attention::Secondary` is the speed for an operation that the user has not selected.
         if let Some(open_request) =
             last_request.filter(|request| lab.cluster().deadline(*request).is_some())
         {
@@ -177,7 +177,7 @@ impl Opening {
 /// Returns a stretch of slow playback up to the next arrival of a message from the earlier operations. Returns `None`
 /// if all these messages have arrived.
 fn pace_for_remaining_messages(lab: &Lab) -> Option<Stretch> {
-    /// Virtual microseconds per real millisecond: a tenth of real-time speed.
+    /// The playback speed, in virtual microseconds per real millisecond: a tenth of real-time speed.
     const US_PER_MS: f64 = 100.0;
     let user_messages = lab
         .in_flight()

@@ -169,7 +169,7 @@ fn scenario_differences(first: &Lab, second: &Lab) -> Vec<Block> {
 }
 
 /// Compares two JSON values recursively. For each field that differs, adds a row with the field's dotted path, its
-/// value in `one`, and its value in `other`.
+/// value in `first`, and its value in `second`.
 fn collect_differences(path: &str, one: &Value, other: &Value, rows: &mut Vec<Vec<String>>) {
     let (Value::Object(one), Value::Object(other)) = (one, other) else {
         if one != other {

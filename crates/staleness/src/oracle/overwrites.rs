@@ -64,7 +64,6 @@ impl<S: StoreModel> Overwrites<S> {
             let is_replaced =
                 S::has(versions, old.write) && has_seen(causality, versions, old.write);
             if is_replaced {
-                // The graph may now forget the replaced write.
                 causality.close(old.write);
             }
             !is_replaced
@@ -158,8 +157,8 @@ impl<S: StoreModel> Overwrites<S> {
     }
 
     /// Whether the store replaced a write against the rule of its `WriteOrder`. `version_sets` are the nonempty version
-    /// sets of the key's replicas, and `S::has` must be true for each of them. `began` is the time at which the write
-    /// was invoked.
+    /// sets of the key's replicas, and `S::has` must be true for each of them. `invoked_at` is the time at which the
+    /// write was invoked.
     ///
     /// `pasts` is a cache with one entry for each version set: the writes that the writers of the set's versions had
     /// seen. Pass an empty vector at first, and reuse it for further calls with the same `version_sets`.

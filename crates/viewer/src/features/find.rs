@@ -1,7 +1,7 @@
 //! The Find dialog, which searches for a run in which a certain event happens, such as a stale read.
 //!
-//! A web worker runs the current scenario with one seed after another. The condition to search for is a `Moment`, which
-//! describes a kind of event.
+//! A web worker runs the current scenario with one seed after another. The condition to search for is a `Trigger`, the
+//! type that also tells a story at which event to show a step.
 
 use ringside_lab::Lab;
 use ringside_lab::guarantees::Invariant;
@@ -71,7 +71,7 @@ impl FindState {
 
     /// Returns the condition to search for, and whether the condition can be limited to the selected `key`. That is
     /// possible if `key` is not empty and the condition is about operations. The returned condition has this limit only
-    /// if `only_key` is set.
+    /// if `is_limited_to_key` is set.
     pub fn condition(&self, key: &str) -> (Moment, bool) {
         let chosen = &self.conditions[self.chosen_index];
         match chosen.restricted_to_key(key) {

@@ -70,7 +70,7 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
     } else {
         None
     };
-    // `embedding` is set if the app runs inside another web page, or in the second window (`Screen`).
+    // `embedding` is set if the app runs inside another web page, or in the second window.
     let is_read_only = matches!(model.embedding, Some(Embedding::ReadOnly | Embedding::Screen));
     let answer = snapshot.ring.answer.as_ref().filter(|_| model.embedding.is_none());
     // A button over the client's circle (its seat) explains the answer that is shown there.

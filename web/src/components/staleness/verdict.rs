@@ -90,7 +90,7 @@ fn linearizability_result(
     if let KeyVerdict::UpTo(at, _) = key_verdict {
         checked = text!("{checked} up to {time}", time = format::seconds(*at));
     }
-    // `Page` is the icon of the most severe alerts, which page an operator.
+    // `is-page` is the CSS class of the most severe alerts, which page an operator.
     let (class, picture, text) = match verdict.linearizable {
         Some(true) => ("is-fine", Picture::Fine, text!("Linearizable so far, after {checked}.")),
         Some(false) => ("is-page", Picture::Page, text!("Not linearizable, after {checked}.")),

@@ -340,7 +340,7 @@ impl Term {
             Self::R => describe_quorum(r),
             Self::W => describe_quorum(w),
             Self::Overlap => {
-                // `Broken` means that R + W > N, but a read can still miss the last write. Only then add the reason.
+                // Add the reason only if the strength is `Broken`: R + W > N, yet a read can miss the last write.
                 let reason = frame
                     .guarantee
                     .reason()

@@ -111,8 +111,8 @@ impl MetricsObserver {
         }
     }
 
-    /// Advances the monitor to `at`, lets `call` report an event to the oracle, and records the resulting findings.
-    /// `call` receives the oracle and the time in microseconds.
+    /// Advances the monitor to `at`, calls `report_event`, and records the resulting findings. `report_event` receives
+    /// the oracle and the time in microseconds.
     fn feed_oracle(&mut self, at: Instant, call: impl FnOnce(&mut Oracle<RingsideStore>, u64)) {
         let Self { monitor, quorums, anomalies, alert_metrics, .. } = self;
         let at_us = at.as_us();

@@ -15,7 +15,7 @@ type CountsByKind = [u64; MessageKind::ALL.len()];
 /// The counters of a run, kept up to date from its journal.
 #[derive(Clone, Debug, Default)]
 pub struct Summary {
-    /// The number of journal entries.
+    /// The number of events. Each event is one journal entry.
     events: u64,
     messages: MessageCounts,
     reads: OperationCounters,
@@ -146,7 +146,7 @@ fn counts_by_name(counts: &CountsByKind) -> SortedMap<&'static str, u64> {
 /// Counters since the run began.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Totals {
-    /// Journal entries.
+    /// Events. Each event is one journal entry.
     pub events: u64,
     /// Messages sent, of any kind.
     pub sent: u64,
@@ -174,7 +174,7 @@ pub struct OutcomeCounts {
 /// A summary as plain data.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct SummaryReport {
-    /// The number of journal entries.
+    /// The number of events. Each event is one journal entry.
     pub events: u64,
     /// The messages by kind.
     pub messages: MessageReport,

@@ -282,7 +282,7 @@ impl OperationFrame {
     }
 
     /// Records a replica's answer. The answer can count as a vote until the outcome is decided, and is late after that.
-    /// `counts` is false if the consistency level needs no more answers from the replica's data centre.
+    /// `is_countable` is false if the consistency level needs no more answers from the replica's data centre.
     fn record_answer(&mut self, at: Instant, from: NodeId, counts: bool) {
         let is_undecided = self.decided.is_none();
         if is_undecided && counts && self.counted_votes.len() < usize::from(self.needed) {

@@ -73,12 +73,12 @@ pub(super) enum CaptionSubject<'run> {
 }
 
 impl CaptionSubject<'_> {
-    /// Returns the operation, if the subject is a request.
+    /// Returns the subject's operation, if it has one.
     pub(super) const fn operation(&self) -> Option<&OperationFrame> {
         if let Self::Request(operation, _) = self { Some(operation) } else { None }
     }
 
-    /// Returns the repair that the operation caused, if the subject is a request.
+    /// Returns the repair that the operation caused, if the subject is an operation.
     pub(super) const fn repair(&self) -> Option<Repair> {
         if let Self::Request(_, repair) = self { *repair } else { None }
     }
@@ -170,7 +170,7 @@ impl Lab {
         })
     }
 
-    /// Returns the caption for any subject other than a request.
+    /// Returns the caption for any subject other than an operation.
     pub(super) fn cluster_caption(
         &self,
         frame: &Frame,

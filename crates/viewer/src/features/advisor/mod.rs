@@ -43,7 +43,7 @@ pub enum AdvisorMessage {
 /// The feature that handles the advisor's form and talks to its worker.
 #[derive(Debug, Default)]
 pub struct Advisor {
-    /// The form. It is created when it is first needed, with the SLO of the run that is shown at that time.
+    /// The form and the advice. This state is created on first use, with the SLO of the run that is shown then.
     state: Option<Rc<AdvisorState>>,
     /// The number of the latest request to the worker. Each answer repeats its request's number, so that outdated answers
     /// can be dropped.
@@ -55,7 +55,7 @@ pub struct Advisor {
 }
 
 impl Advisor {
-    /// Returns the form, and creates it on first use.
+    /// Returns the advisor's state, and creates it on first use.
     fn state(&mut self, session: &Session) -> &mut Rc<AdvisorState> {
         self.state.get_or_insert_with(|| Rc::new(AdvisorState::new(&session.run.scenario.slo)))
     }

@@ -254,6 +254,7 @@ impl Lessons {
         let quiz = self.quiz.as_mut()?;
         let questions = &lesson.runs[index].questions;
         let is_over = session.story.as_ref().is_some_and(StoryState::is_at_end);
+        // `neighbour(true)` is the position after the current one. The flag of `go_in_story` says whether to play on.
         let next_position = session.story.as_ref().and_then(|story| story.neighbour(true));
         match quiz.progress.stage {
             Some(QuestionStage::Think) => quiz.progress.apply(Event::ShowChoices),

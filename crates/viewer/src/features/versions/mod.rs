@@ -130,7 +130,7 @@ pub struct Versions {
 }
 
 impl Versions {
-    /// Starts a merge of the selected key's siblings. The closure `value` returns the value to write, or `None` for a
+    /// Starts a merge of the selected key's siblings. `choose_value` returns the value to write, or `None` for a
     /// delete.
     fn replace_siblings(
         &mut self,
@@ -203,8 +203,7 @@ impl Feature for Versions {
         if session.layout.view != ViewKind::Versions {
             return;
         }
-        // `Lab::merge` returns `Some` only for a counter or a set. These data types have states instead of siblings,
-        // and get their own picture.
+        // A counter or a set has states instead of siblings, and gets its own picture.
         if let Some(crdt_states) =
             session.lab().merge(session.selection.shown_key().unwrap_or_default())
         {
