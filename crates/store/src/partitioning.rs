@@ -1,4 +1,5 @@
-//! Division of the ring among the nodes. A token is a node's position on the ring, and it owns the arc that ends there.
+//! Division of the ring among the nodes. A token is a position on the ring that belongs to a node. The node owns the
+//! arc that ends at the token.
 //!
 //! Tokens are placed at random, at the ends of equal partitions (both from section 6.2 of the Dynamo paper), or at
 //! positions that the caller gives.
@@ -180,7 +181,7 @@ struct Assignment {
     counts: Vec<usize>,
     /// The minimum number of partitions for each node: all partitions divided by the number of nodes, rounded down.
     share: usize,
-    /// The number of nodes that may still get one partition more than `share`.
+    /// The number of nodes that may still get one partition more than `min_per_node`.
     extra_partitions_left: usize,
     unassigned: usize,
 }

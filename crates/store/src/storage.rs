@@ -138,7 +138,7 @@ impl Storage {
         self.change(key, |siblings| !std::mem::take(siblings).is_empty())
     }
 
-    /// Applies the closure `change` to the versions of a key, and updates the key counts and the indices `expiring` and
+    /// Applies the closure `modify` to the versions of a key, and updates the key counts and the indices `expiring` and
     /// `tombstones`. The closure returns whether it changed anything.
     fn change(&mut self, key: &Key, change: impl FnOnce(&mut Siblings) -> bool) -> Change {
         let record = self.records.entry(key.clone()).or_insert_with(|| {
@@ -223,7 +223,7 @@ impl Storage {
         self.expiring.first().map(|(at, _)| *at)
     }
 
-    /// Removes the oldest entry from the index of tombstones and returns its key, if that tombstone dates from `before`
+    /// Removes the oldest entry from the index of tombstones and returns its key, if that tombstone dates from `cutoff`
     /// or earlier. The key's versions are not changed.
     pub(crate) fn pop_tombstone(&mut self, cutoff: Instant) -> Option<Key> {
         let (since, _) = self.tombstones.first()?;

@@ -48,7 +48,7 @@ struct Check {
     run: fn(&Context) -> Result<()>,
 }
 
-/// All checks, in the order in which they run. Each check comes after the checks that it `needs`.
+/// All checks, in the order in which they run. Each check comes after its prerequisites.
 #[rustfmt::skip]
 const CHECKS: [Check; 20] = [
     Check { name: "tidy", description: "the house rules", needs: &[], programs: &[], is_affected_by: |_| true, run: check_tidy },

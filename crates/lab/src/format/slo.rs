@@ -108,9 +108,10 @@ pub fn describe_alert_end(end: &AlertEnd) -> String {
     let AlertEnd { indicator, rule, value, has_events, above_ms, compression } = *end;
     let limit = indicator_value(indicator, rule.above);
     match (rule.lasting, value) {
+        // This kind of rule fires once the indicator has been above the limit for `ms` in total within the window.
         (Lasting::Within { ms }, _) => {
             let phrase = indicator_phrase(indicator);
-            // A short run can scale down the durations of its rules. `compression` is the factor.
+            // To suit a short run, the durations of all rules are divided by `compression`.
             let needed = format_duration(ms / compression);
             let lasted = format_duration(above_ms);
             text!(

@@ -41,7 +41,7 @@ pub struct Replay {
 }
 
 impl Replay {
-    /// Replays `run`, an interleaving that the explorer found. `lab` must be in the starting state.
+    /// Replays an interleaving that the explorer found. `lab` must be in the starting state.
     ///
     /// # Errors
     ///
@@ -211,7 +211,6 @@ impl Replay {
         let mut matching = self.messages.iter().filter(|message| {
             (message.from, message.to, message.kind, message.request) == identity
         });
-        // Several messages can match. `sent.earlier` is the number of matching messages before this one.
         matching.nth(sent.earlier).map(|message| message.id)
     }
 }

@@ -156,8 +156,7 @@ impl StepSearch {
     }
 
     /// Adds the steps that are triggered by a journal entry or by its marks. A mark belongs to the last entry before
-    /// it: `mark.number` is that entry's number, although `mark.at` may be later than the entry's time. `marks` must be
-    /// sorted by `number`.
+    /// it, so `mark.at` may be later than the entry's time. `marks` must be sorted by `entry_number`.
     fn add_steps_triggered_by(&mut self, entry: &Entry, marks: &[Mark]) {
         self.add_steps_due_by(entry.at);
         let request = self.operations.observe(entry);

@@ -77,6 +77,7 @@ impl AdvisorSlo {
     pub fn from_scenario_slo(slo: &Slo) -> (Option<Self>, Vec<Indicator>) {
         let mut requirements = Vec::new();
         let mut left_out = Vec::new();
+        // `objectives` is the list of the SLO's targets.
         for slo_target in &slo.objectives {
             let target = slo_target.target;
             match slo_target.indicator {

@@ -154,7 +154,7 @@ impl Sweep {
             columns.push("seed".into());
         }
         let mut rows = Vec::new();
-        // `self.rows()` lists the combinations. The cells of one combination have consecutive numbers.
+        // The cells of one combination have consecutive numbers.
         for (index, row) in self.rows().iter().enumerate() {
             let first_cell = index as u64 * seeds;
             let finished: Vec<Cell> =

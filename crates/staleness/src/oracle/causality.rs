@@ -60,7 +60,7 @@ struct Vertex {
 pub(super) struct Past {
     /// The ID of the oldest vertex that the search covered.
     first_id: u64,
-    /// For each vertex from `first_id` on, whether it is in the causal past.
+    /// For each vertex from `oldest_searched_id` on, whether it is in the causal past.
     is_in_past: Vec<bool>,
 }
 
@@ -152,8 +152,8 @@ impl<S: StoreModel> Causality<S> {
         self.ids_by_name.get(&S::announced(write)).copied().filter(|id| *id >= self.first_id)
     }
 
-    /// Returns the causal past of `versions`, searching back as far as the vertex `first_id`. That vertex must still be
-    /// in the graph. The cost is linear in the number of writes since that vertex.
+    /// Returns the causal past of `versions`, searching back as far as the vertex `oldest_searched_id`. That vertex must
+    /// still be in the graph. The cost is linear in the number of writes since that vertex.
     pub(super) fn past(&self, versions: &S::Copy, first_id: u64) -> Past {
         let skipped = (first_id - self.first_id) as usize;
         let mut is_in_past = vec![false; self.vertices.len() - skipped];

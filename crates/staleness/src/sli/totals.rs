@@ -29,7 +29,7 @@ const REPLICA_LAG_BUCKETS: usize = 8;
 pub(super) struct Totals {
     /// The counts that can be summed over runs. The gauge fields are left empty here, and only the result of
     /// `tallies()` has them filled in. The histograms of age, lag and convergence exclude zeros. The fields `ages`,
-    /// `lags` and `convergence` below count those zeros.
+    /// `version_lags` and `convergence` below count those zeros.
     tallies: Tallies,
     ages: ZerosAndMax,
     lags: ZerosAndMax,
@@ -145,6 +145,7 @@ impl Totals {
             Finding::Paid { pairs } => self.backlog_repaired += u64::from(*pairs),
             Finding::WrittenOff { pairs } => self.backlog_written_off += u64::from(*pairs),
             Finding::ReadRepaired => self.repairs.read_repairs += 1,
+            // A Merkle exchange has found keys that differ, or has repaired one of those keys.
             Finding::Differing { keys } => self.repairs.merkle_found += u64::from(*keys),
             Finding::Fixed => self.repairs.merkle_fixed += 1,
         }
@@ -156,8 +157,8 @@ impl Totals {
         self.peak_hints = self.peak_hints.max(hints);
     }
 
-    /// Records the backlog changes of a second of virtual time that has ended. `idle_s` is the number of seconds
-    /// without findings that followed that second.
+    /// Records the backlog changes in `tally`, which covers one finished second of virtual time. `idle_s` is the number
+    /// of seconds without findings that followed.
     pub(super) fn close_second(&mut self, second: &Tally, idle_s: u64, gauges: Gauges) {
         self.update_peaks(gauges.debt, gauges.hints);
         self.recent_backlog_changes.push_back((second.accrued, second.paid));

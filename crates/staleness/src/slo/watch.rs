@@ -22,7 +22,7 @@ use crate::sli::Bins;
 ///                                                         ^ evaluated when a part ends
 /// ```
 ///
-/// See [`WindowParts`] for the length of a part.
+/// [`WindowParts`] gives the number of parts and the length of each.
 #[derive(Clone, Debug)]
 pub(crate) struct SloWatch {
     timing: WindowParts,
@@ -105,6 +105,7 @@ impl SloWatch {
     /// `compression`, so that a short run can exercise an SLO that is meant for hours.
     pub(crate) fn new(slo: &Slo, compression: f64) -> Self {
         let timing = slo.parts(compression);
+        // `objectives` is the stored name of the SLO's list of targets.
         let target_count = slo.objectives.len();
         Self {
             timing,
@@ -189,6 +190,7 @@ impl SloWatch {
                 let is_quiet =
                     track.total_parts_above == [0; RULE_COUNT] && track.counts.events == 0;
                 // All pending writes exceed every limit, and have done so for long enough to break any rule.
+                // `over_limit` has one count for the target's own limit, followed by one for each rule's limit.
                 let is_stuck = track.counts.over_limit == [pending_count; 1 + RULE_COUNT]
                     && track.consecutive_parts_above.iter().all(|parts| *parts > part_count);
                 *counts == TargetCounts::default()
@@ -297,7 +299,6 @@ impl TargetTrack {
                 is_above: span.exceeds_rule_limit(index),
             };
             if is_broken {
-                // `hold` begins the alert, or continues it if it is already active.
                 alerts.hold(reading);
             } else {
                 let end = AlertEnd {
@@ -331,6 +332,7 @@ impl TargetTrack {
 
     /// Returns the target's status. `unevaluated` is the number of reads or writes that are not in a closed part yet.
     fn status(&self, unevaluated: u64) -> TargetStatus {
+        // An event is bad if it exceeds the target's own limit, which comes first in `over_limit`.
         let TargetCounts { events, over_limit: [bad, ..] } = self.counts;
         let allowed = self.meter.error_budget() * events as f64;
         TargetStatus {

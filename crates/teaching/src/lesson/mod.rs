@@ -111,7 +111,7 @@ pub struct LessonStep {
     pub over: Option<Duration>,
 }
 
-/// A challenge: a run in which the student gives commands to meet a set of criteria.
+/// A challenge: a run in which the student gives commands to meet a set of goals.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Challenge {
@@ -120,7 +120,7 @@ pub struct Challenge {
     /// Overrides for the scenario's fields, by path, such as `cluster.r`.
     #[serde(default, skip_serializing_if = "Map::is_empty")]
     pub set: Map<String, Value>,
-    /// The virtual time for which the student's run must last.
+    /// The virtual time at which the challenge ends. The student's run must last until then.
     pub lasts: Duration,
     /// The virtual time at which the student takes over. It is above zero if the scenario must set something up first.
     #[serde(default, skip_serializing_if = "is_default")]
@@ -128,17 +128,17 @@ pub struct Challenge {
     /// The names of the allowed commands. An empty list allows all commands.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub allowed: Vec<String>,
-    /// The criteria, which must all be met.
+    /// The goals, which must all be met.
     pub goals: Vec<Goal>,
     /// The metric that scores a solution, if any. Lower values are better.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub score: Option<Figure>,
-    /// Commands that meet the criteria. These commands are the teacher's answer key, and prove that the challenge can
+    /// Commands that meet the goals. These commands are the teacher's answer key, and prove that the challenge can
     /// be solved.
     pub solution: Vec<Event>,
 }
 
-/// A criterion of a challenge.
+/// A goal of a challenge.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Goal {

@@ -151,8 +151,7 @@ impl<'frame> Cards<'frame> {
         self.positions.iter().find(|(other, _)| *other == version).map(|(_, centre)| *centre)
     }
 
-    /// Returns the horizontal distance from the centre of a card to the centre of the clock entry at `index` in
-    /// `entries`.
+    /// Returns the horizontal distance from the centre of a card to the centre of the clock entry `entries[column]`.
     fn entry_offset(&self, index: usize) -> f64 {
         self.value_width - self.width() / 2.0 + (index as f64 + 0.5) * ENTRY_WIDTH
     }
@@ -292,8 +291,8 @@ impl<'frame> Cards<'frame> {
         let earlier = (known_count + lineage.omitted_count)
             .saturating_sub(self.positions.len() + hidden_newest);
         if earlier > 0 {
-            // If `since` is set, the lineage does not reach back to the start of the run, so the count is a lower
-            // bound.
+            // If `complete_since` is set, the lineage does not reach back to the start of the run, so the count is a
+            // lower bound.
             let label = if lineage.since.is_some() {
                 text!("{earlier} or more earlier")
             } else {
@@ -347,7 +346,7 @@ impl<'frame> Cards<'frame> {
     }
 }
 
-/// Chooses the clock entries to draw. If there are too many, it prefers the entries of the actors that wrote the newest
+/// Chooses the clock entries to draw. If there are too many, prefers the entries of the actors that wrote the newest
 /// versions, and then the entries that differ between versions.
 fn choose_entries(frame: &VersionsFrame) -> Vec<usize> {
     let lineage = &frame.lineage;

@@ -68,7 +68,7 @@ impl Session {
 
     /// Reacts to the events since the last snapshot:
     ///
-    /// - ticks off tasks in the checklist of things to try;
+    /// - records the finished tasks in the checklist of things to try;
     /// - reports a scheduled command that was refused;
     /// - updates whether messages are too fast to draw.
     pub(crate) fn observe_run(&mut self) {
@@ -204,6 +204,7 @@ impl Session {
             }
         }
         let request = frame.operation.as_ref().map(|operation| operation.request);
+        // `is_update` is true only for changes to a counter or a set, whose values are worth repeating.
         if request != self.last_shown.operation
             && let Some(value) = frame
                 .operation

@@ -183,9 +183,10 @@ impl Session {
 
     /// Chooses the operation to show in a step that names none, and returns it with its key.
     ///
-    /// The selected operation stays selected if it is the user's own or comes from an earlier step, unless it is
-    /// outdated. The result is then `None`. Otherwise the result is the latest answered operation. If the step names a
-    /// key, only operations on that key count.
+    /// Returns `None` to keep the selected operation. That operation is kept if it is the user's own or comes from an
+    /// earlier step, and is not too old (see [`MAX_SHOWN_OPERATION_AGE`]).
+    ///
+    /// Otherwise returns the latest answered operation. If the step names a key, only operations on that key count.
     fn fallback_operation(
         &self,
         step: &TimedStep,

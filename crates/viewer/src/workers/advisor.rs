@@ -1,5 +1,7 @@
 //! The advisor's web worker. It reads files of measured latencies, and predicts how each choice of N, R and W would
 //! perform with those latencies. A prediction is a Monte Carlo simulation, which consists of many random *trials*.
+//!
+//! A file can hold several series of latencies. The name of a series is its *tag*.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -43,7 +45,7 @@ pub struct FileJob {
     pub format: String,
     /// The symbol of the unit of the times; empty if the file states its unit.
     pub unit: String,
-    /// The name of the series to read, if the file has several series; empty for all of them.
+    /// The tag of the series to read, if the file has several series; empty for all of them.
     pub tag: String,
     /// The header of the column that holds the times; empty to detect the column.
     pub column: String,
@@ -80,7 +82,7 @@ pub struct FileContent {
     pub summary: String,
     /// Notes on data that was skipped or is doubtful.
     pub notes: Vec<Note>,
-    /// The names of the series that were read.
+    /// The tags of the series that were read.
     pub tags: Vec<String>,
     /// Whether the times are measured round trips, or parts of round trips. If so, the models depend on how the times
     /// were measured (`FileJob::setup`).
@@ -149,7 +151,7 @@ impl FileJob {
 pub struct AdvisorWorker {
     /// The requests that have not been started, each with its number.
     requests: VecDeque<(u32, AdvisorRequest)>,
-    /// The unfinished prediction. A newer request replaces it.
+    /// The unfinished prediction. A newer `Advise` request replaces it.
     prediction: Option<Prediction>,
 }
 

@@ -1,5 +1,5 @@
 //! Draws the *marks* of a run, which are its notable events: faults, anomalies and alerts. They appear as rows of small
-//! shapes above the scrubber, the slider that moves through time.
+//! shapes above the scrubber, the slider that moves through time. The shape that is drawn for a mark is a *tick*.
 
 use std::rc::Rc;
 

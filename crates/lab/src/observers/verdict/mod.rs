@@ -126,7 +126,7 @@ impl Observer for Histories {
     fn observe(&mut self, entry: &Entry, anomalies: &Anomalies) {
         self.current_entry = entry.number;
         match &entry.kind {
-            // Counters and sets have a data type. They get no history.
+            // Only counters and sets have a `data_type`. Such keys get no history.
             EntryKind::Invoked { request, operation, key, value, ttl }
                 if key.data_type().is_none() =>
             {

@@ -63,8 +63,8 @@ pub(super) fn stored_entry<'lab>(
     })
 }
 
-/// Explains why `node` did not have `version` just before the journal entry with the number `before`. Pass `u64::MAX`
-/// to ask about the present. `write` is the request that wrote `version`.
+/// Explains why `node` did not have `version` just before the journal entry with the number `before_entry`. Pass
+/// `u64::MAX` to ask about the present. `write` is the request that wrote `version`.
 pub(super) fn why_missing<'lab>(
     evidence: &OperationEvidence<'lab>,
     node: NodeId,

@@ -209,7 +209,7 @@ impl<'lab> OperationEvidence<'lab> {
         })
     }
 
-    /// Returns the last intervention that matches a predicate and whose entry number is below `before`.
+    /// Returns the last intervention that matches a predicate and whose entry number is below `before_entry`.
     pub(super) fn find_intervention(
         &self,
         before: u64,

@@ -90,6 +90,7 @@ impl Lab {
                 .is_some_and(|oldest| oldest.number == 0 || oldest.at < operation.invoked);
             is_in_journal && operation.key == key.key
         });
+        // The subject is what the caption describes: the operation, a change to the cluster, or a repair.
         let subject = self.choose_subject(&replica_versions, operation, narration);
 
         let mut holders = self.key_holders(key);

@@ -141,7 +141,7 @@ fn collect_node_states<'lab>(lab: &'lab Lab, key: &Key) -> Vec<NodeKeyState<'lab
 /// Builds the lineage of a key, including which of its current versions `client` has not seen.
 pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
     let order = lab.run.cluster.settings().versions.order;
-    // `since` is the time from which the events are complete, or `None` if no event was dropped.
+    // `complete_since` is `None` if no event was dropped.
     let (since, events) = lab.observers.lineages.history_of(key);
     let mut catalog = VersionCatalog::default();
     events.iter().for_each(|event| catalog.record_event(event));
