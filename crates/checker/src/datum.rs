@@ -62,7 +62,7 @@ impl FromStr for Datum {
             word.starts_with([':', '\\', '#', '+', '-'])
                 || word.starts_with(|character: char| character.is_ascii_digit())
         };
-        // `read::datum` is the EDN parser. To that parser, JSON's `null` and unquoted strings are symbols, so it
+        // `parse_datum` is the EDN parser. To that parser, JSON's `null` and unquoted strings are symbols, so it
         // returns them as `Datum::Word`.
         Ok(match read::parse_datum(text) {
             Some(Self::Word(word)) if word == "null" => Self::Nil,

@@ -10,7 +10,7 @@ use crate::Draws;
 /// distort the distributions.
 const MAX_US: f64 = 86_400e9;
 
-/// A distribution of one-way delays, in microseconds.
+/// A latency model: a distribution of one-way delays, in microseconds.
 ///
 /// These are the kinds of distribution that the PBS paper (Bailis et al., VLDB 2012, section 5) fits to production
 /// systems: an exponential or a Pareto distribution, or a mixture of both for a long tail.

@@ -33,9 +33,9 @@ pub(crate) struct ClusterView {
     pub(crate) removed: SortedSet<NodeId>,
     /// The number of changes of membership or of N that this node has heard of.
     pub(crate) status_changes: u32,
-    /// The peers that are known to have heard of all the changes that `status_changes` counts.
+    /// The peers that are known to have heard of all the changes that `change_count` counts.
     pub(crate) informed_peers: SortedSet<NodeId>,
-    /// The id of the last gossip message that this node sent, and the value of `status_changes` at that time.
+    /// The id of the last gossip message that this node sent, and the value of `change_count` at that time.
     pub(crate) last_gossip: Option<(RequestId, u32)>,
     /// The time from which key ranges may move between nodes, or `None` while a change is still spreading. By this
     /// time, all peers that are up have heard of all changes, and have finished the operations that they began before

@@ -48,7 +48,7 @@ pub enum Event {
         /// The number of versions of the key that this node holds now.
         siblings: u16,
     },
-    /// The node, as a coordinator, counted a replica's acknowledgement of a write.
+    /// The node, as a coordinator, received a replica's acknowledgement of a write.
     Acknowledged {
         /// The request.
         request: RequestId,
@@ -63,7 +63,7 @@ pub enum Event {
         #[serde(skip_serializing_if = "is_true")]
         counts: bool,
     },
-    /// The node, as a coordinator, counted a replica's answer to a read.
+    /// The node, as a coordinator, received a replica's answer to a read.
     Answered {
         /// The request.
         request: RequestId,
@@ -128,7 +128,7 @@ pub enum Event {
         /// The actors that were dropped from the clock.
         dropped: Vec<Actor>,
     },
-    /// The node, as a coordinator, counted a replica's digest.
+    /// The node, as a coordinator, received a replica's digest.
     DigestAnswered {
         /// The request.
         request: RequestId,
@@ -184,7 +184,7 @@ pub enum Event {
         /// The number of replicas that must hold the result.
         needed: u16,
     },
-    /// The node, as a coordinator, counted a replica that holds the result of a read.
+    /// The node, as a coordinator, learned that a replica holds the result of a read.
     WroteBack {
         /// The request.
         request: RequestId,

@@ -41,7 +41,7 @@ impl Node {
     }
 
     /// Resumes any unfinished fetches after a restart. There are none if the ring has never changed, in which case
-    /// `disk.owned` is `None`.
+    /// `disk.held_positions` is `None`.
     pub(crate) fn resume_streams(&mut self, now: Instant) {
         if self.replica.disk.owned.is_some() {
             self.plan_streams(now, false);

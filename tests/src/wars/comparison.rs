@@ -41,8 +41,8 @@ pub struct Percentile {
     /// The predicted latency, in milliseconds.
     pub predicted_ms: f64,
     /// Two shares of the measured latencies: those below `predicted_ms - margin`, and those up to `predicted_ms +
-    /// margin`. If the prediction is right, `share` lies between the two, apart from sampling noise. The small margin
-    /// is needed because the cluster rounds each delay to a whole microsecond, and the predictor counts in buckets.
+    /// margin`. If the prediction is right, `quantile` lies between the two, apart from sampling noise. The small
+    /// margin is needed because the cluster rounds delays to whole microseconds, and the predictor counts in buckets.
     pub measured_share_bounds: (f64, f64),
 }
 
@@ -159,7 +159,7 @@ impl Latency {
         Self { operations: sorted_us.len(), percentiles: shares.map(percentile).collect() }
     }
 
-    /// Returns the first entry of `percentiles` whose share is at least `share`, or `None` if there is no such entry.
+    /// Returns the first entry of `percentiles` whose quantile is at least `quantile`, or `None` if there is none.
     pub fn percentile(&self, share: f64) -> Option<&Percentile> {
         self.percentiles.iter().find(|percentile| percentile.share >= share)
     }

@@ -37,7 +37,7 @@ struct Predecessor {
     write_invoked: u32,
     /// The operation that wrote or read the version.
     id: OperationId,
-    /// The write of the version. For monotonic writes, this is the same operation as `id`.
+    /// The write of the version. For monotonic writes, this is the same as `operation`.
     write: OperationId,
 }
 

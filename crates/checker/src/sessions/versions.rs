@@ -89,7 +89,7 @@ struct Write {
 impl KeyOps {
     /// Numbers the versions of a key. Failed operations and reads without a result are left out.
     ///
-    /// `siblings` splits a read's result into its siblings.
+    /// `split_siblings` splits a read's result into its siblings.
     pub(super) fn new<K, V: Ord>(
         history: &History<K, V>,
         ids: &[OperationId],

@@ -41,7 +41,8 @@ pub enum MarkKind {
     MissedOwnWrite,
     /// A read that returned siblings.
     Conflict,
-    /// A lost write: a write that was acknowledged and then dropped.
+    /// A lost write: a write that was acknowledged and then dropped. Its serialized name is `lost_update`, although
+    /// the app uses "lost update" for [`Self::Overwritten`].
     #[serde(rename = "lost_update")]
     LostWrite,
     /// An operation that got no quorum or no answer.

@@ -58,8 +58,8 @@ struct NodetoolTable {
     /// The first words of a column name whose last word has not been read yet, such as `CAS Read `.
     partial_name: String,
     unit: Option<Unit>,
-    /// The current row's percentile, from 0 to 1, and the number of values read from that row so far. `None` while the
-    /// header is being read.
+    /// The current row's quantile (0.5 for `50%`), and the number of values read from that row so far. `None` while
+    /// the header is being read.
     current_row: Option<(f64, usize)>,
     /// Whether the table has ended, so that further text does not belong to it.
     is_complete: bool,
@@ -87,8 +87,7 @@ pub(super) fn read(
         {
             let distribution_in =
                 |unit_ms| percentiles.distribution(name, unit_ms, CASSANDRA_BUCKET_RATIO);
-            // A column without measurements gives `None`, and is skipped. `unscaled` is needed only if the unit is
-            // missing, because the error message then shows the median.
+            // A column without measurements gives `None`, and is skipped.
             let Some(unscaled) = distribution_in(1.0)? else { continue };
             let kind =
                 SeriesKind::from_name(&format!("{}{name}", if is_local { "local " } else { "" }));
@@ -99,6 +98,7 @@ pub(super) fn read(
             if !parse_log.columns.contains(name) {
                 parse_log.columns.push(name.clone());
             }
+            // If the unit is missing, `resolve_unit` fails with a message that shows the median of `unscaled`.
             let unit = parse_log.record_unit(
                 options.resolve_unit(table.unit, Some(&unscaled))?,
                 UnitSource::Header,
@@ -208,10 +208,10 @@ impl NodetoolTable {
             Some((share, cell_count)) if cell_count < self.columns.len() => {
                 // Some system locales print a decimal comma.
                 let value = cell.replace(',', ".").parse().map_err(|_| self.invalid_row_error())?;
-                // Add the pair (percentile, value) to this column's `Percentiles`.
+                // Add the pair (quantile, value) to this column's `Percentiles`.
                 self.columns[cell_count].1.0.push((share, value));
                 self.current_row = Some((share, cell_count + 1));
-                // The row `Max`, whose share is 1, is the last row of a table.
+                // The row `Max`, whose quantile is 1, is the last row of a table.
                 self.is_complete = share >= 1.0 && cell_count + 1 == self.columns.len();
             }
             // While `current_row` is `None`, the cells belong to the header.

@@ -66,8 +66,8 @@ pub(super) struct WatchedDetector {
 }
 
 impl Cluster {
-    /// Starts to observe the heartbeat statistics that one node keeps about one peer. `pair` is `(node, peer)`, and
-    /// replaces any earlier pair. `None` stops observing. Does nothing before [`Cluster::watch`] has been called.
+    /// Starts to observe the heartbeat statistics that one node keeps about one peer, in place of any earlier
+    /// node and peer. `None` stops observing. Does nothing before [`Cluster::watch`] has been called.
     pub fn watch_detector(&mut self, pair: Option<(NodeId, NodeId)>) {
         let detector =
             pair.map(|pair| WatchedDetector { pair, last_stats: self.heartbeat_stats(pair) });

@@ -129,6 +129,7 @@ pub struct Cluster {
     client_timeout: Duration,
     /// The time of the queued `ClientDeadline` event, if there is one.
     client_wake: Option<Instant>,
+    /// The generator of the workload's operations, or `None` if the workload is off.
     workload: Option<Arrivals>,
     /// The number of times that the workload was set. An arrival from an earlier epoch is skipped.
     workload_epoch: u64,

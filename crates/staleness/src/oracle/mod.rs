@@ -298,8 +298,8 @@ impl<S: StoreModel> Oracle<S> {
     }
 
     /// Records that a client has learned that its write succeeded. `versions` contains only that write's version.
-    /// `vanishes` is the time at which the value vanishes: `at` for a delete, the expiry time for a value that expires,
-    /// and otherwise `None`.
+    /// `vanishes_at` is the time at which the value vanishes: `at` for a delete, the expiry time for a value that
+    /// expires, and otherwise `None`.
     pub fn wrote(
         &mut self,
         at: u64,

@@ -165,7 +165,7 @@ impl Prediction {
         if !is_same {
             return Err(MergeError::Different);
         }
-        // `join` adds the other prediction's ordinals. If any are shared, it changes nothing and returns `false`.
+        // If the predictions share a trial, `add_if_disjoint` changes nothing and returns `false`.
         if !self.completed_trials.join(&other.completed_trials) {
             return Err(MergeError::Overlapping);
         }

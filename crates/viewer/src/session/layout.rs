@@ -81,7 +81,7 @@ impl Session {
 
     /// Opens `panel` in place of the open panel, or closes the open panel if `panel` is `None`.
     pub(crate) fn show_panel(&mut self, panel: Option<SidePanel>) {
-        // `time.why` is the explanation of an operation's outcome. Only the Operation panel shows it.
+        // Only the Operation panel shows the explanation of an operation's outcome.
         if panel != Some(SidePanel::Operation) && self.time.why.is_some() {
             self.close_explanation();
         }

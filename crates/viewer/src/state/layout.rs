@@ -10,7 +10,7 @@ use super::theme::Theme;
 use super::view::ViewKind;
 use crate::pictures::kinds::FamilySet;
 
-/// The default for `Layout::read_out_ms`.
+/// The default for `Layout::selected_curve_time_ms`.
 const DEFAULT_READ_OUT_MS: f64 = 5.0;
 
 /// The parts of the app that are open, and the display preferences.

@@ -117,6 +117,8 @@ pub(crate) static CHARTS: [TimeChart; 7] = [
         empty_text: NO_WRITES,
         plot: backlog,
         summary: |data| {
+            // `debt` is the repair backlog. It consists of (key, replica) `pairs`, one for each replica that is stale
+            // for a key. The rate of accrual counts the pairs that are added, and the rate of payoff those repaired.
             let backlog = &data.measured.debt;
             count!(
                 backlog.pairs,
@@ -203,6 +205,7 @@ fn staleness_age(data: &ChartData<'_>) -> Plot {
         line(data, text!("max"), Stroke::TableOnly, |window| window.age_ms.max),
     ];
     let target = |status: &TargetStatus| {
+        // `status.objective` is the definition of the SLO.
         let value = status.objective.target;
         let name = text!("p95 at most {target}", target = format::configured_duration_ms(value));
         vec![Threshold { name, value }]

@@ -52,6 +52,7 @@ impl Lab {
             workload: self.run.workload.clone(),
             service: self.run.service.clone(),
             coordinator: cluster.coordinator(),
+            // Chaos is the injector of random faults, and `chaos()` is its intensity, from 0 to 1.
             chaos: cluster.chaos(),
             mean_fault_interval: cluster.chaos_gap(),
             active_random_faults: cluster.chaos_faults(),

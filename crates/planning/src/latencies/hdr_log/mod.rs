@@ -256,6 +256,7 @@ impl<'text> Log<'text> {
         // A log does not state its unit, so the unit comes from the user or from the program that wrote the log. The
         // raw numbers in `unscaled` serve two purposes. `resolve_unit_or` uses them to reject a default unit that gives
         // implausibly short latencies. The error about a missing unit shows their median.
+        // The `true` tells `Distribution::new` that the weights of the buckets are counts of operations.
         let raw_buckets = sums.iter().flatten().flat_map(|sum| sum.buckets(1.0));
         let unscaled = Distribution::new(raw_buckets.collect(), true);
         let unit = match self.program {

@@ -7,6 +7,7 @@
 //! vector, which is stored as the past of each of them.
 //!
 //! A key can also be a CRDT: a counter or a set. Such a key has a single version, which holds the CRDT's whole state.
+//! In the rest of this file, "set" always means a sibling set, and never that CRDT.
 
 use std::cmp::Ordering;
 use std::sync::Arc;
