@@ -360,8 +360,8 @@ fn search(
     let searched =
         offsets_without_match.iter().filter(|offset| **offset < end_offset).count() as u64;
     match first_hit {
-        // Some seed before `end_offset` was not searched to its end, so the search was interrupted. A match does not
-        // count in that case, because the unfinished seed might have matched first.
+        // Some seed before `end_offset` was not searched to its end, so the search was interrupted. A hit does not
+        // count in that case, because the unfinished seed might have been an earlier hit.
         _ if searched < end_offset => Ok(SearchResult::Stopped(searched)),
         Some((_, Ok(Progress::Found(found)))) => Ok(SearchResult::Found(found)),
         Some((_, Err(error))) => Err(error),

@@ -40,7 +40,7 @@ impl Default for Limits {
 pub enum Progress {
     /// The search is not finished, and has no new outcome to report.
     Searching,
-    /// A shortest run to a new outcome, which is a result that clients can observe. Shorter runs are returned first.
+    /// A shortest run to a new outcome. An outcome is the observable result of a run. Shorter runs are returned first.
     Outcome(Run),
     /// Every state has been explored, and every outcome has been returned.
     Exhausted,
@@ -174,7 +174,7 @@ impl Explorer {
         let state = state.clone();
         let sleeping_messages =
             state.in_flight.iter().zip(0..32).filter(|(_, index)| sleep_set >> index & 1 == 1);
-        // The deliveries that need not be tried again. At first these are the deliveries in the sleep set. The loop
+        // The deliveries that need not be tried here. At first these are the deliveries in the sleep set. The loop
         // below adds each *invisible* delivery that it tries: one that changes neither the history nor the time.
         let mut tried_deliveries: SmallVec<[u32; 8]> =
             sleeping_messages.map(|(message, _)| *message).collect();
@@ -188,7 +188,7 @@ impl Explorer {
             let invisible_delivery = message.filter(|_| {
                 (successor.history, successor.elapsed_us) == (state.history, state.elapsed_us)
             });
-            // After an invisible delivery, the successor's sleep set holds those of `tried_deliveries` that commute
+            // After an invisible delivery, the successor's sleep set holds those of `covered_deliveries` that commute
             // with that delivery. After any other step, the sleep set is empty.
             let sleep_set = invisible_delivery.map_or(0, |message| {
                 let commutes = |other: u32| {

@@ -68,7 +68,7 @@ pub(crate) struct StateSpace {
     pub(crate) plan: Plan,
     pub(crate) interner: Interner,
     pub(crate) histories: Histories,
-    /// The IDs of the messages that were sent during the latest call of [`Self::after`], in the order of sending.
+    /// The IDs of the messages that were sent during the latest call of [`Self::state_after`], in the order of sending.
     pub(crate) sent: Vec<u32>,
 }
 
@@ -158,7 +158,7 @@ impl StateSpace {
             }
             CompactStep::Timeout => self.time_out(&mut next),
         }
-        // Once an operation has ended, its coordinator ignores the replicas' late answers. Dropping these messages now
+        // Once an operation has ended, its coordinator ignores the replicas' late replies. Dropping these messages now
         // leaves fewer states to explore.
         next.in_flight
             .retain(|message| !self.interner.is_late_answer(*message, &next.node_state_ids));

@@ -155,8 +155,8 @@ fn read_licence_files(package: &Value) -> Result<Vec<String>> {
 }
 
 /// Returns a notice for a package that has no licence file. If the package lives in a subfolder of another package's
-/// repository, the result is the other package's notice. Otherwise the result is a copyright line followed by `mit`,
-/// the MIT terms. The copyright line comes from [`COPYRIGHT_OVERRIDES`], or names the package's authors.
+/// repository, the result is the other package's notice. Otherwise the result is a copyright line followed by
+/// `mit_terms`. The copyright line comes from [`COPYRIGHT_OVERRIDES`], or names the package's authors.
 fn fallback_notice(package: &Value, packages: &[&Value], mit: &str) -> Result<String> {
     let name = package["name"].as_str().unwrap_or_default();
     let repository = package["repository"].as_str().unwrap_or_default();
@@ -189,7 +189,7 @@ fn fallback_notice(package: &Value, packages: &[&Value], mit: &str) -> Result<St
 fn join_notices(texts: Vec<(String, String)>) -> String {
     let mut sections: Vec<Section> = Vec::new();
     for (name, text) in texts {
-        // A licence other than MIT is not split: `holders` is empty, and `terms` is the whole text.
+        // A licence other than MIT is not split: `copyright` is empty, and `terms` is the whole text.
         let (copyright, terms) = text.split_at(text.find(MIT_TERMS_START).unwrap_or_default());
         let flat = collapse_whitespace(terms);
         let index =

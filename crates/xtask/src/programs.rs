@@ -155,7 +155,7 @@ impl Program {
     }
 }
 
-/// Installs each of `programs` that is missing. If a terminal is attached, it asks the user first. It installs nothing
+/// Installs each of `programs` that is missing. Asks the user first if a terminal is attached. Installs nothing
 /// unless this is a Debian system and xtask runs as root or can use sudo without a password.
 ///
 /// Returns `false` only if the user declined.

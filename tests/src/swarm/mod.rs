@@ -4,7 +4,7 @@
 //! Like the model checker Stateright, the swarm checks three kinds of property:
 //!
 //! - *Always*: no journal entry may break a rule in [`rules`], and the checks in [`accounts`], [`checkers`], [`proofs`]
-//!   and [`data_types`] must pass.
+//!   (the tests of the model checker) and [`data_types`] must pass.
 //! - *Eventually*: after the faults, the cluster must reach [`quiescence`], which means that all replicas agree and no
 //!   repair is pending.
 //! - *Sometimes*: each rare situation (*case*) in [`sometimes`] must occur for at least one of many seeds. Otherwise

@@ -157,6 +157,7 @@ fn draw_settings(draws: &mut Draws) -> Settings {
         store.quorum.sloppy = true;
         store.gossip.on = true;
         store.hints.on = draws.below(4) > 0;
+        // `count` says whether a hint's acknowledgement counts towards W.
         store.hints.count = draws.below(4) > 0;
     }
     store

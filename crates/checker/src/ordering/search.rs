@@ -120,8 +120,8 @@ impl<'search> Prefix<'search> {
         self.next_steps(false).next()
     }
 
-    /// Lists the steps that can be placed next: the steps that write if `are_writes` is set, and otherwise the steps
-    /// that only read.
+    /// Lists the steps that can be placed next: the steps that write if `wants_writes` is set, and otherwise the
+    /// steps that only read.
     fn next_steps(&self, are_writes: bool) -> impl DoubleEndedIterator<Item = usize> {
         self.ready.iter().map(|(_, index)| *index).filter(move |&index| {
             let step = &self.constraints.problem.steps[index];

@@ -257,8 +257,8 @@ impl<'ops> Search<'ops> {
         self.next[HEAD]
     }
 
-    /// Whether the pruning rules allow `op` as the next choice. A read is never a choice, because `take_forced_ops`
-    /// takes the reads.
+    /// Whether the pruning rules allow this operation as the next choice. A read is never a choice, because
+    /// `take_forced_ops` takes the reads.
     fn is_worth_trying(&self, op: usize) -> bool {
         let fits_current_value = match self.ops[op].effect {
             Effect::Read(_) => false,
@@ -270,8 +270,8 @@ impl<'ops> Search<'ops> {
             && (!self.looks_ahead || self.passes_lookahead(op))
     }
 
-    /// Whether the lookahead allows this update. It must not overwrite a value that a remaining operation still needs.
-    /// If its outcome is unknown, a remaining operation must also observe the value that it writes.
+    /// Whether the lookahead allows this update. The update must not overwrite a value that a remaining operation still
+    /// needs. If the update's outcome is unknown, a remaining operation must also observe the written value.
     fn passes_lookahead(&self, op: usize) -> bool {
         let Some(written) = self.ops[op].effect.written() else { return true };
         (written == self.value || self.remaining.may_overwrite(self.value, op))

@@ -52,6 +52,7 @@ impl Anomaly {
     /// Lists the anomalies of a read, given the measurements that the `staleness` crate took of it.
     pub(crate) fn of_read(read: &Read) -> impl Iterator<Item = Self> {
         let stale = Self::Stale { writes: read.lag, age: Duration::from_us(read.age_us) };
+        // `branches` is the number of concurrent versions (siblings) that the read returned.
         let conflict = Self::Conflict { versions: read.branches };
         let all = [
             read.is_stale().then_some(stale),
@@ -153,7 +154,7 @@ impl Anomalies {
         }
     }
 
-    /// Records an anomaly if it is the first of its kind. `mark` is the anomaly's marker on the timeline, which
+    /// Records an anomaly if it is the first of its kind. `mark` is the anomaly's mark on the timeline, which
     /// supplies the time, the journal entry and the operation.
     pub(crate) fn record_if_first(&mut self, mark: &Mark, anomaly: Anomaly) {
         if self.first(|other| discriminant(&other) == discriminant(&anomaly)).is_none() {

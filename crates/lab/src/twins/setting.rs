@@ -28,11 +28,11 @@ pub enum TwinSetting {
     Sloppy(bool),
     /// Whether a read asks all N replicas or only R of them.
     Ask(Ask),
-    /// Whether reads repair stale replicas, and if so, before or after they reply.
+    /// Whether a read repairs stale replicas, and if so, before or after the reply to the client.
     ReadRepair(ReadRepair),
     /// Whether hinted handoff is on: writes are kept for unavailable replicas.
     Hints(bool),
-    /// Whether replicas compare their hash trees.
+    /// Whether replicas compare their Merkle trees.
     AntiEntropy(bool),
     /// Whether nodes gossip, and so can suspect one another.
     Gossip(bool),

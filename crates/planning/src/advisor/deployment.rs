@@ -140,6 +140,7 @@ impl Deployment {
         // round-robin in the same order, so neighbours on the ring are in different regions.
         let placed = PlacedTokens { ring: nodes.into(), at: (0..u32::from(nodes)).collect() };
         cluster.tokens = Tokens::Placed(placed);
+        // `all_up` has the predictions for the case that all replicas are up.
         let figures = &row.all_up;
         let slowest_ms =
             figures.write_ms.highest_known_ms().max(figures.read_ms.highest_known_ms());

@@ -134,7 +134,8 @@ impl Format {
         let delay_header = sheet.header(delay_table::is_header);
         let operation_header = sheet.header(operation_table::is_header);
         // The single word `ms` is a valid header for a table of delays. But directly below the header of a table of
-        // operations, such a row only gives the column's unit. Both headers then end at the same row of data.
+        // operations, such a row only gives the column's unit. The row then counts as the last line of the upper
+        // header, so the data begins at the same row for both headers.
         let is_unit_row = |header: &SheetHeader| {
             operation_header.as_ref().is_some_and(|above| {
                 above.line < header.line && above.rows_before_data == header.rows_before_data
@@ -148,9 +149,9 @@ impl Format {
             vec![Self::Percentiles]
         } else if operation_header.is_some() || has_operation_names {
             vec![Self::Operations]
-        // There is no header, and the first column has numbers such as 50, 95 and 99. They could be percentiles or
-        // delays.
         } else if percentile_table::may_be_percentile_table(sheet) {
+            // There is no header, and the first column has numbers such as 50, 95 and 99. These numbers could be
+            // percentiles or delays.
             vec![Self::Percentiles, Self::Delays]
         } else {
             vec![Self::Delays]

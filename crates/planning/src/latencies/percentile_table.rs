@@ -45,7 +45,7 @@ const NON_LATENCY_WORDS: [&str; 14] = [
 struct LatencyCell<'a> {
     row: &'a SheetRow,
     column: usize,
-    /// The cell's percentile, from 0 to 1.
+    /// The cell's percentile as a number from 0 to 1, such as 0.99 for p99.
     share: f64,
     /// The text that the column contributes to the name of the cell's series. In a long table, this is the column's
     /// whole header. In a wide table, it is the header without the percentile and the unit: `read` for `read_p99_ms`.
@@ -329,7 +329,7 @@ fn long_cells<'a>(
     rows: &'a [SheetRow],
     percentile_column: usize,
 ) -> Result<Vec<LatencyCell<'a>>, LatencyFileError> {
-    // If any label is above 1, bare numbers are percentages such as 99. Otherwise they are shares such as 0.99.
+    // If any label is above 1, bare numbers are percentages such as 99. Otherwise they are quantiles such as 0.99.
     let is_percent = rows.iter().any(|row| {
         percentiles::number(row.cell(percentile_column)).is_some_and(|number| number > 1.0)
     });

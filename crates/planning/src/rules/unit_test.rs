@@ -311,6 +311,7 @@ impl RulesTest {
 /// division, the durations are multiplied by `COMPRESSION` here. An SLO with a one-hour window is unchanged.
 fn with_one_second_parts(slo: &Slo, parts: WindowParts) -> Slo {
     let scale_ms = |ms: f64| ms * COMPRESSION / (parts.part_s as f64 * parts.compression);
+    // `lasting` says how long a value must exceed the rule's limit before the alert is raised.
     let scale_rule = |rule: AlertRule| AlertRule {
         lasting: match rule.lasting {
             Lasting::AtOnce => Lasting::AtOnce,

@@ -2,7 +2,8 @@
 //! key's acknowledged writes.
 //!
 //! - A node's versions of the key (`S::Copy`) *have* a write if they contain it or a version that replaces it.
-//! - The *intended replicas* are the N nodes that should store the key. A *slot* is an index into `KeyState::nodes`.
+//!   `S::branches` counts the siblings among these versions.
+//! - The *intended replicas* are the N nodes that should store the key. A *slot* is an index into `KeyState::holders`.
 //! - An acknowledged write is *pending* until all intended replicas have it. It has then *converged*. Pending writes
 //!   are kept in *chains*, in which each write replaces the previous write.
 //! - The *frontier* is the set of acknowledged writes that no other acknowledged write replaces. An intended replica
@@ -449,8 +450,8 @@ impl<S: StoreModel> KeyState<S> {
         self.drop_empty_chains();
     }
 
-    /// Removes the overwritten writes, reports them as lost, and returns whether there were any. A write W is
-    /// overwritten if the store replaced W with a write whose writer had not seen W, instead of keeping both as
+    /// Removes the overwritten writes, reports them as lost, and returns whether there were any. A write X is
+    /// overwritten if the store replaced X with a write whose writer had not seen X, instead of keeping both as
     /// siblings.
     fn remove_overwritten(&mut self, at: u64, ledger: &mut Ledger) -> bool {
         let hints = self.hints.iter().map(|(_, versions)| versions);

@@ -16,7 +16,7 @@ use super::wars::{Clients, Coordinator, Through, Wars};
 const REGION_STREAM: u64 = 1;
 const COORDINATOR_STREAM: u64 = 2;
 
-/// A coordinator's position relative to the replicas, as bit masks with one bit for each replica.
+/// A coordinator's *site*: where it is relative to the replicas, as bit masks with one bit for each replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct CoordinatorSite {
     /// The coordinator's own bit if it is a replica, or 0.
@@ -59,7 +59,7 @@ pub(super) struct Topology {
     candidate_count: Option<u16>,
     /// Whether the write and the read use the same coordinator, different coordinators, or independent draws.
     through: Through,
-    /// Whether message delays or consistency levels depend on the coordinators' positions.
+    /// Whether message delays or consistency levels depend on the coordinators' sites.
     affects_results: bool,
     /// Whether the coordinator must be in a region that has a replica, as `[write, read]`. A local consistency level,
     /// such as `LOCAL_QUORUM`, requires this.
@@ -73,14 +73,14 @@ pub(super) struct Topology {
     coordinator_seed: Seed,
 }
 
-/// One layout, with the coordinator positions that it allows.
+/// One layout, with the coordinator sites that it allows.
 #[derive(Clone, Debug)]
 struct KeyLayout {
     /// The share of keys that have this layout or an earlier layout in `Topology::layouts`.
     cumulative_share: f64,
     /// The mask of the replicas in each region that has replicas.
     region_masks: Vec<u64>,
-    /// The position of each node that may coordinate.
+    /// The site of each node that may coordinate.
     sites: Vec<CoordinatorSite>,
     /// The number of `sites` that have a replica in their region. If the write or the read has a local consistency
     /// level, these sites come first.
@@ -130,7 +130,7 @@ impl KeyLayout {
         Self { cumulative_share, region_masks, sites, local_site_count }
     }
 
-    /// Lists the positions of the nodes that may coordinate. With `need_local`, only nodes in a region that has a
+    /// Lists the sites of the nodes that may coordinate. With `need_local`, only nodes in a region that has a
     /// replica are listed.
     fn sites(&self, need_local: bool) -> &[CoordinatorSite] {
         if need_local { &self.sites[..self.local_site_count] } else { &self.sites }
@@ -176,7 +176,7 @@ impl Topology {
         }
     }
 
-    /// Whether message delays or consistency levels depend on the coordinators' positions.
+    /// Whether message delays or consistency levels depend on the coordinators' sites.
     pub(super) const fn affects_results(&self) -> bool {
         self.affects_results
     }
@@ -186,7 +186,7 @@ impl Topology {
         !self.layouts.is_empty() || self.candidate_count.is_some()
     }
 
-    /// Draws the positions of the writer's and of the reader's coordinator in a trial.
+    /// Draws the sites of the write's and of the read's coordinator in a trial.
     pub(super) fn draw(&self, ordinal: u64) -> [CoordinatorSite; 2] {
         let mut region_draws = self.region_seed.child(ordinal).draws();
         let mut draws = self.coordinator_seed.child(ordinal).draws();
@@ -225,14 +225,14 @@ impl Topology {
         &self.layouts[index.min(self.layouts.len() - 1)]
     }
 
-    /// Draws the index of the node that coordinates an operation. When drawing for the read, `writer` is the index of
-    /// the write's coordinator. When drawing for the write, `writer` is `None`.
+    /// Draws the index of the node that coordinates an operation. `write_coordinator` is the index that was drawn
+    /// for the write, or `None` if this call draws for the write.
     fn draw_coordinator(&self, node_count: u16, writer: Option<u64>, draws: &mut Draws) -> u64 {
         let node_count = u64::from(node_count);
         match (writer, self.through) {
             (Some(writer), Through::Same) => writer,
             (Some(writer), Through::Another) if node_count > 1 => {
-                // Draw uniformly from all nodes except the writer.
+                // Draw uniformly from all nodes except the write's coordinator.
                 (writer + 1 + draws.below(node_count - 1)) % node_count
             }
             _ => draws.below(node_count),

@@ -360,7 +360,7 @@ fn swap_replicas<const COLUMNS: usize>(
     }
 }
 
-/// Swaps two replicas in every trial in which the second replica has the smaller value in the first column.
+/// Swaps two replicas in every trial in which `later` has a smaller value than `earlier` in the first column.
 fn put_in_order<const COLUMNS: usize>(
     first: &mut [Column; COLUMNS],
     second: &mut [Column; COLUMNS],

@@ -69,7 +69,7 @@ const fn bin(us: u64) -> usize {
 
 /// Returns the middle of a bin, in microseconds.
 const fn middle_us(bin: usize) -> u64 {
-    // Undo the function `bin`: restore the shift and the leading bits. The bin is `1 << shift` wide, so add half of
+    // Undo `bin_of`: restore the shift and the leading bits. The bin is `1 << shift` wide, so add half of
     // that.
     let shift = (bin / BINS_PER_OCTAVE).saturating_sub(1);
     let leading_bits = (bin - shift * BINS_PER_OCTAVE) as u64;

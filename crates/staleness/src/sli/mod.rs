@@ -75,7 +75,7 @@ pub struct Meters {
     second: u64,
     /// The counts of the current second.
     tally: Tally,
-    /// The counts of the current second for each SLO target.
+    /// The counts of the current second for each SLO target, in the order of `slo.objectives` (the list of targets).
     target_counts: Vec<TargetCounts>,
     totals: Totals,
     series: Series,
@@ -149,6 +149,7 @@ impl Meters {
             return;
         }
         let now_s = at_us / SECOND_US;
+        // The number of seconds that passed without any finding after the current one.
         let idle_s = now_s - self.second - 1;
         self.totals.close_second(&self.tally, idle_s, gauges);
         self.series.close(&self.tally, now_s, gauges);

@@ -133,7 +133,7 @@ pub struct Hints {
     pub count: bool,
     /// The lifetime of a hint. Also, no new hints are kept for a replica that has been down for longer than this.
     pub window: Duration,
-    /// The largest number of hints that a node keeps for one replica.
+    /// The largest number of hints that a node keeps for one target, which is the replica that a hint is meant for.
     pub most_per_target: u32,
     /// How often a node checks whether it can deliver its hints.
     pub period: Duration,
@@ -145,7 +145,7 @@ pub struct Hints {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Holder {
-    /// A fallback node: the next node on the ring that is up, as in Dynamo.
+    /// A fallback node, which stands in for the replica: the next node on the ring that is up, as in Dynamo.
     #[default]
     StandIn,
     /// The write's coordinator, as in Cassandra.

@@ -60,7 +60,7 @@ pub enum Progress {
 pub struct Found {
     /// The seed of the run.
     pub seed: u64,
-    /// The first moment at which the condition is met.
+    /// The first time at which the condition is met.
     pub at: Instant,
     /// The client operation or background task to which the matching event belongs, if any.
     pub request: Option<RequestId>,
@@ -68,7 +68,7 @@ pub struct Found {
     pub key: Option<String>,
     /// The event, as the event log describes it.
     pub caption: String,
-    /// The link that opens the run at this moment.
+    /// The link that opens the run at the time `at`.
     pub link: String,
 }
 
@@ -170,7 +170,7 @@ impl Query {
 }
 
 impl Found {
-    /// Returns the URL fragment that opens the run at this moment, with the operation selected.
+    /// Returns the URL fragment that opens the run at the time `at`, with the operation selected.
     pub fn url_fragment(&self) -> String {
         ringside_lab::url_fragment(&self.link, self.key.as_deref(), self.request)
     }
@@ -185,7 +185,7 @@ pub struct Scan {
     seeds_searched: u32,
     /// The number of seeds to try.
     seed_count: u32,
-    /// The search of the run with `next_seed`, once it has started.
+    /// The search of the run with `current_seed`, once it has started.
     seed_search: Option<SeedSearch>,
 }
 

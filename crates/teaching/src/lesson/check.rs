@@ -122,7 +122,7 @@ impl Lesson {
             report.stories_ms += timed_story.rehearse(Lab::open(scenario.clone())?).length_ms;
             for question in &run.questions {
                 let path = format!("{path}.{}", question.id);
-                // `ask` returns a trial: a run that finds out, for each choice, whether its condition holds.
+                // Each choice has a condition. `ask` returns a trial: a run that finds out which conditions hold.
                 match question.ask(scenario.clone(), &timed_story) {
                     Ok(trial) => {
                         let answer = trial.answer();
@@ -131,6 +131,7 @@ impl Lesson {
                                 .filter(|(_, finding)| finding.holds)
                                 .map(|(choice, _)| choice.id.as_str())
                                 .collect();
+                        // `explains` is the ID of the choice that the lesson's text presents as correct.
                         if correct_ids != [question.explains.as_str()] {
                             let correct_choices = if correct_ids.is_empty() {
                                 "none".to_owned()
@@ -204,6 +205,7 @@ impl Lesson {
         let mut required_keys: SortedSet<String> =
             ["title", "goal", "rule.1", "try", "note.1"].map(str::to_owned).into_iter().collect();
         for run in &self.runs {
+            // `says` is the key of the step's caption.
             required_keys.extend(run.steps.iter().map(|step| step.says.clone()));
             for question in &run.questions {
                 required_keys.insert(question.id.clone());
@@ -278,6 +280,7 @@ impl super::LessonRun {
             if question.choices.len() < 2 || question.choices.len() > 6 {
                 return error("choices", text!("a question needs 2 to 6 choices"));
             }
+            // `explains` is the ID of the choice that the lesson's text presents as correct.
             if !question.choices.iter().any(|choice| choice.id == question.explains) {
                 return error("explains", text!("is not one of the choices"));
             }

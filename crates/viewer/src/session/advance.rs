@@ -20,7 +20,7 @@ use crate::state::speed::Speed;
 use crate::state::view::ViewKind;
 use crate::state::view_params::Position;
 
-/// The factor by which a frame's budget grows while nothing is animated: in a seek, a replay or a measurement.
+/// The factor by which a frame's budget of real time grows while nothing is animated: in a seek, a replay or a measurement.
 const UNANIMATED_BUDGET_FACTOR: f64 = 3.0;
 
 /// The number of journal entries between two deadline checks.
@@ -344,6 +344,7 @@ impl Session {
         self.pause_for_user();
         self.run.timeline.seek(self.run.timeline.furthest());
         self.run.undo.push(self.undo_point());
+        // End the scripted write and read of a first visit.
         self.run.opening = None;
         self.tour = None;
         self.dismiss_operation();

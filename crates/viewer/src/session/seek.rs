@@ -66,7 +66,7 @@ pub(crate) struct Seek {
     arrival: Arrival,
     began_ms: f64,
     /// The run's time after the first step of the seek. Progress is measured from this time, because the first step may
-    /// jump back to a checkpoint.
+    /// rewind to a checkpoint.
     progress_origin: Option<Instant>,
     /// The operation to select or explain on arrival. A search sets it when it finds its landmark.
     request: Option<RequestId>,
@@ -135,6 +135,7 @@ impl Session {
     /// Starts a seek, and stops any playback, replay or other seek.
     pub(crate) fn seek(&mut self, goal: Goal, arrival: Arrival) {
         self.set_playback(Playback::Paused);
+        // End the opening, which is the scripted write and read that the app plays on a first visit.
         self.run.opening = None;
         let (request, is_summarised) = match arrival {
             Arrival::Silent | Arrival::StoryStep { .. } => (None, false),

@@ -39,7 +39,8 @@ const OPERATION_METRICS: [TwinMetric; 16] = [
     }),
 ];
 
-/// The metrics of the nodes, from the start of the run to the current time.
+/// The metrics of the nodes, from the start of the run to the current time. `debt.pairs` is the repair backlog: the
+/// number of pairs of a key and a replica that need a repair.
 const NODE_METRICS: [TwinMetric; 10] = [
     (label!("Convergence, p50"), |side| format_ms(side.measured.convergence_ms.p50)),
     (label!("Convergence, p99"), |side| format_ms(side.measured.convergence_ms.p99)),

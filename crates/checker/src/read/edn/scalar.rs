@@ -4,8 +4,8 @@
 //! `1/2` and `2/4`. But `7`, `7.0` and `7.0M` are three different values. The suffix `N` marks a big integer, and `M`
 //! an exact decimal.
 //!
-//! `Datum` has no variants for characters or for numbers other than `i64`. They are stored in `Datum::Word`, as text in
-//! a canonical spelling.
+//! `Datum` has no variants for characters or for numbers other than `i64`. Such values are stored in `Datum::Word`, as
+//! text in a canonical spelling.
 
 use super::EdnReader;
 use crate::Datum;
@@ -136,7 +136,7 @@ impl EdnReader<'_> {
     }
 }
 
-/// Parses a token: `nil`, a boolean, a number, a keyword or a symbol.
+/// Parses a word, which is an unquoted token: `nil`, a boolean, a number, a keyword or a symbol.
 pub(super) fn parse_word(word: &str) -> Datum {
     match word {
         "nil" => Datum::Nil,
@@ -157,7 +157,7 @@ pub(super) fn in_namespace(namespace: &str, word: &str) -> Option<String> {
     }
 }
 
-/// Parses a number, or returns `None` if the token is not a number.
+/// Parses a number, or returns `None` if the word is not a number.
 fn parse_number(word: &str) -> Option<Datum> {
     let digits = word.strip_prefix(['+', '-']).unwrap_or(word);
     if !digits.starts_with(|character: char| character.is_ascii_digit()) {

@@ -1,7 +1,8 @@
 //! Explanations: the causes of an operation's outcome, in sentences with their evidence in the journal.
 //!
 //! The sentences never describe what usually happens. Each sentence follows from entries in this run's journal, and
-//! cites those entries.
+//! cites those entries. A *vote* is a replica's answer to the coordinator, and the *voters* are the replicas whose
+//! votes counted towards the quorum.
 
 mod anomalies;
 mod delivery;
@@ -116,8 +117,8 @@ impl Explanation {
         );
     }
 
-    /// Explains a successful read: which replicas answered, and whether the answer was fresh or stale. `returned_entry`
-    /// is the journal entry in which the client received `answer`.
+    /// Explains a successful read: which replicas answered, and whether the result was fresh or stale. `returned_entry`
+    /// is the journal entry in which the client received `returned_versions`.
     fn explain_read(
         &mut self,
         evidence: &OperationEvidence<'_>,
@@ -320,7 +321,7 @@ fn why_not_counted<'lab>(
 /// The title of the explanation of a stale read.
 const STALE_TITLE: Label = label!("this read was stale");
 
-/// Whether a read's answer contains the version `write`, or a version that replaces it.
+/// Whether the versions that a read returned include `write`, or a version that replaces it.
 fn includes_write(answer: &Siblings, write: &Version) -> bool {
     answer.iter().any(|version| version.dot == write.dot || version.past.contains(write.dot))
 }
@@ -345,8 +346,7 @@ const fn is_write(operation: Operation) -> bool {
     !matches!(operation, Operation::Get)
 }
 
-/// Says how the `answer` of a fresh read relates to `latest`, the latest acknowledged write. `write` is a description
-/// of `latest`.
+/// Says how the versions that a fresh read returned relate to the latest acknowledged write.
 fn describe_fresh_answer(answer: &Siblings, latest: &Version, write: &str) -> String {
     if answer.iter().any(|version| version.dot == latest.dot) {
         text!("It returned the latest acknowledged write: {write}.")

@@ -1,7 +1,7 @@
 //! Derives the parameters of the PBS (probabilistically bounded staleness) model from a run.
 //!
 //! The model is also called WARS, after its four *legs*, the one-way delays of an operation: the write to a replica
-//! (`w`), its acknowledgement (`a`), the read (`r`) and its response (`s`). The capital letters R and W are the quorum
+//! (`w`), its acknowledgement (`a`), the read (`r`) and its answer (`s`). The capital letters R and W are the quorum
 //! sizes.
 //!
 //! A *region* is a data centre. A *layout* lists the region of each node, in ring order starting from a key, so the
@@ -253,6 +253,7 @@ impl Lab {
 /// Returns the caveats for network behaviour that the model ignores.
 fn network_caveats(channels: &Channels) -> Vec<String> {
     let mut caveats = Vec::new();
+    // `add_caveat` takes a share from 0 to 1, but passes a percentage to `describe`.
     let mut add_caveat = |share: f64, describe: fn(f64) -> String| {
         if share > 0.0 {
             caveats.push(describe(share * 100.0));

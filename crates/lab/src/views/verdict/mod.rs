@@ -20,9 +20,9 @@
 //! the store assigned to its write.
 //!
 //! The two session guarantees for reads (monotonic reads and read-your-writes) are checked during the run by the oracle
-//! (`ringside_staleness::oracle`), an observer that knows every write. The two for writes (monotonic writes and
-//! writes-follow-reads) are checked by comparing the clocks of the versions (`versions.rs`). That comparison has two
-//! limits:
+//! (`ringside_staleness::oracle`), an observer that knows every write. The two guarantees for writes (monotonic writes
+//! and writes-follow-reads) are checked by comparing the clocks of the versions (`versions.rs`). That comparison has
+//! two limits:
 //!
 //! - It trusts the clocks, although a plain (not dotted) version vector can cover writes that its writer had not seen.
 //! - It ignores expiry: a version whose value has expired is still the same version.
