@@ -27,7 +27,7 @@ pub struct Texts(BTreeSet<String>);
 
 /// The problems in the translations of one language.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub struct Gaps {
+pub struct TranslationProblems {
     /// The texts that have no translation.
     pub missing: Vec<String>,
     /// The keys in the language file that match no text any more.
@@ -65,7 +65,7 @@ impl Texts {
     }
 
     /// Compares the texts with the translations of a language.
-    pub fn gaps(&self, translations: &BTreeMap<String, String>) -> Gaps {
+    pub fn problems(&self, translations: &BTreeMap<String, String>) -> TranslationProblems {
         let is_plural_variant = |text: &str| {
             let base_text = PLURAL_CATEGORIES
                 .iter()
@@ -83,7 +83,7 @@ impl Texts {
                 != placeholders(translation).iter().filter(|name| name.is_empty()).count()
                 || placeholders(translation).iter().any(|name| !expected.contains(name))
         });
-        Gaps {
+        TranslationProblems {
             missing: missing.cloned().collect(),
             unused: unused.cloned().collect(),
             damaged: damaged.map(|(text, _)| text.clone()).collect(),
@@ -100,8 +100,8 @@ pub fn translations(root: &Path) -> Result<BTreeMap<String, BTreeMap<String, Str
     let read = |file: PathBuf| -> Result<_> {
         let name = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
         let text = fs::read_to_string(&file).with_context(|| name.clone())?;
-        let texts = serde_json::from_str(&text).with_context(|| name.clone())?;
-        Ok((name, texts))
+        let translations = serde_json::from_str(&text).with_context(|| name.clone())?;
+        Ok((name, translations))
     };
     folder_entries(&root.join("static/languages")).into_iter().map(read).collect()
 }
@@ -133,7 +133,7 @@ fn built_in_texts() -> BTreeSet<String> {
         for run in &lesson.runs {
             texts.extend(scenario_texts(&run.scenario(&lesson.text).expect("a scenario")));
         }
-        texts.extend(scenario_texts(&lesson.free.scenario().expect("a scenario")));
+        texts.extend(scenario_texts(&lesson.free_scenario.scenario().expect("a scenario")));
         if let Some(challenge) = &lesson.challenge {
             texts.extend(scenario_texts(&challenge.scenario().expect("a scenario")));
         }

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use ringside_tests::languages::{Gaps, Texts};
+use ringside_tests::languages::{Texts, TranslationProblems};
 
 #[test]
 fn a_new_text_an_old_one_and_a_lost_value_are_named() {
@@ -20,10 +20,14 @@ fn a_new_text_an_old_one_and_a_lost_value_are_named() {
         ("Load", "Laden"),
     ];
     let own = |(text, translation): (&str, &str)| (text.to_owned(), translation.to_owned());
-    let gaps = texts.gaps(&BTreeMap::from(translations.map(own)));
+    let gaps = texts.problems(&BTreeMap::from(translations.map(own)));
     let listed = |text: &str| vec![text.to_owned()];
     assert_eq!(
         gaps,
-        Gaps { missing: listed("Save"), unused: listed("Load"), damaged: listed("{node} is down") }
+        TranslationProblems {
+            missing: listed("Save"),
+            unused: listed("Load"),
+            damaged: listed("{node} is down")
+        }
     );
 }

@@ -11,7 +11,7 @@ use ringside_viewer::state::view::ViewKind;
 /// The action of a key within the focused component. The *window* is the span of time that the space-time diagram
 /// shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Navigation {
+pub(crate) enum ScopedAction {
     /// Moves to the previous item, or to the left.
     Previous,
     /// Moves to the next item, or to the right.
@@ -27,7 +27,7 @@ pub(crate) enum Navigation {
     /// Activates the focused item. In the diagram, this selects the operation that the item belongs to.
     Select,
     /// Asks for an explanation of the focused item's operation.
-    Why,
+    Explain,
     /// Moves the window to earlier times.
     Earlier,
     /// Moves the window to later times.
@@ -37,7 +37,7 @@ pub(crate) enum Navigation {
     /// Narrows the window.
     Narrower,
     /// Lets the window follow the current time.
-    Now,
+    FollowTime,
     /// Fits the window to the selected operation.
     Fit,
     /// Clears the selection, or leaves the component.
@@ -97,7 +97,7 @@ enum Bindings {
     /// Keys that work anywhere in stage mode, where they take precedence over all other keys.
     Stage(&'static [(&'static str, Shortcut)]),
     /// Keys that work only within one component.
-    Scoped(KeyScope, &'static [(&'static str, Navigation)]),
+    Scoped(KeyScope, &'static [(&'static str, ScopedAction)]),
     /// Keys that are handled elsewhere, usually by the browser, and are listed only for the help.
     HelpOnly,
 }
@@ -142,7 +142,7 @@ const fn scoped(
     scope: KeyScope,
     key_labels: &'static [&'static str],
     description: Label,
-    bindings: &'static [(&'static str, Navigation)],
+    bindings: &'static [(&'static str, ScopedAction)],
 ) -> Row {
     Row {
         key_labels,
@@ -164,15 +164,15 @@ const SHIFT: bool = true;
 const NO_SHIFT: bool = false;
 
 /// The four arrow keys.
-const ARROWS: &[(&str, Navigation)] = &[
-    ("ArrowLeft", Navigation::Previous),
-    ("ArrowRight", Navigation::Next),
-    ("ArrowUp", Navigation::Up),
-    ("ArrowDown", Navigation::Down),
+const ARROWS: &[(&str, ScopedAction)] = &[
+    ("ArrowLeft", ScopedAction::Previous),
+    ("ArrowRight", ScopedAction::Next),
+    ("ArrowUp", ScopedAction::Up),
+    ("ArrowDown", ScopedAction::Down),
 ];
 /// The keys that move to the first and the last item.
-const HOME_AND_END: &[(&str, Navigation)] =
-    &[("Home", Navigation::First), ("End", Navigation::Last)];
+const HOME_AND_END: &[(&str, ScopedAction)] =
+    &[("Home", ScopedAction::First), ("End", ScopedAction::Last)];
 
 /// All shortcuts, except for the key that opens each view, which `ViewKind` defines.
 ///
@@ -218,8 +218,8 @@ const TABLE: &[Row] = &[
         &["Shift \u{2190}", "Shift \u{2192}"],
         label!("previous or next mark on the timeline"),
         &[
-            ("ArrowLeft", SHIFT, Shortcut::Mark { forward: BACKWARD }),
-            ("ArrowRight", SHIFT, Shortcut::Mark { forward: FORWARD }),
+            ("ArrowLeft", SHIFT, Shortcut::ToMark { forward: BACKWARD }),
+            ("ArrowRight", SHIFT, Shortcut::ToMark { forward: FORWARD }),
         ],
     ),
     global(
@@ -260,9 +260,9 @@ const TABLE: &[Row] = &[
         &["L"],
         label!("turn stage mode on or off (large text for a projector)"),
         &[
-            ("l", NO_SHIFT, Shortcut::Stage),
-            ("L", NO_SHIFT, Shortcut::Stage),
-            ("L", SHIFT, Shortcut::Stage),
+            ("l", NO_SHIFT, Shortcut::ToggleStage),
+            ("L", NO_SHIFT, Shortcut::ToggleStage),
+            ("L", SHIFT, Shortcut::ToggleStage),
         ],
     ),
     global(
@@ -293,9 +293,9 @@ const TABLE: &[Row] = &[
         &["M"],
         label!("show or hide the Mechanisms panel"),
         &[
-            ("m", NO_SHIFT, Shortcut::Mechanisms),
-            ("M", NO_SHIFT, Shortcut::Mechanisms),
-            ("M", SHIFT, Shortcut::Mechanisms),
+            ("m", NO_SHIFT, Shortcut::ToggleMechanisms),
+            ("M", NO_SHIFT, Shortcut::ToggleMechanisms),
+            ("M", SHIFT, Shortcut::ToggleMechanisms),
         ],
     ),
     global(
@@ -336,14 +336,14 @@ const TABLE: &[Row] = &[
         KeyScope::Tabs,
         &["\u{2190}", "\u{2192}"],
         label!("in tabs: previous or next tab"),
-        &[("ArrowLeft", Navigation::Previous), ("ArrowRight", Navigation::Next)],
+        &[("ArrowLeft", ScopedAction::Previous), ("ArrowRight", ScopedAction::Next)],
     ),
     scoped(KeyScope::Tabs, &["Home", "End"], label!("in tabs: first or last tab"), HOME_AND_END),
     scoped(
         KeyScope::Log,
         &["\u{2191}", "\u{2193}"],
         label!("in the event log: previous or next line"),
-        &[("ArrowUp", Navigation::Previous), ("ArrowDown", Navigation::Next)],
+        &[("ArrowUp", ScopedAction::Previous), ("ArrowDown", ScopedAction::Next)],
     ),
     scoped(
         KeyScope::Log,
@@ -355,7 +355,7 @@ const TABLE: &[Row] = &[
         KeyScope::Panel,
         &["Esc"],
         label!("close the panel, or return from a view to the ring"),
-        &[("Escape", Navigation::Leave)],
+        &[("Escape", ScopedAction::Leave)],
     ),
     help_only(&["Esc"], label!("close the dialog")),
     scoped(
@@ -369,10 +369,10 @@ const TABLE: &[Row] = &[
         &["Enter", "W", "Esc"],
         label!("in the diagram: select the operation, explain it, or deselect it"),
         &[
-            ("Enter", Navigation::Select),
-            ("w", Navigation::Why),
-            ("W", Navigation::Why),
-            ("Escape", Navigation::Leave),
+            ("Enter", ScopedAction::Select),
+            ("w", ScopedAction::Explain),
+            ("W", ScopedAction::Explain),
+            ("Escape", ScopedAction::Leave),
         ],
     ),
     scoped(
@@ -380,11 +380,11 @@ const TABLE: &[Row] = &[
         &["[", "]", "\u{2212}", "+"],
         label!("in the diagram: scroll back or forward, and zoom in or out"),
         &[
-            ("[", Navigation::Earlier),
-            ("]", Navigation::Later),
-            ("-", Navigation::Narrower),
-            ("+", Navigation::Wider),
-            ("=", Navigation::Wider),
+            ("[", ScopedAction::Earlier),
+            ("]", ScopedAction::Later),
+            ("-", ScopedAction::Narrower),
+            ("+", ScopedAction::Wider),
+            ("=", ScopedAction::Wider),
         ],
     ),
     scoped(
@@ -392,10 +392,10 @@ const TABLE: &[Row] = &[
         &["N", "F"],
         label!("in the diagram: follow the current time, or show the whole operation"),
         &[
-            ("n", Navigation::Now),
-            ("N", Navigation::Now),
-            ("f", Navigation::Fit),
-            ("F", Navigation::Fit),
+            ("n", ScopedAction::FollowTime),
+            ("N", ScopedAction::FollowTime),
+            ("f", ScopedAction::Fit),
+            ("F", ScopedAction::Fit),
         ],
     ),
 ];
@@ -436,7 +436,7 @@ pub(crate) fn stage_shortcut(key: &str) -> Option<Shortcut> {
 }
 
 /// Finds the action of a key within a component, or returns `None` if it has none.
-pub(crate) fn navigation_in(scope: KeyScope, key: &str) -> Option<Navigation> {
+pub(crate) fn scoped_action(scope: KeyScope, key: &str) -> Option<ScopedAction> {
     TABLE.iter().find_map(|row| match row.bindings {
         Bindings::Scoped(row_scope, bindings) if row_scope == scope => {
             bindings.iter().find(|binding| binding.0 == key).map(|binding| binding.1)
@@ -536,7 +536,7 @@ mod tests {
             }
             if let Bindings::Scoped(scope, bindings) = row.bindings {
                 for (key, description) in bindings {
-                    assert_eq!(navigation_in(scope, key), Some(*description));
+                    assert_eq!(scoped_action(scope, key), Some(*description));
                 }
             }
         }
@@ -546,7 +546,7 @@ mod tests {
             assert_eq!(shortcut(&key.to_ascii_lowercase(), false), Some(Shortcut::ShowView(view)));
         }
         assert_eq!(shortcut("F5", false), None);
-        assert_eq!(navigation_in(KeyScope::Panel, "Home"), None);
+        assert_eq!(scoped_action(KeyScope::Panel, "Home"), None);
     }
 
     #[test]

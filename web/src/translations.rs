@@ -47,7 +47,12 @@ impl LanguageFile {
         let texts = self.texts().await?;
         let [decimal, group] = separators(&self.tag);
         LOADED.set(Some(self));
-        ringside_language::choose(Language { texts, decimal, group, category });
+        ringside_language::choose(Language {
+            texts,
+            decimal_separator: decimal,
+            thousands_separator: group,
+            plural_category,
+        });
         Ok(())
     }
 

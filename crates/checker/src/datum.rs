@@ -154,10 +154,10 @@ impl fmt::Display for Datum {
         fn write_bracketed<'datum>(
             f: &mut fmt::Formatter<'_>,
             brackets: [&str; 2],
-            data: impl Iterator<Item = &'datum Datum>,
+            elements: impl Iterator<Item = &'datum Datum>,
         ) -> fmt::Result {
             f.write_str(brackets[0])?;
-            for (index, datum) in data.enumerate() {
+            for (index, datum) in elements.enumerate() {
                 if index > 0 {
                     f.write_str(" ")?;
                 }

@@ -19,7 +19,7 @@ pub struct History<K, V> {
     /// event's *position* in the history is its index in this vector, plus one.
     events: Vec<OperationId>,
     /// The names that [`Self::name_process`] has set, by process number.
-    names: BTreeMap<u64, String>,
+    process_names: BTreeMap<u64, String>,
 }
 
 /// The type of an event.
@@ -67,7 +67,7 @@ impl<K, V> Default for History<K, V> {
 impl<K, V> History<K, V> {
     /// Creates an empty history.
     pub const fn new() -> Self {
-        Self { operations: Vec::new(), events: Vec::new(), names: BTreeMap::new() }
+        Self { operations: Vec::new(), events: Vec::new(), process_names: BTreeMap::new() }
     }
 
     /// Records that a process invokes an operation. Returns the operation's ID, which the caller passes in later to
@@ -159,12 +159,12 @@ impl<K, V> History<K, V> {
 
     /// Names a process. Descriptions then use the name instead of the process's number.
     pub fn name_process(&mut self, process: u64, name: String) {
-        self.names.insert(process, name);
+        self.process_names.insert(process, name);
     }
 
     /// Returns the name of a process, or its number if it has no name.
     pub fn process_name(&self, process: u64) -> String {
-        self.names.get(&process).map_or_else(|| process.to_string(), String::clone)
+        self.process_names.get(&process).map_or_else(|| process.to_string(), String::clone)
     }
 
     /// Describes an operation as a noun phrase, such as "process 2's read of 7".
@@ -229,11 +229,11 @@ impl<K: Ord, V> History<K, V> {
     /// Groups the operations by key. Each key can be checked separately, because a history is linearizable if and only
     /// if each key's own history is linearizable (Herlihy and Wing 1990, section 3.1).
     pub(crate) fn by_key(&self) -> BTreeMap<&K, Vec<OperationId>> {
-        let mut keys: BTreeMap<&K, Vec<OperationId>> = BTreeMap::new();
+        let mut operations_by_key: BTreeMap<&K, Vec<OperationId>> = BTreeMap::new();
         for (operation, number) in self.operations.iter().zip(0..) {
-            keys.entry(&operation.key).or_default().push(OperationId(number));
+            operations_by_key.entry(&operation.key).or_default().push(OperationId(number));
         }
-        keys
+        operations_by_key
     }
 }
 

@@ -104,29 +104,32 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
         let is_single_value = |read: &&Operation<K, V>| {
             read.call.observed().is_some_and(|value| siblings(value).is_empty())
         };
-        let last_single_value_read =
+        let last_single_value_read_start =
             key_operations.filter(is_single_value).map(|read| read.invoked).max();
         let mut replaced = ReplacedVersions::new();
         for (write, read) in updates {
             report.updates += 1;
             let Some(value) = value_read(read) else { continue };
-            let versions = match siblings(value) {
+            let read_values = match siblings(value) {
                 [] => std::slice::from_ref(value),
                 several => several,
             };
-            let origin = |version| origins.find(version, &operations[read.0 as usize]);
-            let (earlier_write, version) = match replaced.add(write, versions, initial, origin) {
-                UpdateConflict::SameVersion(earlier_write, version) => (earlier_write, version),
-                other => {
-                    report.undecided += u64::from(matches!(other, UpdateConflict::SameValue));
-                    continue;
-                }
-            };
+            let origin = |read_value| origins.find(read_value, &operations[read.0 as usize]);
+            let (earlier_write, replaced_value) =
+                match replaced.add(write, read_values, initial, origin) {
+                    UpdateConflict::SameVersion(earlier_write, replaced_value) => {
+                        (earlier_write, replaced_value)
+                    }
+                    other => {
+                        report.undecided += u64::from(matches!(other, UpdateConflict::SameValue));
+                        continue;
+                    }
+                };
             let earlier_end = operations[earlier_write.0 as usize].returned();
             report.conflicting += 1;
             let later_end = earlier_end.max(operations[write.0 as usize].returned());
             report.is_lost |= !report.keeps_siblings
-                && last_single_value_read.is_some_and(|invoked| invoked > later_end);
+                && last_single_value_read_start.is_some_and(|invoked| invoked > later_end);
             if report.witness.is_none() {
                 let outcome = match (report.keeps_siblings, report.is_lost) {
                     (true, _) => "so the store has two versions",
@@ -134,13 +137,15 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
                     (false, false) => "so one of the two is lost, or both are siblings",
                 };
                 let [one, other] = [earlier_write, write].map(|id| history.describe(id));
-                let why = format!("{one} and {other} both replaced {version}, {outcome}");
+                let why = format!("{one} and {other} both replaced {replaced_value}, {outcome}");
                 let read_of = |write: OperationId| operations[write.0 as usize].modifies;
                 let involved =
                     [read_of(earlier_write), Some(earlier_write), Some(read), Some(write)];
-                let mut operations: Vec<OperationId> = involved.into_iter().flatten().collect();
-                operations.sort_unstable();
-                report.witness = Some(UpdateWitness { key: key.clone(), operations, why });
+                let mut witness_operations: Vec<OperationId> =
+                    involved.into_iter().flatten().collect();
+                witness_operations.sort_unstable();
+                report.witness =
+                    Some(UpdateWitness { key: key.clone(), operations: witness_operations, why });
             }
         }
     }
@@ -180,19 +185,19 @@ impl<'history, V: Ord> ReplacedVersions<'history, V> {
     ) -> UpdateConflict<'history, V> {
         let mut conflict = UpdateConflict::NoConflict;
         for value in values {
-            let versions = self.0.entry(value).or_default();
+            let updates_by_origin = self.0.entry(value).or_default();
             let origin = origin(value);
-            let first_update = *versions.entry(origin).or_insert(update);
+            let first_update = *updates_by_origin.entry(origin).or_insert(update);
             // Every delete writes the `initial` value, so a stale read of an old delete looks like a fresh read of a
             // new delete. `origin` can therefore be wrong for that value: two updates with different origins may have
             // read the same version.
-            let is_ambiguous = value == initial || versions.contains_key(&None);
+            let is_ambiguous = value == initial || updates_by_origin.contains_key(&None);
             if matches!(conflict, UpdateConflict::SameVersion(..)) {
                 continue;
             }
             if first_update != update && origin.is_some() {
                 conflict = UpdateConflict::SameVersion(first_update, value);
-            } else if is_ambiguous && (first_update != update || versions.len() > 1) {
+            } else if is_ambiguous && (first_update != update || updates_by_origin.len() > 1) {
                 conflict = UpdateConflict::SameValue;
             }
         }

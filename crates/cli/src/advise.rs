@@ -112,9 +112,9 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode> {
     deployment.through = arguments.cluster.through();
     deployment.value_bytes = arguments.value_bytes;
     let max_replicas = deployment.max_replicas().clamp(1, MAX_REPLICAS);
-    let n = arguments.n.clone().unwrap_or(1..=max_replicas);
+    let n_range = arguments.n.clone().unwrap_or(1..=max_replicas);
     let slo = read_slo(&arguments.slo)?;
-    let advisor = Advisor::new(deployment, slo, n, arguments.down, arguments.seed);
+    let advisor = Advisor::new(deployment, slo, n_range, arguments.down, arguments.seed);
     // The error message names the option for the invalid field, such as `--write-every` for `write_every`. An error
     // without a field is about the latencies.
     let advisor = advisor.map_err(|error| match error.field() {
@@ -188,7 +188,7 @@ fn format_advice(advice: &Advice, latency_labels: &[String], arguments: &Advise)
         0 => String::new(),
         down => format!(", also with {} down", count(down, "node")),
     };
-    let read_targets = match advice.reads_to {
+    let read_recipients = match advice.reads_to {
         ReadsTo::All => "all replicas",
         ReadsTo::Quorum => "R replicas only",
     };
@@ -197,7 +197,7 @@ fn format_advice(advice: &Advice, latency_labels: &[String], arguments: &Advise)
         .nodes
         .map_or("", |_| "; a coordinator that is a replica answers itself at once");
     let mut lines = vec![
-        format!("{}; reads ask {read_targets}{coordinator_note}", latency_labels.join("; ")),
+        format!("{}; reads ask {read_recipients}{coordinator_note}", latency_labels.join("; ")),
         format!("{}{down_note}", advice.slo),
         format!(
             "{passing_count} of {} meet the SLO; {} trials; a key is written every {}; times are in ms",
@@ -249,15 +249,15 @@ fn describe_missed_slo(row: &AdviceRow) -> Option<String> {
 /// Returns the lines of the table. Each column is as wide as its widest cell. The gaps between columns shrink if the
 /// table would be wider than a terminal.
 fn table_lines(advice: &Advice) -> Vec<String> {
-    let mut cells = advice.table();
+    let mut rows = advice.table();
     // The extra row is the header.
-    cells.truncate(MAX_TABLE_ROWS + 1);
-    let width = |column: usize| cells.iter().map(|row| row[column].len()).max().unwrap_or(0);
-    let widths: Vec<usize> = (0..cells[0].len()).map(width).collect();
+    rows.truncate(MAX_TABLE_ROWS + 1);
+    let column_width = |column: usize| rows.iter().map(|row| row[column].len()).max().unwrap_or(0);
+    let widths: Vec<usize> = (0..rows[0].len()).map(column_width).collect();
     // The normal gap before a column is two spaces, but N, R and W have gaps of one space. So the sum overstates the
     // table's width by three characters, and the limit is raised by as much.
     let is_too_wide = widths.iter().map(|width| width + 2).sum::<usize>() > TERMINAL_WIDTH + 3;
-    let line = |row: &Vec<String>| {
+    let format_row = |row: &Vec<String>| {
         let cells = row.iter().zip(&widths).enumerate().map(|(column, (cell, width))| {
             // The first three columns (N, R and W) identify the choice, so they stay close together.
             let gap = if column < 3 || is_too_wide { 1 } else { 2 };
@@ -265,7 +265,7 @@ fn table_lines(advice: &Advice) -> Vec<String> {
         });
         cells.collect::<String>()
     };
-    cells.iter().map(line).collect()
+    rows.iter().map(format_row).collect()
 }
 
 #[cfg(test)]

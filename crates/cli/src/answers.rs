@@ -56,9 +56,9 @@ impl<'answer> AnswerJson<'answer> {
                     Operation::Subtract => "subtract",
                     Operation::Remove => "remove",
                 },
-                value: requested.value.as_deref(),
+                value: requested.written_value.as_deref(),
                 outcome: requested.status,
-                values: &requested.values,
+                values: &requested.returned_values,
             },
             AnswerSubject::Show(KeyHoldings { replicas, nodes, hints, .. }) => EntryResult::Show {
                 operation: "show",

@@ -21,18 +21,18 @@ use crate::find::Find;
 use crate::grade::Grade;
 use crate::invariants::Invariants;
 use crate::latency::LatencyArguments;
-use crate::lesson::{LessonArguments, Lessons};
+use crate::lesson::{LessonArguments, ListArguments};
 use crate::man::ManPages;
 use crate::quorum::Quorum;
 use crate::report::Report;
 use crate::sweep::{Merge, Sweep};
 use crate::tell::Tell;
 use crate::values;
-use crate::version::{VERSION, WITH_FORMATS};
+use crate::version::{LONG_VERSION, VERSION};
 
 /// Simulate a Dynamo-style replicated key-value store, and measure what its reads return
 #[derive(Debug, Parser)]
-#[command(name = "ringside", version = VERSION, long_version = &**WITH_FORMATS)]
+#[command(name = "ringside", version = VERSION, long_version = &**LONG_VERSION)]
 pub(crate) struct Arguments {
     #[command(subcommand)]
     pub(crate) command: CliCommand,
@@ -62,7 +62,7 @@ pub(crate) enum CliCommand {
     /// Show what a choice of N, R and W guarantees
     Quorum(Quorum),
     /// List the built-in lessons
-    Lessons(Lessons),
+    Lessons(ListArguments),
     /// Check a lesson, or print its guide or handout
     Lesson(LessonArguments),
     /// Grade the links that students have handed in

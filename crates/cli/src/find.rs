@@ -13,7 +13,7 @@ use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use ringside_lab::format::client_text;
 use ringside_lab::model_checking::{Faults, Inquiry, ModelCheckResult, Question};
-use ringside_lab::story::Moment;
+use ringside_lab::story::Trigger;
 use ringside_lab::{Duration, Instant, Lab, Scenario, ScenarioError};
 use ringside_teaching::find::{Found, Progress, Query, parse, scenario_of};
 use serde::Serialize;
@@ -135,32 +135,33 @@ pub(crate) fn find(arguments: &Find) -> Result<ExitCode> {
     let threads = arguments.threads.or_else(|| thread::available_parallelism().ok());
     let threads = threads.unwrap_or(NonZero::<usize>::MIN);
     let stop = Stop::on_signals()?;
-    let seeds = u64::from(arguments.seeds);
-    let result = search(&query, first_seed, seeds, threads, &stop);
-    let condition = query.condition().describe();
+    let seed_count = u64::from(arguments.seeds);
+    let result = search(&query, first_seed, seed_count, threads, &stop);
+    let condition_text = query.condition().describe();
     let (found, searched) = match result.map_err(|error| source.locate_error(&error))? {
         SearchResult::Found(found) => {
             // Seeds wrap around after `u64::MAX`.
             let searched = found.seed.wrapping_sub(first_seed) + 1;
             (Some(found), searched)
         }
-        SearchResult::NotFound => (None, seeds),
+        SearchResult::NotFound => (None, seed_count),
         SearchResult::Stopped(searched) => {
-            let progress = format!("{searched} of {seeds} seeds were searched");
-            note(&format!("interrupted: {progress}, and none had a run in which {condition}"));
+            let progress = format!("{searched} of {seed_count} seeds were searched");
+            note(&format!("interrupted: {progress}, and none had a run in which {condition_text}"));
             return Ok(ExitCode::from(STOPPED));
         }
     };
     let is_found = found.is_some();
     if arguments.json {
-        let summary = SearchSummary { condition, searched, found: found.map(FoundRun::from) };
+        let summary =
+            SearchSummary { condition: condition_text, searched, found: found.map(FoundRun::from) };
         print_json(&summary)?;
     } else if let Some(found) = found {
         let Found { seed, at, caption, .. } = &found;
         print_wrapped(&format!("seed {seed}, at {at}: {caption}\n{}", found.url_fragment()))?;
         explain_link();
     } else {
-        note(&format!("found no run in which {condition}: {searched} seeds were searched"));
+        note(&format!("found no run in which {condition_text}: {searched} seeds were searched"));
     }
     Ok(if is_found { ExitCode::SUCCESS } else { ExitCode::from(EXIT_NOT_FOUND) })
 }
@@ -170,9 +171,9 @@ pub(crate) fn find(arguments: &Find) -> Result<ExitCode> {
 fn find_by_model_checking(
     arguments: &Find,
     scenario: Scenario,
-    condition: &Moment,
+    condition: &Trigger,
 ) -> Result<ExitCode> {
-    // `Moment` is the type of a search condition. A `Question` is one of the anomalies that model checking can look
+    // `Trigger` is the type of a search condition. A `Question` is one of the anomalies that model checking can look
     // for.
     let question = Question::of_moment(condition).context(
         "--orders: the condition must be stale-read, backward-read, missed-write, conflict or \
@@ -217,7 +218,7 @@ fn find_by_model_checking(
             // `run.start` describes the starting state, if that state is unusual.
             let step_descriptions = run.steps.iter().map(|(_, description)| description);
             let steps: Vec<&str> =
-                run.start.iter().chain(step_descriptions).map(String::as_str).collect();
+                run.start_description.iter().chain(step_descriptions).map(String::as_str).collect();
             print_wrapped(&format!(
                 "{}\n{}.\n{}",
                 steps.join("\n"),
@@ -234,7 +235,7 @@ fn find_by_model_checking(
                 scope_lines(scope, |_| true).join("\n")
             ));
         }
-        ModelCheckResult::Undecided { states, .. } => {
+        ModelCheckResult::Undecided { state_count: states, .. } => {
             let suggestion = if *states >= options.limits().states {
                 "To check more states, raise --states."
             } else {
@@ -335,18 +336,18 @@ fn search(
     // A hit is a run that has met the condition or returned an error. `first_hit` holds the offset and the result of
     // the hit with the lowest offset.
     let mut first_hit = None;
-    let mut offsets_without_match = Vec::new();
+    let mut offsets_without_hit = Vec::new();
     thread::scope(|scope| {
         let (sender, receiver) = mpsc::channel();
         for _ in 0..threads.get().min(usize::try_from(seed_count).unwrap_or(usize::MAX)) {
-            let work = &run_worker;
+            let run_worker = &run_worker;
             let sender = sender.clone();
-            scope.spawn(move || work(&sender));
+            scope.spawn(move || run_worker(&sender));
         }
         drop(sender);
         for (offset, result) in receiver {
             match result {
-                Ok(Progress::NotFound | Progress::Searching) => offsets_without_match.push(offset),
+                Ok(Progress::NotFound | Progress::Searching) => offsets_without_hit.push(offset),
                 other if first_hit.as_ref().is_none_or(|(hit_offset, _)| offset < *hit_offset) => {
                     first_hit = Some((offset, other));
                 }
@@ -357,8 +358,7 @@ fn search(
     });
     bar.finish_and_clear();
     let end_offset = first_hit.as_ref().map_or(seed_count, |(offset, _)| *offset);
-    let searched =
-        offsets_without_match.iter().filter(|offset| **offset < end_offset).count() as u64;
+    let searched = offsets_without_hit.iter().filter(|offset| **offset < end_offset).count() as u64;
     match first_hit {
         // Some seed before `end_offset` was not searched to its end, so the search was interrupted. A hit does not
         // count in that case, because the unfinished seed might have been an earlier hit.
@@ -370,8 +370,8 @@ fn search(
 }
 
 /// Creates a progress bar on stderr. The bar is visible only on a terminal.
-fn progress_bar(seeds: u64) -> ProgressBar {
-    let bar = ProgressBar::new(seeds);
+fn progress_bar(seed_count: u64) -> ProgressBar {
+    let bar = ProgressBar::new(seed_count);
     match ProgressStyle::with_template("{bar:40} {pos} of {len} seeds  {eta} left") {
         Ok(style) => bar.with_style(style),
         Err(_) => bar,

@@ -7,7 +7,7 @@ use clap::{Command, CommandFactory};
 use ringside_teaching::find::condition_names;
 
 use crate::arguments::Arguments;
-use crate::terminal::WIDEST;
+use crate::terminal::MAX_LINE_WIDTH;
 
 /// The parts of one command's help that clap cannot derive.
 pub(crate) struct Topic {
@@ -238,7 +238,7 @@ pub(crate) fn topics() -> impl Iterator<Item = &'static Topic> {
 
 /// Builds the clap command with its complete help.
 pub(crate) fn command() -> Command {
-    let mut command = Arguments::command().max_term_width(WIDEST);
+    let mut command = Arguments::command().max_term_width(MAX_LINE_WIDTH);
     let mut command_list = String::new();
     for (group, topics) in GROUPS {
         _ = writeln!(command_list, "{HEADING}{group}:{HEADING:#}");

@@ -89,7 +89,7 @@ fn text(status: &InvariantStatus) -> String {
         Outcome::Kept => coloured("held  ", true),
         Outcome::Broken => coloured("BROKEN", false),
         Outcome::HeldWithoutGuarantee => "-     ".to_owned(),
-        Outcome::Open => "?     ".to_owned(),
+        Outcome::Undecided => "?     ".to_owned(),
     };
     let lines = [Some(status.describe_finding()), Some(status.describe_guarantee())];
     let lines = lines.into_iter().flatten().map(|line| format!("\n          {line}"));

@@ -93,7 +93,7 @@ impl LatencyOptions {
             ("--measured-level", self.measured_level.is_some()),
             ("--reads-to", self.reads_to.is_some()),
         ];
-        flags.into_iter().filter(|(_, is_given)| *is_given).map(|(option, _)| option).collect()
+        flags.into_iter().filter(|(_, is_given)| *is_given).map(|(flag, _)| flag).collect()
     }
 }
 
@@ -122,14 +122,14 @@ pub(crate) struct ChosenLatencies {
     /// Notes on the files: what they contain, what was left out, and what is assumed.
     notes: Vec<String>,
     /// The flags that have no effect, because they apply to files and `--latency` names a preset.
-    unused_options: Vec<&'static str>,
+    unused_flags: Vec<&'static str>,
 }
 
 impl ChosenLatencies {
     /// Prints the warnings and notes to stderr.
     pub(crate) fn print_notes(&self) {
-        for option in &self.unused_options {
-            warn(&format!("{option} has no effect on a preset"));
+        for flag in &self.unused_flags {
+            warn(&format!("{flag} has no effect on a preset"));
         }
         for text in &self.notes {
             note(&shortened_message(text));
@@ -188,16 +188,16 @@ fn read_for_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<Chose
         && let Ok(preset) = only_name.parse::<Preset>()
     {
         let models = Models { reads_to: reads_to.unwrap_or_default(), ..preset.legs().into() };
-        let mut unused_options = options.given_flags();
+        let mut unused_flags = options.given_flags();
         // `--reads-to` is the only option that also applies to a preset.
-        unused_options.retain(|option| *option != "--reads-to");
+        unused_flags.retain(|flag| *flag != "--reads-to");
         let name = preset.name().to_owned();
-        return Ok(ChosenLatencies { name, models, notes: Vec::new(), unused_options });
+        return Ok(ChosenLatencies { name, models, notes: Vec::new(), unused_flags });
     }
     let mut joined: Option<Latencies> = None;
     let mut notes = Vec::new();
     for file in latency {
-        let latencies = read_file(file, options, tag)?;
+        let latencies = read_source(file, options, tag)?;
         if BuiltIn::find(file).is_none() {
             notes.push(format!("{file}: {}", latencies.summary));
         }
@@ -235,7 +235,7 @@ fn read_for_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<Chose
             format!("{name}: {flag} is ignored, because the delays are already one-way")
         }));
     }
-    Ok(ChosenLatencies { name, models, notes, unused_options: Vec::new() })
+    Ok(ChosenLatencies { name, models, notes, unused_flags: Vec::new() })
 }
 
 /// Returns the command-line flag for a setting that a note or an error refers to.
@@ -265,7 +265,7 @@ fn file_error(name: &str, error: &LatencyFileError) -> anyhow::Error {
 }
 
 /// Reads a built-in scenario, a file or the standard input.
-fn read_file(name: &str, options: &LatencyOptions, tag: Option<&str>) -> Result<Latencies> {
+fn read_source(name: &str, options: &LatencyOptions, tag: Option<&str>) -> Result<Latencies> {
     let path = Path::new(name);
     let bytes = match BuiltIn::find(name) {
         Some(built_in) => built_in.json().as_bytes().to_vec(),
@@ -284,7 +284,7 @@ fn read_file(name: &str, options: &LatencyOptions, tag: Option<&str>) -> Result<
     };
     let interval = options.interval.unwrap_or(Interval { from_s: None, to_s: None });
     let Interval { from_s, to_s } = interval;
-    let options = Options {
+    let read_options = Options {
         format: options.format,
         unit: options.unit,
         tag: tag.map(str::to_owned),
@@ -292,7 +292,7 @@ fn read_file(name: &str, options: &LatencyOptions, tag: Option<&str>) -> Result<
         from_s,
         to_s,
     };
-    latencies::read(name, &bytes, &options).map_err(|error| file_error(name, &error))
+    latencies::read(name, &bytes, &read_options).map_err(|error| file_error(name, &error))
 }
 
 fn parse_format(text: &str) -> Result<Format> {

@@ -50,7 +50,8 @@ pub(crate) struct ModelCheckSummary {
     possible: Option<bool>,
     /// If the anomaly is possible, the number of steps in the run that shows it. If the answer is undecided, the depth
     /// that the search reached: no run with up to this many steps shows the anomaly.
-    moves: Option<u32>,
+    #[serde(rename = "moves")]
+    step_count: Option<u32>,
     /// The number of states that were explored.
     states: Option<u32>,
     /// A link that opens the run with the anomaly in the app, if the anomaly is possible.
@@ -93,10 +94,10 @@ impl ModelCheckOptions {
         // The searches run at the same time, so each search gets only half of the usual memory limit.
         let usual_limits = self.limits();
         let limits = Limits { megabytes: usual_limits.megabytes / 2, ..usual_limits };
-        std::thread::scope(|scope| {
+        std::thread::scope(|threads| {
             let spawn_search = |question| {
                 // An `Inquiry` is the search for one question, and `finish` runs the search to its end.
-                scope.spawn(move || (question, Inquiry::new(setup, question, limits).finish()))
+                threads.spawn(move || (question, Inquiry::new(setup, question, limits).finish()))
             };
             let join_search = |thread: std::thread::ScopedJoinHandle<'_, _>| {
                 thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
@@ -108,13 +109,13 @@ impl ModelCheckOptions {
 
 impl From<&ModelCheckResult> for ModelCheckSummary {
     fn from(answer: &ModelCheckResult) -> Self {
-        let (moves, states, run) = match answer {
-            ModelCheckResult::Never { states, .. } => (None, Some(*states), None),
-            ModelCheckResult::Possible { states, step_count: moves, run } => {
-                (Some(*moves), Some(*states), Some(run))
+        let (step_count, states, run) = match answer {
+            ModelCheckResult::Never { state_count: states, .. } => (None, Some(*states), None),
+            ModelCheckResult::Possible { state_count: states, step_count, run } => {
+                (Some(*step_count), Some(*states), Some(run))
             }
-            ModelCheckResult::Undecided { states, step_count: moves } => {
-                (Some(*moves), Some(*states), None)
+            ModelCheckResult::Undecided { state_count: states, step_count } => {
+                (Some(*step_count), Some(*states), None)
             }
             ModelCheckResult::Unsupported(_) => (None, None, None),
         };
@@ -122,12 +123,12 @@ impl From<&ModelCheckResult> for ModelCheckSummary {
             run.map(|run| run.steps.iter().map(|(_, description)| description.clone()).collect());
         let link = run.map(|run| run.url_fragment());
         let descriptions = steps.unwrap_or_else(|| vec![answer.describe()]);
-        let start = run.map(|run| run.start.clone()).unwrap_or_default();
+        let start = run.map(|run| run.start_description.clone()).unwrap_or_default();
         let shortest = run.map(|run| run.is_shortest);
         let scope = answer.scope().cloned();
         Self {
             possible: answer.is_possible(),
-            moves,
+            step_count,
             states,
             link,
             descriptions,

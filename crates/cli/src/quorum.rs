@@ -74,10 +74,12 @@ struct QuorumSummary {
     /// The chance that a read right after the write is stale, with the delays of `--latency`. Measured round trips can
     /// be split into one-way delays in several ways, and each way gives its own chance. This is the highest chance.
     #[serde(skip_serializing_if = "Option::is_none")]
-    p_stale: Option<f64>,
+    #[serde(rename = "p_stale")]
+    max_p_stale: Option<f64>,
     /// Like `max_p_stale`, but the lowest chance. `None` unless the round trips are split in at least two ways.
     #[serde(skip_serializing_if = "Option::is_none")]
-    p_stale_least: Option<f64>,
+    #[serde(rename = "p_stale_least")]
+    min_p_stale: Option<f64>,
     /// The result of model checking for each anomaly, by the anomaly's ID. `None` if model checking does not support
     /// this configuration.
     #[serde(rename = "orders")]
@@ -104,8 +106,8 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<()> {
         return print_scenario_link(scenario);
     }
     let chances = stale_chances(&facts, arguments)?;
-    let p_stale = chances.iter().copied().reduce(f64::max);
-    let p_stale_least = chances.iter().copied().reduce(f64::min).filter(|_| chances.len() > 1);
+    let max_p_stale = chances.iter().copied().reduce(f64::max);
+    let min_p_stale = chances.iter().copied().reduce(f64::min).filter(|_| chances.len() > 1);
     let scenario = scenario_for_model_checking(&facts, arguments)?;
     // A sloppy quorum uses fallbacks only for replicas that are suspected to be down, and suspicion needs gossip.
     let is_sloppy = scenario.store.quorum.sloppy && scenario.store.gossip.on;
@@ -116,15 +118,15 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<()> {
         let model_check_refusal = answers.err().map(|reason| reason.to_string());
         return print_json(&QuorumSummary {
             facts,
-            p_stale,
-            p_stale_least,
+            max_p_stale,
+            min_p_stale,
             model_check,
             model_check_refusal,
         });
     }
     let mut lines = fact_lines(&facts, is_sloppy);
-    lines.extend(p_stale.map(|max_chance| {
-        let range_start = p_stale_least
+    lines.extend(max_p_stale.map(|max_chance| {
+        let range_start = min_p_stale
             .map_or_else(String::new, |min_chance| format!("{} to ", percent(min_chance)));
         format!(
             "stale right after the write  {range_start}{} with these delays",

@@ -76,13 +76,18 @@ fn second(arguments: &Report) -> Option<ChosenRun> {
     }
 }
 
-fn of_one(mut run: Lab, end: Instant, base: Option<&str>, format: ReportFormat) -> String {
+fn of_one(mut run: Lab, end: Instant, base_url: Option<&str>, format: ReportFormat) -> String {
     run.advance_to(end);
-    report(&Subject { run: &run, other: None, base_url: base }, format)
+    report(&Subject { run: &run, other: None, base_url }, format)
 }
 
 /// Writes a report about two runs. Their answers are compared up to the end of the shorter one.
-fn of_two(runs: [Lab; 2], ends: [Instant; 2], base: Option<&str>, format: ReportFormat) -> String {
+fn of_two(
+    runs: [Lab; 2],
+    ends: [Instant; 2],
+    base_url: Option<&str>,
+    format: ReportFormat,
+) -> String {
     let [run, other] = runs;
     let mut twins = Twins::of(run, other);
     twins.advance_to(ends[0].min(ends[1]));
@@ -90,7 +95,7 @@ fn of_two(runs: [Lab; 2], ends: [Instant; 2], base: Option<&str>, format: Report
     let [mut run, mut other] = twins.into_sides();
     run.advance_to(ends[0]);
     other.advance_to(ends[1]);
-    report(&Subject { run: &run, other: Some((&other, &answers)), base_url: base }, format)
+    report(&Subject { run: &run, other: Some((&other, &answers)), base_url }, format)
 }
 
 /// Returns the format of a file by the ending of its name.

@@ -121,10 +121,11 @@ impl Source<'_> {
                 .iter()
                 .any(|field| setting.trim_start().starts_with(field))
         };
-        let changes: Vec<String> = self.settings.iter().filter(affects_setup).cloned().collect();
-        if !changes.is_empty() {
+        let setup_settings: Vec<String> =
+            self.settings.iter().filter(affects_setup).cloned().collect();
+        if !setup_settings.is_empty() {
             let mut json = to_json_value(&setup)?;
-            apply_settings(&mut json, &changes)?;
+            apply_settings(&mut json, &setup_settings)?;
             setup = Scenario::from_value(json).map_err(|error| self.locate_error(&error))?;
         }
         to_json_value(&script.compile_on(setup).with_context(|| name.clone())?.scenario)
@@ -204,7 +205,7 @@ impl ChosenRun {
         let end = Instant::ZERO + scenario.duration;
         // Warn about scheduled events that come after both the scenario's duration and `--until`, and so never happen.
         if let Some(warning) =
-            warnings::of_late_events(&scenario, until.map_or(end, |until| until.max(end)))
+            warnings::about_late_events(&scenario, until.map_or(end, |until| until.max(end)))
         {
             warn(&format!("{}: {warning}", source.name));
         }

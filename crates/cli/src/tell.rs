@@ -95,7 +95,7 @@ pub(crate) fn tell(arguments: &Tell) -> Result<ExitCode> {
     let unreached = timed_story.unreached.as_ref().map(ToString::to_string);
     let output = StoryOutput {
         title: &scenario.title,
-        steps: step_outputs(&timed_story, &rehearsal.steps_ms),
+        steps: step_outputs(&timed_story, &rehearsal.step_times_ms),
         rules: &story.rules,
         suggestion: &story.suggestion,
         length_ms: Some(rehearsal.length_ms.round()),
@@ -173,14 +173,15 @@ fn tell_events(arguments: &Tell, source: &Source<'_>, scenario: &Scenario) -> Re
 
 fn step_outputs<'a>(timed_story: &'a TimedStory, shown_at_ms: &[f64]) -> Vec<StepOutput<'a>> {
     let steps = timed_story.steps.iter().zip(shown_at_ms);
-    let step = |(timed_step, shown_at_ms): (&'a ringside_lab::story::TimedStep, &f64)| StepOutput {
-        at_ms: timed_step.at.as_ms(),
-        caption: &timed_step.step.caption,
-        view: timed_step.view,
-        key: timed_step.key.as_deref(),
-        shown_at_ms: Some(shown_at_ms.round()),
-    };
-    steps.map(step).collect()
+    let to_output =
+        |(timed_step, shown_at_ms): (&'a ringside_lab::story::TimedStep, &f64)| StepOutput {
+            at_ms: timed_step.at.as_ms(),
+            caption: &timed_step.step.caption,
+            view: timed_step.view,
+            key: timed_step.key.as_deref(),
+            shown_at_ms: Some(shown_at_ms.round()),
+        };
+    steps.map(to_output).collect()
 }
 
 /// Formats the story for a terminal.

@@ -10,7 +10,7 @@ use clap::builder::styling::{AnsiColor, Style};
 use textwrap::{Options, WordSplitter};
 
 /// The widest line of help and of wrapped text, in columns.
-pub(crate) const WIDEST: usize = 100;
+pub(crate) const MAX_LINE_WIDTH: usize = 100;
 
 const GOOD: Style = AnsiColor::Green.on_default();
 const BAD: Style = AnsiColor::Red.on_default().bold();
@@ -26,7 +26,7 @@ pub(crate) fn print(text: &str) -> Result<()> {
 /// Prints a text for people, and wraps its long lines if stdout is a terminal.
 pub(crate) fn print_wrapped(text: &str) -> Result<()> {
     match terminal_size::terminal_size_of(io::stdout()) {
-        Some((width, _)) => print(&wrapped(text, WIDEST.min(width.0.into()))),
+        Some((width, _)) => print(&wrapped(text, MAX_LINE_WIDTH.min(width.0.into()))),
         None => print(text),
     }
 }

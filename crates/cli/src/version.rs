@@ -10,6 +10,6 @@ use ringside_teaching::{example, lesson};
 pub(crate) const VERSION: &str = env!("RINGSIDE_VERSION");
 
 /// The version, and the formats of files and links on a line of their own.
-pub(crate) static WITH_FORMATS: LazyLock<String> = LazyLock::new(|| {
-    format!("{VERSION}\n{}", formats(lesson::FORMAT, sweep::FORMAT, example::FORMAT))
+pub(crate) static LONG_VERSION: LazyLock<String> = LazyLock::new(|| {
+    format!("{VERSION}\n{}", formats(lesson::FORMAT, sweep::SHARD_FORMAT, example::FORMAT))
 });

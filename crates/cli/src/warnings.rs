@@ -56,7 +56,7 @@ pub(crate) fn of_model_checking(scenario: &Scenario, settings: &[String]) -> Vec
 }
 
 /// Returns a warning if the schedule has events after the end of the run.
-pub(crate) fn of_late_events(scenario: &Scenario, end: Instant) -> Option<String> {
+pub(crate) fn about_late_events(scenario: &Scenario, end: Instant) -> Option<String> {
     let mut late =
         scenario.events.iter().enumerate().filter(|(_, event)| Instant::ZERO + event.at > end);
     let (index, first) = late.next()?;

@@ -13,7 +13,7 @@ pub enum Scale {
     Log,
     /// Nearly linear up to this value, called the knee, and logarithmic beyond it. So one axis can show both zero and
     /// values that differ by several powers of ten.
-    FromZero(f64),
+    LinearThenLog(f64),
 }
 
 impl Scale {
@@ -22,7 +22,7 @@ impl Scale {
         match self {
             Self::Linear => value,
             Self::Log => libm::log10(value.max(f64::MIN_POSITIVE)),
-            Self::FromZero(knee) => libm::log10(1.0 + value.max(0.0) / knee),
+            Self::LinearThenLog(knee) => libm::log10(1.0 + value.max(0.0) / knee),
         }
     }
 }
@@ -103,18 +103,18 @@ impl Axis {
     /// Builds a logarithmic axis for the durations from `min_value` to `max_value` milliseconds. Both ends are rounded
     /// outwards to a power of ten, and each power of ten gets a tick.
     pub fn decades(name: &str, min_value: f64, max_value: f64) -> Self {
-        let first_power = libm::log10(min_value.max(1e-3)).floor();
-        let last_power = libm::log10(max_value.max(1e-3)).ceil().max(first_power + 1.0);
-        let ticks = (first_power as i32..=last_power as i32).map(|power| {
-            let value = libm::pow(10.0, f64::from(power));
+        let first_exponent = libm::log10(min_value.max(1e-3)).floor();
+        let last_exponent = libm::log10(max_value.max(1e-3)).ceil().max(first_exponent + 1.0);
+        let ticks = (first_exponent as i32..=last_exponent as i32).map(|exponent| {
+            let value = libm::pow(10.0, f64::from(exponent));
             Tick { value, text: configured_duration_ms(value) }
         });
         Self {
             name: name.to_owned(),
             scale: Scale::Log,
             unit: Unit::Ms,
-            from: libm::pow(10.0, first_power),
-            to: libm::pow(10.0, last_power),
+            from: libm::pow(10.0, first_exponent),
+            to: libm::pow(10.0, last_exponent),
             ticks: ticks.collect(),
         }
     }
@@ -136,8 +136,8 @@ impl Axis {
 
     /// Builds an axis of durations from zero to at least `to_ms`, nearly linear up to `knee_ms` and
     /// logarithmic beyond it.
-    pub fn from_zero(name: &str, knee_ms: f64, to_ms: f64) -> Self {
-        let scale = Scale::FromZero(knee_ms);
+    pub fn linear_then_log(name: &str, knee_ms: f64, to_ms: f64) -> Self {
+        let scale = Scale::LinearThenLog(knee_ms);
         let to = to_ms.max(knee_ms);
         // Keep the ticks at least a ninth of the axis apart, so that their labels do not overlap.
         let min_gap = scale.transform(to) / 9.0;
@@ -163,8 +163,8 @@ impl Axis {
         // The tolerance of 1e-9 keeps a tick at either end from being lost to a rounding error.
         let first = (from / step - 1e-9).ceil() as i64;
         let last = (to / step + 1e-9).floor() as i64;
-        let ticks = (first..=last).map(|number| {
-            let value = number as f64 * step;
+        let ticks = (first..=last).map(|multiple| {
+            let value = multiple as f64 * step;
             Tick { value, text: format_tick(value) }
         });
         let ticks = ticks.collect();
@@ -201,15 +201,16 @@ pub fn format_value(unit: Unit, value: f64) -> String {
 
 /// Returns 1, 2 and 5 times each power of ten from 10^`first_exponent` to 10^`last_exponent`.
 fn ones_twos_fives(first_exponent: i32, last_exponent: i32) -> impl Iterator<Item = f64> {
-    let decades = (first_exponent..=last_exponent).map(|power| libm::pow(10.0, f64::from(power)));
+    let decades =
+        (first_exponent..=last_exponent).map(|exponent| libm::pow(10.0, f64::from(exponent)));
     decades.flat_map(|decade| [decade, decade * 2.0, decade * 5.0])
 }
 
 /// Returns the smallest step between ticks that is at least `min_step`, and is 1, 2 or 5 times a power of ten.
-pub fn round_step(min_value: f64) -> f64 {
-    let decade = libm::pow(10.0, libm::log10(min_value).floor());
+pub fn round_step(min_step: f64) -> f64 {
+    let decade = libm::pow(10.0, libm::log10(min_step).floor());
     let steps = [1.0, 2.0, 5.0, 10.0].map(|factor| factor * decade);
-    steps.into_iter().find(|step| *step >= min_value * (1.0 - 1e-9)).unwrap_or(decade * 10.0)
+    steps.into_iter().find(|step| *step >= min_step * (1.0 - 1e-9)).unwrap_or(decade * 10.0)
 }
 
 /// Rounds `max_value` up to a whole number of steps, to get the end of an axis that starts at zero.
@@ -272,7 +273,7 @@ mod tests {
     #[test]
     fn an_axis_from_zero_keeps_its_ticks_apart_and_in_order() {
         for (knee, to) in [(0.05, 4.0), (1.0, 100.0), (5.0, 60_000.0)] {
-            let axis = Axis::from_zero("", knee, to);
+            let axis = Axis::linear_then_log("", knee, to);
             let (first, last) = axis.transformed_ends();
             let positions: Vec<f64> =
                 axis.ticks.iter().map(|tick| axis.scale.transform(tick.value)).collect();
@@ -285,14 +286,14 @@ mod tests {
 
     #[test]
     fn positions_keep_the_order_of_values_and_zero_has_a_position() {
-        for scale in [Scale::Linear, Scale::Log, Scale::FromZero(0.5)] {
+        for scale in [Scale::Linear, Scale::Log, Scale::LinearThenLog(0.5)] {
             let positions = [0.01, 1.0, 250.0].map(|value| scale.transform(value));
             assert!(
                 positions[0] < positions[1] && positions[1] < positions[2],
                 "{scale:?}: {positions:?}"
             );
         }
-        assert!(Scale::FromZero(0.5).transform(0.0).abs() < 1e-12);
+        assert!(Scale::LinearThenLog(0.5).transform(0.0).abs() < 1e-12);
         assert!(Scale::Log.transform(0.0).is_finite());
     }
 }

@@ -102,7 +102,7 @@ pub struct Plot {
     /// The thresholds.
     pub thresholds: Vec<Threshold>,
     /// The series of points.
-    pub points: Vec<PointSeries>,
+    pub point_series: Vec<PointSeries>,
 }
 
 /// The values of a chart as a table, newest row first.
@@ -124,13 +124,13 @@ impl Plot {
     pub fn of_lines(x_axis: Axis, y_axis: Axis, lines: Vec<Line>) -> Self {
         let band = Vec::new();
         let thresholds = Vec::new();
-        let points = Vec::new();
-        Self { x_axis, y_axis, lines, band, thresholds, points }
+        let point_series = Vec::new();
+        Self { x_axis, y_axis, lines, band, thresholds, point_series }
     }
 
     /// Whether there is nothing to draw.
     pub fn is_empty(&self) -> bool {
-        self.points.iter().all(|series| series.points.is_empty())
+        self.point_series.iter().all(|series| series.points.is_empty())
             && self.lines.iter().all(|line| line.measured_points().next().is_none())
     }
 

@@ -96,7 +96,7 @@ fn a_stale_read_says_so_on_the_operation_in_the_log_and_as_a_mark() {
     );
     let found = marks(&timeline, MarkKind::StaleRead);
     assert_eq!(
-        found.iter().map(|mark| (mark.number, mark.request)).collect::<Vec<_>>(),
+        found.iter().map(|mark| (mark.entry_number, mark.request)).collect::<Vec<_>>(),
         [(line.number, Some(read))]
     );
     for write in [one, two] {
@@ -130,7 +130,7 @@ fn an_acknowledged_write_that_was_dropped_is_a_lost_update() {
         "{explained:#?}"
     );
     // The mark leads to the moment from which the loss is known.
-    assert!(timeline.seek_entry(lost[0].number));
+    assert!(timeline.seek_entry(lost[0].entry_number));
     assert_eq!(operation(&timeline, request).anomalies, [Anomaly::Lost { at }]);
 }
 
@@ -150,8 +150,8 @@ fn the_answer_that_breaks_a_history_has_a_mark_whenever_the_key_is_checked() {
     let at = breach.at;
     let number = breach.entry;
     let request = Some(breach.request);
-    assert_eq!((mark.at, mark.number, mark.request), (at, number, request));
-    assert!(late.marks().is_sorted_by_key(|mark| (mark.at, mark.number)));
+    assert_eq!((mark.at, mark.entry_number, mark.request), (at, number, request));
+    assert!(late.marks().is_sorted_by_key(|mark| (mark.at, mark.entry_number)));
 
     // The read through D came after the new value had been read, and returned the old one.
     let read = operation(&late, breach.request);
@@ -200,7 +200,7 @@ fn the_slo_status_and_the_alert_marks_change_at_the_same_time() {
                 marks(&timeline, MarkKind::Alert).iter().map(|mark| mark.at).collect();
             assert_eq!(marked, alerts(&timeline), "{name} at {step}");
         }
-        assert!(timeline.marks().is_sorted_by_key(|mark| (mark.at, mark.number)), "{name}");
+        assert!(timeline.marks().is_sorted_by_key(|mark| (mark.at, mark.entry_number)), "{name}");
         // Jumps lead to the moment at which the board changes, one after the other, and back.
         let all = marks(&timeline, MarkKind::Alert);
         seen += all.len();
@@ -242,7 +242,7 @@ fn an_alert_has_its_mark_in_time_where_no_client_does_anything() {
     let alert = *marks(&timeline, MarkKind::Alert).first().expect("the write is overdue");
     assert_eq!(marks(&timeline, MarkKind::Alert).len(), alerts(&timeline).len());
     assert!(marks(&timeline, MarkKind::Fault).last().is_some_and(|mark| mark.at > alert.at));
-    assert!(timeline.marks().is_sorted_by_key(|mark| (mark.at, mark.number)));
+    assert!(timeline.marks().is_sorted_by_key(|mark| (mark.at, mark.entry_number)));
     timeline.seek(Instant::from_us(alert.at.as_us() - 1));
     assert_eq!(timeline.next_mark(Some(MarkKind::Alert)), Some(&alert));
 }

@@ -53,7 +53,7 @@ fn only_operations_that_both_have_answered_are_measured() {
         }
         let only = |one: &BTreeMap<RequestId, bool>, other: &BTreeMap<RequestId, bool>| Unpaired {
             open: one.keys().filter(|request| !other.contains_key(request)).count() as u64,
-            alone: 0,
+            never_requested: 0,
         };
         assert_eq!(twin.unpaired(), [only(&here, &there), only(&there, &here)]);
         open += twin.unpaired()[1].open;

@@ -42,11 +42,11 @@ fn a_new_latency_mechanism_or_workload_resets_all_rows() {
     ];
     for change in changes {
         let mut lab = lab();
-        let stale = lab.frame(&Focus::default()).totals.stale;
+        let stale = lab.frame(&Focus::default()).totals.stale_reads;
         assert!(stale > 0 && reads(&lab)[0] > 10);
         lab.command(change.clone()).expect("a change");
         assert_eq!((reads(&lab), lab.by_quorum_since()), (vec![0], lab.now()), "{change:?}");
-        assert_eq!(lab.frame(&Focus::default()).totals.stale, stale, "the run's total stays");
+        assert_eq!(lab.frame(&Focus::default()).totals.stale_reads, stale, "the run's total stays");
         run(&mut lab);
         assert!(reads(&lab)[0] > 10);
         assert!((lab.by_quorum()[0].in_force_ms - 3_000.0).abs() < 1e-6);

@@ -37,11 +37,11 @@ fn differences(commands: &[Command]) -> [Vec<String>; 2] {
     commands.iter().for_each(|command| act(&mut timeline, command.clone()));
     timeline.advance_to(ms(4_000));
     let after = frame(&timeline);
-    let forth = after.diff_since(&before);
-    let back = before.diff_since(&after);
+    let forth = after.diff_from(&before);
+    let back = before.diff_from(&after);
     assert_eq!((forth.is_backward, forth.time_apart), (false, Duration::from_ms(3_500)));
     assert_eq!((back.is_backward, back.time_apart), (true, Duration::from_ms(3_500)));
-    [forth.phrases, back.phrases]
+    [forth.changes, back.changes]
 }
 
 #[test]
@@ -96,12 +96,12 @@ fn operations_are_counted_and_the_selected_key_is_compared() {
     act(&mut timeline, Command::Get { key: "cart".to_owned(), through: Some(C) });
     timeline.advance_to(ms(3_000));
     let after = frame(&timeline);
-    let FrameDiff { phrases: parts, .. } = after.diff_since(&before);
-    let text = parts.join("; ");
+    let FrameDiff { changes, .. } = after.diff_from(&before);
+    let text = changes.join("; ");
     assert!(text.contains("1 read (1 stale) and 2 writes"), "{text}");
     assert!(text.contains("the replicas of cart no longer agree"), "{text}");
-    let FrameDiff { phrases: parts, .. } = before.diff_since(&after);
-    let text = parts.join("; ");
+    let FrameDiff { changes, .. } = before.diff_from(&after);
+    let text = changes.join("; ");
     assert!(text.contains("1 read (1 stale) and 2 writes were still to come"), "{text}");
     assert!(text.contains("the replicas of cart agreed"), "{text}");
 }
@@ -120,10 +120,10 @@ proptest! {
         let one = frame(&timeline);
         timeline.seek(ms(to));
         let other = frame(&timeline);
-        let there = other.diff_since(&one);
-        let back = one.diff_since(&other);
+        let there = other.diff_from(&one);
+        let back = one.diff_from(&other);
         prop_assert_eq!(there.time_apart, back.time_apart);
-        prop_assert_eq!(there.phrases.len(), back.phrases.len());
-        prop_assert!(one.diff_since(&one).phrases.is_empty());
+        prop_assert_eq!(there.changes.len(), back.changes.len());
+        prop_assert!(one.diff_from(&one).changes.is_empty());
     }
 }

@@ -98,16 +98,16 @@ proptest! {
                 let [a, b] = ends.map(|end| held(&lab, end, inside));
                 let names = a.keys().chain(b.keys()).filter(|name| a.get(*name) != b.get(*name));
                 let names: std::collections::BTreeSet<_> = names.cloned().collect();
-                prop_assert_eq!(frame.ranges[index].differing as usize, names.len());
-                prop_assert_eq!(frame.ranges[index].differs, Some(!names.is_empty()));
+                prop_assert_eq!(frame.ranges[index].differing_key_count as usize, names.len());
+                prop_assert_eq!(frame.ranges[index].roots_differ, Some(!names.is_empty()));
                 expected.extend(names);
             }
             let Some(frame) = lab.current_merkle_trees(ends, None) else { continue };
-            let mut found: Vec<String> = frame.keys.into_iter().map(|differing| differing.key).collect();
+            let mut found: Vec<String> = frame.differing_keys.into_iter().map(|differing| differing.key).collect();
             found.sort();
             expected.sort();
             prop_assert_eq!(found, expected);
-            prop_assert_eq!((frame.messages.len(), frame.bytes.moved), (0, 0));
+            prop_assert_eq!((frame.messages.len(), frame.bytes.sent), (0, 0));
         }
     }
 
@@ -121,11 +121,11 @@ proptest! {
             let lab = timeline.lab();
             let line = lab.exchanges().remove(0);
             prop_assert_eq!((line.began, line.ended), (lab.now(), None));
-            let ranges = shared(lab, line.ends);
-            let frame = lab.exchange(line.exchange, None).expect("it goes on");
+            let ranges = shared(lab, line.nodes);
+            let frame = lab.exchange(line.id, None).expect("it goes on");
             let inside = |key: &Key| ranges.iter().any(|range| range.contains(key.position()));
-            let both = line.ends.map(|end| held(lab, end, inside).len() as u64);
-            prop_assert_eq!((frame.bytes.keys, frame.bytes.measured_at), (both[0].max(both[1]), lab.now()));
+            let both = line.nodes.map(|end| held(lab, end, inside).len() as u64);
+            prop_assert_eq!((frame.bytes.key_count, frame.bytes.measured_at), (both[0].max(both[1]), lab.now()));
             prop_assert_eq!(frame.ranges.len(), ranges.len());
             let mut copy = lab.clone();
             let mut entries = Vec::<Entry>::new();
@@ -134,21 +134,21 @@ proptest! {
             while copy.now() < lab.now() + Duration::from_ms(2_000) && copy.step() {
                 let written = copy.cluster().journal().written();
                 for entry in copy.journal(seen..written) {
-                    for key in differing(&entry.kind, line.exchange) {
-                        let dots = line.ends.map(|end| dots(&held(&copy, end, |candidate| candidate == key)));
+                    for key in differing(&entry.kind, line.id) {
+                        let dots = line.nodes.map(|end| dots(&held(&copy, end, |candidate| candidate == key)));
                         found.push((key.name().to_owned(), dots));
                     }
                     entries.push(entry.clone());
                 }
                 seen = written;
             }
-            let shown = copy.exchange(line.exchange, None).expect("it is kept").keys;
+            let shown = copy.exchange(line.id, None).expect("it is kept").differing_keys;
             let shown = shown.iter().map(|differing| {
                 let held = differing.held.each_ref();
                 (differing.key.clone(), held.map(|versions| versions.iter().map(|version| version.dot.clone()).collect()))
             });
             prop_assert_eq!(shown.collect::<Vec<(String, [Vec<String>; 2])>>(), found);
-            check_exchange(&copy, line.exchange, &ranges, &entries)?;
+            check_exchange(&copy, line.id, &ranges, &entries)?;
         }
     }
 }
@@ -188,7 +188,7 @@ fn check_exchange(
                 if *of == exchange =>
             {
                 for pair in hashes {
-                    let own = *node == frame.ends[0];
+                    let own = *node == frame.nodes[0];
                     let pair_of =
                         if own { [pair.mine, pair.theirs] } else { [pair.theirs, pair.mine] };
                     compared.insert((pair.range.end, pair.node), (pair_of, entry.at));
@@ -214,11 +214,12 @@ fn check_exchange(
             expected.map(|((_, node), (hashes, _))| (*node, *hashes)).collect();
         prop_assert_eq!(shown.collect::<BTreeMap<_, _>>(), expected);
     }
-    let found: Vec<String> = frame.keys.iter().map(|differing| differing.key.clone()).collect();
+    let found: Vec<String> =
+        frame.differing_keys.iter().map(|differing| differing.key.clone()).collect();
     prop_assert_eq!(found, named);
     let moved: u64 = frame.messages.iter().map(|message| message.payload.bytes).sum();
-    prop_assert_eq!(frame.bytes.moved, moved);
-    prop_assert!(frame.bytes.digest_list <= frame.bytes.full);
+    prop_assert_eq!(frame.bytes.sent, moved);
+    prop_assert!(frame.bytes.digest_list <= frame.bytes.all_versions);
     check_messages(&frame, &compared, &leaves)
 }
 
@@ -260,24 +261,28 @@ fn keys_that_differ_after_a_cut_without_hints_are_found_and_repaired() {
     let mut repaired = 0;
     lab.advance_to(ms(25_000));
     for line in lab.exchanges() {
-        let frame = lab.exchange(line.exchange, None).expect("it is listed");
-        assert!(frame.bytes.moved == line.bytes && line.ended.is_some());
-        if line.differing == 0 {
+        let frame = lab.exchange(line.id, None).expect("it is listed");
+        assert!(frame.bytes.sent == line.bytes && line.ended.is_some());
+        if line.differing_key_count == 0 {
             // If many keys differ and all are few and small, the hashes cost more than sending every key.
-            assert!(frame.bytes.moved < frame.bytes.full, "{:?}", frame.bytes);
+            assert!(frame.bytes.sent < frame.bytes.all_versions, "{:?}", frame.bytes);
             let [sent, answered] = frame.messages[..] else { panic!("{:?}", frame.messages) };
             assert_eq!((sent.level, answered.level, answered.payload.hashes), (Some(0), None, 0));
             continue;
         }
         let chosen = frame.trees.expect("a range differs").index;
-        assert_eq!(frame.ranges[chosen].differs, Some(true));
-        repaired +=
-            frame.keys.iter().flat_map(|key| &key.deliveries).filter(|transfer| transfer.2).count();
+        assert_eq!(frame.ranges[chosen].roots_differ, Some(true));
+        repaired += frame
+            .differing_keys
+            .iter()
+            .flat_map(|key| &key.deliveries)
+            .filter(|transfer| transfer.2)
+            .count();
     }
     assert!(repaired > 3, "C was cut off for six seconds");
     let newest = lab.exchanges().remove(0);
     assert_eq!(newest.ended.map(|(_, ending)| ending), Some(ExchangeEnding::Complete));
-    assert_eq!(newest.differing, 0, "all replicas are equal at the end");
+    assert_eq!(newest.differing_key_count, 0, "all replicas are equal at the end");
 }
 
 #[test]
@@ -285,16 +290,16 @@ fn a_crash_of_its_initiator_breaks_an_exchange_off() {
     let mut timeline = Timeline::new(open(14, 4));
     timeline.search_forward(Landmark::Exchange, 1_000_000);
     let line = timeline.lab().exchanges().remove(0);
-    timeline.command(Command::Crash(line.ends[0])).expect("it runs");
-    let broken = timeline.lab().exchange(line.exchange, None).and_then(|frame| frame.exchange);
+    timeline.command(Command::Crash(line.nodes[0])).expect("it runs");
+    let broken = timeline.lab().exchange(line.id, None).and_then(|frame| frame.summary);
     assert_eq!(
         broken.and_then(|line| line.ended),
-        Some((timeline.now(), ExchangeEnding::BrokenOff))
+        Some((timeline.now(), ExchangeEnding::Interrupted))
     );
     let from_disk =
-        timeline.lab().current_merkle_trees(line.ends, None).expect("the disk is still there");
-    timeline.command(Command::Restart(line.ends[0])).expect("it is down");
-    let kept = timeline.lab().current_merkle_trees(line.ends, None).expect("both run");
+        timeline.lab().current_merkle_trees(line.nodes, None).expect("the disk is still there");
+    timeline.command(Command::Restart(line.nodes[0])).expect("it is down");
+    let kept = timeline.lab().current_merkle_trees(line.nodes, None).expect("both run");
     assert_eq!(
         from_disk.trees, kept.trees,
         "a stopped node has the trees that it builds at its start"
@@ -306,11 +311,11 @@ fn a_message_lost_to_a_cut_is_reported_as_lost() {
     let mut timeline = Timeline::new(open(14, 4));
     timeline.search_forward(Landmark::Exchange, 1_000_000);
     let line = timeline.lab().exchanges().remove(0);
-    timeline.command(Command::Isolate(line.ends[1])).expect("it is there");
+    timeline.command(Command::Isolate(line.nodes[1])).expect("it is there");
     timeline.advance_to(timeline.now() + Duration::from_ms(2_000));
-    let frame = timeline.lab().exchange(line.exchange, None).expect("it is kept");
+    let frame = timeline.lab().exchange(line.id, None).expect("it is kept");
     let first = frame.messages[0];
-    assert_eq!((first.from, first.to), (line.ends[0], line.ends[1]));
+    assert_eq!((first.from, first.to), (line.nodes[0], line.nodes[1]));
     assert!(matches!(first.fate, Fate::Lost(_, Loss::Cut)), "{first:?}");
     assert_eq!(first.match_counts, None, "no node compared it");
 }
@@ -337,7 +342,7 @@ fn an_exchange_that_found_a_key_is_kept_longer_than_those_that_found_none() {
     lab.advance_to(ms(2_000));
     lab.command(Command::Heal).expect("something is cut");
     lab.advance_to(ms(120_000));
-    let found: Vec<u32> = lab.exchanges().iter().map(|line| line.differing).collect();
+    let found: Vec<u32> = lab.exchanges().iter().map(|line| line.differing_key_count).collect();
     assert!(found.len() > 24 && found.ends_with(&[1]), "{found:?}");
 }
 

@@ -68,7 +68,7 @@ impl Followed {
                 }
                 EntryKind::Returned { request, .. } => {
                     let Some(guarantee) = self.reads.remove(request) else { continue };
-                    let stale = self.lab.frame(&Focus::default()).totals.stale;
+                    let stale = self.lab.frame(&Focus::default()).totals.stale_reads;
                     if stale > self.stale {
                         self.broken.extend(guarantee);
                     }
@@ -259,7 +259,7 @@ fn the_guarantee_is_kept_while_a_node_joins() {
     run.command(Command::Join(NodeId(5)));
     run.run(1_500);
     let guarantee = run.lab.guarantee();
-    assert!(guarantee.is_moving && guarantee.strength() == Strength::Kept, "{guarantee:?}");
+    assert!(guarantee.are_ranges_moving && guarantee.strength() == Strength::Kept, "{guarantee:?}");
     assert_eq!(guarantee.describe(), "Read and write quorums always share at least one replica.");
     assert_eq!(
         guarantee.reason().as_deref(),

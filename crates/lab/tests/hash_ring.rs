@@ -102,7 +102,7 @@ proptest! {
             prop_assert_eq!(&listed(&frame), &expected);
             prop_assert_eq!(frame.key_count, expected.len() as u64);
             let apart = expected.values().filter(|state| state.0 != Agreement::Full).count();
-            prop_assert_eq!(frame.disagreeing, apart as u64);
+            prop_assert_eq!(frame.disagreeing_count, apart as u64);
             prop_assert!(frame.keys.is_sorted_by(|a, b| a.position <= b.position));
             let backlog: u64 = frame.nodes.iter().map(|node| u64::from(node.backlog)).sum();
             prop_assert_eq!(backlog, lab.measured().debt.pairs);
@@ -110,7 +110,7 @@ proptest! {
             let shares = lab.cluster().ring().shares(lab.cluster().quorum().n());
             for node in &frame.nodes {
                 let share = shares.iter().find(|share| share.0 == node.id).map_or(0.0, |share| share.1);
-                prop_assert!((share - node.share).abs() < 1e-12);
+                prop_assert!((share - node.replica_share).abs() < 1e-12);
             }
         }
         if let Some(node) = wiped.filter(|_| SCENARIOS[which] != "join-leave") {
@@ -133,7 +133,7 @@ proptest! {
         let all = lab.hash_ring_data(usize::MAX);
         let some = lab.hash_ring_data(most);
         prop_assert_eq!(some.keys.len(), most.min(all.keys.len()));
-        prop_assert_eq!((some.key_count, some.disagreeing), (all.key_count, all.disagreeing));
+        prop_assert_eq!((some.key_count, some.disagreeing_count), (all.key_count, all.disagreeing_count));
         let worth = |point: &ringside_lab::hash_ring::KeyPoint| (point.agreement != Agreement::Full, point.request_count);
         let least = some.keys.iter().map(worth).min();
         let left: Vec<_> = all.keys.iter().filter(|point| !some.keys.contains(point)).collect();
@@ -159,7 +159,7 @@ fn the_backlog_is_at_the_node_that_was_down_and_is_paid_by_its_repair() {
     lab.advance_to(ms(25_000));
     let frame = lab.hash_ring_data(usize::MAX);
     assert!(frame.nodes.iter().all(|node| node.backlog == 0));
-    assert_eq!(frame.disagreeing, 0);
+    assert_eq!(frame.disagreeing_count, 0);
 }
 
 #[test]
@@ -195,13 +195,16 @@ fn fetches_are_those_that_began_in_the_journal_and_have_not_ended() {
         let nodes = lab.frame(&Focus::default()).nodes;
         for node in nodes {
             let own = frame.fetches.iter().filter(|fetch| fetch.to == node.id);
-            assert_eq!(own.count(), node.fetching as usize);
+            assert_eq!(own.count(), node.ranges_to_fetch as usize);
         }
         for fetch in &frame.fetches {
-            assert!(fetch.end > fetch.start && (0.0..=1.0).contains(&fetch.done));
-            let before = reached.insert((fetch.to, fetch.start.to_bits()), fetch.done);
-            assert!(before.is_none_or(|before| fetch.done >= before), "a fetch never goes back");
-            moved |= fetch.done > 0.0 && fetch.done < 1.0;
+            assert!(fetch.end > fetch.start && (0.0..=1.0).contains(&fetch.fetched_fraction));
+            let before = reached.insert((fetch.to, fetch.start.to_bits()), fetch.fetched_fraction);
+            assert!(
+                before.is_none_or(|before| fetch.fetched_fraction >= before),
+                "a fetch never goes back"
+            );
+            moved |= fetch.fetched_fraction > 0.0 && fetch.fetched_fraction < 1.0;
         }
     }
     assert!(most > 0 && moved, "the run must include fetches");

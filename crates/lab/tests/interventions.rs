@@ -28,7 +28,7 @@ fn plan(ms: u64, command: Command) -> Command {
 
 /// Returns the plans of the frame.
 fn planned(lab: &Lab) -> Vec<(u64, u32, String)> {
-    let plans = lab.frame(&Focus::default()).plans;
+    let plans = lab.frame(&Focus::default()).planned_commands;
     plans.into_iter().map(|plan| (plan.at.as_us() / 1_000, plan.number, plan.description)).collect()
 }
 

@@ -42,7 +42,7 @@ pub(crate) fn compare_with_marks(lab: &Lab, marks: &[Mark], context: &str) {
     let measured = lab.measured();
     let first = |kind| {
         let mark = marks.iter().find(|mark| mark.kind == kind);
-        mark.map(|mark| (mark.at, mark.number, mark.request))
+        mark.map(|mark| (mark.at, mark.entry_number, mark.request))
     };
     let list = lab.invariants(None);
     let stale = measured.staleness.stale;

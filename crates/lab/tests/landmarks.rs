@@ -80,7 +80,7 @@ proptest! {
         for stand in stands {
             // After going back, only a short part of the journal is kept.
             timeline.seek(ms(stand));
-            let here = timeline.current_entry();
+            let here = timeline.first_present_entry();
             let last = |numbers: &[u64]| numbers.iter().rev().find(|number| **number < here).copied();
             let found = last_before(&timeline, Landmark::AnyEnd, here);
             prop_assert_eq!(found, last(&ended));
@@ -96,7 +96,7 @@ proptest! {
             match timeline.search_forward(Landmark::Message(request), 1_000) {
                 SearchForward::Found { number, request: of } => {
                     prop_assert_eq!(of, Some(request));
-                    prop_assert!(timeline.current_entry() <= number);
+                    prop_assert!(timeline.first_present_entry() <= number);
                     found.push(number);
                     // Entries that are written together come together.
                     if timeline.lab().cluster().journal().written() > *messages.last().unwrap_or(&0) {
@@ -115,10 +115,10 @@ proptest! {
 fn the_search_from_a_landmark_finds_the_previous_one() {
     let mut timeline = Timeline::new(open(7));
     timeline.advance_to(ms(2_000));
-    let number = last_before(&timeline, Landmark::AnyEnd, timeline.current_entry());
+    let number = last_before(&timeline, Landmark::AnyEnd, timeline.first_present_entry());
     let number = number.expect("operations have begun");
     assert!(timeline.seek_entry(number));
-    let earlier = last_before(&timeline, Landmark::AnyEnd, timeline.current_entry());
+    let earlier = last_before(&timeline, Landmark::AnyEnd, timeline.first_present_entry());
     assert!(earlier.is_some_and(|earlier| earlier < number), "{earlier:?}");
     let ahead = timeline.search_forward(Landmark::AnyEnd, 100_000);
     assert!(
@@ -155,7 +155,7 @@ fn steps_by_messages_are_the_same_in_both_directions() {
     // Several messages that are sent together are one step.
     while let Some(digest) = passed.pop() {
         assert_eq!(timeline.lab().digest(), digest);
-        match last_before(&timeline, message, timeline.current_entry()) {
+        match last_before(&timeline, message, timeline.first_present_entry()) {
             Some(number) => assert!(timeline.seek_entry(number)),
             None => assert_eq!(passed.len(), 0, "the operation's own request is the first message"),
         }
@@ -176,7 +176,7 @@ fn a_stale_read_has_the_same_explanation_in_the_present_and_after_a_seek_back() 
         .find(|mark| mark.kind == ringside_lab::timeline::MarkKind::StaleRead);
     let stale = *stale.expect("reads are stale in a partition");
     let request = stale.request.expect("a read is an operation");
-    timeline.seek_entry(stale.number);
+    timeline.seek_entry(stale.entry_number);
     let forward = {
         let mut lab = Lab::open(timeline.lab().scenario().clone()).expect("it can be opened");
         lab.advance_to(ms(7_000));

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use proptest::prelude::*;
 use ringside_lab::scenario::{Clock, LatencyModel, Skew};
 use ringside_lab::settings::{Order, ReadRepair};
-use ringside_lab::versions::{Lineage, WriteEnding};
+use ringside_lab::versions::{Lineage, WriteOutcome};
 use ringside_lab::{BuiltIn, ClientId, Command, Dot, Duration, Focus, Instant, Lab, NodeId};
 
 const KEY: &str = "cart";
@@ -86,7 +86,10 @@ fn both_sides_of_a_partition_are_concurrent_and_a_put_that_read_both_replaces_th
     for order in [Order::Dotted, Order::Plain] {
         let mut lab = write_both_sides(order);
         let lineage = lab.lineage(KEY, ClientId::at(B));
-        assert_eq!((lineage.versions.len(), lineage.since, lineage.omitted_count), (3, None, 0));
+        assert_eq!(
+            (lineage.versions.len(), lineage.complete_since, lineage.omitted_count),
+            (3, None, 0)
+        );
         let [old, left, right] = ["old", "left", "right"].map(|value| of(&lineage, value));
         let edges: BTreeSet<_> = lineage.edges.iter().copied().collect();
         assert_eq!(edges, BTreeSet::from([(old, left), (old, right)]), "{order:?}");
@@ -94,7 +97,7 @@ fn both_sides_of_a_partition_are_concurrent_and_a_put_that_read_both_replaces_th
         assert_eq!(generations, [0, 1, 1]);
         assert!(are_concurrent(&lineage, left, right) && lineage.descends(left, old));
         let clock = |version: usize| -> Vec<String> {
-            lineage.versions[version].cells.iter().map(ToString::to_string).collect()
+            lineage.versions[version].clock_entries.iter().map(ToString::to_string).collect()
         };
         assert_eq!(lineage.actors, ["A", "C"]);
         assert_eq!([clock(left), clock(right)], [["2", "0"], ["1", "1"]], "{order:?}");
@@ -108,7 +111,7 @@ fn both_sides_of_a_partition_are_concurrent_and_a_put_that_read_both_replaces_th
         }
         assert_eq!(values(&lineage, &lineage.current), set(&["left", "right"]));
         // B is on the side of A, and the user has seen "left" there.
-        assert_eq!(values(&lineage, &lineage.unseen), set(&["right"]));
+        assert_eq!(values(&lineage, &lineage.unseen_versions), set(&["right"]));
         assert_eq!(lab.unseen(KEY, ClientId::at(C), &[lineage.versions[left].dot]).len(), 1);
         assert_eq!(
             (lineage.last_write_wins.conflicts, lineage.last_write_wins.in_force),
@@ -143,7 +146,7 @@ fn both_sides_of_a_partition_are_concurrent_and_a_put_that_read_both_replaces_th
         );
         let before = lineage.edges.iter().filter(|edge| edge.1 == both).count();
         assert_eq!((before, lineage.versions[both].generation), (2, 2));
-        assert_eq!(lineage.versions[both].ending, WriteEnding::Acknowledged);
+        assert_eq!(lineage.versions[both].outcome, WriteOutcome::Acknowledged);
         assert_eq!(
             lineage.last_write_wins.would_drop.len(),
             1,
@@ -236,7 +239,7 @@ fn a_long_history_is_bounded_and_reports_its_start() {
     }
     let lineage = lab.lineage(KEY, ClientId::USER);
     assert!(lineage.versions.len() <= 40 && lineage.omitted_count > 0, "{}", lineage.omitted_count);
-    assert!(lineage.since.is_some_and(|since| since > Instant::ZERO));
+    assert!(lineage.complete_since.is_some_and(|since| since > Instant::ZERO));
     of(&lineage, "v119");
 }
 

@@ -35,7 +35,7 @@ fn ask(sizes: [u16; 3], fields: &[&str], faults: Faults, question: Question) -> 
 fn moves(sizes: [u16; 3], fields: &[&str], faults: Faults, question: Question) -> Option<u32> {
     match ask(sizes, fields, faults, question) {
         ModelCheckResult::Never { .. } => None,
-        ModelCheckResult::Possible { step_count: moves, run, .. } => {
+        ModelCheckResult::Possible { step_count, run, .. } => {
             let (mut lab, moment) = Lab::open_link(&run.link).unwrap();
             lab.advance_to(moment);
             assert!(lab.refusals().is_empty(), "{:?}", lab.refusals());
@@ -55,8 +55,8 @@ fn moves(sizes: [u16; 3], fields: &[&str], faults: Faults, question: Question) -
                     .all(|invariant| broken(&lab).contains(&invariant))
             );
             let timed_story = run.scenario(question).unwrap().time_story().unwrap().unwrap();
-            assert_eq!(timed_story.steps.len(), moves as usize + 1, "{:?}", run.steps);
-            Some(moves)
+            assert_eq!(timed_story.steps.len(), step_count as usize + 1, "{:?}", run.steps);
+            Some(step_count)
         }
         other => panic!("{sizes:?} {fields:?} {faults:?} {question:?}: {other:?}"),
     }
@@ -143,7 +143,7 @@ fn a_limit_leaves_the_question_open_and_large_clusters_are_refused() {
         Inquiry::new(&ModelSetup::with_defaults(3, 3, 1).unwrap(), Question::BackwardRead, limits)
             .finish();
     assert!(
-        matches!(answer, ModelCheckResult::Undecided { states: 300..330, step_count: 3.. }),
+        matches!(answer, ModelCheckResult::Undecided { state_count: 300..330, step_count: 3.. }),
         "{answer:?}"
     );
     assert_eq!(answer.is_possible(), None);
@@ -161,7 +161,11 @@ fn breakable(setting: &ModelSetup) -> BTreeSet<Invariant> {
     let scripts = [
         none().put(Person::FIRST).get(Person::FIRST),
         none().put(Person::SECOND).get(Person::FIRST).get(Person::FIRST),
-        none().put(Person::FIRST).put(Person::SECOND).then_get(Person::FIRST).watching_disks(),
+        none()
+            .put(Person::FIRST)
+            .put(Person::SECOND)
+            .then_get(Person::FIRST)
+            .looking_for_lost_writes(),
         none().put(Person::FIRST).put(Person::FIRST).get(Person::SECOND),
         none().put(Person::SECOND).get(Person::FIRST).put(Person::FIRST),
     ];

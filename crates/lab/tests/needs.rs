@@ -101,13 +101,13 @@ fn a_sloppy_quorum_needs_gossip_and_hints_that_count() {
         if hints.contains("count") || hints.contains("holder") {
             assert!(failed_writes(fixed_lab.clone()) > fewest + 10, "{hints}");
         }
-        assert_eq!(apply_remedy(&mut fixed_lab, DependentSetting::Sloppy).remedy, remedy);
+        assert_eq!(apply_remedy(&mut fixed_lab, DependentSetting::Sloppy).fix_description, remedy);
         assert_eq!(failed_writes(fixed_lab), fewest, "{hints}");
     }
     // One button sets both.
     let mut strict = lab(r#"{ "quorum": { "sloppy": true } }"#, (3, 2, 2));
     let need = apply_remedy(&mut strict, DependentSetting::Sloppy);
-    assert_eq!(need.remedy, "Switch gossip and hints on");
+    assert_eq!(need.fix_description, "Switch gossip and hints on");
     let Settings { gossip, hints, .. } = strict.cluster().settings();
     assert!(gossip.on && hints.on);
 }
@@ -151,7 +151,7 @@ fn a_register_needs_an_overlap_and_a_strict_quorum() {
     assert_eq!(stale(weak), 0);
     let mut sloppy = lab(&store(true), (3, 2, 2));
     assert_eq!(
-        apply_remedy(&mut sloppy, DependentSetting::Register).remedy,
+        apply_remedy(&mut sloppy, DependentSetting::Register).fix_description,
         "Make the quorum strict"
     );
     assert_eq!(need(&sloppy, DependentSetting::Register), None);

@@ -35,7 +35,7 @@ fn check(lab: &Lab) -> Result<(), TestCaseError> {
             prop_assert_eq!(view.node.is_some(), row.is_some());
             continue;
         };
-        for (truth, peer_view) in peer_views.truths.iter().zip(row) {
+        for (truth, peer_view) in peer_views.true_states.iter().zip(row) {
             let known = node.members().find(|member| member.node == truth.node);
             prop_assert_eq!(peer_view.standing, known.map(|member| member.status));
             prop_assert_eq!(

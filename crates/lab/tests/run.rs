@@ -49,7 +49,7 @@ fn a_put_with_w_2_has_two_votes() {
     assert_eq!(counts, [0, 1, 2]);
     let put = operation(&lab);
     assert_eq!((put.needed, put.replicas.len()), (2, 3));
-    assert!(put.counted_votes.iter().all(|vote| vote.at <= put.decided.expect("decided")));
+    assert!(put.counted_votes.iter().all(|vote| vote.at <= put.decided_at.expect("decided")));
     assert_eq!(outcome_text(&lab), "ok: 2 of 3 replicas acknowledged, 2 needed");
     wait(&mut lab, 500);
     let votes = operation(&lab).replicas;

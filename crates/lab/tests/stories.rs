@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use ringside_lab::pace::Attention;
-use ringside_lab::story::{Moment, Story, TimedStory, View};
+use ringside_lab::story::{Story, TimedStory, Trigger, View};
 use ringside_lab::{BuiltIn, Command, InFlight, Instant, Lab, MessageId, Scenario};
 
 /// A built-in scenario with its story.
@@ -124,7 +124,7 @@ fn a_scenario_with_its_story_is_written_and_read_again() {
     assert_eq!(Scenario::parse(&text).unwrap(), scenario);
     let story: Story =
         serde_json::from_str(&serde_json::to_string(&scenario.story).unwrap()).unwrap();
-    assert!(matches!(story.steps[1].when, Moment::Begins(_)));
+    assert!(matches!(story.steps[1].when, Trigger::Begins(_)));
 }
 
 #[test]
@@ -136,7 +136,7 @@ fn the_pace_slows_down_for_an_operation_and_passes_over_idle_times() {
     let request = lab.command(put).unwrap().unwrap();
     // The message to the coordinator takes 3 ms, which are shown in a second.
     let stretch = lab.pace(Attention::Operation(request));
-    assert!((stretch.us_per_ms - 3.0).abs() < 1e-9 && !stretch.skips, "{stretch:?}");
+    assert!((stretch.us_per_ms - 3.0).abs() < 1e-9 && !stretch.is_skipping, "{stretch:?}");
     assert_eq!(stretch.until, Instant::from_us(3_000));
     assert!(lab.is_under_way(request));
     lab.advance_to(Instant::from_us(5_000_000));

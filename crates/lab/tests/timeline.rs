@@ -117,18 +117,18 @@ fn marks_are_found_once_in_both_directions() {
     };
     let all: Vec<Mark> = timeline.marks().copied().collect();
     let times = faults(&timeline);
-    assert!(times.len() >= 6 && all.is_sorted_by_key(|mark| mark.number));
+    assert!(times.len() >= 6 && all.is_sorted_by_key(|mark| mark.entry_number));
     timeline.seek(ms(0));
     let mut forward = Vec::new();
     while let Some(&mark) = timeline.next_mark(Some(MarkKind::Fault)) {
-        assert!(timeline.seek_entry(mark.number));
+        assert!(timeline.seek_entry(mark.entry_number));
         assert_eq!(timeline.now(), mark.at);
         forward.push(mark.at);
     }
     assert_eq!(forward, times);
     let mut backward = vec![timeline.now()];
     while let Some(&mark) = timeline.previous_mark(Some(MarkKind::Fault)) {
-        assert!(timeline.seek_entry(mark.number));
+        assert!(timeline.seek_entry(mark.entry_number));
         backward.push(mark.at);
     }
     backward.reverse();
@@ -203,7 +203,9 @@ fn a_seek_to_an_entry_can_be_sliced() {
             parts += 1;
         }
         assert!(
-            parts < 10 && timeline.now() == entry.at && timeline.current_entry() <= entry.number
+            parts < 10
+                && timeline.now() == entry.at
+                && timeline.first_present_entry() <= entry.number
         );
         let here = timeline.lab().digest();
         timeline.seek(ms(12_000));

@@ -76,12 +76,14 @@ fn votes_of_stopped_replicas_are_lost_or_never_come() {
     let frame = operation(&lab, request);
     assert!(frame.outcome.as_ref().is_some_and(|outcome| !outcome.ok), "{frame:?}");
     assert!(
-        frame.replicas.iter().filter(|replica| !replica.local).all(|replica| !matches!(
+        frame.replicas.iter().filter(|replica| !replica.is_coordinator).all(|replica| !matches!(
             replica.vote,
             Vote::Waiting | Vote::Counted(_) | Vote::Late(_)
         ))
     );
-    assert!(frame.replicas.iter().all(|replica| replica.local || replica.asked_at.is_some()));
+    assert!(
+        frame.replicas.iter().all(|replica| replica.is_coordinator || replica.asked_at.is_some())
+    );
 }
 
 #[test]
@@ -120,7 +122,7 @@ fn digest_requests_differ_from_full_reads() {
     let [repair] = frame.repairs.as_slice() else { panic!("one repair: {:?}", frame.repairs) };
     assert_eq!((repair.replica, repair.changed, repair.before_reply), (C, true, false));
     assert_eq!(repair.versions[0].value.as_deref(), Some("bread"));
-    assert!(repair.applied_at.is_some_and(|took| took > repair.sent));
+    assert!(repair.applied_at.is_some_and(|took| took > repair.sent_at));
 }
 
 #[test]

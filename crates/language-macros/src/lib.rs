@@ -140,12 +140,12 @@ impl Count {
 /// Arguments as in `format!`: positional arguments first, then named arguments.
 struct Arguments {
     /// Each argument's name, or `None` if it is positional, and its value.
-    entries: Vec<(Option<Ident>, Expr)>,
+    names_and_values: Vec<(Option<Ident>, Expr)>,
 }
 
 impl Parse for Arguments {
     fn parse(input: ParseStream<'_>) -> syn::Result<Self> {
-        let mut entries = Vec::new();
+        let mut names_and_values = Vec::new();
         while !input.is_empty() {
             input.parse::<Token![,]>()?;
             // Allow a trailing comma.
@@ -163,9 +163,9 @@ impl Parse for Arguments {
             } else {
                 None
             };
-            entries.push((name, input.parse()?));
+            names_and_values.push((name, input.parse()?));
         }
-        Ok(Self { entries })
+        Ok(Self { names_and_values })
     }
 }
 
@@ -174,7 +174,7 @@ impl Arguments {
     /// positional placeholder has no argument, or if an argument is unused.
     fn values(&self, placeholders: &[Placeholder], text: &LitStr) -> syn::Result<Vec<TokenStream>> {
         let mut positional =
-            self.entries.iter().filter(|(name, _)| name.is_none()).map(|(_, value)| value);
+            self.names_and_values.iter().filter(|(name, _)| name.is_none()).map(|(_, value)| value);
         let mut values = Vec::new();
         for placeholder in placeholders {
             let value = match &placeholder.name {
@@ -186,7 +186,7 @@ impl Arguments {
                     quote!((#value))
                 }
                 Name::Named(placeholder_name) => {
-                    let argument = self.entries.iter().find(|(name, _)| {
+                    let argument = self.names_and_values.iter().find(|(name, _)| {
                         name.as_ref().is_some_and(|name| name == placeholder_name)
                     });
                     // Without a named argument, `{name}` captures the variable `name`, as in `format!`.
@@ -213,7 +213,11 @@ impl Arguments {
         let is_used = |name: &Ident| {
             placeholders.iter().any(|placeholder| matches!(&placeholder.name, Name::Named(used_name) if name == used_name))
         };
-        match self.entries.iter().filter_map(|(name, _)| name.as_ref()).find(|name| !is_used(name))
+        match self
+            .names_and_values
+            .iter()
+            .filter_map(|(name, _)| name.as_ref())
+            .find(|name| !is_used(name))
         {
             Some(name) => {
                 Err(syn::Error::new(name.span(), "the text has no placeholder with this name"))

@@ -50,11 +50,11 @@ pub struct Language {
     /// The translation of each English text.
     pub texts: SortedMap<&'static str, &'static str>,
     /// The decimal separator.
-    pub decimal: String,
+    pub decimal_separator: String,
     /// The thousands separator.
-    pub group: String,
+    pub thousands_separator: String,
     /// Returns the name of a number's plural category in Unicode's plural rules, such as `one`, `few` or `other`.
-    pub category: fn(u64) -> String,
+    pub plural_category: fn(u64) -> String,
 }
 
 /// Sets the language of all texts. Only the first call has an effect.
@@ -167,20 +167,20 @@ pub fn counted(
     key: &'static str,
     values: &[&dyn Display],
 ) -> String {
-    let translated = current_language().and_then(|language| {
+    let found_translation = current_language().and_then(|language| {
         // Prefer the form for the number's plural category, such as `# keys [few]`, to the general plural.
-        let category_key = format!("{key} [{}]", (language.category)(number));
+        let category_key = format!("{key} [{}]", (language.plural_category)(number));
         let translation = language.texts.get(category_key.as_str());
         translation.or_else(|| language.texts.get(key)).copied()
     });
-    let translation = translated.unwrap_or(if number == 1 { singular } else { plural });
+    let translation = found_translation.unwrap_or(if number == 1 { singular } else { plural });
     fill(plural, &translation.replace('#', &grouped(number)), values)
 }
 
 /// Formats a whole number with thousands separators. In English, the separator is a narrow no-break space.
 #[inline(never)]
 pub fn grouped(number: u64) -> String {
-    let separator = current_language().map_or("\u{202f}", |language| &language.group);
+    let separator = current_language().map_or("\u{202f}", |language| &language.thousands_separator);
     let digits = number.to_string();
     let mut text = String::with_capacity(digits.len() * 2);
     for (index, digit) in digits.chars().enumerate() {
@@ -196,7 +196,7 @@ pub fn grouped(number: u64) -> String {
 #[inline(never)]
 pub fn number(digits: &str) -> String {
     match current_language() {
-        Some(language) => digits.replace('.', &language.decimal),
+        Some(language) => digits.replace('.', &language.decimal_separator),
         None => digits.to_owned(),
     }
 }

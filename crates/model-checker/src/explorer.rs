@@ -137,14 +137,14 @@ impl Explorer {
 
     /// An estimate of the memory in use, in bytes.
     pub fn bytes(&self) -> u64 {
-        u64::from(self.states()) * STATE_BYTES + self.space.interner.bytes()
+        u64::from(self.states()) * STATE_BYTES + self.space.interner.estimated_bytes()
     }
 
     /// Continues the search until it finds a new outcome, reaches a new depth, or has expanded `max_states` states.
     pub fn advance(&mut self, max_states: u32) -> Progress {
         for _ in 0..max_states {
-            if let Some((state, step)) = self.pending_outcomes.pop_front() {
-                return Progress::Outcome(self.run_to(state, step));
+            if let Some((state_index, step)) = self.pending_outcomes.pop_front() {
+                return Progress::Outcome(self.run_to(state_index, step));
             }
             if self.next_state == self.states.len() {
                 return Progress::Exhausted;
@@ -176,15 +176,15 @@ impl Explorer {
             state.in_flight.iter().zip(0..32).filter(|(_, index)| sleep_set >> index & 1 == 1);
         // The deliveries that need not be tried here. At first these are the deliveries in the sleep set. The loop
         // below adds each *invisible* delivery that it tries: one that changes neither the history nor the time.
-        let mut tried_deliveries: SmallVec<[u32; 8]> =
+        let mut covered_deliveries: SmallVec<[u32; 8]> =
             sleeping_messages.map(|(message, _)| *message).collect();
         for step in self.space.steps(&state) {
             let message =
                 if let CompactStep::Deliver(message) = step { Some(message) } else { None };
-            if message.is_some_and(|message| tried_deliveries.contains(&message)) {
+            if message.is_some_and(|message| covered_deliveries.contains(&message)) {
                 continue;
             }
-            let successor = self.space.after(&state, step);
+            let successor = self.space.state_after(&state, step);
             let invisible_delivery = message.filter(|_| {
                 (successor.history, successor.elapsed_us) == (state.history, state.elapsed_us)
             });
@@ -192,14 +192,14 @@ impl Explorer {
             // with that delivery. After any other step, the sleep set is empty.
             let sleep_set = invisible_delivery.map_or(0, |message| {
                 let commutes = |other: u32| {
-                    tried_deliveries.contains(&other)
+                    covered_deliveries.contains(&other)
                         && self.receiver(other) != self.receiver(message)
                 };
                 let commuting_messages =
                     successor.in_flight.iter().zip(0..32).filter(|(other, _)| commutes(**other));
                 commuting_messages.fold(0, |set, (_, index)| set | 1 << index)
             });
-            tried_deliveries.extend(invisible_delivery);
+            covered_deliveries.extend(invisible_delivery);
             self.steps_tried += 1;
             self.add_successor(
                 &state,
@@ -242,8 +242,8 @@ impl Explorer {
         let StateSpace { plan, interner, .. } = &self.space;
         let mut disk_contents = SmallVec::new();
         if plan.watches_disks {
-            for (id, node_state_id) in (0..).map(NodeId).zip(&state.node_state_ids) {
-                let contents = (plan.replicas.contains(&id), interner.disk_id(*node_state_id));
+            for (node, node_state_id) in (0..).map(NodeId).zip(&state.node_state_ids) {
+                let contents = (plan.replicas.contains(&node), interner.disk_id(*node_state_id));
                 if let Err(index) = disk_contents.binary_search(&contents) {
                     disk_contents.insert(index, contents);
                 }
@@ -273,9 +273,10 @@ impl Explorer {
         let mut messages: Vec<(Option<u32>, MessageRef)> = Vec::new();
         for (parent, step) in path.into_iter().rev() {
             let mut take_in_flight = |message: u32, stays_in_flight: bool| {
-                let (id, sent) = messages.iter_mut().find(|entry| entry.0 == Some(message))?;
-                *id = id.filter(|_| stays_in_flight);
-                Some(*sent)
+                let (in_flight_id, message_ref) =
+                    messages.iter_mut().find(|entry| entry.0 == Some(message))?;
+                *in_flight_id = in_flight_id.filter(|_| stays_in_flight);
+                Some(*message_ref)
             };
             steps.extend(match step {
                 CompactStep::Begin(operation, through) => {
@@ -294,19 +295,23 @@ impl Explorer {
             // Repeat the step, to get the new history and to fill `self.space.sent` with the messages that the step
             // sends.
             if let Some((state, _)) = self.states.get_index(parent) {
-                history = self.space.after(state, step).history;
+                history = self.space.state_after(state, step).history;
             }
             for &message_id in &self.space.sent {
                 let Envelope { from, to, message } = self.space.interner.envelope(message_id);
                 let kind = message.kind();
                 let operation = operation_of(message.cause()).into();
-                let sent = MessageRef { from: *from, to: *to, kind, operation, earlier: 0 };
+                let message_ref =
+                    MessageRef { from: *from, to: *to, kind, operation, earlier_match_count: 0 };
                 // `earlier` counts the previous messages with the same sender, receiver, kind and operation.
                 let earlier = messages
                     .iter()
-                    .filter(|entry| MessageRef { earlier: 0, ..entry.1 } == sent)
+                    .filter(|entry| MessageRef { earlier_match_count: 0, ..entry.1 } == message_ref)
                     .count();
-                messages.push((Some(message_id), MessageRef { earlier, ..sent }));
+                messages.push((
+                    Some(message_id),
+                    MessageRef { earlier_match_count: earlier, ..message_ref },
+                ));
             }
         }
         Run { steps, answers: self.space.histories.clients(history).answers.clone() }

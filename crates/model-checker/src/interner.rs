@@ -12,7 +12,7 @@ use ringside_store::version::Context;
 use ringside_store::{Duration, Event, HashTable, Message, MessageKind, Node, NodeId, Output};
 use smallvec::SmallVec;
 
-use crate::plan::{operation_of, request_of};
+use crate::plan::{operation_of, request_id_of};
 use crate::{Answer, Plan};
 
 /// All bytes that a value writes to a hasher. Two values are treated as equal if these bytes are equal.
@@ -106,10 +106,10 @@ impl Interner {
         if let Some(id) = self.node_states.get_index_of(&fingerprint) {
             return id as u32;
         }
-        let is_coordinating = |operation: &u8| node.is_coordinating(request_of(*operation));
+        let is_coordinating = |operation: &u8| node.is_coordinating(request_id_of(*operation));
         let open_operations = (0..plan.operations.len() as u8)
             .filter(is_coordinating)
-            .fold(0, |set, operation| set | 1 << operation);
+            .fold(0, |mask, operation| mask | 1 << operation);
         let mut disk_fingerprint = Fingerprint::default();
         node.disk().get(&plan.key).hash(&mut disk_fingerprint);
         node.disk()
@@ -137,7 +137,7 @@ impl Interner {
 
     /// Whether a message is a replica's reply to a coordinator that has stopped coordinating the operation.
     /// `node_state_ids` is indexed by node.
-    pub(crate) fn is_late_answer(&self, message_id: u32, node_state_ids: &[u32]) -> bool {
+    pub(crate) fn is_late_reply(&self, message_id: u32, node_state_ids: &[u32]) -> bool {
         use MessageKind::{DigestAnswer, ReadAnswer, RepairAck, WriteAck};
         let Envelope { to, message, .. } = self.envelope(message_id);
         // The second condition tests the operation's bit in the receiver's `open_operations`.
@@ -149,7 +149,7 @@ impl Interner {
     }
 
     /// An estimate of the memory in use, in bytes.
-    pub(crate) fn bytes(&self) -> u64 {
+    pub(crate) fn estimated_bytes(&self) -> u64 {
         // A node state takes roughly 4,000 bytes, and a cached effect roughly 150.
         self.node_states.len() as u64 * 4_000 + self.effects.len() as u64 * 150
     }
@@ -181,7 +181,7 @@ impl Interner {
             Input::Request(operation, _) => {
                 let index = usize::from(operation);
                 let request = plan.request(index, &contexts[plan.operations[index].client]);
-                node.handle_request(now, request_of(operation), request);
+                node.handle_request(now, request_id_of(operation), request);
             }
             Input::Message(message_id) => {
                 let Envelope { from, message, .. } = self.envelope(message_id);

@@ -111,7 +111,7 @@ impl Plan {
 }
 
 /// Returns the request ID for an operation. The ID is too large to clash with the nodes' earlier requests.
-pub(crate) const fn request_of(operation: u8) -> RequestId {
+pub(crate) const fn request_id_of(operation: u8) -> RequestId {
     RequestId(1 << 40 | operation as u64)
 }
 

@@ -53,7 +53,7 @@ pub struct MessageRef {
     /// The index of its operation.
     pub operation: usize,
     /// The number of earlier messages in the run with the same sender, receiver, kind and operation.
-    pub earlier: usize,
+    pub earlier_match_count: usize,
 }
 
 /// The result of an operation, as its client sees it.

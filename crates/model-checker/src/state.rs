@@ -109,7 +109,8 @@ impl StateSpace {
             }
         }
         // `in_flight` is sorted, so equal messages are adjacent.
-        let distinct_messages = || state.in_flight.chunk_by(u32::eq).map(|equal| equal[0]);
+        let distinct_messages =
+            || state.in_flight.chunk_by(u32::eq).map(|equal_messages| equal_messages[0]);
         let Faults { losses, duplicates, crashes, timeouts } = state.remaining_faults;
         steps.extend(distinct_messages().map(CompactStep::Deliver));
         steps.extend(distinct_messages().filter(|_| duplicates > 0).map(CompactStep::Duplicate));
@@ -120,14 +121,14 @@ impl StateSpace {
         }
         let has_open_operation = || {
             clients.begun != clients.ended
-                || state.node_state_ids.iter().any(|node| self.interner.is_busy(*node))
+                || state.node_state_ids.iter().any(|state_id| self.interner.is_busy(*state_id))
         };
         steps.extend((timeouts > 0 && has_open_operation()).then_some(CompactStep::Timeout));
         steps
     }
 
     /// Returns the state after a step, and records the messages that the step sends in `self.sent`.
-    pub(crate) fn after(&mut self, state: &State, step: CompactStep) -> State {
+    pub(crate) fn state_after(&mut self, state: &State, step: CompactStep) -> State {
         let mut next = state.clone();
         self.sent.clear();
         if let CompactStep::Deliver(message) | CompactStep::Lose(message) = step
@@ -161,7 +162,7 @@ impl StateSpace {
         // Once an operation has ended, its coordinator ignores the replicas' late replies. Dropping these messages now
         // leaves fewer states to explore.
         next.in_flight
-            .retain(|message| !self.interner.is_late_answer(*message, &next.node_state_ids));
+            .retain(|message| !self.interner.is_late_reply(*message, &next.node_state_ids));
         next
     }
 

@@ -121,13 +121,18 @@ impl Naive {
                 Output::Send { to, message } => {
                     let kind = message.kind();
                     let operation = message.cause().0 as usize;
-                    let sent = MessageRef { from, to, kind, operation, earlier: 0 };
+                    let sent = MessageRef { from, to, kind, operation, earlier_match_count: 0 };
                     let earlier = self
                         .messages
                         .iter()
-                        .filter(|message| MessageRef { earlier: 0, ..message.0 } == sent)
+                        .filter(|message| {
+                            MessageRef { earlier_match_count: 0, ..message.0 } == sent
+                        })
                         .count();
-                    self.messages.push((MessageRef { earlier, ..sent }, Some(Rc::new(message))));
+                    self.messages.push((
+                        MessageRef { earlier_match_count: earlier, ..sent },
+                        Some(Rc::new(message)),
+                    ));
                 }
                 Output::Reply { id, response } => {
                     let operation = id.0 as usize;

@@ -84,12 +84,12 @@ fn choices_that_meet_the_slo_come_first_and_the_cheapest_of_them_at_the_top() {
     let alone = row(&advice, (1, 1, 1));
     assert_eq!(alone.failures, [Failure::NoReads { down: 1 }, Failure::NoWrites { down: 1 }]);
     // With one of three replicas down, R = 1 and W = 2 overlap on the two that are left.
-    let degraded = row(&advice, (3, 1, 2)).degraded.as_ref().expect("two are enough");
+    let degraded = row(&advice, (3, 1, 2)).with_nodes_down.as_ref().expect("two are enough");
     assert!(degraded.p_fresh[0].share.low >= 1.0);
     assert!(row(&advice, (3, 1, 2)).all_up.p_fresh[0].share.low < 0.95);
-    assert_eq!(row(&advice, (3, 1, 3)).degraded, None);
+    assert_eq!(row(&advice, (3, 1, 3)).with_nodes_down, None);
     // R = 2 and W = 3 of four are never stale, and faster than a single replica, so N = 1 is not on the front.
-    let front = |sizes| row(&advice, sizes).is_on_front;
+    let front = |sizes| row(&advice, sizes).is_on_pareto_front;
     assert!(front((4, 1, 1)) && front((4, 2, 3)) && !front((1, 1, 1)) && !front((3, 3, 3)));
 }
 

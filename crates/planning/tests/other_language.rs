@@ -20,9 +20,9 @@ fn speak_german() {
     let kept = |text: String| &*text.leak();
     choose(Language {
         texts: texts.into_iter().map(|(english, german)| (kept(english), kept(german))).collect(),
-        decimal: ",".to_owned(),
-        group: ".".to_owned(),
-        category: |number| if number == 1 { "one" } else { "other" }.to_owned(),
+        decimal_separator: ",".to_owned(),
+        thousands_separator: ".".to_owned(),
+        plural_category: |number| if number == 1 { "one" } else { "other" }.to_owned(),
     });
 }
 
@@ -70,7 +70,7 @@ fn the_language_changes_the_texts_of_a_run_and_not_the_run() {
         assert_eq!(lab.digest(), in_english(|| run(scenario)).digest(), "{}", built_in.name);
         let frame = lab.frame(&Focus::default());
         let mut texts: Vec<String> = lab.log(5_000).into_iter().map(|line| line.text).collect();
-        texts.extend(frame.plans.into_iter().map(|plan| plan.description));
+        texts.extend(frame.planned_commands.into_iter().map(|plan| plan.description));
         texts.extend(lab.invariants_of_all_keys().iter().map(InvariantStatus::describe_finding));
         if let Some(operation) = frame.operation {
             texts.extend(operation.outcome.map(|outcome| outcome.description));
@@ -119,7 +119,7 @@ fn a_report_is_english_in_every_language() {
         let mut twins = Twins::of(open(1), open(3));
         twins.advance_to(Instant::ZERO + Duration::from_secs(10));
         let answers = twins.compared_in_english();
-        assert!(answers.first.is_some());
+        assert!(answers.first_difference.is_some());
         let [run, other] = twins.sides();
         let subject = Subject { run, other: Some((other, &answers)), base_url: None };
         report(&subject, ReportFormat::Markdown)

@@ -35,7 +35,7 @@ fn second(second: u64) -> Instant {
 }
 
 /// Writes a report about two runs of five seconds each, with requests by hand for keys and values of these texts.
-fn of_two(texts: &[&str], base: Option<&str>, format: ReportFormat) -> String {
+fn of_two(texts: &[&str], base_url: Option<&str>, format: ReportFormat) -> String {
     let mut one = scenario("latency-alone");
     one.title = texts.concat();
     let mut other = one.clone();
@@ -51,7 +51,7 @@ fn of_two(texts: &[&str], base: Option<&str>, format: ReportFormat) -> String {
     twins.advance_to(second(5));
     let answers = twins.compared_in_english();
     let [run, other] = twins.sides();
-    report(&Subject { run, other: Some((other, &answers)), base_url: base }, format)
+    report(&Subject { run, other: Some((other, &answers)), base_url }, format)
 }
 
 /// Checks that a text is well-formed: every element ends, in the reverse order of the beginnings, and every ampersand

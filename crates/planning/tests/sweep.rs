@@ -152,7 +152,7 @@ fn a_shard_file_says_which_program_made_which_runs() {
     let text = cells.text(&new);
     let headers: Vec<bool> = text.lines().map(Sweep::is_header).collect();
     assert_eq!(headers, [true, false, false, true, false, false]);
-    assert!(cells.programs().into_iter().eq(["0.1.0", "0.2.0"]));
+    assert!(cells.program_versions().into_iter().eq(["0.1.0", "0.2.0"]));
     let mut again = FinishedCells::default();
     again.add_shard_file(&old, &text).expect("its own text");
     assert_eq!(again, cells);
@@ -166,7 +166,7 @@ fn a_shard_file_says_which_program_made_which_runs() {
 fn the_original_value_of_a_varied_field_may_be_invalid() {
     let mut plan = plan(&["cluster.n=3..4"], 1);
     plan.scenario["cluster"]["n"] = 90.into();
-    assert_eq!(Sweep::new(plan).expect("each n is set").rows().len(), 2);
+    assert_eq!(Sweep::new(plan).expect("each n is set").combinations().len(), 2);
 }
 
 proptest! {
@@ -183,7 +183,7 @@ proptest! {
         torn in prop::option::of(1..80_usize),
     ) {
         let (sweep, whole) = &*WHOLE;
-        let mut files = [(); 4].map(|()| sweep.header().to_owned() + "\n");
+        let mut files = [(); 4].map(|()| sweep.header_line().to_owned() + "\n");
         for (line, shards) in lines.iter().zip(&shards_by_line) {
             shards.iter().for_each(|&shard| files[shard].extend([line, "\n"]));
         }
@@ -194,7 +194,7 @@ proptest! {
             prop_assert!(read.is_ok(), "{:?}", read);
         }
         prop_assert_eq!(joined.text(sweep), whole.text(sweep));
-        let other = Sweep::from_header(sweep.header()).expect("it is a header");
+        let other = Sweep::from_header_line(sweep.header_line()).expect("it is a header");
         prop_assert_eq!(other.table(&joined, RowMode::Finished), sweep.table(whole, RowMode::Finished));
     }
 

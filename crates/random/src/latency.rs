@@ -123,8 +123,8 @@ impl Latency {
                 round_to_us(scale_us * libm::pow(draws.unit(), -1.0 / shape))
             }
             Self::Mixture(parts) => {
-                let total: f64 = parts.iter().map(|(weight, _)| weight).sum();
-                let mut remaining_weight = draws.unit() * total;
+                let total_weight: f64 = parts.iter().map(|(weight, _)| weight).sum();
+                let mut remaining_weight = draws.unit() * total_weight;
                 let last_part = parts.last();
                 let chosen = parts.iter().find(|(weight, _)| {
                     remaining_weight -= weight;
@@ -146,8 +146,8 @@ impl Latency {
             Self::Pareto { shape, .. } if *shape <= 1.0 => f64::INFINITY,
             Self::Pareto { scale_us, shape } => scale_us * shape / (shape - 1.0),
             Self::Mixture(parts) => {
-                let total: f64 = parts.iter().map(|(weight, _)| weight).sum();
-                parts.iter().map(|(weight, part)| weight / total * part.mean_us()).sum()
+                let total_weight: f64 = parts.iter().map(|(weight, _)| weight).sum();
+                parts.iter().map(|(weight, part)| weight / total_weight * part.mean_us()).sum()
             }
         }
     }

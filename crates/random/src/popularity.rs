@@ -10,7 +10,7 @@ use crate::Draws;
 /// newest-first distribution *latest*, and the distribution with hot keys *hotspot*.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Popularity {
-    keys: u32,
+    key_count: u32,
     shape: Shape,
 }
 
@@ -30,7 +30,7 @@ enum Shape {
         /// The share of the keys that are hot. The hot keys have the lowest numbers.
         hot_key_share: f64,
         /// The probability that a sample is one of the hot keys.
-        hot_draw_share: f64,
+        hot_sample_share: f64,
     },
 }
 
@@ -58,11 +58,11 @@ impl Popularity {
     /// # Errors
     ///
     /// Refuses zero keys, and more than a million.
-    pub fn uniform(keys: u32) -> Result<Self, PopularityError> {
-        if (1..=Self::MAX_KEYS).contains(&keys) {
-            Ok(Self { keys, shape: Shape::Uniform })
+    pub fn uniform(key_count: u32) -> Result<Self, PopularityError> {
+        if (1..=Self::MAX_KEYS).contains(&key_count) {
+            Ok(Self { key_count, shape: Shape::Uniform })
         } else {
-            Err(PopularityError::Keys(keys))
+            Err(PopularityError::Keys(key_count))
         }
     }
 
@@ -72,8 +72,8 @@ impl Popularity {
     /// # Errors
     ///
     /// Refuses zero keys, more than a million keys, and an exponent outside 0 to 10.
-    pub fn zipf(keys: u32, exponent: f64) -> Result<Self, PopularityError> {
-        Self::new_zipf(keys, exponent, false)
+    pub fn zipf(key_count: u32, exponent: f64) -> Result<Self, PopularityError> {
+        Self::new_zipf(key_count, exponent, false)
     }
 
     /// Creates a Zipf distribution in which the highest key number is the most popular, so each added key becomes the
@@ -82,19 +82,23 @@ impl Popularity {
     /// # Errors
     ///
     /// As [`Popularity::zipf`].
-    pub fn latest(keys: u32, exponent: f64) -> Result<Self, PopularityError> {
-        Self::new_zipf(keys, exponent, true)
+    pub fn latest(key_count: u32, exponent: f64) -> Result<Self, PopularityError> {
+        Self::new_zipf(key_count, exponent, true)
     }
 
-    fn new_zipf(keys: u32, exponent: f64, newest_first: bool) -> Result<Self, PopularityError> {
+    fn new_zipf(
+        key_count: u32,
+        exponent: f64,
+        newest_first: bool,
+    ) -> Result<Self, PopularityError> {
         // This call only validates the number of keys.
-        Self::uniform(keys)?;
+        Self::uniform(key_count)?;
         if !(0.0..=10.0).contains(&exponent) {
             return Err(PopularityError::Exponent(exponent));
         }
         let shape = Shape::Zipf { exponent, cumulative: Vec::new(), newest_first };
-        let mut popularity = Self { keys: 0, shape };
-        popularity.grow_to(keys);
+        let mut popularity = Self { key_count: 0, shape };
+        popularity.grow_to(key_count);
         Ok(popularity)
     }
 
@@ -104,51 +108,57 @@ impl Popularity {
     /// # Errors
     ///
     /// Refuses zero keys, more than a million keys, and shares outside 0 to 1.
-    pub fn hotspot(keys: u32, hot_keys: f64, hot_draws: f64) -> Result<Self, PopularityError> {
-        let uniform = Self::uniform(keys)?;
-        match [hot_keys, hot_draws].into_iter().find(|share| !(0.0..=1.0).contains(share)) {
+    pub fn hotspot(
+        key_count: u32,
+        hot_key_share: f64,
+        hot_sample_share: f64,
+    ) -> Result<Self, PopularityError> {
+        let uniform = Self::uniform(key_count)?;
+        match [hot_key_share, hot_sample_share]
+            .into_iter()
+            .find(|share| !(0.0..=1.0).contains(share))
+        {
             Some(share) => Err(PopularityError::Share(share)),
-            None => Ok(Self {
-                shape: Shape::Hotspot { hot_key_share: hot_keys, hot_draw_share: hot_draws },
-                ..uniform
-            }),
+            None => {
+                Ok(Self { shape: Shape::Hotspot { hot_key_share, hot_sample_share }, ..uniform })
+            }
         }
     }
 
     /// Adds keys until their number is `key_count`, up to a million. Never removes keys.
-    pub fn grow_to(&mut self, keys: u32) {
-        let keys = keys.min(Self::MAX_KEYS).max(self.keys);
+    pub fn grow_to(&mut self, key_count: u32) {
+        let key_count = key_count.min(Self::MAX_KEYS).max(self.key_count);
         if let Shape::Zipf { exponent, cumulative, .. } = &mut self.shape {
             let mut total = cumulative.last().copied().unwrap_or_default();
-            cumulative.extend((self.keys + 1..=keys).map(|rank| {
+            cumulative.extend((self.key_count + 1..=key_count).map(|rank| {
                 total += libm::pow(f64::from(rank), -*exponent);
                 total
             }));
         }
-        self.keys = keys;
+        self.key_count = key_count;
     }
 
     /// Returns the probability that a sample is the key with this number.
     pub fn share(&self, key: u32) -> f64 {
-        if key >= self.keys {
+        if key >= self.key_count {
             return 0.0;
         }
         match &self.shape {
-            Shape::Uniform => 1.0 / f64::from(self.keys),
+            Shape::Uniform => 1.0 / f64::from(self.key_count),
             Shape::Zipf { cumulative, newest_first, .. } => {
-                let rank = if *newest_first { self.keys - 1 - key } else { key };
+                let rank = if *newest_first { self.key_count - 1 - key } else { key };
                 let weight_up_to =
                     |rank: u32| cumulative.get(rank as usize).copied().unwrap_or_default();
                 let weight_before = rank.checked_sub(1).map_or(0.0, weight_up_to);
-                (weight_up_to(rank) - weight_before) / weight_up_to(self.keys - 1)
+                (weight_up_to(rank) - weight_before) / weight_up_to(self.key_count - 1)
             }
-            Shape::Hotspot { hot_key_share: share, hot_draw_share: hot_draws } => {
-                let hot_count = hot_key_count(self.keys, *share);
+            Shape::Hotspot { hot_key_share, hot_sample_share } => {
+                let hot_count = hot_key_count(self.key_count, *hot_key_share);
                 // If there are no cold keys, the hot keys get all samples.
-                match (key < hot_count, self.keys - hot_count) {
+                match (key < hot_count, self.key_count - hot_count) {
                     (true, 0) => 1.0 / f64::from(hot_count),
-                    (true, _) => hot_draws / f64::from(hot_count),
-                    (false, cold_count) => (1.0 - hot_draws) / f64::from(cold_count),
+                    (true, _) => hot_sample_share / f64::from(hot_count),
+                    (false, cold_count) => (1.0 - hot_sample_share) / f64::from(cold_count),
                 }
             }
         }
@@ -156,22 +166,22 @@ impl Popularity {
 
     /// Draws a key number from the random number generator `draws`.
     pub fn sample(&self, draws: &mut Draws) -> u32 {
-        let keys = self.keys;
+        let key_count = self.key_count;
         match &self.shape {
-            Shape::Uniform => draws.below(u64::from(keys)) as u32,
+            Shape::Uniform => draws.below(u64::from(key_count)) as u32,
             Shape::Zipf { cumulative, newest_first, .. } => {
                 // Pick a random point in the total weight, and find the rank whose weight covers that point.
                 let point = draws.unit() * cumulative.last().copied().unwrap_or_default();
                 let index = cumulative.partition_point(|&sum| sum < point);
-                let rank = (index as u32).min(keys - 1);
-                if *newest_first { keys - 1 - rank } else { rank }
+                let rank = (index as u32).min(key_count - 1);
+                if *newest_first { key_count - 1 - rank } else { rank }
             }
-            Shape::Hotspot { hot_key_share: share, hot_draw_share: hot_draws } => {
-                let hot_count = hot_key_count(keys, *share);
-                if draws.happens(*hot_draws) || hot_count == keys {
+            Shape::Hotspot { hot_key_share, hot_sample_share } => {
+                let hot_count = hot_key_count(key_count, *hot_key_share);
+                if draws.happens(*hot_sample_share) || hot_count == key_count {
                     draws.below(u64::from(hot_count)) as u32
                 } else {
-                    hot_count + draws.below(u64::from(keys - hot_count)) as u32
+                    hot_count + draws.below(u64::from(key_count - hot_count)) as u32
                 }
             }
         }
@@ -179,8 +189,8 @@ impl Popularity {
 }
 
 /// Returns the number of keys in a hot set.
-fn hot_key_count(keys: u32, share: f64) -> u32 {
-    ((f64::from(keys) * share) as u32).clamp(1, keys)
+fn hot_key_count(key_count: u32, hot_key_share: f64) -> u32 {
+    ((f64::from(key_count) * hot_key_share) as u32).clamp(1, key_count)
 }
 
 #[cfg(test)]

@@ -50,7 +50,7 @@ struct Session {
     /// The writes that the client has seen.
     seen: Context,
     /// If the key is a set: each member that the client has added, with the set's clock after that add.
-    added: Vec<(Value, VersionVector)>,
+    added_members: Vec<(Value, VersionVector)>,
     /// The replica that answered first in the client's last read of the key. With `CoordinatorChoice::Fastest`, the
     /// client prefers this replica as its coordinator.
     fastest_replica: Option<NodeId>,
@@ -76,9 +76,9 @@ impl Clients {
     /// Allocates the id of this client's next request.
     pub(crate) fn allocate_request_id(&mut self, client: ClientId) -> RequestId {
         let ordinal = self.request_counts.entry(client).or_default();
-        let request = client.request(*ordinal);
+        let id = client.request(*ordinal);
         *ordinal += 1;
-        request
+        id
     }
 
     /// Returns the writes to `key` that a client has seen.
@@ -94,7 +94,7 @@ impl Clients {
         let session = self.sessions.get(&SessionKey { client, key: key.clone() });
         let Some(session) = session else { return VersionVector::new() };
         let mut seen = session.seen.to_vector();
-        if let Some((_, clock)) = session.added.iter().find(|(added, _)| added == member) {
+        if let Some((_, clock)) = session.added_members.iter().find(|(added, _)| added == member) {
             seen.merge(clock);
         }
         seen
@@ -113,8 +113,8 @@ impl Clients {
     /// there are none.
     pub(crate) fn inform(&mut self, client: ClientId, key: &Key) -> Option<Context> {
         let offered = self.offered_writes.get(&(client, key.clone()))?;
-        let session = SessionKey { client, key: key.clone() };
-        self.sessions.entry(session).or_default().seen.merge(offered);
+        let session_key = SessionKey { client, key: key.clone() };
+        self.sessions.entry(session_key).or_default().seen.merge(offered);
         Some(offered.clone())
     }
 
@@ -174,7 +174,7 @@ impl Clients {
     }
 
     /// Removes a pending operation, or returns `None` if it has ended already.
-    pub(crate) fn remove(&mut self, id: RequestId) -> Option<Pending> {
+    pub(crate) fn remove_pending(&mut self, id: RequestId) -> Option<Pending> {
         self.pending.swap_remove(&id)
     }
 
@@ -199,9 +199,9 @@ impl Clients {
         if let (Request::Update { update: Update::Add(member), .. }, Response::Stored { version }) =
             (request, response)
         {
-            match session.added.iter_mut().find(|(added, _)| added == member) {
+            match session.added_members.iter_mut().find(|(added, _)| added == member) {
                 Some((_, clock)) => clock.merge(version.past.vector()),
-                None => session.added.push((member.clone(), version.past.to_vector())),
+                None => session.added_members.push((member.clone(), version.past.to_vector())),
             }
         }
         session.fastest_replica = fastest_replica.or(session.fastest_replica);
@@ -211,7 +211,7 @@ impl Clients {
     /// deadline yet.
     pub(crate) fn deadline(&self, id: RequestId) -> Option<Instant> {
         self.pending.get(&id)?;
-        self.deadlines.iter().find(|(_, request)| *request == id).map(|(at, _)| *at)
+        self.deadlines.iter().find(|(_, deadline_id)| *deadline_id == id).map(|(at, _)| *at)
     }
 
     /// Removes the earliest deadline if it is due at `now`, and returns its operation. That operation may have ended

@@ -42,11 +42,11 @@ impl ClientId {
     }
 
     /// The lowest ID of the clients at nodes.
-    const AT_NODES: u16 = 0x8000;
+    const FIRST_AT_NODE: u16 = 0x8000;
 
     /// Returns the client at a node, which sends its requests to that node only.
     pub const fn at(node: NodeId) -> Self {
-        Self(Self::AT_NODES | node.0)
+        Self(Self::FIRST_AT_NODE | node.0)
     }
 
     /// Returns the client at `node`, or [`ClientId::USER`] if `node` is `None`.
@@ -68,18 +68,22 @@ impl ClientId {
 
     /// Whether this stands for a node's background work and not for a client.
     pub const fn is_background(self) -> bool {
-        self.0 >= Self::BACKGROUND && self.0 < Self::AT_NODES
+        self.0 >= Self::BACKGROUND && self.0 < Self::FIRST_AT_NODE
     }
 
     /// Whether the user controls this client. This is true for [`ClientId::USER`], for every other person, and for the
     /// clients at nodes.
     pub const fn is_user(self) -> bool {
-        self.person().is_some() || self.0 >= Self::AT_NODES
+        self.person().is_some() || self.0 >= Self::FIRST_AT_NODE
     }
 
     /// Returns the node that this client is at, or `None` if it is not at a node.
     pub const fn node(self) -> Option<NodeId> {
-        if self.0 >= Self::AT_NODES { Some(NodeId(self.0 - Self::AT_NODES)) } else { None }
+        if self.0 >= Self::FIRST_AT_NODE {
+            Some(NodeId(self.0 - Self::FIRST_AT_NODE))
+        } else {
+            None
+        }
     }
 
     /// Returns the ID of this client's request number `ordinal`, counted from zero. The top 16 bits are the client, and

@@ -40,9 +40,9 @@ impl Channels {
     /// Returns the latency model for a message on a link without an override, and the extra delay between regions.
     fn default_latency(&self, kind: MessageKind, from: NodeId, to: NodeId) -> (&Latency, Duration) {
         let crosses_regions = |regions: &Regions| regions.of(from) != regions.of(to);
-        let extra =
+        let region_delay =
             self.regions.filter(crosses_regions).map_or(Duration::ZERO, |regions| regions.apart);
-        (self.legs.latency_for(kind).unwrap_or(&self.latency), extra)
+        (self.legs.latency_for(kind).unwrap_or(&self.latency), region_delay)
     }
 }
 
@@ -117,9 +117,9 @@ pub(crate) struct Identity {
 
 /// Labels that are passed to `Seed::child` to derive independent seeds from a message's seed. They start at 2^32, so
 /// that they cannot collide with `Identity::step`, which is also used as a label.
-const DUPLICATE: u64 = 1 << 32;
-const DUPLICATION_CHANCE: u64 = 2 << 32;
-const REORDERING_CHANCE: u64 = 3 << 32;
+const DUPLICATE_LABEL: u64 = 1 << 32;
+const DUPLICATION_DRAW_LABEL: u64 = 2 << 32;
+const REORDERING_DRAW_LABEL: u64 = 3 << 32;
 
 impl Identity {
     /// Derives this message's seed from `base_seed`. Callers pass a different base seed for each purpose, such as
@@ -133,7 +133,7 @@ impl Identity {
             seed = seed.child(self.step as u64);
         }
         if self.is_duplicate {
-            seed = seed.child(DUPLICATE);
+            seed = seed.child(DUPLICATE_LABEL);
         }
         seed
     }
@@ -194,13 +194,13 @@ impl Network {
         let impairment = self.impairment(from, to);
         let loss =
             impairment.loss.or(link_model.and_then(|link| link.loss)).unwrap_or(channels.loss);
-        let (latency, extra) = match link_model.and_then(|link| link.latency.as_ref()) {
+        let (latency, region_delay) = match link_model.and_then(|link| link.latency.as_ref()) {
             Some(latency) => (latency, Duration::ZERO),
             None => channels.default_latency(message.kind, from, to),
         };
-        let mut delay_us = latency.sample_us(&mut draws).saturating_add(extra.as_us());
+        let mut delay_us = latency.sample_us(&mut draws).saturating_add(region_delay.as_us());
         // Reordering and duplication have separate seeds, so that changing their rates does not change other draws.
-        let mut reordering_draws = seed.child(REORDERING_CHANCE).draws();
+        let mut reordering_draws = seed.child(REORDERING_DRAW_LABEL).draws();
         if channels.reordering > 0.0 && reordering_draws.happens(channels.reordering) {
             delay_us = delay_us.saturating_add(latency.sample_us(&mut reordering_draws));
         }
@@ -210,7 +210,7 @@ impl Network {
         let duplicated = channels.duplication > 0.0
             && message.kind != MessageKind::Request
             && !message.is_duplicate
-            && seed.child(DUPLICATION_CHANCE).draws().happens(channels.duplication);
+            && seed.child(DUPLICATION_DRAW_LABEL).draws().happens(channels.duplication);
         Fate { delay: Duration::from_us(delay_us), lost: loss_draw <= loss, duplicated }
     }
 
@@ -235,7 +235,7 @@ impl Network {
     }
 
     /// Heals every cut link.
-    pub(crate) fn heal(&mut self) {
+    pub(crate) fn heal_all(&mut self) {
         self.cuts.clear();
     }
 
@@ -482,7 +482,7 @@ mod tests {
         );
         assert!(!network.is_cut(node(0), node(1)));
         network.cut(NodeId(0), NodeId(1));
-        network.heal();
+        network.heal_all();
         assert!(!network.is_cut(node(0), node(1)));
         assert!(network.clog(NodeId(2), NodeId(1)) && !network.clog(NodeId(2), NodeId(1)));
         assert!(network.is_clogged(node(2), node(1)) && !network.is_clogged(node(1), node(2)));

@@ -80,7 +80,7 @@ pub enum PopularKeys {
 pub(crate) struct Arrival {
     pub(crate) client: ClientId,
     pub(crate) kind: ArrivalKind,
-    pub(crate) key: u32,
+    pub(crate) key_number: u32,
     /// Whether it is a put with an empty context.
     pub(crate) blind: bool,
 }
@@ -162,7 +162,7 @@ impl InsertedKeys {
 
     /// Returns the number of inserted keys that are visible to clients: all keys before the first unfinished insert.
     fn visible_count(&self) -> u32 {
-        self.unfinished.first_key_value().map_or(self.begun_count, |(_, key)| *key)
+        self.unfinished.first_key_value().map_or(self.begun_count, |(_, key_number)| *key_number)
     }
 }
 
@@ -232,14 +232,14 @@ impl Arrivals {
     ///
     /// Refuses an invalid key count, exponent or hot set.
     pub(crate) fn new(workload: Workload, seed: Seed) -> Result<Self, PopularityError> {
-        let keys = workload.keys;
+        let key_count = workload.keys;
         let exponent = workload.exponent;
         let popularity = match workload.popular {
-            PopularKeys::First if exponent == 0.0 => Popularity::uniform(keys)?,
-            PopularKeys::First => Popularity::zipf(keys, exponent)?,
-            PopularKeys::Newest => Popularity::latest(keys, exponent)?,
+            PopularKeys::First if exponent == 0.0 => Popularity::uniform(key_count)?,
+            PopularKeys::First => Popularity::zipf(key_count, exponent)?,
+            PopularKeys::Newest => Popularity::latest(key_count, exponent)?,
             PopularKeys::Hotspot { keys: hot_share, operations } => {
-                Popularity::hotspot(keys, hot_share, operations)?
+                Popularity::hotspot(key_count, hot_share, operations)?
             }
         };
         let key_cache = vec![None; workload.keys as usize];
@@ -267,7 +267,7 @@ impl Arrivals {
         let _gap = draws.unit();
         let is_read = draws.happens(self.workload.read_share);
         let random_client = draws.below(u64::from(self.workload.clients.max(1))) as u16;
-        let existing_key = self.popularity.sample(&mut draws);
+        let existing_key_number = self.popularity.sample(&mut draws);
         // Keep the order of the draws, and add new draws only at the end. Otherwise existing runs would change.
         let is_delete = draws.happens(self.workload.delete_share);
         let blind = draws.happens(self.workload.blind);
@@ -284,17 +284,17 @@ impl Arrivals {
             (false, false) => ArrivalKind::Put,
         };
         // Once the workload has the maximum number of keys, an insert becomes a put of an existing key.
-        let new_key = self.workload.keys.saturating_add(inserted.begun_count);
-        let (kind, key) = match kind {
-            ArrivalKind::Insert if new_key < Popularity::MAX_KEYS => (kind, new_key),
-            ArrivalKind::Insert => (ArrivalKind::Put, existing_key),
-            _ => (kind, existing_key),
+        let new_key_number = self.workload.keys.saturating_add(inserted.begun_count);
+        let (kind, key_number) = match kind {
+            ArrivalKind::Insert if new_key_number < Popularity::MAX_KEYS => (kind, new_key_number),
+            ArrivalKind::Insert => (ArrivalKind::Put, existing_key_number),
+            _ => (kind, existing_key_number),
         };
-        let owner = (key % u32::from(self.workload.clients.max(1))) as u16;
+        let owner = (key_number % u32::from(self.workload.clients.max(1))) as u16;
         let client = if is_read || self.workload.shared_keys { random_client } else { owner };
         let blind = blind && kind == ArrivalKind::Put;
         // Client 0 belongs to the user, so the workload's clients are numbered from 1.
-        Arrival { client: ClientId(client + 1), kind, key, blind }
+        Arrival { client: ClientId(client + 1), kind, key_number, blind }
     }
 
     /// Returns the key with this number, from a cache. The initial keys are named `k0`, `k1` and so on, and the
@@ -302,12 +302,12 @@ impl Arrivals {
     /// workload of the run had more initial keys.
     pub(crate) fn key(&mut self, number: u32) -> Key {
         let index = number as usize;
-        let initial_keys = self.workload.keys;
+        let initial_key_count = self.workload.keys;
         if index >= self.key_cache.len() {
             self.key_cache.resize(index + 1, None);
         }
-        let create_key = || match number.checked_sub(initial_keys) {
-            Some(inserted) => Key::new(&format!("n{inserted}")),
+        let create_key = || match number.checked_sub(initial_key_count) {
+            Some(inserted_number) => Key::new(&format!("n{inserted_number}")),
             None => Workload::key(number),
         };
         self.key_cache[index].get_or_insert_with(create_key).clone()
@@ -390,8 +390,8 @@ mod tests {
         for ordinal in 0..5_000 {
             let arrival = at(&mut arrivals, ordinal);
             if arrival.kind == ArrivalKind::Put {
-                let writer = writers[arrival.key as usize].get_or_insert(arrival.client);
-                assert_eq!(*writer, arrival.client, "key {}", arrival.key);
+                let writer = writers[arrival.key_number as usize].get_or_insert(arrival.client);
+                assert_eq!(*writer, arrival.client, "key {}", arrival.key_number);
             }
         }
     }
@@ -406,7 +406,7 @@ mod tests {
         for ordinal in 0..10_000 {
             let one = at(&mut plain, ordinal);
             let other = at(&mut odd, ordinal);
-            assert_eq!((one.client, one.key), (other.client, other.key));
+            assert_eq!((one.client, one.key_number), (other.client, other.key_number));
             assert_eq!(one.kind == ArrivalKind::Get, other.kind == ArrivalKind::Get);
             assert!(!one.blind && one.kind != ArrivalKind::Delete);
             writes += u32::from(one.kind == ArrivalKind::Put);
@@ -425,7 +425,7 @@ mod tests {
         let mut writers = std::collections::BTreeSet::new();
         for ordinal in 0..1_000 {
             let arrival = at(&mut shared, ordinal);
-            if arrival.key == 0 {
+            if arrival.key_number == 0 {
                 writers.insert(arrival.client);
             }
         }
@@ -458,7 +458,10 @@ mod tests {
                 assert_eq!(one, other);
                 continue;
             }
-            assert_eq!(other.key, if other.kind == ArrivalKind::Insert { 10 } else { one.key });
+            assert_eq!(
+                other.key_number,
+                if other.kind == ArrivalKind::Insert { 10 } else { one.key_number }
+            );
             counts[other.kind as usize] += 1;
         }
         let total: i32 = counts.iter().sum();
@@ -491,7 +494,8 @@ mod tests {
                 }
                 is_open
             });
-            let Arrival { client, kind, key, .. } = arrivals.arrival(ordinal, &inserted);
+            let Arrival { client, kind, key_number: key, .. } =
+                arrivals.arrival(ordinal, &inserted);
             if kind == ArrivalKind::Insert {
                 assert_eq!(key as usize, known.len() + open.len(), "the next number");
                 let request = client.request(ordinal);
@@ -528,7 +532,7 @@ mod tests {
         let mut arrivals =
             arrivals_of(Workload { keys, insert_share: 1.0, exponent: 0.0, ..workload(1.0, 0.0) });
         let arrival = at(&mut arrivals, 0);
-        assert!(arrival.kind == ArrivalKind::Put && arrival.key < keys, "{arrival:?}");
+        assert!(arrival.kind == ArrivalKind::Put && arrival.key_number < keys, "{arrival:?}");
     }
 
     #[test]

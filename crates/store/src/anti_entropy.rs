@@ -112,9 +112,9 @@ impl Node {
         let stagger_slot = 1 + u64::from(self.replica.id.0) % STAGGER_SLOTS;
         let first_round = now
             + Duration::from_us((settings.period.as_us() / STAGGER_SLOTS).max(1) * stagger_slot);
-        let latest_round = now + settings.period;
+        let one_period_ahead = now + settings.period;
         self.exchanges.next_round =
-            Some(self.exchanges.next_round.map_or(first_round, |next| next.min(latest_round)));
+            Some(self.exchanges.next_round.map_or(first_round, |next| next.min(one_period_ahead)));
     }
 
     /// Builds trees for the ranges that the node holds now.
@@ -208,8 +208,8 @@ impl Node {
             self.replica.id
         );
         let range_count = trees.len() as u32;
-        // `begin_task` allocates a new id, which identifies the exchange in all its messages.
-        let exchange = self.replica.begin_task();
+        // `allocate_task_id` allocates a new id, which identifies the exchange in all its messages.
+        let exchange = self.replica.allocate_task_id();
         let deadline = now + silence_timeout(self.config.request_timeout);
         self.exchanges.active.insert(exchange, Exchange { peer, deadline });
         self.replica.emit(Event::ExchangeBegan { exchange, peer, ranges: range_count });
@@ -368,12 +368,12 @@ impl Node {
             });
         }
         let items = self.throttled_versions(now, exchange, to_send);
-        let done = is_initiator && wanted.is_empty();
-        if !(done && items.is_empty()) {
+        let is_done = is_initiator && wanted.is_empty();
+        if !(is_done && items.is_empty()) {
             let step = step + 1;
             self.replica.send(from, Message::TreeVersions { exchange, step, items, wanted });
         }
-        if done {
+        if is_done {
             self.end_exchange(now, exchange, true);
         }
     }
@@ -390,10 +390,16 @@ impl Node {
     ) {
         self.extend_deadline(now, exchange);
         for (key, siblings) in items {
-            let Change { changed, siblings } = self.replica.merge(now, key, siblings);
+            let Change { changed, sibling_count } = self.replica.merge(now, key, siblings);
             let key = key.clone();
             let peer = from;
-            self.replica.emit(Event::Exchanged { exchange, peer, key, changed, siblings });
+            self.replica.emit(Event::Exchanged {
+                exchange,
+                peer,
+                key,
+                changed,
+                siblings: sibling_count,
+            });
         }
         if !wanted.is_empty() {
             let items = self.throttled_versions(now, exchange, wanted.to_vec());

@@ -32,7 +32,7 @@ pub(crate) struct ClusterView {
     /// The nodes in `gone` that an administrator has removed.
     pub(crate) removed: SortedSet<NodeId>,
     /// The number of changes of membership or of N that this node has heard of.
-    pub(crate) status_changes: u32,
+    pub(crate) change_count: u32,
     /// The peers that are known to have heard of all the changes that `change_count` counts.
     pub(crate) informed_peers: SortedSet<NodeId>,
     /// The id of the last gossip message that this node sent, and the value of `change_count` at that time.
@@ -42,8 +42,8 @@ pub(crate) struct ClusterView {
     /// hearing of the changes.
     pub(crate) settles_at: Option<Instant>,
     /// The number of gossip rounds that this node has begun.
-    pub(crate) round: u64,
-    pub(crate) next_round: Option<Instant>,
+    pub(crate) round_count: u64,
+    pub(crate) next_round_at: Option<Instant>,
 }
 
 impl ClusterView {
@@ -57,12 +57,12 @@ impl ClusterView {
             suspects: SortedSet::new(),
             gone: SortedSet::new(),
             removed: SortedSet::new(),
-            status_changes: 0,
+            change_count: 0,
             informed_peers: SortedSet::new(),
             last_gossip: None,
             settles_at: None,
-            round: 0,
-            next_round: None,
+            round_count: 0,
+            next_round_at: None,
         };
         cluster_view.update(config, &disk.membership);
         cluster_view.past_rings = disk.past_rings.iter().map(|nodes| config.ring(nodes)).collect();
@@ -82,7 +82,7 @@ impl ClusterView {
     /// Returns the nodes that a write must reach in addition to `primaries`, the key's replicas on the current ring.
     /// The extra nodes are the key's replicas after each transition, and its replicas on the past rings. `position` is
     /// the key's position on the ring.
-    pub(crate) fn extra_write_targets(
+    pub(crate) fn extra_write_recipients(
         &self,
         position: Position,
         primaries: &[NodeId],
@@ -123,7 +123,7 @@ impl ClusterView {
 
     /// Returns the time at which the next round of gossip is due.
     pub(crate) const fn next_round(&self) -> Option<Instant> {
-        self.next_round
+        self.next_round_at
     }
 
     /// Updates the rings from the membership. Returns `(ring_changed, transitions_changed)`.
@@ -133,7 +133,7 @@ impl ClusterView {
         // The current ring consists of the nodes that serve reads: the normal nodes and the leaving nodes.
         let nodes = membership.nodes(Status::is_read);
         let ring = config.ring(&nodes);
-        let transition = |moving_node: NodeId| {
+        let with_ring_after = |moving_node: NodeId| {
             let mut nodes_after = nodes.clone();
             // A node that is on the ring is leaving, and any other node is joining.
             match nodes_after.binary_search(&moving_node) {
@@ -143,7 +143,7 @@ impl ClusterView {
             (moving_node, config.ring(&nodes_after))
         };
         let transitions: Vec<(NodeId, Arc<Ring>)> =
-            membership.joining_or_leaving().into_iter().map(transition).collect();
+            membership.joining_or_leaving().into_iter().map(with_ring_after).collect();
         let ring_changed = self.ring.nodes() != ring.nodes();
         let moving_nodes = |transitions: &[(NodeId, Arc<Ring>)]| -> Vec<NodeId> {
             transitions.iter().map(|(moving_node, _)| *moving_node).collect()
@@ -159,15 +159,16 @@ impl ClusterView {
 
     /// Records a new change, of which no peer is known to have heard yet. The view is no longer settled.
     pub(crate) fn record_change(&mut self) {
-        self.status_changes += 1;
+        self.change_count += 1;
         self.informed_peers.clear();
         self.settles_at = None;
     }
 
     /// Whether all peers that are up are known to have heard of all changes.
     pub(crate) fn has_spread(&self) -> bool {
-        let has_heard = |peer| self.informed_peers.contains(peer) || self.suspects.contains(peer);
-        self.peers.keys().all(has_heard)
+        let is_informed_or_suspected =
+            |peer| self.informed_peers.contains(peer) || self.suspects.contains(peer);
+        self.peers.keys().all(is_informed_or_suspected)
     }
 
     /// Returns the peers from which a round of gossip chooses its receiver. Usually these are all peers. While a change
@@ -175,7 +176,7 @@ impl ClusterView {
     pub(crate) fn gossip_targets(&self) -> Vec<NodeId> {
         let is_uninformed =
             |peer: &NodeId| !(self.informed_peers.contains(peer) || self.suspects.contains(peer));
-        let prefers_uninformed = self.settles_at.is_none() && self.round % 2 == 1;
+        let prefers_uninformed = self.settles_at.is_none() && self.round_count % 2 == 1;
         let uninformed: Vec<NodeId> = self.peers.keys().copied().filter(is_uninformed).collect();
         if prefers_uninformed && !uninformed.is_empty() {
             uninformed

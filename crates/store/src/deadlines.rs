@@ -37,7 +37,7 @@ impl Deadlines {
     }
 
     /// Drops entries from the front until one is still wanted.
-    pub(crate) fn retain_front(&mut self, wanted: impl Fn(RequestId) -> bool) {
+    pub(crate) fn drop_front_until(&mut self, wanted: impl Fn(RequestId) -> bool) {
         while self.queue.pop_front_if(|(_, request)| !wanted(*request)).is_some() {}
     }
 }

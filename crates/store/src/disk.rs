@@ -22,7 +22,7 @@ pub struct Disk {
     pub(crate) membership: Membership,
     /// The positions whose keys the node holds or has fetched, or `None` before the rings change
     /// for the first time.
-    pub(crate) owned: Option<RangeSet>,
+    pub(crate) held_positions: Option<RangeSet>,
     /// The nodes of previous rings that other nodes may still read by: see
     /// [`ClusterView`](crate::cluster_view::ClusterView).
     pub(crate) past_rings: Vec<Vec<NodeId>>,
@@ -44,7 +44,7 @@ impl Disk {
             storage: Storage::default(),
             hints: HintStore::default(),
             membership: Membership::new(members, node, generation),
-            owned: None,
+            held_positions: None,
             past_rings: Vec::new(),
             progress: Progress::default(),
             tasks: 0,
@@ -58,12 +58,12 @@ impl Disk {
 
     /// The number of keys that have a value to read.
     pub const fn live_keys(&self) -> u32 {
-        self.storage.live_keys()
+        self.storage.live_key_count()
     }
 
     /// The number of keys that have only tombstones left.
     pub const fn tombstones(&self) -> u32 {
-        self.storage.dead_keys()
+        self.storage.dead_key_count()
     }
 
     /// Returns the versions of a key, or `None` if it was never written here.

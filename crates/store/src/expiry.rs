@@ -6,7 +6,7 @@ use crate::{Event, Instant};
 impl Node {
     /// Turns values that have expired into tombstones, and drops tombstones whose grace has passed.
     pub(crate) fn collect_expired(&mut self, now: Instant) {
-        let wall = self.replica.wall(now);
+        let wall = self.replica.wall_time(now);
         while let Some(key) = self.replica.disk.storage.pop_expired(wall) {
             let change = self.replica.change_key(&key, |disk| disk.storage.expire(&key, wall));
             if change.changed {
@@ -38,7 +38,7 @@ impl Node {
             return None;
         }
         let grace = self.config.settings.deletes.grace;
-        let tombstone = grace.and_then(|grace| Some(storage.oldest_tombstone()? + grace));
+        let tombstone = grace.and_then(|grace| Some(storage.oldest_tombstone_time()? + grace));
         let wall = storage.next_expiry().into_iter().chain(tombstone).min()?;
         Some(self.replica.clock.reaches(wall))
     }

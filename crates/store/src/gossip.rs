@@ -16,7 +16,7 @@ use crate::{Duration, Event, Instant, Message, NodeId, RequestId};
 
 /// The initial estimate of the interval between a peer's heartbeats, in rounds. It is more than one, because a peer
 /// gossips to only one node per round, so most of its heartbeats arrive indirectly and irregularly.
-const EXPECTED_ROUNDS: u64 = 2;
+const EXPECTED_HEARTBEAT_INTERVAL_ROUNDS: u64 = 2;
 
 impl Node {
     /// Prepares the node's own membership entry. A restarted node begins a new incarnation, so that peers can tell
@@ -25,7 +25,8 @@ impl Node {
         let id = self.replica.id;
         // The node has run before if its disk shows that it has begun a background task, or lists the ranges that it
         // owns.
-        let has_run_before = self.replica.disk.tasks > 0 || self.replica.disk.owned.is_some();
+        let has_run_before =
+            self.replica.disk.tasks > 0 || self.replica.disk.held_positions.is_some();
         if has_run_before && let Some(own) = self.replica.disk.membership.get_mut(id) {
             own.begin_incarnation();
         }
@@ -34,25 +35,30 @@ impl Node {
     /// Starts or stops gossip, as the settings say.
     pub(crate) fn start_gossip(&mut self, now: Instant) {
         if !self.config.settings.gossip.on {
-            self.cluster_view.next_round = None;
+            self.cluster_view.next_round_at = None;
             self.cluster_view.suspects.clear();
             self.cluster_view.peers.clear();
-        } else if self.cluster_view.next_round.is_none() {
+        } else if self.cluster_view.next_round_at.is_none() {
             // Wait for a random fraction of a period, so that the nodes do not all gossip at once. Rounds pass their
             // number to `random_bits`, so `u64::MAX` gives bits that no round uses. The shift scales the bits to
             // `0..period`.
             let random_bits = self.random_bits(u64::MAX);
             let period = self.config.settings.gossip.period;
             let wait_us = (u128::from(period.as_us()) * u128::from(random_bits)) >> 64;
-            self.cluster_view.next_round = Some(now + Duration::from_us(wait_us as u64 + 1));
+            self.cluster_view.next_round_at = Some(now + Duration::from_us(wait_us as u64 + 1));
             self.track_peers(now);
         }
     }
 
     /// Starts to track the heartbeats of new members, and stops tracking members that are gone.
     fn track_peers(&mut self, now: Instant) {
-        let expected_interval_us =
-            self.config.settings.gossip.period.as_us().saturating_mul(EXPECTED_ROUNDS);
+        let expected_interval_us = self
+            .config
+            .settings
+            .gossip
+            .period
+            .as_us()
+            .saturating_mul(EXPECTED_HEARTBEAT_INTERVAL_ROUNDS);
         for member in self.replica.disk.membership.iter() {
             if member.node != self.replica.id && !member.status.is_gone() {
                 let new_heartbeats =
@@ -67,11 +73,11 @@ impl Node {
 
     /// Sends the node's view to one random peer, when that is due.
     pub(crate) fn gossip_round(&mut self, now: Instant) {
-        if self.cluster_view.next_round.is_none_or(|next| now < next) {
+        if self.cluster_view.next_round_at.is_none_or(|next| now < next) {
             return;
         }
         let gossip = self.config.settings.gossip;
-        self.cluster_view.next_round = Some(now + gossip.period);
+        self.cluster_view.next_round_at = Some(now + gossip.period);
         match self.replica.disk.membership.get_mut(self.replica.id) {
             Some(own) => own.heartbeat += 1,
             // A hidden node that only coordinates one person's requests is not a member, so it has no heartbeat. It
@@ -80,20 +86,20 @@ impl Node {
             // Any other node that was never a member has nothing to gossip.
             None => return,
         }
-        self.cluster_view.round += 1;
+        self.cluster_view.round_count += 1;
         self.suspect_silent_peers(now);
-        self.settle_if_spread(now);
+        self.settle_if_changes_have_spread(now);
         let peers = self.cluster_view.gossip_targets();
-        let random_bits = u128::from(self.random_bits(self.cluster_view.round));
+        let random_bits = u128::from(self.random_bits(self.cluster_view.round_count));
         // Scale the 64 random bits to an index in `0..peers.len()`.
         let Some(&to) = peers.get(((random_bits * peers.len() as u128) >> 64) as usize) else {
             return;
         };
         // `cause` is a new ID for this exchange. The peer repeats it in its answer.
-        let cause = self.replica.begin_task();
+        let cause = self.replica.allocate_task_id();
         let members = self.replica.disk.membership.iter().copied().collect();
         let suspected = self.cluster_view.suspects.contains(&to);
-        self.cluster_view.last_gossip = Some((cause, self.cluster_view.status_changes));
+        self.cluster_view.last_gossip = Some((cause, self.cluster_view.change_count));
         self.replica.send(to, Message::Gossip { cause, members, suspected });
     }
 
@@ -123,10 +129,10 @@ impl Node {
             return;
         }
         if suspected && let Some(own) = self.replica.disk.membership.get_mut(self.replica.id) {
-            let peer_entry = members.iter().find(|member| member.node == own.node);
+            let entry_about_us = members.iter().find(|member| member.node == own.node);
             // Begin a new incarnation only if the peer suspects the current one. If the peer knows only an older
             // incarnation, our answer already ends its suspicion.
-            if peer_entry.is_none_or(|entry| entry.incarnation >= own.incarnation) {
+            if entry_about_us.is_none_or(|entry| entry.incarnation >= own.incarnation) {
                 own.begin_incarnation();
                 let incarnation = own.incarnation;
                 self.replica.emit(Event::Refuting { peer: from, incarnation });
@@ -150,7 +156,7 @@ impl Node {
     ) {
         // The peer is up to date only if it answers our latest gossip, and no status has changed since we sent it.
         let answers_latest_gossip =
-            self.cluster_view.last_gossip == Some((cause, self.cluster_view.status_changes));
+            self.cluster_view.last_gossip == Some((cause, self.cluster_view.change_count));
         self.merge_members(now, members);
         if answers_latest_gossip {
             self.record_informed_peer(now, from);
@@ -160,13 +166,13 @@ impl Node {
     /// Records that a peer has heard of all status changes that this node knows of.
     fn record_informed_peer(&mut self, now: Instant, peer: NodeId) {
         self.cluster_view.informed_peers.insert(peer);
-        self.settle_if_spread(now);
+        self.settle_if_changes_have_spread(now);
     }
 
     /// Checks whether all peers that are up have heard of all status changes. If so, no new read will use a past ring,
     /// so the past rings are dropped. The changes then *settle* one request timeout later (`settles_at`). Key ranges
     /// may start to move at that time, because the operations that are now in progress have ended by then.
-    fn settle_if_spread(&mut self, now: Instant) {
+    fn settle_if_changes_have_spread(&mut self, now: Instant) {
         if self.cluster_view.settles_at.is_none() && self.cluster_view.has_spread() {
             self.cluster_view.settles_at = Some(now + self.config.request_timeout);
             self.cluster_view.past_rings.clear();
@@ -289,8 +295,8 @@ impl Node {
         self.cluster_view.record_change();
         let (ring_changed, transitions_changed) =
             self.cluster_view.update(&self.config, &self.replica.disk.membership);
-        let past = self.cluster_view.past_rings.iter().map(|ring| ring.nodes().to_vec());
-        self.replica.disk.past_rings = past.collect();
+        let past_ring_nodes = self.cluster_view.past_rings.iter().map(|ring| ring.nodes().to_vec());
+        self.replica.disk.past_rings = past_ring_nodes.collect();
         self.track_peers(now);
         let n_changed = old_n != self.config.quorum.n();
         if transitions_changed || n_changed {

@@ -204,7 +204,7 @@ impl Node {
             // `own_positions` is normally computed when the ring changes, so it is missing if the ring has never
             // changed. Misplaced keys can exist even then, because a read repair with a sloppy quorum can leave keys on
             // a fallback. So compute the positions now.
-            let arcs = self.cluster_view.ring().arcs_of(own_id, n);
+            let arcs = self.cluster_view.ring().arcs_replicated_by(own_id, n);
             self.streams.own_positions = Some(RangeSet::of(arcs));
         }
         let Some(own_positions) = self.own_positions() else {
@@ -245,7 +245,7 @@ impl Node {
         is_hint: bool,
     ) {
         // `cause` identifies this handoff. The target repeats it in its acknowledgement.
-        let cause = self.replica.begin_task();
+        let cause = self.replica.allocate_task_id();
         let timeout_us = self.config.request_timeout.as_us().saturating_mul(2);
         let deadline = now + Duration::from_us(timeout_us);
         self.replica.emit(Event::HandingOff { cause, key: key.clone(), target, hint: is_hint });

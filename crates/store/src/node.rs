@@ -57,7 +57,7 @@ pub struct Node {
     /// The times at which the operations in `coordinations` time out.
     pub(crate) deadlines: Deadlines,
     /// The times at which slow reads ask one more replica.
-    pub(crate) speculations: Deadlines,
+    pub(crate) speculation_deadlines: Deadlines,
     /// The latencies of replicas' answers to this node's reads.
     pub(crate) latencies: LatencyWindow,
     pub(crate) cluster_view: ClusterView,
@@ -83,7 +83,7 @@ impl Node {
             replica,
             coordinations: HashTable::default(),
             deadlines: Deadlines::default(),
-            speculations: Deadlines::default(),
+            speculation_deadlines: Deadlines::default(),
             latencies: LatencyWindow::new(),
         };
         node.init_membership();
@@ -295,7 +295,7 @@ impl Node {
                 next = Some(next.map_or(at, |next| next.min(at)));
             }
         };
-        keep_earlier(self.speculations.next());
+        keep_earlier(self.speculation_deadlines.next());
         keep_earlier(self.next_collection());
         keep_earlier(self.cluster_view.next_round());
         keep_earlier(self.handoffs.next_check());

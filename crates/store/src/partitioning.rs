@@ -85,21 +85,21 @@ impl Partitioning {
 const SPACING: usize = 2;
 
 /// Divides the ring into equal partitions, and returns a token at the end of each partition, in clockwise order.
-fn equal_partitions(nodes: &[NodeId], partitions: u32) -> Vec<Token> {
-    let owners = assign_owners(nodes, partitions as usize);
+fn equal_partitions(nodes: &[NodeId], partition_count: u32) -> Vec<Token> {
+    let owners = assign_owners(nodes, partition_count as usize);
     // The number of tokens that each node has so far, which is also the ordinal of its next token.
     let mut token_counts = vec![0; nodes.len()];
     let tokens = (0_u32..).zip(owners).map(|(partition, owner)| {
         let ordinal = token_counts[owner];
         token_counts[owner] += 1;
-        Token { position: last_position(partition, partitions), node: nodes[owner], ordinal }
+        Token { position: last_position(partition, partition_count), node: nodes[owner], ordinal }
     });
     tokens.collect()
 }
 
 /// Returns the last ring position of a partition, if the 2^64 positions are divided into `partitions` equal parts.
-const fn last_position(partition: u32, partitions: u32) -> Position {
-    let end = ((partition as u128 + 1) << 64) / partitions as u128;
+const fn last_position(partition: u32, partition_count: u32) -> Position {
+    let end = ((partition as u128 + 1) << 64) / partition_count as u128;
     (end - 1) as Position
 }
 
@@ -112,28 +112,28 @@ const fn last_position(partition: u32, partitions: u32) -> Position {
 /// Measured with up to 30 nodes and at least 8 partitions per node, a join or a leave moved about twice the necessary
 /// number of partitions, and always less than three times that number. With 100 nodes and 10 partitions per node, the
 /// factor was up to five.
-fn assign_owners(nodes: &[NodeId], partitions: usize) -> Vec<usize> {
+fn assign_owners(nodes: &[NodeId], partition_count: usize) -> Vec<usize> {
     if nodes.is_empty() {
         return Vec::new();
     }
-    let mut assignment = Assignment::new(nodes.len(), partitions);
-    let pairs = ranked_pairs(nodes, partitions);
+    let mut assignment = Assignment::new(nodes.len(), partition_count);
+    let pairs = ranked_pairs(nodes, partition_count);
     // Use a smaller spacing if there are few nodes. Three nodes with a spacing of two could only repeat one pattern,
     // such as A B C A B C, and a fourth node would then change the owners all around the ring.
-    let spacing = SPACING.min((nodes.len() - 1) / 2).min(partitions - 1);
+    let spacing = SPACING.min((nodes.len() - 1) / 2).min(partition_count - 1);
     // The second pass ignores the spacing, so that the partitions left over from the first pass get an owner too.
     for spacing in [spacing, 0] {
         for &(node, partition) in &pairs {
-            if assignment.unassigned == 0 {
+            if assignment.unassigned_count == 0 {
                 break;
             }
             assignment.try_assign(node, partition, spacing);
         }
     }
     debug_assert_eq!(
-        assignment.unassigned,
+        assignment.unassigned_count,
         0,
-        "every partition must have an owner, but some of {partitions} have none among {} nodes",
+        "every partition must have an owner, but some of {partition_count} have none among {} nodes",
         nodes.len()
     );
     assignment.fix_spacing(spacing);
@@ -141,8 +141,8 @@ fn assign_owners(nodes: &[NodeId], partitions: usize) -> Vec<usize> {
 }
 
 /// Lists all pairs of a node's index and a partition, sorted by their pseudo-random rank, lowest first.
-fn ranked_pairs(nodes: &[NodeId], partitions: usize) -> Vec<(usize, usize)> {
-    let mut packed_pairs = Vec::with_capacity(nodes.len() * partitions);
+fn ranked_pairs(nodes: &[NodeId], partition_count: usize) -> Vec<(usize, usize)> {
+    let mut packed_pairs = Vec::with_capacity(nodes.len() * partition_count);
     for (index, node) in nodes.iter().enumerate() {
         let mut seed_bytes = *b"ringside partitions ..";
         // Overwrite the two dots with the node's ID, so that each node gets its own sequence of ranks.
@@ -150,14 +150,16 @@ fn ranked_pairs(nodes: &[NodeId], partitions: usize) -> Vec<(usize, usize)> {
         let mut ranks = Ranks(XxHash3_64::oneshot(&seed_bytes));
         // Pack the rank (bits 32 to 63), the node's index (bits 16 to 31) and the partition (bits 0 to 15) into one
         // number, which sorts several times faster than a tuple. If ranks tie, the node that is listed first wins.
-        packed_pairs.extend((0..partitions).map(|partition| {
+        packed_pairs.extend((0..partition_count).map(|partition| {
             (ranks.next() & (u64::MAX << 32)) | (index as u64) << 16 | partition as u64
         }));
     }
     packed_pairs.sort_unstable();
     packed_pairs
         .into_iter()
-        .map(|key| (usize::from((key >> 16) as u16), usize::from(key as u16)))
+        .map(|packed_pair| {
+            (usize::from((packed_pair >> 16) as u16), usize::from(packed_pair as u16))
+        })
         .collect()
 }
 
@@ -180,23 +182,23 @@ struct Assignment {
     /// The number of partitions that each node owns so far.
     counts: Vec<usize>,
     /// The minimum number of partitions for each node: all partitions divided by the number of nodes, rounded down.
-    share: usize,
+    min_per_node: usize,
     /// The number of nodes that may still get one partition more than `min_per_node`.
     extra_partitions_left: usize,
-    unassigned: usize,
+    unassigned_count: usize,
 }
 
 /// The owner of a partition that is not assigned yet.
 const UNOWNED: usize = usize::MAX;
 
 impl Assignment {
-    fn new(nodes: usize, partitions: usize) -> Self {
+    fn new(node_count: usize, partition_count: usize) -> Self {
         Self {
-            owners: vec![UNOWNED; partitions],
-            counts: vec![0; nodes],
-            share: partitions / nodes,
-            extra_partitions_left: partitions % nodes,
-            unassigned: partitions,
+            owners: vec![UNOWNED; partition_count],
+            counts: vec![0; node_count],
+            min_per_node: partition_count / node_count,
+            extra_partitions_left: partition_count % node_count,
+            unassigned_count: partition_count,
         }
     }
 
@@ -204,18 +206,18 @@ impl Assignment {
     /// and the node owns none of the `spacing` partitions on either side.
     fn try_assign(&mut self, node: usize, partition: usize, spacing: usize) {
         let count = self.counts[node];
-        let has_room =
-            count < self.share || (count == self.share && self.extra_partitions_left > 0);
+        let has_room = count < self.min_per_node
+            || (count == self.min_per_node && self.extra_partitions_left > 0);
         if self.owners[partition] != UNOWNED
             || !has_room
             || self.owns_partition_near(node, partition, spacing)
         {
             return;
         }
-        self.extra_partitions_left -= usize::from(count == self.share);
+        self.extra_partitions_left -= usize::from(count == self.min_per_node);
         self.counts[node] += 1;
         self.owners[partition] = node;
-        self.unassigned -= 1;
+        self.unassigned_count -= 1;
     }
 
     /// Fixes the few partitions that are within `spacing` of another partition of the same owner. For each of them, it

@@ -103,12 +103,12 @@ impl Needed {
 
     /// Returns the total number of answers needed.
     pub fn total(&self) -> u16 {
-        self.groups().iter().sum()
+        self.needed_by_group().iter().sum()
     }
 
     /// Whether an answer from this replica can count towards the quorum.
     pub fn counts(&self, replica: NodeId) -> bool {
-        matches!(self, Self::Any(_)) || self.groups()[self.group(replica)] > 0
+        matches!(self, Self::Any(_)) || self.needed_by_group()[self.group_of(replica)] > 0
     }
 
     /// Whether answers from these distinct replicas are enough.
@@ -119,13 +119,15 @@ impl Needed {
     /// Returns the minimum number of replicas that a quorum for `self` and a quorum for `other` share. `replicas` is
     /// the number of replicas in each data centre. If the result is zero or negative, the quorums may be disjoint.
     pub fn overlap(&self, other: &Self, replicas: &[u16]) -> i32 {
-        let shared =
-            |(one, other, all): (u16, u16, u16)| i32::from(one) + i32::from(other) - i32::from(all);
+        let shared = |(one, other, replica_count): (u16, u16, u16)| {
+            i32::from(one) + i32::from(other) - i32::from(replica_count)
+        };
         // If both quorums are per data centre, add up their overlaps within each data centre. In any other case, or if
         // they overlap in no data centre, compute the overlap from the totals.
         if let (Self::OfCentres(one), Self::OfCentres(other)) = (self, other) {
             let centres = one.iter().zip(other).zip(replicas);
-            let overlaps = centres.map(|((one, other), all)| shared((*one, *other, *all)).max(0));
+            let overlaps = centres
+                .map(|((one, other), replica_count)| shared((*one, *other, *replica_count)).max(0));
             let sum: i32 = overlaps.sum();
             if sum > 0 {
                 return sum;
@@ -136,15 +138,15 @@ impl Needed {
 
     /// Requires one more answer from a replica's data centre, unless answers from that data centre do not count.
     pub(crate) fn require_one_more(&mut self, replica: NodeId) {
-        let group = self.group(replica);
-        let needed = &mut self.groups_mut()[group];
+        let group = self.group_of(replica);
+        let needed = &mut self.needed_by_group_mut()[group];
         *needed += u16::from(*needed > 0);
     }
 
     /// Requires one answer fewer from a replica's data centre. Returns `false` if no answer was needed from there.
     pub(crate) fn require_one_fewer(&mut self, replica: NodeId) -> bool {
-        let group = self.group(replica);
-        let needed = &mut self.groups_mut()[group];
+        let group = self.group_of(replica);
+        let needed = &mut self.needed_by_group_mut()[group];
         let was_needed = *needed > 0;
         *needed -= u16::from(was_needed);
         was_needed
@@ -157,24 +159,24 @@ impl Needed {
             let count_in_group = |list: &[NodeId]| match self {
                 Self::Any(_) => list.len(),
                 Self::OfCentres(_) => {
-                    list.iter().filter(|node| self.group(**node) == group).count()
+                    list.iter().filter(|node| self.group_of(**node) == group).count()
                 }
             };
             (*needed).min(lists.map(count_in_group).iter().sum::<usize>() as u16)
         };
-        self.groups().iter().enumerate().map(answers_in_group).sum()
+        self.needed_by_group().iter().enumerate().map(answers_in_group).sum()
     }
 
     /// Returns the number of answers needed from each group. A group is a data centre, or all replicas for
     /// [`Needed::Any`].
-    fn groups(&self) -> &[u16] {
+    fn needed_by_group(&self) -> &[u16] {
         match self {
             Self::Any(needed) => std::slice::from_ref(needed),
             Self::OfCentres(needed) => needed,
         }
     }
 
-    fn groups_mut(&mut self) -> &mut [u16] {
+    fn needed_by_group_mut(&mut self) -> &mut [u16] {
         match self {
             Self::Any(needed) => std::slice::from_mut(needed),
             Self::OfCentres(needed) => needed,
@@ -182,7 +184,7 @@ impl Needed {
     }
 
     /// Returns the index of a replica's group.
-    fn group(&self, replica: NodeId) -> usize {
+    fn group_of(&self, replica: NodeId) -> usize {
         match self {
             Self::Any(_) => 0,
             Self::OfCentres(needed) => replica.index() % needed.len(),
@@ -309,9 +311,9 @@ impl Tally {
     /// replica's data centre has given too few answers. With [`Needed::Any`] it always counts, even after the quorum is met.
     pub fn would_count(&self, replica: NodeId) -> bool {
         let Needed::OfCentres(needed) = &self.needed else { return true };
-        let centre = self.needed.group(replica);
+        let centre = self.needed.group_of(replica);
         let answers =
-            self.answered.iter().filter(|node| self.needed.group(**node) == centre).count();
+            self.answered.iter().filter(|node| self.needed.group_of(**node) == centre).count();
         answers < usize::from(needed[centre])
     }
 

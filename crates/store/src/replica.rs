@@ -44,7 +44,7 @@ impl Replica {
         if self.settings.quorum.sloppy && !self.disk.hints.is_empty() {
             self.disk.hints.merge_into(key, &mut versions, self.order);
         }
-        versions.expire(self.wall(now));
+        versions.expire(self.wall_time(now));
         versions
     }
 
@@ -60,13 +60,13 @@ impl Replica {
             "a dot must never be reused, but {} received a different write of {key} with a stored dot",
             self.id
         );
-        let wall = self.wall(now);
-        let expired = versions.expires_by(wall).then(|| {
-            let mut expired = versions.clone();
-            expired.expire(wall);
-            expired
+        let wall_time = self.wall_time(now);
+        let after_expiry = versions.expires_by(wall_time).then(|| {
+            let mut after_expiry = versions.clone();
+            after_expiry.expire(wall_time);
+            after_expiry
         });
-        let versions = expired.as_ref().unwrap_or(versions);
+        let versions = after_expiry.as_ref().unwrap_or(versions);
         if self.is_past_grace(now, versions) && self.disk.get(key).is_none() {
             return Change::default();
         }
@@ -81,15 +81,15 @@ impl Replica {
     pub(crate) fn change_key(
         &mut self,
         key: &Key,
-        change: impl FnOnce(&mut Disk) -> Change,
+        modify: impl FnOnce(&mut Disk) -> Change,
     ) -> Change {
         let outcome = match &mut self.forest {
-            None => change(&mut self.disk),
+            None => modify(&mut self.disk),
             Some(forest) => {
                 let digest =
                     |disk: &Disk| disk.get(key).map_or(0, |siblings| siblings.digest(self.order));
                 let before = digest(&self.disk);
-                let outcome = change(&mut self.disk);
+                let outcome = modify(&mut self.disk);
                 let after = digest(&self.disk);
                 debug_assert!(
                     outcome.changed || before == after,
@@ -110,7 +110,8 @@ impl Replica {
 
     /// Stores the versions of a write.
     pub(crate) fn store(&mut self, now: Instant, write: &Write) {
-        let Change { changed, siblings } = self.merge(now, &write.key, &write.siblings);
+        let Change { changed, sibling_count: siblings } =
+            self.merge(now, &write.key, &write.siblings);
         let request = write.request;
         let key = write.key.clone();
         let dot = write.dot;
@@ -125,7 +126,7 @@ impl Replica {
         key: Key,
         versions: &Siblings,
     ) {
-        let Change { changed, siblings } = self.merge(now, &key, versions);
+        let Change { changed, sibling_count: siblings } = self.merge(now, &key, versions);
         self.emit(Event::Repaired { request, key, changed, siblings });
     }
 
@@ -143,14 +144,14 @@ impl Replica {
     }
 
     /// Allocates the ID of a new background task, such as a range stream. Tasks and client requests share one ID type.
-    pub(crate) fn begin_task(&mut self) -> RequestId {
+    pub(crate) fn allocate_task_id(&mut self) -> RequestId {
         let ordinal = self.disk.tasks;
         self.disk.tasks += 1;
         RequestId::background(self.id, self.disk.actor.generation, ordinal)
     }
 
     /// Returns the time of the node's wall clock.
-    pub(crate) fn wall(&self, now: Instant) -> Instant {
+    pub(crate) fn wall_time(&self, now: Instant) -> Instant {
         self.clock.wall(now)
     }
 
@@ -167,10 +168,10 @@ impl Replica {
         grace: Duration,
         now: Instant,
     ) -> bool {
-        let wall = self.wall(now);
+        let wall_time = self.wall_time(now);
         versions
             .iter()
-            .all(|version| version.dead_since().is_some_and(|since| since + grace <= wall))
+            .all(|version| version.dead_since().is_some_and(|since| since + grace <= wall_time))
     }
 
     pub(crate) fn send(&mut self, to: NodeId, message: Message) {

@@ -54,7 +54,7 @@ pub struct Ring {
     tokens: Vec<Token>,
     /// All nodes, sorted by ID.
     nodes: Vec<NodeId>,
-    ring_placement: Option<RingPlacement>,
+    centres: Option<RingPlacement>,
 }
 
 /// A placement policy, with data that is precomputed for one ring.
@@ -93,23 +93,23 @@ impl Ring {
         nodes.dedup();
         let mut tokens = create_tokens(&nodes);
         tokens.sort_unstable();
-        Self { tokens, nodes, ring_placement: None }
+        Self { tokens, nodes, centres: None }
     }
 
     /// Sets the policy that spreads replicas over data centres and racks. With `None`, the replicas of a key are simply
     /// the first N distinct nodes clockwise from the key.
     #[must_use]
     pub fn with_placement(self, placement: Option<Arc<Placement>>) -> Self {
-        let ring_placement = placement.map(|placement| {
+        let centres = placement.map(|placement| {
             let vacancies = placement.vacancies(&self.nodes);
             RingPlacement { placement, vacancies }
         });
-        Self { ring_placement, ..self }
+        Self { centres, ..self }
     }
 
     /// Returns the policy that spreads replicas over data centres and racks, if the ring has one.
     pub fn placement(&self) -> Option<&Placement> {
-        self.ring_placement.as_ref().map(|placed| &*placed.placement)
+        self.centres.as_ref().map(|centres| &*centres.placement)
     }
 
     /// Returns the first `n` distinct nodes on the walk clockwise from a position, or all nodes if
@@ -132,7 +132,7 @@ impl Ring {
         count: usize,
     ) -> PreferenceList {
         let start = self.token_index_at_or_after(position);
-        if let Some(RingPlacement { placement, vacancies }) = &self.ring_placement {
+        if let Some(RingPlacement { placement, vacancies }) = &self.centres {
             let eligible: Vec<NodeId> =
                 self.nodes.iter().copied().filter(|node| is_eligible(*node)).collect();
             let all_eligible = eligible.len() == self.nodes.len();
@@ -141,16 +141,16 @@ impl Ring {
             return self.place_replicas(start, placement, &eligible, vacancies, count);
         }
         let mut list = PreferenceList::new();
-        let mut refused: SmallVec<[NodeId; 16]> = SmallVec::new();
+        let mut ineligible: SmallVec<[NodeId; 16]> = SmallVec::new();
         for token in self.tokens_from(start) {
-            if list.len() == count || list.len() + refused.len() == self.nodes.len() {
+            if list.len() == count || list.len() + ineligible.len() == self.nodes.len() {
                 break;
             }
-            if !list.contains(&token.node) && !refused.contains(&token.node) {
+            if !list.contains(&token.node) && !ineligible.contains(&token.node) {
                 if is_eligible(token.node) {
                     list.push(token.node);
                 } else {
-                    refused.push(token.node);
+                    ineligible.push(token.node);
                 }
             }
         }
@@ -169,16 +169,17 @@ impl Ring {
         let owns_arc = |index: &usize| {
             *index == 0 || self.tokens[index - 1].position != self.tokens[*index].position
         };
-        let owning = (0..self.tokens.len()).filter(owns_arc);
-        owning
+        let owner_indices = (0..self.tokens.len()).filter(owns_arc);
+        owner_indices
             .filter_map(|index| Some((self.arc(index)?, self.preference_list_from(index, n))))
             .collect()
     }
 
     /// Lists the arcs that a node replicates, clockwise from position zero.
-    pub(crate) fn arcs_of(&self, node: NodeId, n: u16) -> impl Iterator<Item = Range> {
-        let held = self.arcs(n).into_iter().filter(move |(_, list)| list.contains(&node));
-        held.map(|(range, _)| range)
+    pub(crate) fn arcs_replicated_by(&self, node: NodeId, n: u16) -> impl Iterator<Item = Range> {
+        let replicated_arcs =
+            self.arcs(n).into_iter().filter(move |(_, list)| list.contains(&node));
+        replicated_arcs.map(|(range, _)| range)
     }
 
     /// Returns each node's share: the fraction of the ring, from 0 to 1, for which the node is one of the `n` replicas.
@@ -221,7 +222,7 @@ impl Ring {
 
     /// Returns the preference list for a walk that starts with the token at index `start`.
     fn preference_list_from(&self, start: usize, n: u16) -> PreferenceList {
-        if let Some(RingPlacement { placement, vacancies }) = &self.ring_placement {
+        if let Some(RingPlacement { placement, vacancies }) = &self.centres {
             let nodes = &self.nodes;
             let vacancies = vacancies.clone();
             return self.place_replicas(start, placement, nodes, vacancies, usize::from(n));

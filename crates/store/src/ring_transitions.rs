@@ -20,7 +20,7 @@ use crate::membership::Status;
 use crate::node::Node;
 use crate::ownership_change::OwnershipChange;
 use crate::range_set::RangeSet;
-use crate::streaming::{FetchJob, silence_timeout};
+use crate::streaming::{FetchJob, part_timeout};
 use crate::{Instant, Message, NodeId, PreferenceList, Range};
 use ringside_sorted::sort_few_by_key;
 
@@ -34,16 +34,16 @@ impl Node {
     /// Records on disk that this node has the data of all its ranges on the current ring. Call this before the ring
     /// changes. It does nothing if the disk already has such a record.
     pub(crate) fn record_initial_ranges(&mut self, n: u16) {
-        if self.replica.disk.owned.is_none() {
-            let arcs = self.cluster_view.ring().arcs_of(self.replica.id, n);
-            self.replica.disk.owned = Some(RangeSet::of(arcs));
+        if self.replica.disk.held_positions.is_none() {
+            let arcs = self.cluster_view.ring().arcs_replicated_by(self.replica.id, n);
+            self.replica.disk.held_positions = Some(RangeSet::of(arcs));
         }
     }
 
     /// Resumes any unfinished fetches after a restart. There are none if the ring has never changed, in which case
     /// `disk.held_positions` is `None`.
     pub(crate) fn resume_streams(&mut self, now: Instant) {
-        if self.replica.disk.owned.is_some() {
+        if self.replica.disk.held_positions.is_some() {
             self.plan_streams(now, false);
         }
     }
@@ -52,26 +52,32 @@ impl Node {
     fn current_changes(&self) -> Vec<OwnershipChange> {
         // `transitions()` is the queue of joining and leaving nodes, each with the ring after its transition.
         let ring = self.cluster_view.ring();
-        let after = self.cluster_view.transitions().first().map_or(ring, |(_, after)| after);
-        OwnershipChange::between(ring, after, self.config.quorum.n())
+        let next_ring =
+            self.cluster_view.transitions().first().map_or(ring, |(_, ring_after)| ring_after);
+        OwnershipChange::between(ring, next_ring, self.config.quorum.n())
     }
 
     /// Plans which ranges to fetch. Call this when the transitions or the ring have changed.
     pub(crate) fn plan_streams(&mut self, now: Instant, ring_changed: bool) {
         let id = self.replica.id;
         let n = self.config.quorum.n();
-        let current_positions = RangeSet::of(self.cluster_view.ring().arcs_of(id, n));
+        let current_positions = RangeSet::of(self.cluster_view.ring().arcs_replicated_by(id, n));
         let transitions = self.cluster_view.transitions().iter();
-        let own_positions = transitions
-            .fold(current_positions.clone(), |own_positions, (_, after)| {
-                own_positions.union(&RangeSet::of(after.arcs_of(id, n)))
+        let own_positions =
+            transitions.fold(current_positions.clone(), |own_positions, (_, ring_after)| {
+                own_positions.union(&RangeSet::of(ring_after.arcs_replicated_by(id, n)))
             });
         // Data that was fetched for a transition stays valid only if that transition completes. If another transition
         // completes first, the data may have to be fetched again from another node. So after a change of the ring, only
         // positions that this node replicates on the new ring still count as held.
         let retained_positions = if ring_changed { &current_positions } else { &own_positions };
-        let mut held =
-            self.replica.disk.owned.take().unwrap_or_default().intersection(retained_positions);
+        let mut held = self
+            .replica
+            .disk
+            .held_positions
+            .take()
+            .unwrap_or_default()
+            .intersection(retained_positions);
         let mut old_jobs = std::mem::take(&mut self.streams.jobs);
         for OwnershipChange { range, before, after } in self.current_changes() {
             if !before.contains(&id) && !after.contains(&id) {
@@ -95,29 +101,29 @@ impl Node {
             }
         }
         self.replica.disk.progress.retain(|range, _| self.streams.jobs.contains_key(range));
-        self.replica.disk.owned = Some(held);
+        self.replica.disk.held_positions = Some(held);
         self.streams.own_positions = Some(own_positions);
-        self.streams.fetched.clear();
+        self.streams.fetched_by_node.clear();
         self.streams.next_notice = now;
         let check_at = now + self.config.settings.gossip.period;
-        self.streams.next_check = self.has_transition().then_some(check_at);
+        self.streams.next_check = self.has_transition_or_fetches().then_some(check_at);
     }
 
     /// Whether any transition is pending, or this node still has ranges to fetch.
-    fn has_transition(&self) -> bool {
+    fn has_transition_or_fetches(&self) -> bool {
         !(self.streams.jobs.is_empty() && self.cluster_view.transitions().is_empty())
     }
 
     /// Continues to fetch and send ranges, if any such work is due.
     pub(crate) fn advance_streams(&mut self, now: Instant) {
-        self.streams.now = now;
+        self.streams.last_active_at = now;
         self.send_ready_parts(now);
         self.retry_streams(now);
         if self.streams.next_check.is_none_or(|check_at| now < check_at) {
             return;
         }
         let next_check_at = now + self.config.settings.gossip.period;
-        self.streams.next_check = self.has_transition().then_some(next_check_at);
+        self.streams.next_check = self.has_transition_or_fetches().then_some(next_check_at);
         self.start_streams(now);
         self.notify_leaver(now);
         self.finish_transition(now);
@@ -138,14 +144,14 @@ impl Node {
         {
             return;
         }
-        self.streams.next_notice = now + silence_timeout(self.config.request_timeout);
+        self.streams.next_notice = now + part_timeout(self.config.request_timeout);
         let changes = self.current_changes().into_iter();
         let fetched_changes = changes
             .filter(|change| change.before.contains(&leaver) && change.after.contains(&own_id));
         let fetched_ranges: Vec<Range> =
             RangeSet::of(fetched_changes.map(|change| change.range)).ranges().collect();
         for range in fetched_ranges {
-            let stream = self.replica.begin_task();
+            let stream = self.replica.allocate_task_id();
             let after = None;
             // A stream request with `done: true` asks for nothing. It only reports that the range has been fetched.
             let notice = Message::StreamRequest { stream, step: 0, range, after, done: true };
@@ -158,7 +164,7 @@ impl Node {
     /// having their keys, and fetches the keys once streaming is turned on.
     pub(crate) fn finish_transition(&mut self, now: Instant) {
         let must_stream = self.config.settings.streaming.on;
-        let node_in_transition = self.cluster_view.transitions().first().map(|(mover, _)| *mover);
+        let node_in_transition = self.cluster_view.transitions().first().map(|(node, _)| *node);
         // The view is settled once all running nodes have heard of the transition.
         if node_in_transition != Some(self.replica.id) || !self.cluster_view.is_settled(now) {
             return;
@@ -180,7 +186,7 @@ impl Node {
     fn is_fully_fetched(&self) -> bool {
         self.current_changes().into_iter().all(|OwnershipChange { range, before, after }| {
             let has_fetched = |node: &NodeId| {
-                self.streams.fetched.get(node).is_some_and(|ranges| ranges.covers(range))
+                self.streams.fetched_by_node.get(node).is_some_and(|ranges| ranges.covers(range))
             };
             // This node cannot leave if no other node would hold the range.
             !before.contains(&self.replica.id) || !after.is_empty() && after.iter().all(has_fetched)

@@ -53,7 +53,7 @@ pub(crate) struct Change {
     /// Whether the versions changed.
     pub(crate) changed: bool,
     /// The number of versions that the key has after the change.
-    pub(crate) siblings: u16,
+    pub(crate) sibling_count: u16,
 }
 
 /// The keys of one node.
@@ -140,7 +140,7 @@ impl Storage {
 
     /// Applies the closure `modify` to the versions of a key, and updates the key counts and the indices `expiring` and
     /// `tombstones`. The closure returns whether it changed anything.
-    fn change(&mut self, key: &Key, change: impl FnOnce(&mut Siblings) -> bool) -> Change {
+    fn change(&mut self, key: &Key, modify: impl FnOnce(&mut Siblings) -> bool) -> Change {
         let record = self.records.entry(key.clone()).or_insert_with(|| {
             self.keys.insert(key.clone());
             Record::default()
@@ -148,7 +148,7 @@ impl Storage {
         let was_live = record.siblings.is_live();
         let was_stored = !record.siblings.is_empty();
         let indexed_versions = record.indexed.then(|| record.siblings.clone());
-        let changed = change(&mut record.siblings);
+        let changed = modify(&mut record.siblings);
         let is_live = record.siblings.is_live();
         let is_stored = !record.siblings.is_empty();
         self.live_count = self.live_count + u32::from(is_live) - u32::from(was_live);
@@ -179,7 +179,7 @@ impl Storage {
             self.dead_count,
             self.keys.len()
         );
-        Change { changed, siblings: record.siblings.len() as u16 }
+        Change { changed, sibling_count: record.siblings.len() as u16 }
     }
 
     /// Records, for the actor of each version, the time of its latest write to the key.
@@ -234,7 +234,7 @@ impl Storage {
     }
 
     /// Returns the wall-clock time of the oldest tombstone.
-    pub(crate) fn oldest_tombstone(&self) -> Option<Instant> {
+    pub(crate) fn oldest_tombstone_time(&self) -> Option<Instant> {
         self.tombstones.first().map(|(since, _)| *since)
     }
 
@@ -279,12 +279,12 @@ impl Storage {
     }
 
     /// The number of keys that have a value to read.
-    pub(crate) const fn live_keys(&self) -> u32 {
+    pub(crate) const fn live_key_count(&self) -> u32 {
         self.live_count
     }
 
     /// The number of keys that have only tombstones left.
-    pub(crate) const fn dead_keys(&self) -> u32 {
+    pub(crate) const fn dead_key_count(&self) -> u32 {
         self.dead_count
     }
 }
@@ -366,14 +366,17 @@ mod tests {
         let versions = || keys().flat_map(Siblings::iter);
         let live = keys().filter(|siblings| siblings.is_live()).count();
         let dead = keys().filter(|siblings| !siblings.is_live()).count();
-        prop_assert_eq!((storage.live_keys() as usize, storage.dead_keys() as usize), (live, dead));
+        prop_assert_eq!(
+            (storage.live_key_count() as usize, storage.dead_key_count() as usize),
+            (live, dead)
+        );
         let expiry = versions()
             .filter(|version| !version.is_tombstone())
             .filter_map(|version| version.expires)
             .min();
         prop_assert_eq!(storage.next_expiry(), expiry);
         prop_assert_eq!(
-            storage.oldest_tombstone(),
+            storage.oldest_tombstone_time(),
             versions().filter_map(|version| version.dead_since()).min()
         );
         Ok(())
@@ -389,7 +392,7 @@ mod tests {
                 let change = storage.merge(&key, &set(write), Order::Dotted);
                 let held = storage.get(&key).cloned().unwrap_or_default();
                 prop_assert_eq!(change.changed, held != before);
-                prop_assert_eq!(usize::from(change.siblings), held.len());
+                prop_assert_eq!(usize::from(change.sibling_count), held.len());
                 assert_indexed(&storage)?;
             }
             storage.drop_versions(&name(forgotten % 6));
@@ -405,7 +408,7 @@ mod tests {
             }
             let mut last = Instant::ZERO;
             let mut popped = BTreeSet::new();
-            while let Some(since) = storage.oldest_tombstone() {
+            while let Some(since) = storage.oldest_tombstone_time() {
                 prop_assert!(since >= last);
                 prop_assert_eq!(storage.pop_tombstone(Instant::ZERO).is_some(), since == Instant::ZERO);
                 last = since;

@@ -86,7 +86,7 @@ pub(crate) struct Streams {
     /// Whether a requested part is ready, but has to wait until the throttle allows more keys.
     throttled: bool,
     /// For each other node, the ranges that it has reported as completely fetched.
-    pub(crate) fetched: SortedMap<NodeId, RangeSet>,
+    pub(crate) fetched_by_node: SortedMap<NodeId, RangeSet>,
     /// The ring positions that this node replicates now or will replicate after a pending transition. It is `None` if
     /// the ring has never changed.
     pub(crate) own_positions: Option<RangeSet>,
@@ -96,7 +96,7 @@ pub(crate) struct Streams {
     /// The earliest time at which this node repeats its notice to a leaving node. The notice lists the fetched ranges.
     pub(crate) next_notice: Instant,
     /// The time at which the node last did streaming work. `next_timeout` uses it in place of the current time.
-    pub(crate) now: Instant,
+    pub(crate) last_active_at: Instant,
 }
 
 impl FetchJob {
@@ -117,11 +117,11 @@ impl Streams {
             requests: VecDeque::new(),
             throttle: Throttle::new(settings.streaming.keys_per_second, now),
             throttled: false,
-            fetched: SortedMap::new(),
+            fetched_by_node: SortedMap::new(),
             own_positions: None,
             next_check: None,
             next_notice: now,
-            now,
+            last_active_at: now,
         }
     }
 
@@ -142,13 +142,14 @@ impl Streams {
         }
         let running = self.jobs.values().filter_map(|job| job.running);
         let deadline = running.map(|stream| stream.deadline).min();
-        let throttled = self.throttled.then(|| self.throttle.next_token_at(self.now));
-        [deadline, throttled, self.next_check].into_iter().flatten().min()
+        let next_token_at =
+            self.throttled.then(|| self.throttle.next_token_at(self.last_active_at));
+        [deadline, next_token_at, self.next_check].into_iter().flatten().min()
     }
 }
 
 /// Returns how long the node waits for a source's answer, which is at least one millisecond.
-pub(crate) fn silence_timeout(request_timeout: Duration) -> Duration {
+pub(crate) fn part_timeout(request_timeout: Duration) -> Duration {
     Duration::from_us(request_timeout.as_us().saturating_mul(TIMEOUT_FACTOR).max(1_000))
 }
 
@@ -171,7 +172,7 @@ impl Node {
         if !self.config.settings.streaming.on {
             return self.streams.jobs.values_mut().for_each(|job| job.running = None);
         }
-        let deadline = now + silence_timeout(self.config.request_timeout);
+        let deadline = now + part_timeout(self.config.request_timeout);
         let mut gave_up = false;
         for (&range, job) in &mut self.streams.jobs {
             let Some(running) = job.running.as_mut().filter(|stream| stream.deadline <= now) else {
@@ -204,9 +205,9 @@ impl Node {
         if !self.config.settings.streaming.on || !self.cluster_view.is_settled(now) {
             return;
         }
-        let running = self.streams.jobs.values().filter(|job| job.running.is_some()).count();
-        let mut free_slots = CONCURRENT_FETCHES_MAX.saturating_sub(running);
-        let deadline = now + silence_timeout(self.config.request_timeout);
+        let running_count = self.streams.jobs.values().filter(|job| job.running.is_some()).count();
+        let mut free_slots = CONCURRENT_FETCHES_MAX.saturating_sub(running_count);
+        let deadline = now + part_timeout(self.config.request_timeout);
         for (&range, job) in self.streams.jobs.iter_mut().filter(|(_, job)| job.running.is_none()) {
             if free_slots == 0 {
                 return;
@@ -218,7 +219,7 @@ impl Node {
                 continue;
             };
             free_slots -= 1;
-            let stream = self.replica.begin_task();
+            let stream = self.replica.allocate_task_id();
             job.running = Some(RunningStream { stream, source, first_step: 0, step: 0, deadline });
             let after = self.replica.disk.progress.get(&range).cloned();
             let resumed = after.is_some();
@@ -254,7 +255,7 @@ impl Node {
             );
             return;
         };
-        running.deadline = now + silence_timeout(self.config.request_timeout);
+        running.deadline = now + part_timeout(self.config.request_timeout);
         if items.is_empty() && !last {
             // This is a keep-alive: the source is up, but cannot send the part yet. Only the deadline is extended.
             return;
@@ -283,7 +284,7 @@ impl Node {
     fn end_stream(&mut self, now: Instant, stream: RequestId, range: Range) {
         self.streams.jobs.remove(&range);
         self.replica.disk.progress.remove(&range);
-        self.replica.disk.owned.get_or_insert_default().insert(range);
+        self.replica.disk.held_positions.get_or_insert_default().insert(range);
         self.replica.emit(Event::StreamEnded { stream, range });
         self.send_ready_parts(now);
         self.start_streams(now);
@@ -294,13 +295,13 @@ impl Node {
     /// only reports that the sender has fetched the whole range.
     pub(crate) fn handle_stream_request(&mut self, now: Instant, request: PartRequest, done: bool) {
         let PartRequest { from, stream, step, range, .. } = request;
-        self.streams.now = now;
+        self.streams.last_active_at = now;
         // A new request replaces any unanswered request from the same node for the same range.
         let is_same_fetch = |request: &PartRequest| (request.from, request.range) == (from, range);
         let index = self.streams.requests.iter().position(is_same_fetch);
         if done {
             self.streams.requests.retain(|request| !is_same_fetch(request));
-            self.streams.fetched.entry(from).or_default().insert(range);
+            self.streams.fetched_by_node.entry(from).or_default().insert(range);
             return self.finish_transition(now);
         }
         match index {
@@ -357,7 +358,7 @@ impl Node {
     fn is_ready(&self, request: &PartRequest) -> bool {
         let range = request.range;
         let n = self.config.quorum.n();
-        let owned = self.replica.disk.owned.as_ref();
+        let owned = self.replica.disk.held_positions.as_ref();
         // `owned` holds the positions whose data this node has. `None` means that the ring has never changed.
         owned.is_none_or(|owned| owned.covers(range))
             || self.cluster_view.ring().preference_list(range.end, n).contains(&request.from)

@@ -245,8 +245,9 @@ struct TooLong;
 /// but the duration overflows.
 fn parse(text: &str) -> Option<Result<Duration, TooLong>> {
     let text = text.trim();
-    let split = text.find(|character: char| !character.is_ascii_digit() && character != '.')?;
-    let (number, unit) = text.split_at(split);
+    let unit_start =
+        text.find(|character: char| !character.is_ascii_digit() && character != '.')?;
+    let (number, unit) = text.split_at(unit_start);
     let (_, unit_us) = UNITS.iter().find(|(name, _)| *name == unit.trim())?;
     let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
     if whole.is_empty() || fraction.len() > 6 || fraction.contains('.') {
@@ -255,10 +256,11 @@ fn parse(text: &str) -> Option<Result<Duration, TooLong>> {
     // Pad the decimals to six digits, so that ".5" becomes 500,000 millionths of the unit. This avoids floating point.
     let millionths: u64 = format!("{fraction:0<6}").parse().ok()?;
     // `whole` has only digits, so parsing it fails only on overflow. From here on, `None` means overflow.
-    let us = whole.parse::<u64>().ok().and_then(|whole| whole.checked_mul(*unit_us));
-    let us = us.zip(millionths.checked_mul(*unit_us));
-    let us = us.and_then(|(us, fraction_scaled)| us.checked_add(fraction_scaled / 1_000_000));
-    Some(us.map(Duration).ok_or(TooLong))
+    let whole_us = whole.parse::<u64>().ok().and_then(|whole| whole.checked_mul(*unit_us));
+    let summands = whole_us.zip(millionths.checked_mul(*unit_us));
+    let total_us = summands
+        .and_then(|(whole_us, fraction_scaled)| whole_us.checked_add(fraction_scaled / 1_000_000));
+    Some(total_us.map(Duration).ok_or(TooLong))
 }
 
 impl Serialize for Duration {

@@ -16,7 +16,7 @@ use thiserror::Error;
 use ringside_lab::Command;
 use ringside_lab::ScenarioError;
 use ringside_lab::scenario::{Event, Tokens};
-use ringside_lab::story::{Look, Moment, OperationFilter, Step, Story, View};
+use ringside_lab::story::{Look, OperationFilter, Step, Story, Trigger, View};
 use ringside_lab::{BuiltIn, Scenario};
 
 /// The maximum number of writes in a scenario that the calculator generates.
@@ -70,12 +70,12 @@ impl Relation {
 pub struct ClockError {
     /// Whether the error is in the second clock rather than the first.
     is_second: bool,
-    reason: ClockFault,
+    reason: ClockMistake,
 }
 
 /// The mistake in the text of one clock.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
-enum ClockFault {
+enum ClockMistake {
     #[error("{}", text!("it is empty; write an empty clock as {empty}", empty = "{}"))]
     Empty,
     #[error("{}", text!("\u{201c}{entry}\u{201d} is not a valid entry: write a name and a counter, as in A:2"))]
@@ -196,7 +196,7 @@ impl Clocks {
             events: Vec::new(),
             filler_count: 0,
         };
-        let is_conflict = exclusive_writes.iter().all(|branch| !branch.is_empty());
+        let is_conflict = exclusive_writes.iter().all(|writes| !writes.is_empty());
         // Without a conflict, one clock includes the other, so the last common write creates one of the two versions:
         // the second version if the second clock has no exclusive writes, and otherwise the first version.
         let last_common_value =
@@ -207,8 +207,8 @@ impl Clocks {
                 exclusive_writes[0].iter().map(|entry| entry.0).collect(),
             ));
         }
-        for (branch, value) in exclusive_writes.iter().zip(VALUES) {
-            schedule.push_writes(branch, Some(value));
+        for (writes, value) in exclusive_writes.iter().zip(VALUES) {
+            schedule.push_writes(writes, Some(value));
         }
         if is_conflict {
             schedule.push(Command::Heal);
@@ -231,7 +231,7 @@ impl Clocks {
     /// Builds the story of the generated scenario.
     fn story(&self) -> Story {
         let write_step = |index: usize| Step {
-            when: Moment::Succeeds(OperationFilter {
+            when: Trigger::Succeeds(OperationFilter {
                 operation: Some(Operation::Put),
                 value: Some(VALUES[index].to_owned()),
                 ..OperationFilter::default()
@@ -241,7 +241,7 @@ impl Clocks {
                 (_, clock) => text!("The second version is written. Its clock is {clock}."),
             },
             look: Look { view: Some(View::Versions), key: Some(KEY.to_owned()), nodes: Vec::new() },
-            over: None,
+            playback_time: None,
             stop: false,
         };
         // The indices of the versions, in the order in which they are written. Equal clocks are a single version.
@@ -254,7 +254,7 @@ impl Clocks {
         let nonempty = write_order.iter().filter(|index| !self.vectors[**index].is_empty());
         let mut steps: Vec<Step> = nonempty.map(|index| write_step(*index)).collect();
         steps.push(Step {
-            when: Moment::Succeeds(OperationFilter {
+            when: Trigger::Succeeds(OperationFilter {
                 operation: Some(Operation::Get),
                 through: Some(NodeId(0)),
                 value: Some(VALUES[*write_order.last().unwrap_or(&0)].to_owned()),
@@ -262,7 +262,7 @@ impl Clocks {
             }),
             caption: text!("A read asks all replicas. {answer}", answer = self.describe()),
             look: Look::default(),
-            over: None,
+            playback_time: None,
             stop: false,
         });
         let rule = text!(
@@ -304,8 +304,8 @@ impl ScheduleBuilder {
     /// so that its write descends from the earlier writes. The last write has the value `last_value`, if that is given.
     /// All other writes have filler values.
     fn push_writes(&mut self, counts: &[(NodeId, u64)], last_value: Option<&str>) {
-        let total: u64 = counts.iter().map(|(_, counter)| counter).sum();
-        let coordinators = counts.iter().flat_map(|(node, counter)| (0..*counter).map(|_| *node));
+        let total: u64 = counts.iter().map(|(_, count)| count).sum();
+        let coordinators = counts.iter().flat_map(|(node, count)| (0..*count).map(|_| *node));
         for (write_number, node) in (1..).zip(coordinators) {
             let key = KEY.to_owned();
             let through = Some(node);
@@ -369,7 +369,7 @@ fn pairs_with_colons(text: &str) -> String {
 }
 
 /// Parses one clock, and appends any new node names to `names`.
-fn parse_clock(text: &str, names: &mut Vec<String>) -> Result<VersionVector, ClockFault> {
+fn parse_clock(text: &str, names: &mut Vec<String>) -> Result<VersionVector, ClockMistake> {
     // The two escaped characters are the mathematical angle brackets.
     let is_padding =
         |letter: char| letter.is_whitespace() || "{}()[]<>\u{27e8}\u{27e9}".contains(letter);
@@ -377,7 +377,7 @@ fn parse_clock(text: &str, names: &mut Vec<String>) -> Result<VersionVector, Clo
     let inner = with_colons.trim_matches(is_padding);
     let mut clock = VersionVector::new();
     if inner.is_empty() {
-        return if text.trim().is_empty() { Err(ClockFault::Empty) } else { Ok(clock) };
+        return if text.trim().is_empty() { Err(ClockMistake::Empty) } else { Ok(clock) };
     }
     for (index, entry) in inner.split([',', ';']).map(str::trim).enumerate() {
         let (name, counter) = match entry.split_once([':', '=']) {
@@ -385,20 +385,21 @@ fn parse_clock(text: &str, names: &mut Vec<String>) -> Result<VersionVector, Clo
             None => (NodeId(index as u16).to_string(), entry),
         };
         let counter: u64 =
-            counter.parse().map_err(|_| ClockFault::InvalidEntry { entry: entry.to_owned() })?;
+            counter.parse().map_err(|_| ClockMistake::InvalidEntry { entry: entry.to_owned() })?;
         if name.is_empty() {
-            return Err(ClockFault::MissingName { entry: entry.to_owned() });
+            return Err(ClockMistake::MissingName { entry: entry.to_owned() });
         }
-        let node = names.iter().position(|known_name| *known_name == name).unwrap_or_else(|| {
-            names.push(name.clone());
-            names.len() - 1
-        });
-        if node >= MAX_NAMES {
-            return Err(ClockFault::TooManyNames);
+        let node_index =
+            names.iter().position(|known_name| *known_name == name).unwrap_or_else(|| {
+                names.push(name.clone());
+                names.len() - 1
+            });
+        if node_index >= MAX_NAMES {
+            return Err(ClockMistake::TooManyNames);
         }
-        let actor = actor_of(NodeId(node as u16));
+        let actor = actor_of(NodeId(node_index as u16));
         if clock.get(actor) > 0 {
-            return Err(ClockFault::RepeatedName { name });
+            return Err(ClockMistake::RepeatedName { name });
         }
         clock.raise(actor, counter);
     }

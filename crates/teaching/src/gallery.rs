@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use ringside_lab::BuiltIn;
 use ringside_lab::ScenarioError;
-use ringside_lab::story::{Moment, View};
+use ringside_lab::story::{Trigger, View};
 
 /// The cards of one theme.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -25,7 +25,7 @@ pub struct Card {
     /// One sentence that says what the run shows.
     pub shows: String,
     /// The condition of the story step that the card shows. If several steps have this condition, the last is used.
-    pub when: Moment,
+    pub when: Trigger,
     /// The view in the card's picture, or `None` to use the step's view.
     #[serde(default)]
     pub view: Option<View>,

@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 use std::path::Path;
 use std::{env, fs};
 
-use ringside_lab::story::Moment;
+use ringside_lab::story::Trigger;
 use ringside_teaching::gallery::{Card, themes};
 
 fn cards() -> Vec<Card> {
@@ -20,9 +20,9 @@ fn each_card_says_what_a_step_of_its_story_shows() {
         let name = &card.scenario;
         let story =
             card.built_in().unwrap_or_else(|| panic!("no scenario {name}")).story().unwrap();
-        let conditions: Vec<&Moment> = story.steps.iter().map(|step| &step.when).collect();
+        let conditions: Vec<&Trigger> = story.steps.iter().map(|step| &step.when).collect();
         assert!(conditions.contains(&&card.when), "{name} has no step {:?}", card.when);
-        assert!(!matches!(card.when, Moment::At(_)), "{name}: a time shows nothing by itself");
+        assert!(!matches!(card.when, Trigger::At(_)), "{name}: a time shows nothing by itself");
     }
 }
 

@@ -25,7 +25,7 @@ fn the_runs_of_all_lessons_show_what_the_texts_explain() {
             story_minutes < f64::from(lesson.minutes),
             "{name}: {story_minutes} min of stories"
         );
-        for before in &lesson.after {
+        for before in &lesson.prerequisites {
             let position = |name: &str| LESSONS.iter().position(|other| *other == name);
             assert!(position(before) < position(name), "{before} comes before {name}");
         }
@@ -51,7 +51,7 @@ fn a_text_that_the_run_contradicts_is_a_flaw() {
 #[test]
 fn a_challenge_that_asks_for_nothing_is_a_flaw() {
     let mut lesson = lesson("stale");
-    challenge(&mut lesson).goals[0].when = Condition::Agreed { key: "colour".to_owned() };
+    challenge(&mut lesson).goals[0].condition = Condition::Agreed { key: "colour".to_owned() };
     let flaws = lesson.examine().expect("it can be run").flaws;
     let descriptions: Vec<String> = flaws.iter().map(ToString::to_string).collect();
     assert!(
@@ -82,7 +82,7 @@ fn homework_is_graded_after_a_correction_of_texts_and_defaults() {
     let mut lesson = lesson("quorums");
     let handed_in = |lesson: &Lesson| grade(&Arc::new(lesson.clone()), HANDED_IN);
     assert!(handed_in(&lesson).expect("it is graded").passed());
-    let set = &mut challenge(&mut lesson).set;
+    let set = &mut challenge(&mut lesson).overrides;
     for (field, value) in [
         ("title", json!("Corrected")),
         ("description", json!("Corrected")),
@@ -93,7 +93,7 @@ fn homework_is_graded_after_a_correction_of_texts_and_defaults() {
         set.insert(field.to_owned(), value);
     }
     assert!(handed_in(&lesson).expect("it is graded").passed());
-    challenge(&mut lesson).set.insert("seed".to_owned(), json!(99));
+    challenge(&mut lesson).overrides.insert("seed".to_owned(), json!(99));
     let error = handed_in(&lesson).expect_err("the challenge begins with another run");
     assert!(error.to_string().contains("has changed since this link was made"), "{error}");
 }
@@ -106,18 +106,18 @@ fn homework_is_graded_by_the_present_criteria() {
         grading.first_failure().map(|verdict| verdict.description.clone())
     };
     assert_eq!(failed(&lesson), None);
-    let before = challenge(&mut lesson).lasts;
-    challenge(&mut lesson).lasts = "600s".parse().expect("a duration");
+    let before = challenge(&mut lesson).ends_at;
+    challenge(&mut lesson).ends_at = "600s".parse().expect("a duration");
     assert!(
         failed(&lesson).is_some_and(|description| description.starts_with("The run lasts")),
         "it is too short now"
     );
-    challenge(&mut lesson).lasts = before;
+    challenge(&mut lesson).ends_at = before;
     challenge(&mut lesson).allowed = vec!["heal".to_owned()];
     assert!(failed(&lesson).is_some_and(|description| description.contains("not allowed")));
     challenge(&mut lesson).allowed.clear();
     let goal = &mut challenge(&mut lesson).goals[0];
-    goal.when = Condition::Not(Box::new(goal.when.clone()));
+    goal.condition = Condition::Not(Box::new(goal.condition.clone()));
     assert!(failed(&lesson).is_some(), "the first goal is the opposite now");
 }
 

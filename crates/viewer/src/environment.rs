@@ -14,7 +14,7 @@ pub type Clock = Rc<dyn Fn() -> f64>;
 #[derive(Clone, Debug, Default)]
 pub struct Environment {
     /// The app's URL without parameters and fragment.
-    pub page: String,
+    pub app_url: String,
     /// The parameters of the URL with their question mark, or an empty text.
     pub parameters: String,
     /// The fragment of the URL without its `#`, or `None` if it is empty.
@@ -72,7 +72,7 @@ impl Deadline {
     }
 
     /// Repeats `step` until it returns `true` or the deadline has passed. Returns whether the work is done.
-    pub(crate) fn repeat(&self, step: &mut dyn FnMut() -> bool) -> bool {
+    pub(crate) fn repeat_until(&self, step: &mut dyn FnMut() -> bool) -> bool {
         while !step() {
             if self.has_passed() {
                 return false;

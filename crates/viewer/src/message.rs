@@ -46,16 +46,16 @@ pub enum Message {
     /// Like `Request`, but through this coordinator.
     RequestThrough(Verb, NodeId),
     /// Like `Request`, but as Ben, who is on the other side of a partition.
-    RequestAcross(Verb),
+    RequestAcrossPartition(Verb),
     /// Executes a command. If the run was rewound, the command starts a new branch. Playback then starts, unless the
     /// user has chosen a fixed speed.
     Command(Command),
     /// Partitions these nodes from the others. The two points define the line that the user has drawn across the ring.
     DrawPartition(Vec<NodeId>, [Point; 2]),
     /// Executes a command after a delay, or immediately if the delay is `None`.
-    Plan(Command, Option<Duration>),
+    ScheduleCommand(Command, Option<Duration>),
     /// Switches a mechanism of the store on or off. Switching it on also switches on its prerequisites.
-    Switch(Mechanism, bool),
+    SwitchMechanism(Mechanism, bool),
     /// Adds a node to the cluster. If necessary, the viewer first switches gossip on and adds keys, so that the join
     /// has something to show. Those extra steps are left out in a lesson's graded challenge.
     AddNode,
@@ -124,10 +124,10 @@ impl Message {
             Self::Request(_)
             | Self::RequestThrough(..)
             | Self::Command(_)
-            | Self::Plan(..)
-            | Self::RequestAcross(_)
+            | Self::ScheduleCommand(..)
+            | Self::RequestAcrossPartition(_)
             | Self::DrawPartition(..)
-            | Self::Switch(..)
+            | Self::SwitchMechanism(..)
             | Self::AddNode
             | Self::TakeOffer(_)
             | Self::Undo
@@ -210,7 +210,7 @@ pub enum FormMessage {
     /// Sets the person who makes the next request.
     SetPerson(Person),
     /// Sets the coordinator of the next request. With `None`, the cluster chooses it.
-    SetThrough(Option<NodeId>),
+    SetCoordinator(Option<NodeId>),
     /// Sets the time to live of the next value.
     SetTtl(Option<Duration>),
 }
@@ -264,7 +264,7 @@ pub enum LayoutMessage {
     /// Sets whether SLOs are evaluated over their full time windows, or over shortened windows that suit a class.
     SetTimescale(Timescale),
     /// Chooses the point at which the staleness curve shows its exact value, in milliseconds after a write.
-    SetReadOut(f64),
+    SetCurveTime(f64),
     /// Chooses the chart of the Staleness view.
     ShowChart(StalenessChart),
 }
@@ -308,13 +308,13 @@ pub enum TimeMessage {
     /// Shows the branch with this index, at the moment at which the user left it.
     SwitchBranch(usize),
     /// Runs as fast as possible: to the end of the open challenge, or otherwise for a thousand reads.
-    Measure,
+    RunToMeasure,
     /// Chooses the kind of mark that `ToNextMark` and `ToPreviousMark` seek to. `None` means any kind.
     SetMarkKind(Option<MarkKind>),
     /// Chooses the unit in which the time controls step.
     SetStride(Stride),
     /// Closes the summary of what changed in the last jump in time.
-    DismissJump,
+    DismissJumpSummary,
 }
 
 /// An event of the browser.
@@ -352,7 +352,7 @@ pub enum Shortcut {
         forward: bool,
     },
     /// Moves to the next mark, or to the previous one.
-    Mark {
+    ToMark {
         /// Whether the direction is forward.
         forward: bool,
     },
@@ -373,11 +373,11 @@ pub enum Shortcut {
     /// Heals the network: restores every link between nodes.
     Heal,
     /// Opens or closes the panel of all mechanisms.
-    Mechanisms,
+    ToggleMechanisms,
     /// Deselects all nodes.
     DeselectNodes,
     /// Enters or leaves Stage, the mode for projectors.
-    Stage,
+    ToggleStage,
     /// Tells the story of the scenario from its beginning.
     TellStory,
     /// Shows the list of keyboard shortcuts.

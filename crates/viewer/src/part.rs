@@ -41,7 +41,7 @@ pub enum Part {
 
 impl Part {
     /// Returns the parts whose data this part shows.
-    pub(crate) const fn needs(self) -> &'static [Self] {
+    pub(crate) const fn dependencies(self) -> &'static [Self] {
         match self {
             Self::View(ViewKind::Staleness) => &[Self::Staleness],
             Self::Panel(SidePanel::Measurements) => &[Self::Staleness, Self::Readings],
@@ -60,7 +60,7 @@ pub(crate) enum Loading {
     Requested,
     Installed,
     /// Its file did not arrive.
-    Missing,
+    Failed,
 }
 
 /// The parts that were requested.
@@ -81,7 +81,7 @@ impl Parts {
     pub(crate) fn missing(&self) -> Vec<Part> {
         self.0
             .iter()
-            .filter(|(_, state)| *state == Loading::Missing)
+            .filter(|(_, state)| *state == Loading::Failed)
             .map(|(part, _)| *part)
             .collect()
     }

@@ -40,7 +40,7 @@ use crate::state::layout::{Layout, Presentation};
 use crate::state::lesson::LessonPosition;
 use crate::state::notice::Notice;
 use crate::state::offer::Offer;
-use crate::state::pace::{Pace, Passed};
+use crate::state::pace::{Pace, SkippedTime};
 use crate::state::request_form::RequestForm;
 use crate::state::selection::Selection;
 use crate::state::slide::Slide;
@@ -120,15 +120,15 @@ impl ViewModel {
 
     /// Whether `part` and all parts that it depends on are installed.
     pub fn is_ready(&self, part: Part) -> bool {
-        part.needs().iter().chain([&part]).all(|part| self.parts.is_installed(*part))
+        part.dependencies().iter().chain([&part]).all(|part| self.parts.is_installed(*part))
     }
 
     /// Whether the download of `part`, or of a part that it depends on, has failed.
     pub fn has_download_failed(&self, part: Part) -> bool {
-        part.needs()
+        part.dependencies()
             .iter()
             .chain([&part])
-            .any(|part| self.parts.state(*part) == Some(Loading::Missing))
+            .any(|part| self.parts.state(*part) == Some(Loading::Failed))
     }
 }
 
@@ -159,7 +159,7 @@ pub struct Snapshot {
     pub has_several_keys: bool,
     /// For each node, the number of keys whose versions on that node have been stale for longer than the request
     /// timeout.
-    pub overdue_keys: Vec<u32>,
+    pub overdue_key_counts: Vec<u32>,
     /// The members of the ring, sorted by node id.
     pub members: Vec<NodeId>,
     /// The members, clockwise from the top, each with the index of its group. The group is the node's side during a
@@ -171,11 +171,11 @@ pub struct Snapshot {
     /// Two points on the dividing line, if the user created the partition by drawing a line.
     pub drawn_line: Option<[Point; 2]>,
     /// The command that the Partition button executes, or `None` if one side would be empty.
-    pub partition: Option<Command>,
+    pub partition_command: Option<Command>,
     /// The actions that the caption offers, the likeliest first.
     pub offers: Vec<Offer>,
     /// The shapes and colours of the values of the selected key.
-    pub marks: Rc<ValueMarks>,
+    pub value_marks: Rc<ValueMarks>,
     /// The stage of the scripted write and read that a first visit shows, or `None` once the user has taken over.
     pub opening: Option<OpeningStage>,
     /// The counts `(stale reads, all reads)` under the current N, R and W.
@@ -189,7 +189,7 @@ pub struct Snapshot {
     /// Whether the run keeps up with the chosen speed.
     pub pace: Pace,
     /// The idle time that the automatic pace is skipping, or has skipped a moment ago.
-    pub skipped_time: Option<Passed>,
+    pub skipped_time: Option<SkippedTime>,
     /// The position of the run on its timeline.
     pub position: TimelinePosition,
     /// The progress in replaying a run that was opened from a shared link, from 0 to 1, or `None` if there is no

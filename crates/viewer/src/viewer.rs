@@ -53,7 +53,7 @@ pub struct Viewer {
 #[derive(Debug, Default)]
 struct AnimationLoop {
     /// Whether an animation frame has been requested and has not arrived yet.
-    is_requested: bool,
+    is_frame_requested: bool,
     /// Decides when the next snapshot is due.
     snapshot_rate: SnapshotRate,
     /// The moving average of a frame's work, not counting its snapshot, in milliseconds.
@@ -79,7 +79,7 @@ impl Viewer {
             animation: AnimationLoop::default(),
         };
         viewer.dispatch();
-        viewer.request_work();
+        viewer.request_frame_or_timer();
         viewer
     }
 
@@ -94,7 +94,7 @@ impl Viewer {
         match timer {
             Some(Timer::Work) => self.work_in_background(),
             // This is the second window, which builds its view models on a timer.
-            None if self.session.embedding() == Some(Embedding::Screen) => {
+            None if self.session.embedding() == Some(Embedding::SecondWindow) => {
                 self.session.start_timer(Timer::Refresh, SECOND_WINDOW_REFRESH_MS);
                 self.paint();
             }
@@ -103,13 +103,13 @@ impl Viewer {
                 self.paint();
             }
         }
-        self.request_work();
+        self.request_frame_or_timer();
     }
 
     /// Does the work of the animation frame at `now_ms`, advancing the run for at most about `budget_ms` of real time.
     /// Several times a second, this also builds a new view model. Call it once for each [`Effect::RequestFrame`].
     pub fn tick(&mut self, now_ms: f64, budget_ms: f64) {
-        self.animation.is_requested = false;
+        self.animation.is_frame_requested = false;
         if self.session.playback.is_paused() {
             return;
         }
@@ -125,9 +125,9 @@ impl Viewer {
         let should_advance = !(is_snapshot_due && snapshot_needs_own_frame);
         if should_advance {
             let began_ms = self.session.now_ms();
-            let is_feature_busy = self.is_busy();
+            let is_feature_busy = self.is_any_feature_busy();
             self.session.advance(now_ms, budget_ms, is_feature_busy);
-            self.work(budget_ms);
+            self.run_feature_work(budget_ms);
             let work_ms = self.session.now_ms() - began_ms;
             // An exponential moving average, in which this frame has a weight of 0.1.
             self.animation.work_ms += (work_ms - self.animation.work_ms) * 0.1;
@@ -141,7 +141,7 @@ impl Viewer {
             self.paint();
         }
         self.animation.had_snapshot = has_snapshot;
-        self.request_work();
+        self.request_frame_or_timer();
     }
 
     /// Adds the time spent painting a frame, in milliseconds, to the average work of a frame.
@@ -168,7 +168,7 @@ impl Viewer {
         }
         self.rebuild_model();
         self.paint();
-        self.request_work();
+        self.request_frame_or_timer();
     }
 
     /// Returns the next effect that the browser has to perform, or `None` if there is none.
@@ -195,12 +195,12 @@ impl Viewer {
     pub fn finish_work(&mut self) {
         self.session.complete_seek();
         self.dispatch();
-        while self.is_busy() {
-            self.work(WORK_BUDGET_MS);
+        while self.is_any_feature_busy() {
+            self.run_feature_work(WORK_BUDGET_MS);
         }
         self.rebuild_model();
         self.paint();
-        self.request_work();
+        self.request_frame_or_timer();
     }
 
     pub(crate) const fn session(&self) -> &Session {
@@ -275,12 +275,12 @@ impl Viewer {
     }
 
     /// Whether any feature has unfinished background work.
-    fn is_busy(&self) -> bool {
+    fn is_any_feature_busy(&self) -> bool {
         self.features.iter().any(|(_, feature)| feature.is_busy(&self.session))
     }
 
     /// Lets the features do background work for about `budget_ms` of real time.
-    fn work(&mut self, budget_ms: f64) {
+    fn run_feature_work(&mut self, budget_ms: f64) {
         // Features do no work during a seek, because the run is only passing through those states.
         if !self.session.is_seeking() {
             self.dispatch();
@@ -293,10 +293,12 @@ impl Viewer {
     }
 
     fn work_in_background(&mut self) {
-        self.work(WORK_BUDGET_MS);
+        self.run_feature_work(WORK_BUDGET_MS);
         let now_ms = self.session.now_ms();
         let entry_count = self.session.lab().entries_written();
-        if !self.is_busy() || self.animation.snapshot_rate.is_due(now_ms, entry_count, false) {
+        if !self.is_any_feature_busy()
+            || self.animation.snapshot_rate.is_due(now_ms, entry_count, false)
+        {
             self.rebuild_model();
         }
     }
@@ -344,13 +346,13 @@ impl Viewer {
     }
 
     /// Requests an animation frame while the run advances, and otherwise a timer while a feature has work to do.
-    fn request_work(&mut self) {
+    fn request_frame_or_timer(&mut self) {
         if self.session.playback.is_paused() {
-            if self.is_busy() {
+            if self.is_any_feature_busy() {
                 self.session.start_timer(Timer::Work, 0);
             }
-        } else if !self.animation.is_requested {
-            self.animation.is_requested = true;
+        } else if !self.animation.is_frame_requested {
+            self.animation.is_frame_requested = true;
             self.session.emit(Effect::RequestFrame);
         }
     }

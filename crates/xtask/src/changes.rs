@@ -29,7 +29,7 @@ const CORE: [&str; 8] = [
 const BUILD_TOOLS: [&str; 2] = ["crates/xtask/", "crates/bundler/"];
 
 /// The folder with the translations.
-const LANGUAGES: &str = "static/languages/";
+const TRANSLATIONS: &str = "static/languages/";
 
 /// The app's own files and the app's tests, but not the library crates that the app depends on.
 const APP: [&str; 8] = [
@@ -73,8 +73,8 @@ impl Changes {
             Invocation::new(project, "git").args(arguments).read(advice)
         };
         let base = if base.is_empty() {
-            let upstream = ["rev-parse", "--verify", "--quiet", "@{upstream}"];
-            git(&upstream)
+            let find_upstream = ["rev-parse", "--verify", "--quiet", "@{upstream}"];
+            git(&find_upstream)
                 .and_then(|upstream| git(&["merge-base", "HEAD", &upstream]))
                 .unwrap_or("HEAD".into())
         } else {
@@ -86,8 +86,8 @@ impl Changes {
     }
 
     /// Whether the path of a changed file starts with one of `prefixes`, or a build setting has changed.
-    fn touches_any(&self, paths: &[&str]) -> bool {
-        self.any_file_matches(|file| starts_with_any(file, paths))
+    fn touches_any(&self, prefixes: &[&str]) -> bool {
+        self.any_file_matches(|file| starts_with_any(file, prefixes))
     }
 
     /// Whether `is_relevant` accepts a changed file, or a build setting has changed.
@@ -106,15 +106,15 @@ impl Changes {
     }
 
     /// Whether a package outside `web/` has changed.
-    pub(crate) fn affects_packages(&self) -> bool {
+    pub(crate) fn affects_packages_outside_web(&self) -> bool {
         self.touches_any(&["crates/", "tests/src/", "tests/tests/", "tests/Cargo.toml"])
     }
 
     /// Whether a change can break the tests of a package outside `web/`. Some of these tests read the documentation or
     /// the translations, so those files count too.
     pub(crate) fn affects_package_tests(&self) -> bool {
-        self.affects_packages()
-            || self.touches_any(&["docs/", "README.md", "tests/compatibility/", LANGUAGES])
+        self.affects_packages_outside_web()
+            || self.touches_any(&["docs/", "README.md", "tests/compatibility/", TRANSLATIONS])
     }
 
     /// Whether a change can break any native test, including the tests in `web/`.
@@ -124,12 +124,12 @@ impl Changes {
 
     /// Whether any package has changed.
     pub(crate) fn affects_code(&self) -> bool {
-        self.affects_packages() || self.touches_any(&["web/"])
+        self.affects_packages_outside_web() || self.touches_any(&["web/"])
     }
 
     /// Whether a change can affect the translatable texts in the code, or their translations.
     pub(crate) fn affects_translations(&self) -> bool {
-        self.affects_code() || self.touches_any(&[LANGUAGES])
+        self.affects_code() || self.touches_any(&[TRANSLATIONS])
     }
 
     /// Whether a change can affect the Prometheus alert rules that Ringside exports.
@@ -165,8 +165,8 @@ fn has_extension(file: &str, extension: &str) -> bool {
     Path::new(file).extension().is_some_and(|actual| actual == extension)
 }
 
-fn starts_with_any(file: &str, paths: &[&str]) -> bool {
-    paths.iter().any(|path| file.starts_with(path))
+fn starts_with_any(file: &str, prefixes: &[&str]) -> bool {
+    prefixes.iter().any(|prefix| file.starts_with(prefix))
 }
 
 impl fmt::Display for Changes {
@@ -197,7 +197,9 @@ mod tests {
                 && app.affects_formatting()
         );
         assert!(app.affects_native_tests() && !app.affects_package_tests());
-        assert!(!app.affects_packages() && !app.affects_core() && !app.affects_site_build());
+        assert!(
+            !app.affects_packages_outside_web() && !app.affects_core() && !app.affects_site_build()
+        );
     }
 
     #[test]
@@ -205,7 +207,7 @@ mod tests {
         let store = changes("crates/store/src/ring.rs");
         assert!(
             store.affects_core()
-                && store.affects_packages()
+                && store.affects_packages_outside_web()
                 && store.affects_site()
                 && !store.affects_app()
         );
@@ -230,7 +232,7 @@ mod tests {
         let lock = changes("Cargo.lock");
         assert!(
             lock.affects_core()
-                && lock.affects_packages()
+                && lock.affects_packages_outside_web()
                 && lock.affects_site()
                 && lock.affects_site_build()
                 && lock.affects_alert_rules()

@@ -12,7 +12,7 @@ use crate::changes::Changes;
 use crate::context::Context;
 use crate::invocation::Invocation;
 use crate::node;
-use crate::packages::WASM;
+use crate::packages::WASM_TARGET;
 use crate::programs::{self, CHROMIUM, FIREFOX, PROMTOOL, Program, WEBKIT};
 use crate::promtool;
 use crate::report::Report;
@@ -40,7 +40,7 @@ struct Check {
     /// A few words that say what is checked.
     description: &'static str,
     /// The names of the checks that must pass before this check can run.
-    needs: &'static [&'static str],
+    prerequisites: &'static [&'static str],
     /// The external programs that the check needs, besides cargo and Node.js.
     programs: &'static [Program],
     /// Returns whether the changed files can break the check. With `--changed`, the check is skipped if they cannot.
@@ -51,26 +51,26 @@ struct Check {
 /// All checks, in the order in which they run. Each check comes after its prerequisites.
 #[rustfmt::skip]
 const CHECKS: [Check; 20] = [
-    Check { name: "tidy", description: "the house rules", needs: &[], programs: &[], is_affected_by: |_| true, run: check_tidy },
-    Check { name: "format", description: "rustfmt", needs: &[], programs: &[], is_affected_by: Changes::affects_formatting, run: check_format },
-    Check { name: "clippy", description: "lints, natively", needs: &[], programs: &[], is_affected_by: Changes::affects_packages, run: check_clippy },
-    Check { name: "tests", description: "unit, property and whole-cluster tests", needs: &[], programs: &[], is_affected_by: Changes::affects_native_tests, run: check_tests },
-    Check { name: "doctests", description: "the examples in the docs", needs: &[], programs: &[], is_affected_by: Changes::affects_packages, run: check_doctests },
-    Check { name: "swarm", description: "random clusters under random faults", needs: &[], programs: &[], is_affected_by: Changes::affects_core, run: swarm::check },
-    Check { name: "prediction-accuracy", description: "the cluster against its prediction", needs: &[], programs: &[], is_affected_by: Changes::affects_core, run: wars::check },
-    Check { name: "languages", description: "the texts that a language lacks, listed", needs: &[], programs: &[], is_affected_by: Changes::affects_translations, run: check_languages },
-    Check { name: "rules", description: "the exported alert rules in promtool", needs: &[], programs: &[PROMTOOL], is_affected_by: Changes::affects_alert_rules, run: promtool::check },
-    Check { name: "clippy-wasm", description: "lints, for wasm", needs: &[], programs: &[], is_affected_by: Changes::affects_code, run: check_clippy_wasm },
-    Check { name: "docs", description: "rustdoc", needs: &[], programs: &[], is_affected_by: Changes::affects_code, run: check_docs },
-    Check { name: "wasm", description: "the tests in wasm, under node", needs: &[], programs: &[], is_affected_by: Changes::affects_packages, run: check_wasm },
-    Check { name: "site", description: "the app in release", needs: &[], programs: &[], is_affected_by: Changes::affects_site, run: check_site },
-    Check { name: "bundle-size", description: "what a visitor downloads", needs: &["site"], programs: &[CHROMIUM], is_affected_by: Changes::affects_site, run: bench::check_weight },
-    Check { name: "browser", description: "the app in Chromium, and its digests against native ones", needs: &["site"], programs: &[CHROMIUM], is_affected_by: Changes::affects_site, run: check_browser },
-    Check { name: "smoke", description: "only the smoke test of the site in Chromium", needs: &["site"], programs: &[CHROMIUM], is_affected_by: Changes::affects_site_build, run: check_smoke },
-    Check { name: "trunk", description: "the smoke test of the app that trunk builds", needs: &[], programs: &[CHROMIUM], is_affected_by: Changes::affects_site_build, run: trunk::check },
-    Check { name: "single-file", description: "the smoke test of the app in one file", needs: &[], programs: &[CHROMIUM], is_affected_by: Changes::affects_site_build, run: check_single_file },
-    Check { name: "firefox", description: "the smoke test of the app in Firefox", needs: &["site"], programs: &[CHROMIUM, FIREFOX], is_affected_by: Changes::affects_site_build, run: check_firefox },
-    Check { name: "webkit", description: "the smoke test of the app in WebKit", needs: &["site"], programs: &[CHROMIUM, WEBKIT], is_affected_by: Changes::affects_site_build, run: check_webkit },
+    Check { name: "tidy", description: "the house rules", prerequisites: &[], programs: &[], is_affected_by: |_| true, run: check_tidy },
+    Check { name: "format", description: "rustfmt", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_formatting, run: check_format },
+    Check { name: "clippy", description: "lints, natively", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_packages_outside_web, run: check_clippy },
+    Check { name: "tests", description: "unit, property and whole-cluster tests", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_native_tests, run: check_tests },
+    Check { name: "doctests", description: "the examples in the docs", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_packages_outside_web, run: check_doctests },
+    Check { name: "swarm", description: "random clusters under random faults", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_core, run: swarm::check },
+    Check { name: "prediction-accuracy", description: "the cluster against its prediction", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_core, run: wars::check },
+    Check { name: "languages", description: "the texts that a language lacks, listed", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_translations, run: check_languages },
+    Check { name: "rules", description: "the exported alert rules in promtool", prerequisites: &[], programs: &[PROMTOOL], is_affected_by: Changes::affects_alert_rules, run: promtool::check },
+    Check { name: "clippy-wasm", description: "lints, for wasm", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_code, run: check_clippy_wasm },
+    Check { name: "docs", description: "rustdoc", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_code, run: check_docs },
+    Check { name: "wasm", description: "the tests in wasm, under node", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_packages_outside_web, run: check_wasm },
+    Check { name: "site", description: "the app in release", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_site, run: check_site },
+    Check { name: "bundle-size", description: "what a visitor downloads", prerequisites: &["site"], programs: &[CHROMIUM], is_affected_by: Changes::affects_site, run: bench::check_weight },
+    Check { name: "browser", description: "the app in Chromium, and its digests against native ones", prerequisites: &["site"], programs: &[CHROMIUM], is_affected_by: Changes::affects_site, run: check_browser },
+    Check { name: "smoke", description: "only the smoke test of the site in Chromium", prerequisites: &["site"], programs: &[CHROMIUM], is_affected_by: Changes::affects_site_build, run: check_smoke },
+    Check { name: "trunk", description: "the smoke test of the app that trunk builds", prerequisites: &[], programs: &[CHROMIUM], is_affected_by: Changes::affects_site_build, run: trunk::check },
+    Check { name: "single-file", description: "the smoke test of the app in one file", prerequisites: &[], programs: &[CHROMIUM], is_affected_by: Changes::affects_site_build, run: check_single_file },
+    Check { name: "firefox", description: "the smoke test of the app in Firefox", prerequisites: &["site"], programs: &[CHROMIUM, FIREFOX], is_affected_by: Changes::affects_site_build, run: check_firefox },
+    Check { name: "webkit", description: "the smoke test of the app in WebKit", prerequisites: &["site"], programs: &[CHROMIUM, WEBKIT], is_affected_by: Changes::affects_site_build, run: check_webkit },
 ];
 
 /// The checks that run only with `--all`, or by name.
@@ -128,7 +128,8 @@ pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
             check.programs.iter().find(|program| !program.is_installed(&context.project));
         if options.fail_fast && report.has_failure() {
             report.not_run(check.name, "an earlier check failed");
-        } else if let Some(need) = check.needs.iter().find(|need| !report.has_passed(need)) {
+        } else if let Some(need) = check.prerequisites.iter().find(|need| !report.has_passed(need))
+        {
             report.not_run(check.name, &format!("it needs {need}"));
         } else if let Some(program) = missing_program.filter(|_| !may_install) {
             report.not_run(
@@ -146,8 +147,10 @@ pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
 /// Returns the checks that the changes can break, with their prerequisites, and prints the skipped checks.
 fn affected_checks(checks: Vec<Check>, changes: &Changes) -> Vec<Check> {
     let affected = checks.iter().filter(|check| (check.is_affected_by)(changes));
-    let needed: Vec<&str> =
-        affected.flat_map(|check| check.needs.iter().chain([&check.name])).copied().collect();
+    let needed: Vec<&str> = affected
+        .flat_map(|check| check.prerequisites.iter().chain([&check.name]))
+        .copied()
+        .collect();
     let (kept, skipped): (Vec<_>, Vec<_>) =
         checks.into_iter().partition(|check| needed.contains(&check.name));
     let skipped: Vec<&str> = skipped.iter().map(|check| check.name).collect();
@@ -180,9 +183,9 @@ fn select_checks(names: &[String], all: bool) -> Result<Vec<Check>> {
         bail!("There is no check {unknown}. There are: {known}.");
     }
     // Add the prerequisites. They come earlier in `CHECKS`, so one pass in reverse also finds their own prerequisites.
-    for check in CHECKS.iter().rev().filter(|check| !check.needs.is_empty()) {
+    for check in CHECKS.iter().rev().filter(|check| !check.prerequisites.is_empty()) {
         if wanted.contains(&check.name) {
-            wanted.extend(check.needs);
+            wanted.extend(check.prerequisites);
         }
     }
     Ok(CHECKS.into_iter().filter(|check| wanted.contains(&check.name)).collect())
@@ -217,7 +220,7 @@ fn check_clippy(context: &Context) -> Result<()> {
 fn check_clippy_wasm(context: &Context) -> Result<()> {
     tools::ensure_wasm_target(&context.project)?;
     let clippy = Invocation::cargo(&context.project)
-        .args(["clippy", "--target", WASM])
+        .args(["clippy", "--target", WASM_TARGET])
         .args(context.packages()?.in_wasm()?)
         .args(["--all-targets", "--", "-D", "warnings"]);
     context.times.run_compilation(clippy, SEE_ABOVE)
@@ -235,13 +238,14 @@ pub(crate) fn run_native_tests(context: &Context, seed: Option<u64>, advice: &st
     let is_only_app = context.changes().is_some_and(|changes| !changes.affects_package_tests());
     let targets: &[&str] = if is_only_app { &["--bin", app] } else { &["--tests"] };
     let has_nextest = crate::program::succeeds("cargo", &["nextest", "--version"]);
-    let (test, profile): (&[&str], _) = if has_nextest {
+    let (subcommand, profile_flag): (&[&str], _) = if has_nextest {
         (&["nextest", "run"], "--cargo-profile")
     } else {
         (&["test"], "--profile")
     };
     let cargo = || {
-        let cargo = Invocation::cargo(&context.project).args(test).args([profile, TEST_PROFILE]);
+        let cargo =
+            Invocation::cargo(&context.project).args(subcommand).args([profile_flag, TEST_PROFILE]);
         cargo.arg("--workspace").args(targets)
     };
     context.times.run_compilation(cargo().arg("--no-run"), SEE_ABOVE)?;
@@ -294,8 +298,8 @@ fn check_docs(context: &Context) -> Result<()> {
             .env("RUSTDOCFLAGS", "-D warnings")
     };
     context.times.run_compilation(doc().args(packages.native()?), SEE_ABOVE)?;
-    let app = ["--target", WASM, "-p", &packages.app()?.name];
-    context.times.run_compilation(doc().args(app), SEE_ABOVE)
+    let app_arguments = ["--target", WASM_TARGET, "-p", &packages.app()?.name];
+    context.times.run_compilation(doc().args(app_arguments), SEE_ABOVE)
 }
 
 fn check_wasm(context: &Context) -> Result<()> {
@@ -307,7 +311,7 @@ fn check_wasm(context: &Context) -> Result<()> {
     let runner = context.tools()?.test_runner();
     let cargo = || {
         Invocation::cargo(&context.project)
-            .args(["--config", &runner, "test", "--target", WASM, "--profile", TEST_PROFILE])
+            .args(["--config", &runner, "test", "--target", WASM_TARGET, "--profile", TEST_PROFILE])
             .arg("--tests")
             .args(&packages)
             .quiet_env("WASM_BINDGEN_TEST_ONLY_NODE", "1")
@@ -346,9 +350,9 @@ fn check_single_file(context: &Context) -> Result<()> {
     let folder = context.packages()?.target.join("single-file");
     // The check `trunk` has already compiled the libraries in this profile, so reusing the profile saves time.
     site::build_single_in(context, Profile::SERVED, &folder)?;
-    let app = format!("file://{}", folder.join(site::SINGLE_FILE_NAME).display());
+    let app_url = format!("file://{}", folder.join(site::SINGLE_FILE_NAME).display());
     browser::playwright(context, "chromium", |playwright| {
-        playwright.arg("engines/").env("RINGSIDE_PAGE", app)
+        playwright.arg("engines/").env("RINGSIDE_PAGE", app_url)
     })
 }
 
@@ -364,7 +368,7 @@ mod tests {
     #[test]
     fn every_needed_check_is_an_earlier_one() {
         for (index, check) in CHECKS.iter().enumerate() {
-            for need in check.needs {
+            for need in check.prerequisites {
                 assert!(CHECKS[..index].iter().any(|earlier| earlier.name == *need), "{need}");
             }
         }

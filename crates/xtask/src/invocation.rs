@@ -127,11 +127,12 @@ impl Invocation {
         self.echo();
         // Stdout and stderr share one pipe, which keeps their lines in order.
         let (pipe_reader, pipe_writer) = io::pipe()?;
-        let child = self.command.stdout(pipe_writer.try_clone()?).stderr(pipe_writer).spawn();
+        let spawn_result =
+            self.command.stdout(pipe_writer.try_clone()?).stderr(pipe_writer).spawn();
         // `self.command` still holds the write ends of the pipe. Drop them, or the loop below would never reach the end
         // of the output.
         self.command.stdout(Stdio::null()).stderr(Stdio::null());
-        let mut child = match child {
+        let mut child = match spawn_result {
             Ok(child) => child,
             Err(error) => return self.check_status(Err(error), advice),
         };
@@ -163,16 +164,16 @@ impl Invocation {
             Ok(child) => child,
             Err(error) => return self.check_status(Err(error), advice),
         };
-        let mut text = Vec::new();
+        let mut line_bytes = Vec::new();
         for byte in child.stderr.take().into_iter().flat_map(|out| BufReader::new(out).bytes()) {
             match byte {
                 // Cargo ends each update of its bar with a carriage return, and every other line with a line feed.
                 Ok(b'\r' | b'\n') => {
                     // Advances the shared bar, or prints the line above the bar if it is a message such as a warning.
-                    progress.handle_output(build_index, &String::from_utf8_lossy(&text));
-                    text.clear();
+                    progress.handle_output(build_index, &String::from_utf8_lossy(&line_bytes));
+                    line_bytes.clear();
                 }
-                Ok(byte) => text.push(byte),
+                Ok(byte) => line_bytes.push(byte),
                 Err(_) => break,
             }
         }

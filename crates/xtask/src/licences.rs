@@ -13,7 +13,7 @@ use anyhow::{Context as _, Result, anyhow, bail};
 use serde_json::Value;
 
 use crate::invocation::Invocation;
-use crate::packages::WASM;
+use crate::packages::WASM_TARGET;
 use crate::project::{self, Project};
 
 /// The path of the generated file, relative to the project's root.
@@ -24,7 +24,7 @@ const SHIPPED_PACKAGES: [&str; 2] = ["ringside-web", "ringside-cli"];
 
 /// The targets for which the shipped packages are compiled.
 const TARGETS: [&str; 4] =
-    [WASM, "x86_64-unknown-linux-gnu", "aarch64-apple-darwin", "x86_64-pc-windows-msvc"];
+    [WASM_TARGET, "x86_64-unknown-linux-gnu", "aarch64-apple-darwin", "x86_64-pc-windows-msvc"];
 
 /// A file in a package counts as a licence notice if its name, in upper case, starts with one of these prefixes.
 const LICENCE_FILE_PREFIXES: [&str; 4] = ["LICEN", "COPYING", "COPYRIGHT", "NOTICE"];
@@ -84,21 +84,23 @@ fn generate_notices(project: &Project) -> Result<String> {
         shipped_dependencies(&metadata).context("The answer of cargo metadata lacks a field.")?;
     let own_licence = project::read(&project.path("LICENSE-MIT"))?;
     // The MIT terms without Ringside's copyright line. They are reused for libraries that come without a licence file.
-    let mit = own_licence[own_licence.find(MIT_TERMS_START).unwrap_or_default()..].to_owned();
-    let std_notice = format!("{STD_COPYRIGHT}\n\n{mit}");
-    let mut texts = vec![
+    let mit_terms = own_licence[own_licence.find(MIT_TERMS_START).unwrap_or_default()..].to_owned();
+    let std_notice = format!("{STD_COPYRIGHT}\n\n{mit_terms}");
+    let mut notices = vec![
         ("Ringside".to_owned(), own_licence),
         ("the Rust standard library".to_owned(), std_notice),
     ];
     for package in &packages {
         let name = package["name"].as_str().unwrap_or_default();
         let package_notices = match read_licence_files(package)? {
-            licences if licences.is_empty() => vec![fallback_notice(package, &packages, &mit)?],
+            licences if licences.is_empty() => {
+                vec![fallback_notice(package, &packages, &mit_terms)?]
+            }
             licences => licences,
         };
-        texts.extend(package_notices.into_iter().map(|text| (name.to_owned(), text)));
+        notices.extend(package_notices.into_iter().map(|text| (name.to_owned(), text)));
     }
-    Ok(join_notices(texts))
+    Ok(join_notices(notices))
 }
 
 /// Returns the third-party packages that are linked into the app or `ringside`, sorted by name. Procedural macros are
@@ -143,7 +145,7 @@ fn read_licence_files(package: &Value) -> Result<Vec<String>> {
     for entry in fs::read_dir(folder).map_err(unreadable)? {
         let path = entry.map_err(unreadable)?.path();
         let name = path.file_name().unwrap_or_default().to_string_lossy().to_uppercase();
-        if path.is_file() && LICENCE_FILE_PREFIXES.iter().any(|start| name.starts_with(start)) {
+        if path.is_file() && LICENCE_FILE_PREFIXES.iter().any(|prefix| name.starts_with(prefix)) {
             paths.push(path);
         }
     }
@@ -157,13 +159,13 @@ fn read_licence_files(package: &Value) -> Result<Vec<String>> {
 /// Returns a notice for a package that has no licence file. If the package lives in a subfolder of another package's
 /// repository, the result is the other package's notice. Otherwise the result is a copyright line followed by
 /// `mit_terms`. The copyright line comes from [`COPYRIGHT_OVERRIDES`], or names the package's authors.
-fn fallback_notice(package: &Value, packages: &[&Value], mit: &str) -> Result<String> {
+fn fallback_notice(package: &Value, packages: &[&Value], mit_terms: &str) -> Result<String> {
     let name = package["name"].as_str().unwrap_or_default();
     let repository = package["repository"].as_str().unwrap_or_default();
     for other in packages.iter().filter(|other| other["name"] != package["name"]) {
-        let root = other["repository"].as_str().unwrap_or_default();
-        if !root.is_empty()
-            && repository.starts_with(&format!("{root}/"))
+        let other_repository = other["repository"].as_str().unwrap_or_default();
+        if !other_repository.is_empty()
+            && repository.starts_with(&format!("{other_repository}/"))
             && let Some(text) = read_licence_files(other)?.pop()
         {
             return Ok(text);
@@ -175,27 +177,29 @@ fn fallback_notice(package: &Value, packages: &[&Value], mit: &str) -> Result<St
     if let Some((_, copyright)) =
         COPYRIGHT_OVERRIDES.iter().find(|(package_name, _)| *package_name == name)
     {
-        return Ok(format!("{copyright}\n\n{mit}"));
+        return Ok(format!("{copyright}\n\n{mit_terms}"));
     }
     let authors = package["authors"].as_array().into_iter().flatten().filter_map(Value::as_str);
     // Remove the email address from each `Name <address>`.
     let authors: Vec<&str> =
         authors.map(|author| author.split(" <").next().unwrap_or(author)).collect();
-    Ok(format!("Copyright (c) {}\n\n{mit}", authors.join(", ")))
+    Ok(format!("Copyright (c) {}\n\n{mit_terms}", authors.join(", ")))
 }
 
 /// Joins pairs of package name and notice into one text. Licence terms that several packages share appear only once,
 /// after the names and copyright lines of those packages.
-fn join_notices(texts: Vec<(String, String)>) -> String {
+fn join_notices(notices: Vec<(String, String)>) -> String {
     let mut sections: Vec<Section> = Vec::new();
-    for (name, text) in texts {
+    for (name, text) in notices {
         // A licence other than MIT is not split: `copyright` is empty, and `terms` is the whole text.
         let (copyright, terms) = text.split_at(text.find(MIT_TERMS_START).unwrap_or_default());
-        let flat = collapse_whitespace(terms);
-        let index =
-            sections.iter().position(|section| section.flat_terms == flat).unwrap_or_else(|| {
+        let flat_terms = collapse_whitespace(terms);
+        let index = sections
+            .iter()
+            .position(|section| section.flat_terms == flat_terms)
+            .unwrap_or_else(|| {
                 sections.push(Section {
-                    flat_terms: flat,
+                    flat_terms,
                     terms: trim_lines(terms),
                     copyrights: Vec::new(),
                 });
@@ -213,10 +217,10 @@ fn join_notices(texts: Vec<(String, String)>) -> String {
         }
     }
     let mut joined = HEADER.to_owned();
-    for Section { terms, copyrights: holders, .. } in sections {
+    for Section { terms, copyrights, .. } in sections {
         // Writing to a String can't fail.
         let _ = write!(joined, "\n{}\n", "=".repeat(80));
-        for (lines, names) in holders {
+        for (lines, names) in copyrights {
             let names = names.into_iter().collect::<Vec<_>>().join(", ");
             let _ = writeln!(joined, "\n{names}\n{lines}");
         }

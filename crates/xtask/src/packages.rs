@@ -12,7 +12,7 @@ use crate::invocation::Invocation;
 use crate::project::Project;
 
 /// The name of the WebAssembly target.
-pub(crate) const WASM: &str = "wasm32-unknown-unknown";
+pub(crate) const WASM_TARGET: &str = "wasm32-unknown-unknown";
 
 /// A package of the workspace.
 #[derive(Debug)]

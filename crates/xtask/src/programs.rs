@@ -22,8 +22,8 @@ pub(crate) struct Program {
     pub(crate) path_variable: &'static str,
     /// The executable names to look for on the PATH, in order of preference.
     executable_names: &'static [&'static str],
-    /// The usual install locations, which are tried if the program is not on the PATH. A leading `%NAME%` stands for
-    /// the environment variable `NAME`.
+    /// The usual install locations, which are tried if the program is not on the PATH. A leading `%WORKER_FILE_NAME%` stands for
+    /// the environment variable `WORKER_FILE_NAME`.
     install_paths: &'static [&'static str],
     /// Other executables that must be on the PATH for this program to run.
     required_executables: &'static [&'static str],
@@ -141,9 +141,9 @@ impl Program {
 
     /// Returns an error message that says which executables are missing, and how to install them.
     pub(crate) fn not_found_message(&self) -> String {
-        let programs = self.executable_names[..1].iter().chain(self.required_executables);
+        let executables = self.executable_names[..1].iter().chain(self.required_executables);
         let missing: Vec<&str> =
-            programs.copied().filter(|name| program::find(name).is_none()).collect();
+            executables.copied().filter(|name| program::find(name).is_none()).collect();
         format!(
             "{} was not found. Not on the PATH: {}. Install it (Debian: {}), or set {} to the path of \
              the program.",
@@ -201,7 +201,7 @@ fn is_yes(answer: &str) -> bool {
     !answer.is_empty() && matches!(answer.trim().to_lowercase().as_str(), "" | "y" | "yes")
 }
 
-/// Replaces a leading `%NAME%` in a path by the value of the environment variable `NAME`. Returns `None` if that
+/// Replaces a leading `%WORKER_FILE_NAME%` in a path by the value of the environment variable `WORKER_FILE_NAME`. Returns `None` if that
 /// variable is unset.
 fn expand_variable(path: &str) -> Option<PathBuf> {
     let Some((name, rest)) = path.strip_prefix('%').and_then(|rest| rest.split_once('%')) else {
@@ -218,14 +218,12 @@ mod tests {
 
     const MISSING: &str = "ringside-no-such-program";
 
-    fn program(names: &'static [&'static str], companions: &'static [&'static str]) -> Program {
-        let variable = "RINGSIDE_NO_SUCH_VARIABLE";
-        Program {
-            path_variable: variable,
-            executable_names: names,
-            required_executables: companions,
-            ..FIREFOX
-        }
+    fn program(
+        executable_names: &'static [&'static str],
+        required_executables: &'static [&'static str],
+    ) -> Program {
+        let path_variable = "RINGSIDE_NO_SUCH_VARIABLE";
+        Program { path_variable, executable_names, required_executables, ..FIREFOX }
     }
 
     #[test]

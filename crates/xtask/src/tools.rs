@@ -9,7 +9,7 @@ use anyhow::{Result, anyhow};
 
 use crate::context::Context;
 use crate::invocation::Invocation;
-use crate::packages::WASM;
+use crate::packages::WASM_TARGET;
 use crate::project::Project;
 
 /// The program that contains wasm-bindgen's tools. It shares its dependencies with the bundler.
@@ -33,7 +33,7 @@ impl Tools {
     /// The setting with which cargo runs a test module under node.
     pub(crate) fn test_runner(&self) -> String {
         let program = self.0.to_string_lossy();
-        format!("target.{WASM}.runner=[{program:?}, \"test\"]")
+        format!("target.{WASM_TARGET}.runner=[{program:?}, \"test\"]")
     }
 }
 
@@ -60,14 +60,14 @@ pub(crate) fn ensure_wasm_target(project: &Project) -> Result<()> {
     let advice = "Install Rust with rustup from https://rustup.rs.";
     let rustc = std::env::var_os("RUSTC").unwrap_or_else(|| OsString::from("rustc"));
     let sysroot = Invocation::new(project, rustc).args(["--print", "sysroot"]).read(advice)?;
-    if Path::new(&sysroot).join("lib/rustlib").join(WASM).is_dir() {
+    if Path::new(&sysroot).join("lib/rustlib").join(WASM_TARGET).is_dir() {
         return Ok(());
     }
     let advice = format!(
-        "Check the network and run the command again; without rustup, add Rust's {WASM} target \
+        "Check the network and run the command again; without rustup, add Rust's {WASM_TARGET} target \
          the way that Rust was installed."
     );
-    Invocation::new(project, "rustup").args(["target", "add", WASM]).run(&advice)
+    Invocation::new(project, "rustup").args(["target", "add", WASM_TARGET]).run(&advice)
 }
 
 #[cfg(test)]

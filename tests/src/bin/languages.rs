@@ -22,7 +22,7 @@ fn main() -> std::process::ExitCode {
     let texts = Texts::of_project(&root);
     let mut has_failed = false;
     for (name, translations) in languages {
-        let gaps = texts.gaps(&translations);
+        let gaps = texts.problems(&translations);
         has_failed |= !gaps.damaged.is_empty();
         has_failed |= is_release && !(gaps.missing.is_empty() && gaps.unused.is_empty());
         for (what, texts) in [

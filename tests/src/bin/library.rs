@@ -1,8 +1,8 @@
 //! Does the same work as some `ringside` commands, but calls the libraries directly and prints no results.
 //! `cargo xtask bench` times both, to measure the overhead of the command line.
 //!
-//! `library list FOLDER` prints the name and the `ringside` arguments of each benchmark as JSON. `library NAME FOLDER`
-//! does the work of the benchmark `NAME`, and prints how many milliseconds it took. `FOLDER` holds the input files.
+//! `library list FOLDER` prints the name and the `ringside` arguments of each benchmark as JSON. `library WORKER_FILE_NAME FOLDER`
+//! does the work of the benchmark `WORKER_FILE_NAME`, and prints how many milliseconds it took. `FOLDER` holds the input files.
 
 #[cfg(not(target_arch = "wasm32"))]
 fn main() {
@@ -93,12 +93,12 @@ mod work {
     /// Writes the latency log to `folder`, and returns the name and the `ringside` arguments of each benchmark. The
     /// first entry is not a benchmark: it is the command that generates `HISTORY_FILE`.
     fn prepare_benchmarks(folder: &Path) -> Value {
-        let run_arguments = |seconds: u64, history: Option<&str>| {
+        let run_arguments = |seconds: u64, history_file: Option<&str>| {
             let until = format!("{seconds}s");
             let settings = SETTINGS.iter().flat_map(|setting| ["--set", setting]);
             let arguments = ["run", SCENARIO, "--until", &until].into_iter().chain(settings);
             let mut arguments: Vec<String> = arguments.map(str::to_owned).collect();
-            if let Some(name) = history {
+            if let Some(name) = history_file {
                 arguments.extend(["--history".to_owned(), folder.join(name).display().to_string()]);
             }
             arguments
@@ -109,12 +109,12 @@ mod work {
         let trials = TRIALS.to_string();
         let seeds = SEEDS.to_string();
         let sweep_trials = SWEEP_TRIALS.to_string();
-        let mut sweep: Vec<String> = run_arguments(SWEEP_RUN_S, None);
+        let mut sweep_arguments: Vec<String> = run_arguments(SWEEP_RUN_S, None);
         // `sweep` takes the same arguments as `run`, so only the subcommand is replaced.
-        "sweep".clone_into(&mut sweep[0]);
+        "sweep".clone_into(&mut sweep_arguments[0]);
         let sweep_options =
             ["--vary", VARY, "--seeds", &seeds, "--trials", &sweep_trials, "--jobs", "1"];
-        sweep.extend(sweep_options.map(str::to_owned));
+        sweep_arguments.extend(sweep_options.map(str::to_owned));
         json!([
             [HISTORY_FILE, run_arguments(HISTORY_RUN_S, Some(HISTORY_FILE))],
             ["run", run_arguments(RUN_S, None)],
@@ -125,7 +125,7 @@ mod work {
                 "predict, measured",
                 ["predict", "--latency", log_path, "--unit", "us", "--trials", "1000"]
             ],
-            ["sweep", sweep],
+            ["sweep", sweep_arguments],
         ])
     }
 
@@ -145,13 +145,13 @@ mod work {
         let mut lab = Lab::open(scenario).expect("the settings are valid");
         let until = Instant::ZERO + Duration::from_ms(RUN_S * 1_000);
         let mut transcript = Transcript::new(&lab);
-        let mut lines = Vec::new();
+        let mut history_bytes = Vec::new();
         lab.advance_with(until, u64::MAX, &mut |entry| {
             if writes_history {
-                transcript.write_entry(entry, &mut lines).expect("memory can be written");
+                transcript.write_entry(entry, &mut history_bytes).expect("memory can be written");
             }
         });
-        black_box((lab.digest(), lines));
+        black_box((lab.digest(), history_bytes));
     }
 
     fn check_history(text: &[u8]) {
@@ -170,11 +170,12 @@ mod work {
         let trials_per_thread = TRIALS.div_ceil(threads);
         let mut merged = empty_prediction.clone();
         thread::scope(|scope| {
-            let workers = (0..threads).map(|number| {
+            let workers = (0..threads).map(|thread_index| {
                 let mut prediction = empty_prediction.clone();
                 scope.spawn(move || {
                     prediction.run(
-                        number * trials_per_thread..TRIALS.min((number + 1) * trials_per_thread),
+                        thread_index * trials_per_thread
+                            ..TRIALS.min((thread_index + 1) * trials_per_thread),
                     );
                     prediction
                 })
@@ -208,10 +209,10 @@ mod work {
         let sweep = Sweep::new(plan).expect("the settings are valid");
         // A cell is one run of the sweep. `missing_cells` lists the unfinished cells, which is all of them here.
         let mut cells = FinishedCells::default();
-        for number in cells.missing_cells(&sweep) {
-            let cell = sweep.run(number, &|| false).expect("the settings are valid");
+        for cell_number in cells.missing_cells(&sweep) {
+            let cell = sweep.run(cell_number, &|| false).expect("the settings are valid");
             cells
-                .add(&sweep, number, cell.expect("the run is never cancelled"))
+                .add(&sweep, cell_number, cell.expect("the run is never cancelled"))
                 .expect("the cell is not finished yet");
         }
         black_box(sweep.table(&cells, RowMode::Finished));

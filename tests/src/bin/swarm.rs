@@ -70,7 +70,7 @@ mod sweep {
         /// The number of events that the simulators took from their event queues.
         handled_events: u64,
         /// The number of seeds that were run, which is less than requested if too many have failed.
-        seeds: u64,
+        seeds_run: u64,
     }
 
     pub(super) fn main() -> ExitCode {
@@ -111,8 +111,9 @@ mod sweep {
         let mut result = Ok(());
         swarm::run(seed, false, &mut |entry| {
             if result.is_ok() {
-                let line = serde_json::to_writer(&mut file, entry).map_err(std::io::Error::from);
-                result = line.and_then(|()| file.write_all(b"\n"));
+                let json_result =
+                    serde_json::to_writer(&mut file, entry).map_err(std::io::Error::from);
+                result = json_result.and_then(|()| file.write_all(b"\n"));
             }
         });
         result.and_then(|()| file.flush())
@@ -169,7 +170,7 @@ mod sweep {
         let mut results = results.lock().expect("no thread panicked");
         results.case_counts.add(&report.case_counts);
         results.handled_events += report.handled_events;
-        results.seeds += 1;
+        results.seeds_run += 1;
         if let Some(failure) = &report.failure {
             bar.set_message(format!("seed {seed} failed"));
             results.failures.push((seed, failure.clone()));
@@ -179,7 +180,7 @@ mod sweep {
 
     /// Prints the results. The exit code is a failure if a seed failed, or if a large sweep never reached some case.
     fn print_summary(arguments: &Arguments, results: &SweepResults, seconds: f64) -> ExitCode {
-        let seeds = results.seeds;
+        let seeds = results.seeds_run;
         let from = arguments.from;
         let millions = results.handled_events as f64 / 1e6;
         println!(

@@ -25,8 +25,8 @@ mod table {
     use clap::Parser;
     use ringside_lab::pbs::{Coordinator, Preset, ReadsTo};
     use ringside_tests::wars::{
-        Comparison, LEVELS, Latency, MAX_RMSE_POINTS, NODES, Predicted, SIZES, Setup, measure,
-        times_us,
+        Comparison, LEVELS, LatencyComparison, MAX_RMSE_POINTS, NODE_COUNT, Predicted, SIZES,
+        Setup, measure, times_us,
     };
 
     /// Compares the cluster with the predictor under the assumptions of WARS.
@@ -104,7 +104,7 @@ mod table {
             preset: Preset::LnkdSsd,
             sizes: (6, 1, 1),
             reads_to: ReadsTo::All,
-            coordinator: Coordinator::Any { nodes: NODES },
+            coordinator: Coordinator::Any { nodes: NODE_COUNT },
             levels: Some(levels),
         };
         setups.extend(LEVELS.into_iter().map(setup_with_levels));
@@ -113,11 +113,11 @@ mod table {
 
     /// Measures the setups on all cores, and returns their rows in the order of `setups`.
     fn measure_all(arguments: &Arguments, setups: &[Setup]) -> Vec<Row> {
-        let threads = thread::available_parallelism().map_or(1, NonZero::get);
+        let thread_count = thread::available_parallelism().map_or(1, NonZero::get);
         let next_index = AtomicUsize::new(0);
         let rows = Mutex::new(BTreeMap::new());
         thread::scope(|scope| {
-            for _ in 0..threads {
+            for _ in 0..thread_count {
                 scope.spawn(|| {
                     loop {
                         let index = next_index.fetch_add(1, Ordering::Relaxed);
@@ -132,17 +132,17 @@ mod table {
     }
 
     fn measure_setup(arguments: &Arguments, setup: &Setup) -> Row {
-        let times_us = times_us(setup);
+        let read_times_us = times_us(setup);
         // `arguments.predicted` is the predictor's number of trials, and `arguments.fewest` is the cluster's minimum.
-        let predicted = Predicted::new(setup, &times_us, arguments.predicted);
+        let predicted = Predicted::new(setup, &read_times_us, arguments.predicted);
         // Run enough trials to bring the sampling noise down to `noise_points` percentage points.
         let trials = predicted.trials_for(arguments.noise_points).max(arguments.fewest);
-        let measured = measure(setup, &times_us, trials, arguments.seed);
+        let measured = measure(setup, &read_times_us, trials, arguments.seed);
         (*setup, trials, predicted.compare(&measured))
     }
 
     fn format_row((setup, trials, comparison): &Row) -> String {
-        let percent = |latency: &Latency| format!("{:.2}", latency.rmse_percent());
+        let format_error = |latency: &LatencyComparison| format!("{:.2}", latency.rmse_percent());
         let cells = [
             setup.preset.name().to_owned(),
             format_quorum(setup),
@@ -150,8 +150,8 @@ mod table {
             trials.to_string(),
             format!("{:.3}", comparison.rmse_points()),
             format!("{:.3}", comparison.max_error_points()),
-            percent(&comparison.reads),
-            percent(&comparison.writes),
+            format_error(&comparison.reads),
+            format_error(&comparison.writes),
         ];
         format!("| {} |", cells.join(" | "))
     }
@@ -166,15 +166,15 @@ mod table {
             coordinator_label(setup.coordinator)
         );
         println!("\n| t, ms | measured | predicted |\n|---:|---:|---:|");
-        for point in &comparison.points {
+        for point in &comparison.freshness_curve {
             let [measured, predicted] =
                 [point.measured, point.predicted].map(|share| share * 100.0);
             println!("| {} | {measured:.2}% | {predicted:.2}% |", point.t_ms);
         }
         for (operation, latency) in [("reads", &comparison.reads), ("writes", &comparison.writes)] {
-            for share in [0.5, 0.99, 0.999] {
-                let Some(percentile) = latency.percentile(share) else { continue };
-                let percent = (share * 1e3) / 10.0;
+            for quantile in [0.5, 0.99, 0.999] {
+                let Some(percentile) = latency.percentile(quantile) else { continue };
+                let percent = (quantile * 1e3) / 10.0;
                 println!(
                     "| {operation} p{percent} | {:.3} ms | {:.3} ms |",
                     percentile.measured_ms, percentile.predicted_ms

@@ -13,7 +13,7 @@ use ringside_sim::EntryKind;
 
 /// Collects the facts from the journal that are needed to check the metrics.
 #[derive(Debug, Default)]
-pub struct Accounts {
+pub struct MetricsAudit {
     /// The key of each operation.
     keys: BTreeMap<RequestId, String>,
     /// The number of reads that clients have started.
@@ -24,7 +24,7 @@ pub struct Accounts {
     first_anomalies: BTreeMap<String, (Instant, MarkKind)>,
 }
 
-impl Accounts {
+impl MetricsAudit {
     /// Takes note of a journal entry.
     pub fn observe(&mut self, entry: &Entry) {
         let EntryKind::Invoked { request, operation, key, .. } = &entry.kind else { return };
@@ -47,7 +47,7 @@ impl Accounts {
     /// Lists each total together with the parts that must add up to it.
     fn totals(&self, lab: &Lab, report: &SummaryReport, measured: &Measured) -> [Total; 8] {
         let hints = &report.mechanisms.hints;
-        let queue = &measured.hint_queue;
+        let hint_queue = &measured.hint_queue;
         // The repair backlog (`debt`) has a (key, replica) pair for each replica that is out of date for a key.
         // `pairs` counts the pairs that it has now, `accrued` counts the pairs that were ever added, and `paid` counts
         // the repaired pairs. `written_off` counts the pairs that no longer need a repair, for example because the
@@ -89,7 +89,7 @@ impl Accounts {
                     ("delivered", hints.delivered),
                     ("expired", hints.expired),
                     ("dropped", hints.dropped),
-                    ("held", queue.held),
+                    ("held", hint_queue.held),
                 ],
             ),
             (

@@ -27,13 +27,17 @@ pub struct Checkers {
     /// The exported history so far, in the format that `ringside check` reads.
     history: Vec<u8>,
     /// The operations that have returned, in the order in which they returned.
-    ended: Vec<RequestId>,
+    returned_requests: Vec<RequestId>,
 }
 
 impl Checkers {
     /// Creates the checkers for a run that was just opened.
     pub fn new(lab: &Lab) -> Self {
-        Self { transcript: Transcript::new(lab), history: Vec::new(), ended: Vec::new() }
+        Self {
+            transcript: Transcript::new(lab),
+            history: Vec::new(),
+            returned_requests: Vec::new(),
+        }
     }
 
     /// Takes note of a journal entry.
@@ -42,7 +46,7 @@ impl Checkers {
             .write_entry(entry, &mut self.history)
             .expect("writing to a Vec cannot fail");
         if let EntryKind::Returned { request, .. } = entry.kind {
-            self.ended.push(request);
+            self.returned_requests.push(request);
         }
     }
 
@@ -55,7 +59,7 @@ impl Checkers {
         let invariants = lab.invariants_of_all_keys();
         self.check_agreement(lab, &invariants)?;
         self.check_front_ends(lab)?;
-        check_guarantees(lab, &invariants)
+        check_guaranteed_invariants(lab, &invariants)
     }
 
     /// Replays the run from its link as the command line does, without the app's observers. The replay must list as
@@ -78,7 +82,7 @@ impl Checkers {
             let listed = marks.iter().filter(|mark| mark.kind == kind).count() as u64;
             ensure!(listed == counted, "{}: {counted} are counted, {listed} listed", kind.name());
         }
-        for request in self.ended.iter().rev().take(OPERATIONS_COMPARED) {
+        for request in self.returned_requests.iter().rev().take(OPERATIONS_COMPARED) {
             let focus = Focus { key: None, operation: Some(*request) };
             let Some(operation) = app.frame(&focus).operation else { continue };
             let failure =
@@ -174,7 +178,7 @@ const fn is_kept(finding: &Finding) -> Option<bool> {
 /// during the offending operation excuses a violation, and that operation began at most one client timeout before the
 /// violation. So this function replays the run and samples a few moments in that interval. It fails if the invariant
 /// has no exception at any of these moments.
-fn check_guarantees(lab: &mut Lab, invariants: &[InvariantStatus]) -> Result<()> {
+fn check_guaranteed_invariants(lab: &mut Lab, invariants: &[InvariantStatus]) -> Result<()> {
     let client_timeout_us = lab.scenario().network.client_timeout.as_us();
     let mut unexcused = Vec::new();
     let mut moments = Vec::new();

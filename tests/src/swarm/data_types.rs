@@ -49,12 +49,12 @@ struct Update {
 struct Model {
     updates: BTreeMap<RequestId, Update>,
     /// The reads in progress, each with its key and the number of the journal entry that invoked it.
-    reads: BTreeMap<RequestId, (Key, u64)>,
+    pending_reads: BTreeMap<RequestId, (Key, u64)>,
     /// The updates that each client has seen of each key. The `Option` says how the client learned of the updates:
     /// - `None`: by reading the key.
     /// - `Some(member)`: from the acknowledgement of the client's own add of `member`.
     seen: BTreeMap<(ClientId, Key, Option<String>), VersionVector>,
-    stale_reads: u64,
+    stale_read_count: u64,
 }
 
 /// Runs the plan of a seed on counters and sets.
@@ -78,9 +78,9 @@ pub fn check(seed: u64) -> Result<()> {
         .collect();
     let mut lab = Lab::open(plan.scenario.clone()).expect("every plan has a valid scenario");
     let mut model = Model::default();
-    for (at, step) in &plan.steps {
+    for (at, command) in &plan.steps {
         lab.advance_with(*at, u64::MAX, &mut |entry| model.observe(entry));
-        model.execute(&mut lab, step.clone());
+        model.execute(&mut lab, command.clone());
     }
     lab.advance_with(plan.end, u64::MAX, &mut |entry| model.observe(entry));
     for command in plan.healing_commands(lab.cluster().nodes().count() as u16) {
@@ -107,12 +107,12 @@ impl Model {
         match &entry.kind {
             // An operation without a value is a read.
             EntryKind::Invoked { request, key, value: None, .. } => {
-                self.reads.insert(*request, (key.clone(), entry.number));
+                self.pending_reads.insert(*request, (key.clone(), entry.number));
             }
             EntryKind::Invoked { request, operation, key, value: Some(value), .. } => {
                 let value = value.as_str().to_owned();
-                let mut seen = self.seen_entry(*request, key, None).clone();
-                seen.merge(self.seen_entry(*request, key, Some(value.clone())));
+                let mut seen = self.client_seen_mut(*request, key, None).clone();
+                seen.merge(self.client_seen_mut(*request, key, Some(value.clone())));
                 let update = Update {
                     key: key.clone(),
                     operation: *operation,
@@ -162,7 +162,7 @@ impl Model {
     /// Records an operation's result. A read is stale if it lacks an update that was acknowledged before the read
     /// began.
     fn finish_operation(&mut self, entry_number: u64, request: RequestId, outcome: &Outcome) {
-        match (outcome, self.reads.remove(&request)) {
+        match (outcome, self.pending_reads.remove(&request)) {
             (Outcome::Answered(Response::Found { siblings, .. }), Some((key, invoked_entry))) => {
                 let clock = siblings.clock();
                 let is_missed = |update: &Update| {
@@ -172,8 +172,8 @@ impl Model {
                         && update.dot.is_some_and(|dot| !clock.contains(dot))
                 };
                 let is_stale = self.updates_of(&key).any(is_missed);
-                self.stale_reads += u64::from(is_stale);
-                self.seen_entry(request, &key, None).merge(&clock);
+                self.stale_read_count += u64::from(is_stale);
+                self.client_seen_mut(request, &key, None).merge(&clock);
             }
             (Outcome::Answered(Response::Stored { version }), _) => {
                 let update = self.updates.get_mut(&request).expect("only updates are stored");
@@ -181,7 +181,7 @@ impl Model {
                 if update.operation == Operation::Add {
                     let key = update.key.clone();
                     let member = update.value.clone();
-                    self.seen_entry(request, &key, Some(member)).merge(version.past.vector());
+                    self.client_seen_mut(request, &key, Some(member)).merge(version.past.vector());
                 }
             }
             _ => {}
@@ -189,7 +189,7 @@ impl Model {
     }
 
     /// Returns the entry of `self.seen` for the client that made `request`, and creates the entry if it is missing.
-    fn seen_entry(
+    fn client_seen_mut(
         &mut self,
         request: RequestId,
         key: &Key,
@@ -206,9 +206,9 @@ impl Model {
     fn check(&self, lab: &Lab, plan: &Plan) -> Result<()> {
         let counted = lab.measured().staleness.stale;
         ensure!(
-            counted == self.stale_reads,
+            counted == self.stale_read_count,
             "the oracle counts {counted} stale reads, and the model {}",
-            self.stale_reads
+            self.stale_read_count
         );
         for declared in &plan.scenario.keys {
             let key = lab.key(&declared.key);
@@ -263,7 +263,7 @@ impl Model {
             state.values()
         );
         // The clock must not count any update that the model does not know.
-        let updates_in_clock: u64 = clock.iter().map(|(_, updates)| updates).sum();
+        let updates_in_clock: u64 = clock.iter().map(|(_, update_count)| update_count).sum();
         ensure!(
             updates_in_clock == included.len() as u64,
             "{key} has {updates_in_clock} dots for {} updates",
@@ -276,9 +276,9 @@ impl Model {
     fn check_durability(&self, key: &Key, agreed: &Siblings, plan: &Plan) -> Result<()> {
         // A change of membership or of N moves keys to other nodes, and the journal does not say which disks hold an
         // update afterwards. So if keys can move, the loss of any disk excuses a missing update.
-        let keys_move = plan.steps.iter().any(|(_, step)| {
+        let keys_move = plan.steps.iter().any(|(_, command)| {
             matches!(
-                step,
+                command,
                 Command::Join(_)
                     | Command::Leave(_)
                     | Command::Remove { .. }

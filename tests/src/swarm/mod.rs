@@ -22,7 +22,7 @@ pub mod sometimes;
 use anyhow::{Context, Result, anyhow};
 use ringside_lab::{Command, Digest, Duration, Entry, Instant, Lab};
 
-use accounts::Accounts;
+use accounts::MetricsAudit;
 use checkers::Checkers;
 use plan::Plan;
 use rules::Rules;
@@ -96,7 +96,7 @@ fn run_once(
     let mut run = SwarmRun {
         lab: Lab::open(plan.scenario.clone()).expect("every plan has a valid scenario"),
         rules: Rules::new(&plan),
-        accounts: Accounts::default(),
+        accounts: MetricsAudit::default(),
         checkers: None,
         case_counts: CaseCounts::default(),
         sink,
@@ -113,7 +113,7 @@ fn run_once(
 struct SwarmRun<'a> {
     lab: Lab,
     rules: Rules,
-    accounts: Accounts,
+    accounts: MetricsAudit,
     checkers: Option<Checkers>,
     case_counts: CaseCounts,
     sink: &'a mut dyn FnMut(&Entry),
@@ -123,27 +123,28 @@ struct SwarmRun<'a> {
 impl SwarmRun<'_> {
     /// Applies the plan, heals the cluster, and waits until it is quiescent.
     fn run_plan(&mut self, plan: &Plan) -> Result<()> {
-        for (at, step) in &plan.steps {
+        for (at, command) in &plan.steps {
             self.advance(*at)?;
-            self.execute(step.clone())?;
+            self.execute(command.clone())?;
         }
         self.advance(plan.end)?;
         self.accounts.check(&mut self.lab)?;
         if let Some(checkers) = self.checkers.take() {
             checkers.check(&mut self.lab)?;
         }
-        let nodes = self.lab.cluster().nodes().count() as u16;
-        for command in plan.healing_commands(nodes) {
+        let node_count = self.lab.cluster().nodes().count() as u16;
+        for command in plan.healing_commands(node_count) {
             self.execute(command)?;
         }
         let deadline = plan.end + QUIESCENCE_TIMEOUT;
-        let mut quiescent = Err(anyhow!("it was never checked"));
-        while quiescent.is_err() && self.lab.now() < deadline {
+        let mut quiescence_result = Err(anyhow!("it was never checked"));
+        while quiescence_result.is_err() && self.lab.now() < deadline {
             self.advance(self.lab.now() + CHECK_PERIOD)?;
-            quiescent = quiescence::check(self.lab.cluster())
+            quiescence_result = quiescence::check(self.lab.cluster())
                 .and_then(|()| accounts::check_quiescent(&self.lab));
         }
-        quiescent.with_context(|| format!("not quiescent {QUIESCENCE_TIMEOUT} after healing"))?;
+        quiescence_result
+            .with_context(|| format!("not quiescent {QUIESCENCE_TIMEOUT} after healing"))?;
         self.rules.check_quiescent(self.lab.cluster())?;
         self.accounts.check(&mut self.lab)
     }

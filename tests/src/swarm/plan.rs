@@ -88,8 +88,8 @@ impl Plan {
     /// because a hint may be the only copy of a write.
     pub fn must_keep_all_writes(&self) -> bool {
         let Settings { versions, quorum, hints, deletes, .. } = &self.scenario.store;
-        let loses_disk = |(_, step): &(Instant, Command)| {
-            matches!(step, Command::Wipe(_) | Command::Remove { .. })
+        let loses_disk = |(_, command): &(Instant, Command)| {
+            matches!(command, Command::Wipe(_) | Command::Remove { .. })
         };
         let hints_outlast_run = !quorum.sloppy || hints.window >= Duration::from_secs(3_600);
         !self.steps.iter().any(loses_disk)
@@ -101,7 +101,7 @@ impl Plan {
     /// Returns commands that end all faults and enable the mechanisms that make replicas converge. `nodes` is the
     /// number of nodes. Every node gets a restart and a resume command, which are harmless if the node is already
     /// running.
-    pub fn healing_commands(&self, nodes: u16) -> Vec<Command> {
+    pub fn healing_commands(&self, node_count: u16) -> Vec<Command> {
         let mut settings = self.scenario.store.clone();
         settings.gossip.on = true;
         settings.hints.on = true;
@@ -122,7 +122,7 @@ impl Plan {
             Command::Workload(Workload { on: false, ..self.scenario.workload.clone() }),
             Command::Service(Service::default()),
         ];
-        for node in (0..nodes).map(NodeId) {
+        for node in (0..node_count).map(NodeId) {
             let end_slowdown = Command::Slow { node, by: Duration::ZERO };
             commands.extend([Command::Restart(node), Command::Resume(node), end_slowdown]);
         }
@@ -327,7 +327,7 @@ fn draw_workload(draws: &mut Draws) -> Workload {
 
 /// Draws faults and membership changes at random times. Sometimes it also turns on chaos mode, in which the simulator
 /// injects further random faults.
-fn draw_steps(draws: &mut Draws, mut nodes: u16, end: Instant) -> Vec<(Instant, Command)> {
+fn draw_steps(draws: &mut Draws, mut node_count: u16, end: Instant) -> Vec<(Instant, Command)> {
     let mut steps = Vec::new();
     if draws.happens(0.4) {
         steps.push((Instant::from_us(500_000), Command::Chaos(0.2 + draws.unit() * 0.8)));
@@ -337,8 +337,8 @@ fn draw_steps(draws: &mut Draws, mut nodes: u16, end: Instant) -> Vec<(Instant, 
     for _ in 0..draws.below(14) {
         let at = Instant::from_us(500_000 + draws.below(end.as_us() - 500_000));
         let fault_end = at + between_ms(draws, 100, 4_000);
-        let node = NodeId(draws.below(u64::from(nodes)) as u16);
-        let other = NodeId(draws.below(u64::from(nodes)) as u16);
+        let node = NodeId(draws.below(u64::from(node_count)) as u16);
+        let other = NodeId(draws.below(u64::from(node_count)) as u16);
         match draws.below(12) {
             0..=2 => {
                 steps.extend([(at, Command::Crash(node)), (fault_end, Command::Restart(node))]);
@@ -356,8 +356,8 @@ fn draw_steps(draws: &mut Draws, mut nodes: u16, end: Instant) -> Vec<(Instant, 
                 (fault_end, Command::Heal),
             ]),
             8 if allows_churn => {
-                steps.push((at, Command::Join(NodeId(nodes))));
-                nodes += 1;
+                steps.push((at, Command::Join(NodeId(node_count))));
+                node_count += 1;
             }
             9 if allows_churn => steps.push((at, Command::Leave(node))),
             10 if allows_churn && allows_wipes => {

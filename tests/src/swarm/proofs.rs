@@ -78,7 +78,7 @@ pub fn check(seed: u64) -> Result<u64> {
             }
         }
     }
-    let mut confirmed = 0;
+    let mut confirmed_count = 0;
     for (question, mut lab) in observed_anomalies {
         let inquiry = if uses_random_requests {
             let scheduled =
@@ -97,11 +97,11 @@ pub fn check(seed: u64) -> Result<u64> {
             ModelCheckResult::Unsupported(reason) => {
                 bail!("{}: {reason} #{}", question.describe(), lab.link());
             }
-            ModelCheckResult::Possible { .. } => confirmed += 1,
+            ModelCheckResult::Possible { .. } => confirmed_count += 1,
             ModelCheckResult::Undecided { .. } => {}
         }
     }
-    Ok(confirmed)
+    Ok(confirmed_count)
 }
 
 fn pick<T: Copy>(draws: &mut Draws, choices: &[T]) -> T {
@@ -142,25 +142,25 @@ fn draw_scenario(draws: &mut Draws) -> Scenario {
 }
 
 fn draw_settings(draws: &mut Draws) -> Settings {
-    let mut store = Settings::default();
-    store.versions.order = pick(draws, &[Order::Dotted, Order::Plain, Order::LastWriteWins]);
-    store.read_repair =
+    let mut settings = Settings::default();
+    settings.versions.order = pick(draws, &[Order::Dotted, Order::Plain, Order::LastWriteWins]);
+    settings.read_repair =
         pick(draws, &[ReadRepair::Off, ReadRepair::Asynchronous, ReadRepair::Blocking]);
-    store.quorum.register = draws.below(4) == 0;
-    store.quorum.digests = draws.below(6) == 0;
-    store.quorum.ask = pick(draws, &[Ask::All, Ask::All, Ask::Quorum]);
+    settings.quorum.register = draws.below(4) == 0;
+    settings.quorum.digests = draws.below(6) == 0;
+    settings.quorum.ask = pick(draws, &[Ask::All, Ask::All, Ask::Quorum]);
     if draws.below(8) == 0 {
         let age = pick(draws, &[Duration::ZERO, Duration::from_secs(3_600)]);
-        store.versions.truncation = Some(Truncation { entries: 1, age });
+        settings.versions.truncation = Some(Truncation { entries: 1, age });
     }
     if draws.below(3) == 0 {
-        store.quorum.sloppy = true;
-        store.gossip.on = true;
-        store.hints.on = draws.below(4) > 0;
+        settings.quorum.sloppy = true;
+        settings.gossip.on = true;
+        settings.hints.on = draws.below(4) > 0;
         // `count` says whether a hint's acknowledgement counts towards W.
-        store.hints.count = draws.below(4) > 0;
+        settings.hints.count = draws.below(4) > 0;
     }
-    store
+    settings
 }
 
 /// Returns the standard requests with which the model checker looks for the anomaly `question`.
@@ -211,14 +211,14 @@ fn run_requests(
 ) -> Lab {
     let mut lab = Lab::open(scenario.clone()).expect("the scenario is valid");
     let wait = |lab: &mut Lab, time: Duration| lab.advance_to(lab.now() + time);
-    let send_request = |lab: &mut Lab, person, operation, value: &str, node| {
+    let send_request = |lab: &mut Lab, person, operation, value: &str, coordinator| {
         let value = (operation == Operation::Put).then(|| value.to_owned());
         let command = Command::Ask {
             person,
             operation,
             key: KEY.to_owned(),
             value,
-            through: Some(node),
+            through: Some(coordinator),
             ttl: None,
         };
         lab.command(command).expect("the node exists")
@@ -226,11 +226,11 @@ fn run_requests(
     wait(&mut lab, SETTLE_TIME);
     let should_partition = scenario.store.quorum.sloppy && draws.below(4) > 0;
     if has_old_value {
-        let node = draw_node(draws, scenario);
+        let coordinator = draw_node(draws, scenario);
         for (person, operation) in
             [(Person::FIRST, Operation::Put), (Person::SECOND, Operation::Get)]
         {
-            send_request(&mut lab, person, operation, "old", node);
+            send_request(&mut lab, person, operation, "old", coordinator);
             wait(&mut lab, Duration::from_ms(200));
         }
     }
@@ -255,15 +255,15 @@ fn run_requests(
         lab.advance_with(start, u64::MAX, &mut |entry| {
             remove_if_returned(&mut open_requests, entry);
         });
-        let node =
+        let random_coordinator =
             if draws.below(2) == 0 { pick(draws, &replicas) } else { draw_node(draws, scenario) };
-        let node = request.through.unwrap_or(node);
+        let coordinator = request.through.unwrap_or(random_coordinator);
         open_requests.extend(send_request(
             &mut lab,
             request.person,
             request.operation,
             &format!("v{index}"),
-            node,
+            coordinator,
         ));
     }
     wait(&mut lab, SETTLE_TIME);

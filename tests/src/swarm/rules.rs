@@ -28,9 +28,9 @@ struct OperationState {
     /// coordinator accepts the operation.
     needed: Needed,
     /// The nodes whose answer has been delivered to the coordinator.
-    answered: BTreeSet<NodeId>,
+    answered_by: BTreeSet<NodeId>,
     /// The nodes that have stored the write, or a hint of it.
-    stored: BTreeSet<NodeId>,
+    stored_by: BTreeSet<NodeId>,
 }
 
 /// Checks the safety rules against each journal entry of a run.
@@ -50,7 +50,7 @@ pub struct Rules {
     /// All values that clients have tried to write to each key.
     written_values: BTreeMap<Key, BTreeSet<Value>>,
     /// The writes that have been acknowledged to clients.
-    acknowledged: Vec<(Key, Arc<Version>)>,
+    acknowledged_writes: Vec<(Key, Arc<Version>)>,
 }
 
 impl Rules {
@@ -68,7 +68,7 @@ impl Rules {
             must_keep_all_writes: plan.must_keep_all_writes(),
             operations: BTreeMap::new(),
             written_values: BTreeMap::new(),
-            acknowledged: Vec::new(),
+            acknowledged_writes: Vec::new(),
         }
     }
 
@@ -107,8 +107,8 @@ impl Rules {
             key: key.clone(),
             coordinator: None,
             needed: Needed::Any(1),
-            answered: BTreeSet::new(),
-            stored: BTreeSet::new(),
+            answered_by: BTreeSet::new(),
+            stored_by: BTreeSet::new(),
         };
         self.operations.insert(request, state);
     }
@@ -121,7 +121,7 @@ impl Rules {
                     if *operation != Operation::Get {
                         // If the key is a linearizable register, a write begins with a read phase. Forget the answers
                         // to that phase, because they are not acknowledgements of the write.
-                        state.answered.clear();
+                        state.answered_by.clear();
                     }
                     state.coordinator = Some(node);
                     state.needed = needed;
@@ -138,7 +138,7 @@ impl Rules {
                 if let Some(state) = self.operations.get_mut(request)
                     && *from == node
                 {
-                    state.answered.insert(node);
+                    state.answered_by.insert(node);
                 }
             }
             _ => {}
@@ -164,7 +164,7 @@ impl Rules {
 
     fn on_stored(&mut self, request: RequestId, node: NodeId) {
         if let Some(state) = self.operations.get_mut(&request) {
-            state.stored.insert(node);
+            state.stored_by.insert(node);
         }
     }
 
@@ -178,7 +178,7 @@ impl Rules {
             && let Some(state) = self.operations.get_mut(&message.request)
             && state.coordinator == Some(to)
         {
-            state.answered.insert(from);
+            state.answered_by.insert(from);
         }
     }
 
@@ -186,7 +186,7 @@ impl Rules {
         let Some(state) = self.operations.remove(&request) else { return Ok(()) };
         match outcome {
             Outcome::Answered(Response::Found { siblings, .. }) => {
-                let answered: Vec<NodeId> = state.answered.into_iter().collect();
+                let answered: Vec<NodeId> = state.answered_by.into_iter().collect();
                 ensure!(
                     state.needed.is_met_by(&answered),
                     "a read of {} succeeded with the answers of {answered:?}, but needs {:?}",
@@ -200,11 +200,11 @@ impl Rules {
                 // A node counts towards the quorum if it stored the write and its acknowledgement arrived. The
                 // coordinator needs no acknowledgement from itself.
                 let voters: Vec<NodeId> = state
-                    .answered
+                    .answered_by
                     .iter()
                     .copied()
-                    .chain(state.coordinator.filter(|node| !state.answered.contains(node)))
-                    .filter(|node| state.stored.contains(node))
+                    .chain(state.coordinator.filter(|node| !state.answered_by.contains(node)))
+                    .filter(|node| state.stored_by.contains(node))
                     .collect();
                 ensure!(
                     state.needed.is_met_by(&voters),
@@ -213,7 +213,7 @@ impl Rules {
                     state.key,
                     state.needed
                 );
-                self.acknowledged.push((state.key, Arc::clone(version)));
+                self.acknowledged_writes.push((state.key, Arc::clone(version)));
                 Ok(())
             }
             _ => Ok(()),
@@ -265,7 +265,7 @@ impl Rules {
         if !self.must_keep_all_writes {
             return Ok(());
         }
-        for (key, version) in &self.acknowledged {
+        for (key, version) in &self.acknowledged_writes {
             let is_kept = merged_versions.get(key).is_some_and(|siblings| match self.order {
                 Order::Dotted => siblings.context().contains(version.dot),
                 Order::Plain => siblings.clock().contains(version.dot),

@@ -6,7 +6,7 @@
 use ringside_lab::pbs::{Layout, Prediction, Quantile, Wars};
 
 use super::trials::CENTRE_DELAY_MS;
-use super::{Measured, NODES, Setup};
+use super::{Measured, NODE_COUNT, Setup};
 
 /// The maximum allowed root mean square error between the measured and predicted shares of fresh reads, in percentage
 /// points. The paper reports about the same error between its predictions and Cassandra (section 5.2).
@@ -22,7 +22,7 @@ pub struct Predicted {
 
 /// The measured and predicted chance of a fresh read, for reads that begin `t_ms` after a write has met its quorum.
 #[derive(Clone, Copy, Debug)]
-pub struct Point {
+pub struct FreshShare {
     /// The time from the write's quorum to the start of the read, in milliseconds.
     pub t_ms: f64,
     /// The share of the cluster's reads that were fresh, from 0 to 1.
@@ -35,7 +35,7 @@ pub struct Point {
 #[derive(Clone, Copy, Debug)]
 pub struct Percentile {
     /// Which percentile this is, from 0 to 1. For example, 0.99 is p99.
-    pub share: f64,
+    pub quantile: f64,
     /// The latency measured in the cluster, in milliseconds.
     pub measured_ms: f64,
     /// The predicted latency, in milliseconds.
@@ -48,9 +48,9 @@ pub struct Percentile {
 
 /// The measured and predicted latency of one kind of operation.
 #[derive(Clone, Debug)]
-pub struct Latency {
+pub struct LatencyComparison {
     /// The number of measured operations.
-    pub operations: usize,
+    pub operation_count: usize,
     /// The percentiles 1 to 99, and 99.9.
     pub percentiles: Vec<Percentile>,
 }
@@ -59,11 +59,11 @@ pub struct Latency {
 #[derive(Clone, Debug)]
 pub struct Comparison {
     /// The measured and predicted share of fresh reads at each time after the write.
-    pub points: Vec<Point>,
+    pub freshness_curve: Vec<FreshShare>,
     /// The latency of reads.
-    pub reads: Latency,
+    pub reads: LatencyComparison,
     /// The latency of writes.
-    pub writes: Latency,
+    pub writes: LatencyComparison,
 }
 
 impl Predicted {
@@ -79,7 +79,7 @@ impl Predicted {
         if setup.levels.is_some() {
             // With consistency levels, the nodes alternate between two data centres, which the predictor calls regions.
             // A `Layout` lists the region of each node, with the key's `n` replicas first.
-            let regions = (0..n).chain(n..NODES).map(|node| node % 2).collect();
+            let regions = (0..n).chain(n..NODE_COUNT).map(|node| node % 2).collect();
             (legs.remote_ms, legs.layouts) =
                 (CENTRE_DELAY_MS.into(), vec![Layout { weight: 1.0, regions }]);
         }
@@ -88,8 +88,9 @@ impl Predicted {
         if let Some([read, write]) = setup.levels {
             wars = wars.with_levels(read, write);
         }
-        let waits_ms: Vec<f64> = times_us.iter().map(|us| *us as f64 / 1e3).collect();
-        let mut prediction = Prediction::new(wars, &waits_ms, 1).expect("the read times are valid");
+        let delays_ms: Vec<f64> = times_us.iter().map(|us| *us as f64 / 1e3).collect();
+        let mut prediction =
+            Prediction::new(wars, &delays_ms, 1).expect("the read times are valid");
         prediction.run(0..trials);
         Self { prediction }
     }
@@ -109,16 +110,20 @@ impl Predicted {
     /// Compares the prediction with measurements, which must have been made for the same read times.
     pub fn compare(&self, measured: &Measured) -> Comparison {
         let prediction = &self.prediction;
-        let points = prediction.p_consistent().into_iter().zip(&measured.fresh);
-        let points = points.map(|(point, &fresh)| Point {
+        let pairs = prediction.p_consistent().into_iter().zip(&measured.fresh_counts);
+        let freshness_curve = pairs.map(|(point, &fresh_count)| FreshShare {
             t_ms: point.t_ms,
-            measured: f64::from(fresh) / f64::from(measured.trials),
+            measured: f64::from(fresh_count) / f64::from(measured.trials),
             predicted: point.share.value,
         });
         Comparison {
-            points: points.collect(),
-            reads: Latency::new(&measured.reads_us, |share| prediction.read_latency(share)),
-            writes: Latency::new(&measured.writes_us, |share| prediction.write_latency(share)),
+            freshness_curve: freshness_curve.collect(),
+            reads: LatencyComparison::new(&measured.reads_us, |quantile| {
+                prediction.read_latency(quantile)
+            }),
+            writes: LatencyComparison::new(&measured.writes_us, |quantile| {
+                prediction.write_latency(quantile)
+            }),
         }
     }
 }
@@ -127,22 +132,24 @@ impl Comparison {
     /// Returns the root mean square difference between the measured and predicted shares of fresh reads, in percentage
     /// points. The paper uses the same measure (section 5.2).
     pub fn rmse_points(&self) -> f64 {
-        let differences = self.points.iter().map(|point| point.measured - point.predicted);
+        let differences = self.freshness_curve.iter().map(|share| share.measured - share.predicted);
         root_mean_square(differences) * 100.0
     }
 
     /// Returns the largest difference between a measured and a predicted share of fresh reads, in percentage points.
     pub fn max_error_points(&self) -> f64 {
-        let differences = self.points.iter().map(|point| (point.measured - point.predicted).abs());
+        let differences =
+            self.freshness_curve.iter().map(|share| (share.measured - share.predicted).abs());
         differences.fold(0.0, f64::max) * 100.0
     }
 }
 
-impl Latency {
-    fn new(sorted_us: &[u64], predicted: impl Fn(f64) -> Option<Quantile>) -> Self {
-        let shares = (1..100).map(|percent| f64::from(percent) / 100.0).chain([0.999]);
-        let percentile = |share: f64| {
-            let predicted_ms = predicted(share).map_or(f64::NAN, |quantile| quantile.value_ms);
+impl LatencyComparison {
+    fn new(sorted_us: &[u64], predict_latency: impl Fn(f64) -> Option<Quantile>) -> Self {
+        let quantiles = (1..100).map(|percent| f64::from(percent) / 100.0).chain([0.999]);
+        let to_percentile = |quantile: f64| {
+            let predicted_ms =
+                predict_latency(quantile).map_or(f64::NAN, |estimate| estimate.value_ms);
             let share_of = |count: usize| count as f64 / sorted_us.len() as f64;
             let margin_ms = 0.001 + predicted_ms * RELATIVE_BUCKET_WIDTH;
             let from_us = (predicted_ms - margin_ms) * 1e3;
@@ -150,18 +157,21 @@ impl Latency {
             let count_below = sorted_us.partition_point(|us| (*us as f64) < from_us);
             let count_up_to = sorted_us.partition_point(|us| (*us as f64) <= to_us);
             Percentile {
-                share,
-                measured_ms: quantile_ms(sorted_us, share),
+                quantile,
+                measured_ms: quantile_ms(sorted_us, quantile),
                 predicted_ms,
                 measured_share_bounds: (share_of(count_below), share_of(count_up_to)),
             }
         };
-        Self { operations: sorted_us.len(), percentiles: shares.map(percentile).collect() }
+        Self {
+            operation_count: sorted_us.len(),
+            percentiles: quantiles.map(to_percentile).collect(),
+        }
     }
 
     /// Returns the first entry of `percentiles` whose quantile is at least `quantile`, or `None` if there is none.
-    pub fn percentile(&self, share: f64) -> Option<&Percentile> {
-        self.percentiles.iter().find(|percentile| percentile.share >= share)
+    pub fn percentile(&self, quantile: f64) -> Option<&Percentile> {
+        self.percentiles.iter().find(|percentile| percentile.quantile >= quantile)
     }
 
     /// Returns the root mean square difference between the measured and predicted percentiles, as a percentage of the
@@ -185,8 +195,8 @@ fn root_mean_square(values: impl ExactSizeIterator<Item = f64>) -> f64 {
 }
 
 /// Returns a quantile of the sorted latencies in milliseconds, or NaN if there are no latencies.
-fn quantile_ms(sorted_us: &[u64], share: f64) -> f64 {
-    let rank = (share * sorted_us.len() as f64) as usize;
+fn quantile_ms(sorted_us: &[u64], quantile: f64) -> f64 {
+    let rank = (quantile * sorted_us.len() as f64) as usize;
     let quantile_us = sorted_us.get(rank).or(sorted_us.last());
     quantile_us.map_or(f64::NAN, |us| *us as f64 / 1e3)
 }

@@ -13,6 +13,8 @@ mod comparison;
 mod grid;
 mod trials;
 
-pub use comparison::{Comparison, Latency, MAX_RMSE_POINTS, Percentile, Point, Predicted};
+pub use comparison::{
+    Comparison, FreshShare, LatencyComparison, MAX_RMSE_POINTS, Percentile, Predicted,
+};
 pub use grid::{LEVELS, SIZES, times_us};
-pub use trials::{Measured, NODES, Setup, measure, measure_with};
+pub use trials::{Measured, NODE_COUNT, Setup, measure, measure_with};

@@ -21,9 +21,9 @@ use ringside_store::{
 
 /// The number of nodes. It is large enough that most nodes are not replicas of a given key, and it divides evenly among
 /// the WAN preset's three regions.
-pub const NODES: u16 = 9;
+pub const NODE_COUNT: u16 = 9;
 /// The number of regions in the WAN preset.
-const REGIONS: u16 = 3;
+const REGION_COUNT: u16 = 3;
 /// The maximum number of trials in one cluster. The limit bounds memory, because each trial leaves a key behind.
 const BATCH_SIZE: u32 = 1_000;
 /// A timeout that is longer than any operation takes, so that no trial fails.
@@ -54,7 +54,7 @@ pub struct Measured {
     /// The number of trials.
     pub trials: u32,
     /// The number of fresh reads at each read time, in the order of `times_us`.
-    pub fresh: Vec<u32>,
+    pub fresh_counts: Vec<u32>,
     /// The latency of each read, in microseconds, ascending.
     pub reads_us: Vec<u64>,
     /// The latency of each write, in microseconds, ascending.
@@ -86,15 +86,15 @@ pub fn measure_with(
     seed: u64,
     sink: &mut dyn FnMut(u32, &Entry),
 ) -> Measured {
-    let fresh = vec![0; times_us.len()];
+    let fresh_counts = vec![0; times_us.len()];
     let reads_us = Vec::new();
     let writes_us = Vec::new();
-    let mut measured = Measured { trials, fresh, reads_us, writes_us, handled_events: 0 };
-    for (batch, first_trial) in (0..).zip((0..trials).step_by(BATCH_SIZE as usize)) {
-        let seed = Seed::new(seed).child(u64::from(batch));
+    let mut measured = Measured { trials, fresh_counts, reads_us, writes_us, handled_events: 0 };
+    for (batch_index, first_trial) in (0..).zip((0..trials).step_by(BATCH_SIZE as usize)) {
+        let seed = Seed::new(seed).child(u64::from(batch_index));
         let mut trial_batch = TrialBatch::new(setup, times_us, seed);
         trial_batch.write_all(BATCH_SIZE.min(trials - first_trial));
-        trial_batch.run_to_end(&mut measured, &mut |entry| sink(batch, entry));
+        trial_batch.run_to_end(&mut measured, &mut |entry| sink(batch_index, entry));
         measured.handled_events += trial_batch.cluster.handled();
     }
     measured.reads_us.sort_unstable();
@@ -123,7 +123,7 @@ struct TrialBatch<'setup> {
     /// The scheduled reads: the start time, the index of the key, and the index in `times_us`.
     scheduled_reads: BinaryHeap<Reverse<(Instant, u32, usize)>>,
     /// The number of journal entries that `process_journal` has already processed.
-    entries_read: u64,
+    processed_entry_count: u64,
 }
 
 impl<'setup> TrialBatch<'setup> {
@@ -137,21 +137,22 @@ impl<'setup> TrialBatch<'setup> {
             keys: Vec::new(),
             pending: BTreeMap::new(),
             scheduled_reads: BinaryHeap::new(),
-            entries_read: 0,
+            processed_entry_count: 0,
         }
     }
 
     /// Begins the writes of all trials at the current time.
     fn write_all(&mut self, trials: u32) {
-        let names = (0_u32..).map(|number| Key::new(&format!("k{number}")));
+        let candidate_keys = (0_u32..).map(|number| Key::new(&format!("k{number}")));
         let is_suitable = |key: &Key| {
             // The WAN preset assumes that each replica is in a different region, so skip any key that has two replicas
             // in one region.
-            let list = self.cluster.preference_list(key);
-            let regions: BTreeSet<u16> = list.iter().map(|node| node.0 % REGIONS).collect();
-            self.setup.preset != Preset::Wan || regions.len() == list.len()
+            let replicas = self.cluster.preference_list(key);
+            let regions: BTreeSet<u16> =
+                replicas.iter().map(|node| node.0 % REGION_COUNT).collect();
+            self.setup.preset != Preset::Wan || regions.len() == replicas.len()
         };
-        self.keys = names.filter(is_suitable).take(trials as usize).collect();
+        self.keys = candidate_keys.filter(is_suitable).take(trials as usize).collect();
         for key_index in 0..trials {
             self.begin(key_index, None);
         }
@@ -166,7 +167,7 @@ impl<'setup> TrialBatch<'setup> {
             Coordinator::Apart => {
                 // The coordinator is a random node that is not a replica of the key.
                 let replicas = self.cluster.preference_list(key);
-                let others = (0..NODES).map(NodeId).filter(|node| !replicas.contains(node));
+                let others = (0..NODE_COUNT).map(NodeId).filter(|node| !replicas.contains(node));
                 let others: Vec<NodeId> = others.collect();
                 Some(others[self.draws.below(others.len() as u64) as usize])
             }
@@ -177,8 +178,9 @@ impl<'setup> TrialBatch<'setup> {
         };
         let request =
             self.cluster.request(operation, key, value, coordinator).expect("a known node");
-        let operation = PendingOperation { began: self.cluster.now(), key_index, time_index };
-        self.pending.insert(request, operation);
+        let pending_operation =
+            PendingOperation { began: self.cluster.now(), key_index, time_index };
+        self.pending.insert(request, pending_operation);
     }
 
     /// Runs until all operations have returned.
@@ -202,13 +204,13 @@ impl<'setup> TrialBatch<'setup> {
     /// Processes the new journal entries. When a write meets its quorum, schedules the reads of its key. When an
     /// operation returns, records the result.
     fn process_journal(&mut self, measured: &mut Measured, sink: &mut dyn FnMut(&Entry)) {
-        let written = self.cluster.journal().written();
-        for entry in self.cluster.journal().since(self.entries_read) {
+        let entry_count = self.cluster.journal().written();
+        for entry in self.cluster.journal().since(self.processed_entry_count) {
             sink(entry);
             let Entry { at, kind, .. } = entry;
             match kind {
                 EntryKind::Node { event: Event::QuorumMet { request, .. }, .. } => {
-                    let Some(PendingOperation { key_index: key, time_index: None, .. }) =
+                    let Some(PendingOperation { key_index, time_index: None, .. }) =
                         self.pending.get(request)
                     else {
                         continue;
@@ -216,7 +218,7 @@ impl<'setup> TrialBatch<'setup> {
                     for (time_index, &us) in self.times_us.iter().enumerate() {
                         self.scheduled_reads.push(Reverse((
                             *at + Duration::from_us(us),
-                            *key,
+                            *key_index,
                             time_index,
                         )));
                     }
@@ -229,8 +231,8 @@ impl<'setup> TrialBatch<'setup> {
                 _ => {}
             }
         }
-        self.entries_read = written;
-        self.cluster.journal_mut().forget_before(written);
+        self.processed_entry_count = entry_count;
+        self.cluster.journal_mut().forget_before(entry_count);
     }
 }
 
@@ -244,7 +246,7 @@ impl Measured {
             (Outcome::Answered(Response::Found { siblings, .. }), Some(time_index)) => {
                 self.reads_us.push(took_us);
                 // Each key is written only once, so a read is fresh if it finds any version.
-                self.fresh[time_index] += u32::from(!siblings.is_empty());
+                self.fresh_counts[time_index] += u32::from(!siblings.is_empty());
             }
             other => panic!("an operation failed: {other:?}"),
         }
@@ -254,20 +256,20 @@ impl Measured {
 fn cluster_config(setup: &Setup, seed: u64) -> Config {
     let (n, r, w) = setup.sizes;
     let fitted_legs = setup.preset.legs();
-    let leg = |delay: &Delay| {
+    let leg_latency = |delay: &Delay| {
         Some(delay.to_latency().expect("preset delays are distributions, not tables"))
     };
     let legs = Legs {
-        w: leg(&fitted_legs.w),
-        a: leg(&fitted_legs.a),
-        r: leg(&fitted_legs.r),
-        s: leg(&fitted_legs.s),
+        w: leg_latency(&fitted_legs.w),
+        a: leg_latency(&fitted_legs.a),
+        r: leg_latency(&fitted_legs.r),
+        s: leg_latency(&fitted_legs.s),
     };
     let ask = if setup.reads_to == ReadsTo::All { Ask::All } else { Ask::Quorum };
-    let quorum = QuorumRules { ask, ..QuorumRules::default() };
+    let quorum_rules = QuorumRules { ask, ..QuorumRules::default() };
     let regions = match setup.levels {
         None => Regions {
-            count: REGIONS,
+            count: REGION_COUNT,
             apart: Duration::from_us((fitted_legs.remote_ms * 1e3) as u64),
         },
         Some(_) => Regions { count: 2, apart: Duration::from_ms(CENTRE_DELAY_MS.into()) },
@@ -288,7 +290,7 @@ fn cluster_config(setup: &Setup, seed: u64) -> Config {
     let placement = setup.levels.map(|_| Placement { replicas: vec![n / 2; 2], racks: Vec::new() });
     Config {
         seed,
-        nodes: NODES,
+        nodes: NODE_COUNT,
         people: 0,
         declared_keys: Vec::new(),
         partitioning: Partitioning::RandomTokens { tokens: 8 },
@@ -296,7 +298,11 @@ fn cluster_config(setup: &Setup, seed: u64) -> Config {
         levels,
         placement: placement.map(Arc::new),
         request_timeout: NO_TIMEOUT,
-        settings: Settings { quorum, read_repair: ReadRepair::Off, ..Settings::default() },
+        settings: Settings {
+            quorum: quorum_rules,
+            read_repair: ReadRepair::Off,
+            ..Settings::default()
+        },
         service: Service::default(),
         clocks: [].into(),
         channels: Channels {

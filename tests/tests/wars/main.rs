@@ -7,7 +7,8 @@ mod as_published;
 use as_published::AsPublished;
 use ringside_lab::pbs::{Coordinator, Preset, ReadsTo};
 use ringside_tests::wars::{
-    Latency, MAX_RMSE_POINTS, NODES, Predicted, SIZES, Setup, measure, measure_with, times_us,
+    LatencyComparison, MAX_RMSE_POINTS, NODE_COUNT, Predicted, SIZES, Setup, measure, measure_with,
+    times_us,
 };
 
 /// The trials of the predictor: they leave it at most 0.1 points of sampling noise.
@@ -31,7 +32,7 @@ fn each_trial_agrees_with_wars_on_its_delays() {
                 continue;
             }
             for reads_to in [ReadsTo::All, ReadsTo::Quorum] {
-                let any = Coordinator::Any { nodes: NODES };
+                let any = Coordinator::Any { nodes: NODE_COUNT };
                 for coordinator in [Coordinator::Apart, Coordinator::Replica, any] {
                     let setup = Setup { preset, sizes, reads_to, coordinator, levels: None };
                     let mut model = AsPublished::default();
@@ -68,7 +69,11 @@ fn check(preset: Preset, coordinator: Coordinator, sizes: &[(u16, u16, u16)]) {
             compared.reads.rmse_percent(),
             compared.writes.rmse_percent()
         );
-        assert!(compared.rmse_points() <= MAX_RMSE_POINTS, "{setup:?}: {:#?}", compared.points);
+        assert!(
+            compared.rmse_points() <= MAX_RMSE_POINTS,
+            "{setup:?}: {:#?}",
+            compared.freshness_curve
+        );
         check_latency(&compared.reads, &setup);
         check_latency(&compared.writes, &setup);
     }
@@ -76,10 +81,10 @@ fn check(preset: Preset, coordinator: Coordinator, sizes: &[(u16, u16, u16)]) {
 
 /// Checks that the share of operations within each predicted percentile equals its rank, up to the
 /// noise of both: five standard deviations, which are exceeded once in a million times.
-fn check_latency(latency: &Latency, setup: &Setup) {
+fn check_latency(latency: &LatencyComparison, setup: &Setup) {
     for percentile in &latency.percentiles {
-        let share = percentile.share;
-        let part = 1.0 / latency.operations as f64 + 1.0 / f64::from(PREDICTED);
+        let share = percentile.quantile;
+        let part = 1.0 / latency.operation_count as f64 + 1.0 / f64::from(PREDICTED);
         let noise = 5.0 * f64::sqrt(share * (1.0 - share) * part);
         let (least, most) = percentile.measured_share_bounds;
         assert!(least - noise <= share && share <= most + noise, "{setup:?}: {percentile:?}");
@@ -110,5 +115,5 @@ fn wan_is_as_predicted() {
 fn coordination_by_replicas_or_any_node_is_as_predicted() {
     check(Preset::LnkdSsd, Coordinator::Replica, &[(3, 1, 2)]);
     check(Preset::Ymmr, Coordinator::Replica, &[(3, 1, 2)]);
-    check(Preset::LnkdSsd, Coordinator::Any { nodes: NODES }, &[(3, 1, 2)]);
+    check(Preset::LnkdSsd, Coordinator::Any { nodes: NODE_COUNT }, &[(3, 1, 2)]);
 }

@@ -25,7 +25,7 @@ pub(super) fn request(_: &Runtime, model: &ViewModel) -> Html {
     let frame = &model.snapshot.frame;
     html! {
         <KeyForm node_count={frame.nodes.len()} form={model.form.clone()} previous_key={model.selection.previous_key.clone()}
-            reader={model.snapshot.client_reads.clone()} default_ttl={frame.settings.deletes.default_ttl} />
+            client_reads={model.snapshot.client_reads.clone()} default_ttl={frame.settings.deletes.default_ttl} />
     }
 }
 
@@ -33,7 +33,7 @@ pub(super) fn operation(_: &Runtime, model: &ViewModel) -> Html {
     let frame = &model.snapshot.frame;
     html! {
         <>
-            if let Some(why) = &model.time.why {
+            if let Some(why) = &model.time.explanation {
                 <WhyPanel why={why.clone()} />
             }
             <OperationPanel operation={frame.operation.clone()} now={frame.now} playing={model.playing}
@@ -99,7 +99,7 @@ pub(super) fn time(_: &Runtime, model: &ViewModel) -> Html {
         <Panel name="time-controls" title={SidePanel::Time.title()}>
             <Transport speed={model.speed} pace={snapshot.pace}
                 passed={snapshot.skipped_time} stride={model.time.stride} {now} />
-            <MarkJumps ticks={position.ticks.clone()} kind={model.time.kind} runs={position.runs.clone()}
+            <MarkJumps ticks={position.ticks.clone()} kind={model.time.mark_kind} runs={position.runs.clone()}
                 shown={position.shown_run} />
             <TimeBar position={position.clone()} {now} seeking={model.seeking} jump={model.time.jump.clone()} />
         </Panel>

@@ -19,7 +19,7 @@ use crate::components::widgets::set_marks;
 use crate::runtime::Runtime;
 
 pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
-    set_marks(&model.snapshot.marks);
+    set_marks(&model.snapshot.value_marks);
     if let Some(embedding) = model.embedding {
         return embedded(runtime, model, embedding);
     }
@@ -58,7 +58,7 @@ fn embedded(runtime: &Runtime, model: &ViewModel, embedding: Embedding) -> Html 
             <h1 class="visually-hidden">{ "Ringside" }</h1>
             { sentence(runtime, model, Html::default()) }
             <div class="view-body">{ picture(runtime, model) }</div>
-            if embedding == Embedding::Screen {
+            if embedding == Embedding::SecondWindow {
                 <output class="visually-hidden" aria-label={text!("Digest")}>{ &model.snapshot.frame.digest }</output>
             } else {
                 <div class="embedded-bar">
@@ -102,7 +102,7 @@ fn side(runtime: &Runtime, model: &ViewModel) -> Html {
                 { runtime.render(Part::Proofs, model) }
             </QuorumPanel>
             if panel.is_none() && !model.is_lesson_shown() {
-                { fault_buttons(runtime, frame, snapshot.partition.clone()) }
+                { fault_buttons(runtime, frame, snapshot.partition_command.clone()) }
                 { switches(runtime, &frame.settings) }
             }
             if model.lesson.is_some() {

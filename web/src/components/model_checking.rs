@@ -45,8 +45,8 @@ pub(crate) fn Proof(ProofProps { answer, question, is_brief, is_excepted }: &Pro
             </>
         },
         Some(possible @ ModelCheckResult::Possible { run, .. }) => {
-            let on_show =
-                runtime.send_callback(RunMessage::OpenShortest(question, Rc::new((**run).clone())));
+            let on_show = runtime
+                .send_callback(RunMessage::OpenShortestRun(question, Rc::new((**run).clone())));
             html! {
                 <>
                     if !*is_brief { { text!("It can break.") }{ " " } }

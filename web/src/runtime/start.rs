@@ -69,7 +69,7 @@ impl Runtime {
         on("popstate", Self::report_url);
         on("hashchange", Self::report_url);
         on("pagehide", |runtime| match runtime.model().embedding {
-            Some(Embedding::Screen) => runtime.send(WindowMessage::Closing),
+            Some(Embedding::SecondWindow) => runtime.send(WindowMessage::Closing),
             _ => runtime.send(UrlMessage::LeavePage),
         });
         for name in INPUTS {
@@ -98,7 +98,7 @@ impl Runtime {
 
 fn environment() -> Environment {
     Environment {
-        page: url::page(),
+        app_url: url::page(),
         parameters: url::parameters(),
         fragment: url::fragment(),
         entry: history::current(),

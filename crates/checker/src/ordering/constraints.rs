@@ -28,7 +28,7 @@ pub(super) struct Constraints<'problem> {
     /// For each step, the write that it read from, if that is known.
     sources: &'problem [Option<Source>],
     /// The process whose reads must return the latest write, or `None` if this applies to all processes.
-    process: Option<u64>,
+    checked_process: Option<u64>,
     /// The edges: for each step, the steps that must come after it, each with the reason.
     pub(super) successors: Vec<Vec<(usize, Why)>>,
     /// For each step, whether a valid order must include it. A write of unknown outcome may be left out, unless it is a
@@ -54,7 +54,7 @@ impl<'problem> Constraints<'problem> {
     pub(super) fn new(
         problem: &'problem Problem,
         sources: &'problem [Option<Source>],
-        process: Option<u64>,
+        checked_process: Option<u64>,
     ) -> Self {
         let mut successors = vec![Vec::new(); problem.steps.len()];
         let mut is_required: Vec<bool> = problem.steps.iter().map(Step::is_certain).collect();
@@ -67,14 +67,15 @@ impl<'problem> Constraints<'problem> {
                 is_required[write] = true;
             }
         }
-        Self { problem, sources, process, successors, is_required }
+        Self { problem, sources, checked_process, successors, is_required }
     }
 
     /// Whether the order must explain the value that a step reads, by making it the latest write. This is required if
     /// the step is a read or a compare-and-set, and its process is being checked.
     pub(super) fn must_explain(&self, index: usize) -> bool {
         let step = &self.problem.steps[index];
-        step.reads.is_some() && self.process.is_none_or(|process| process == step.process)
+        step.reads.is_some()
+            && self.checked_process.is_none_or(|checked_process| checked_process == step.process)
     }
 
     /// Counts the direct predecessors of each step.

@@ -122,19 +122,20 @@ impl<'search> Prefix<'search> {
 
     /// Lists the steps that can be placed next: the steps that write if `wants_writes` is set, and otherwise the
     /// steps that only read.
-    fn next_steps(&self, are_writes: bool) -> impl DoubleEndedIterator<Item = usize> {
+    fn next_steps(&self, wants_writes: bool) -> impl DoubleEndedIterator<Item = usize> {
         self.ready.iter().map(|(_, index)| *index).filter(move |&index| {
             let step = &self.constraints.problem.steps[index];
             let value = self.state[self.values_offset + step.key] as usize;
             // `must_explain` is true if the step reads, and belongs to a process whose reads are being checked.
             let must_explain = self.constraints.must_explain(index);
-            if step.writes.is_some() != are_writes || (must_explain && step.reads != Some(value)) {
+            if step.writes.is_some() != wants_writes || (must_explain && step.reads != Some(value))
+            {
                 return false;
             }
             // A write must not overwrite a value that an unplaced read still needs, unless another write can restore
             // the value. A compare-and-set also reads the value that it overwrites, so `own_reads` discounts that read.
             let own_reads = u32::from(must_explain && self.constraints.is_required[index]);
-            !are_writes
+            !wants_writes
                 || self.unplaced_reads[value] == own_reads
                 || self.unplaced_writes[value] > 0
         })
@@ -165,26 +166,27 @@ impl<'search> Prefix<'search> {
         self.state[index / 64] ^= 1 << (index % 64);
         self.adjust_counts(index, -1);
         self.ready.remove(&self.ready_entry(index));
-        for &(later, _) in &self.constraints.successors[index] {
-            self.unplaced_predecessors[later] -= 1;
-            if self.unplaced_predecessors[later] == 0 {
-                self.ready.insert(self.ready_entry(later));
+        for &(successor, _) in &self.constraints.successors[index] {
+            self.unplaced_predecessors[successor] -= 1;
+            if self.unplaced_predecessors[successor] == 0 {
+                self.ready.insert(self.ready_entry(successor));
             }
         }
     }
 
     /// Removes the last step from the order, which undoes `push`.
     fn pop(&mut self) {
-        let Some((index, value)) = self.order.pop() else {
+        let Some((index, previous_value)) = self.order.pop() else {
             unreachable!("`pop` is called only when the order is not empty")
         };
-        self.state[self.values_offset + self.constraints.problem.steps[index].key] = value as u64;
+        self.state[self.values_offset + self.constraints.problem.steps[index].key] =
+            previous_value as u64;
         self.state[index / 64] ^= 1 << (index % 64);
         self.adjust_counts(index, 1);
         self.ready.insert(self.ready_entry(index));
-        for &(later, _) in &self.constraints.successors[index] {
-            self.ready.remove(&self.ready_entry(later));
-            self.unplaced_predecessors[later] += 1;
+        for &(successor, _) in &self.constraints.successors[index] {
+            self.ready.remove(&self.ready_entry(successor));
+            self.unplaced_predecessors[successor] += 1;
         }
     }
 }

@@ -10,7 +10,7 @@ use super::{EventOrder, ReadError, RecordedHistory};
 use crate::{Call, Datum, History, OperationId, Phase};
 
 /// An invocation that has no result yet.
-struct OpenCall {
+struct OpenOperation {
     /// The operation's ID in the history that is being built.
     operation: OperationId,
     /// The operation's ID in the file, if it has one.
@@ -71,7 +71,7 @@ impl Events {
             has_read_modify_writes: self
                 .from_clients
                 .iter()
-                .any(|fields| fields.modifies.is_some()),
+                .any(|fields| fields.modified_read_id.is_some()),
             ..HistoryBuilder::default()
         };
         for mut fields in self.from_clients {
@@ -158,7 +158,7 @@ struct HistoryBuilder {
     /// The line of each operation's invocation.
     lines: Vec<u32>,
     /// The operations of each process that have no result yet.
-    open_calls: BTreeMap<u64, Vec<OpenCall>>,
+    open_operations: BTreeMap<u64, Vec<OpenOperation>>,
     /// For each process, the invocation line and the result line of its last ended operation, for error messages.
     last_ended_lines: BTreeMap<u64, (u32, u32)>,
     /// The numbers assigned to the processes that the file identifies by name.
@@ -169,7 +169,7 @@ struct HistoryBuilder {
     /// read-modify-writes.
     operations_by_file_id: BTreeMap<Datum, OperationId>,
     /// The latest time at which any ended operation was invoked, with the line of that invocation.
-    latest_invocation: Option<(Time, u32)>,
+    latest_ended_invocation: Option<(Time, u32)>,
 }
 
 impl HistoryBuilder {
@@ -193,16 +193,16 @@ impl HistoryBuilder {
         key: Option<Datum>,
         value: Option<Datum>,
     ) -> Result<(), String> {
-        let EventFields { line, process, function, id, modifies, time, .. } = fields;
+        let EventFields { line, process, function, id, modified_read_id: modifies, time, .. } =
+            fields;
         let process = self.process_number(process);
         // Operations without a key all use the key `nil`.
         let key = key.unwrap_or_default();
         let call = function.into_call(value)?;
-        let open_calls = self.open_calls.entry(process).or_default();
-        let is_same_operation = |open_call: &&OpenCall| {
-            open_call.file_id == id && (id.is_some() || open_call.key == key)
-        };
-        if let Some(earlier) = open_calls.iter().find(is_same_operation) {
+        let open_operations = self.open_operations.entry(process).or_default();
+        let is_same_operation =
+            |open: &&OpenOperation| open.file_id == id && (id.is_some() || open.key == key);
+        if let Some(earlier) = open_operations.iter().find(is_same_operation) {
             return Err(format!(
                 "process {} invokes again before line {} has a result",
                 self.history.process_name(process),
@@ -210,29 +210,29 @@ impl HistoryBuilder {
             ));
         }
         let operation = self.history.invoke(process, key.clone(), call);
-        let id_to_index = id.clone().filter(|_| self.has_read_modify_writes);
-        open_calls.push(OpenCall {
+        let file_id_to_record = id.clone().filter(|_| self.has_read_modify_writes);
+        open_operations.push(OpenOperation {
             operation,
             file_id: id,
             key,
             line,
             time,
-            preceding_invocation: self.latest_invocation.clone(),
+            preceding_invocation: self.latest_ended_invocation.clone(),
         });
         self.lines.push(line);
         if let Some(read_id) = modifies {
             self.link_to_read(operation, &read_id)?;
         }
-        self.operations_by_file_id.extend(id_to_index.map(|id| (id, operation)));
+        self.operations_by_file_id.extend(file_id_to_record.map(|id| (id, operation)));
         Ok(())
     }
 
     /// Records that `write` is the second half of a read-modify-write. `read` is the file's ID of the first half.
     fn link_to_read(&mut self, write: OperationId, read: &Datum) -> Result<(), String> {
-        if let Some(read) = self.operations_by_file_id.get(read) {
+        if let Some(read_operation) = self.operations_by_file_id.get(read) {
             // `History::modifies` links the write to the read only if they form a valid read-modify-write. The check
             // below finds out whether it did.
-            self.history.modifies(write, *read);
+            self.history.modifies(write, *read_operation);
         }
         if self.history.operations()[write.0 as usize].modifies.is_some() {
             return Ok(());
@@ -261,22 +261,22 @@ impl HistoryBuilder {
             ..
         } = fields;
         let process = self.process_number(process);
-        let index = self.find_open_call(process, phase, id.as_ref(), key)?;
-        let open_call = self.open_calls.entry(process).or_default().swap_remove(index);
-        let operation = open_call.operation;
-        let line = open_call.line;
+        let index = self.find_open_operation(process, phase, id.as_ref(), key)?;
+        let open = self.open_operations.entry(process).or_default().swap_remove(index);
+        let operation = open.operation;
+        let line = open.line;
         self.last_ended_lines.insert(process, (line, result_line));
-        self.check_and_record_times(open_call, time.as_ref())?;
-        let invoked = &self.history.operations()[operation.0 as usize].call;
+        self.check_and_record_times(open, time.as_ref())?;
+        let invoked_call = &self.history.operations()[operation.0 as usize].call;
         let is_same_function = match function {
-            Function::Read => matches!(invoked, Call::Read(_)),
-            Function::Write => matches!(invoked, Call::Write(_)),
-            Function::Delete => *invoked == Call::Write(Datum::Nil),
-            Function::Cas => matches!(invoked, Call::Cas { .. }),
+            Function::Read => matches!(invoked_call, Call::Read(_)),
+            Function::Write => matches!(invoked_call, Call::Write(_)),
+            Function::Delete => *invoked_call == Call::Write(Datum::Nil),
+            Function::Cas => matches!(invoked_call, Call::Cas { .. }),
         };
         if !is_same_function {
             let name = format!("{function:?}").to_lowercase();
-            let invoked = invoked.name();
+            let invoked = invoked_call.name();
             return Err(format!(
                 "this is the result of a {name}, but line {line} invoked a {invoked}"
             ));
@@ -289,21 +289,21 @@ impl HistoryBuilder {
         if is_unordered {
             self.history.unordered(operation);
         }
-        let invoked = &self.history.operations()[operation.0 as usize].call;
-        match (phase, invoked) {
+        let invoked_call = &self.history.operations()[operation.0 as usize].call;
+        match (phase, invoked_call) {
             (Phase::Ok, Call::Read(_)) => {
                 let value = value.ok_or(
                     "a successful read needs the value that it returned; use null or nil if it found nothing",
                 )?;
                 self.history.ok_read(operation, value);
             }
-            (Phase::Ok, invoked) => {
+            (Phase::Ok, invoked_call) => {
                 // The result of a write need not repeat the value. If it does, the value must match the invocation.
                 let value = value.filter(|value| *value != Datum::Nil);
-                if value
-                    .is_some_and(|value| function.into_call(Some(value)).as_ref() != Ok(invoked))
-                {
-                    let name = invoked.name();
+                if value.is_some_and(|value| {
+                    function.into_call(Some(value)).as_ref() != Ok(invoked_call)
+                }) {
+                    let name = invoked_call.name();
                     return Err(format!(
                         "this {name} has a different value than it had on line {line}"
                     ));
@@ -322,9 +322,14 @@ impl HistoryBuilder {
     /// writes a line.
     ///
     /// Also updates `latest_ended_invocation`, for checking later operations.
-    fn check_and_record_times(&mut self, call: OpenCall, end: Option<&Time>) -> Result<(), String> {
-        if let (Some((began, other_line)), Some(end)) = (&call.preceding_invocation, end)
-            && end < began
+    fn check_and_record_times(
+        &mut self,
+        operation: OpenOperation,
+        end_time: Option<&Time>,
+    ) -> Result<(), String> {
+        if let (Some((began, other_line)), Some(end_time)) =
+            (&operation.preceding_invocation, end_time)
+            && end_time < began
         {
             return Err(format!(
                 "the lines and the times disagree: this operation is listed after the operation on \
@@ -332,54 +337,56 @@ impl HistoryBuilder {
                  events, or --order lines to ignore the times"
             ));
         }
-        let invoked = call.time.map(|time| (time, call.line));
-        if invoked > self.latest_invocation {
-            self.latest_invocation = invoked;
+        let invocation = operation.time.map(|time| (time, operation.line));
+        if invocation > self.latest_ended_invocation {
+            self.latest_ended_invocation = invocation;
         }
         Ok(())
     }
 
     /// Returns the index, among a process's open operations, of the operation that a result belongs to.
-    fn find_open_call(
+    fn find_open_operation(
         &mut self,
         process: u64,
         phase: Phase,
         id: Option<&Datum>,
         key: Option<&Datum>,
     ) -> Result<usize, String> {
-        let name = || self.history.process_name(process);
-        let open_calls = self.open_calls.entry(process).or_default();
-        let is_match = |open_call: &OpenCall| match (id, key) {
-            (Some(_), _) => open_call.file_id.as_ref() == id,
-            (None, Some(key)) => open_call.key == *key,
+        let process_name = || self.history.process_name(process);
+        let open_operations = self.open_operations.entry(process).or_default();
+        let is_match = |open: &OpenOperation| match (id, key) {
+            (Some(_), _) => open.file_id.as_ref() == id,
+            (None, Some(key)) => open.key == *key,
             (None, None) => true,
         };
-        let mut matching = (0..open_calls.len()).filter(|&index| is_match(&open_calls[index]));
-        match (matching.next(), matching.next(), &open_calls[..]) {
+        let mut matching =
+            (0..open_operations.len()).filter(|&index| is_match(&open_operations[index]));
+        match (matching.next(), matching.next(), &open_operations[..]) {
             (Some(index), None, _) => Ok(index),
-            (Some(_), Some(_), _) => {
-                Err(format!("this result matches several open operations of process {}", name()))
-            }
+            (Some(_), Some(_), _) => Err(format!(
+                "this result matches several open operations of process {}",
+                process_name()
+            )),
             // A failed result may hold an error message where the key should be. If the process has only one open
             // operation, the result must belong to that operation.
             (None, _, [_]) if id.is_none() && phase != Phase::Ok => Ok(0),
-            (None, _, [open_call]) if id.is_none() => Err(format!(
+            (None, _, [open]) if id.is_none() => Err(format!(
                 "this is a result for key {}, but process {} invoked an operation on key {} on line {}",
                 key.unwrap_or(&Datum::Nil),
-                name(),
-                open_call.key,
-                open_call.line
+                process_name(),
+                open.key,
+                open.line
             )),
             (None, _, []) if self.last_ended_lines.contains_key(&process) => {
                 let (invocation_line, result_line) = self.last_ended_lines[&process];
                 Err(format!(
                     "process {} has a second result for its operation on line {invocation_line}, which \
                      ended on line {result_line}",
-                    name()
+                    process_name()
                 ))
             }
             (None, ..) => {
-                Err(format!("this result matches no open operation of process {}", name()))
+                Err(format!("this result matches no open operation of process {}", process_name()))
             }
         }
     }

@@ -100,7 +100,7 @@ pub(super) struct EventFields {
     /// The ID of the operation, if the file has IDs.
     pub(super) id: Option<Datum>,
     /// If this write is the second half of a read-modify-write, the ID of the read.
-    pub(super) modifies: Option<Datum>,
+    pub(super) modified_read_id: Option<Datum>,
     /// Whether this read found a tombstone as a sibling of its value.
     pub(super) is_partial: bool,
     /// Whether the store is allowed to treat this operation's version as no newer than a version that the same process
@@ -138,7 +138,7 @@ impl EventFields {
         let value = fields.take("value");
         let mut id = fields.take("op");
         let time = ["time", "timestamp", "ts"].into_iter().find_map(|name| fields.take(name));
-        let modifies = fields.take("modifies").filter(|datum| *datum != Datum::Nil);
+        let modified_read_id = fields.take("modifies").filter(|datum| *datum != Datum::Nil);
         let mut take_flag = |name: &str| fields.take(name) == Some(Datum::Bool(true));
         let is_partial = take_flag("partial");
         let is_unordered = take_flag("unordered");
@@ -180,7 +180,7 @@ impl EventFields {
             key,
             value,
             id,
-            modifies,
+            modified_read_id,
             is_partial,
             is_unordered,
             time: time.and_then(Time::new),
@@ -228,7 +228,7 @@ struct FieldMap {
 
 impl FieldMap {
     fn new(map: BTreeMap<Datum, Datum>) -> Self {
-        let namespace = map.keys().find_map(|key| match key {
+        let namespace = map.keys().find_map(|map_key| match map_key {
             Datum::Word(word) => word.strip_prefix(':')?.strip_suffix("process"),
             _ => None,
         });
@@ -238,7 +238,7 @@ impl FieldMap {
 
     /// Lists the names of the remaining fields that could hold the key.
     fn remaining_names(&self) -> Vec<String> {
-        let names = self.map.keys().filter_map(|key| match key {
+        let names = self.map.keys().filter_map(|map_key| match map_key {
             Datum::Text(name) | Datum::Word(name) => Some(name.trim_start_matches(':')),
             _ => None,
         });
@@ -247,8 +247,8 @@ impl FieldMap {
 
     /// Removes a field from the map, and returns its value.
     fn take(&mut self, name: &str) -> Option<Datum> {
-        let keyword = self.map.remove(&Datum::Word(format!(":{}{name}", self.namespace)));
-        keyword.or_else(|| self.map.remove(&Datum::Text(name.to_owned())))
+        let keyword_value = self.map.remove(&Datum::Word(format!(":{}{name}", self.namespace)));
+        keyword_value.or_else(|| self.map.remove(&Datum::Text(name.to_owned())))
     }
 }
 

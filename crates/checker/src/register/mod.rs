@@ -151,12 +151,12 @@ fn check_key<K: Ord + Clone, V: Ord + Display>(
         Decision::Unknown(exhausted) => Verdict::Unknown(exhausted),
         Decision::Violated(suspects) => {
             let all_updates = UpdateIndex::new(&ops);
-            let (ops, is_minimal) = minimise(&all_updates, &suspects, method, limits);
+            let (witness_ops, is_minimal) = minimise(&all_updates, &suspects, method, limits);
             Verdict::Violated(RegisterWitness::new(
                 history,
                 initial,
                 &all_updates,
-                &ops,
+                &witness_ops,
                 is_minimal,
                 limits,
             ))
@@ -194,7 +194,7 @@ fn minimise(
 ) -> (Vec<RegisterOp>, bool) {
     let mut budget = SearchBudget::new(limits);
     let mut is_minimal = true;
-    let mut is_broken = |subset: &[RegisterOp]| match decide(subset, method, &mut budget) {
+    let mut is_violating = |subset: &[RegisterOp]| match decide(subset, method, &mut budget) {
         Decision::Linearizable => false,
         Decision::Violated(_) => true,
         Decision::Unknown(_) => {
@@ -202,12 +202,13 @@ fn minimise(
             false
         }
     };
-    let suspects = shortest_prefix(suspects, &mut is_broken);
+    let suspects = shortest_prefix(suspects, &mut is_violating);
     // Removing an update also removes the operations that may have read its value. Otherwise those reads would look
     // like violations of their own.
-    let without = |subset: &[RegisterOp], range| all_updates.remove_with_dependents(subset, range);
-    let ops = crate::shrink::shrink(&suspects, without, is_broken);
-    (ops, is_minimal)
+    let remove_range =
+        |subset: &[RegisterOp], range| all_updates.remove_with_dependents(subset, range);
+    let witness_ops = crate::shrink::shrink(&suspects, remove_range, is_violating);
+    (witness_ops, is_minimal)
 }
 
 /// Finds the shortest prefix of `ops` that is not linearizable, by binary search. `ops` itself must not be
@@ -217,7 +218,7 @@ fn minimise(
 /// violation in such an extended prefix remains in every longer prefix, which is why a binary search works.
 fn shortest_prefix(
     ops: &[RegisterOp],
-    mut is_broken: impl FnMut(&[RegisterOp]) -> bool,
+    mut is_violating: impl FnMut(&[RegisterOp]) -> bool,
 ) -> Vec<RegisterOp> {
     let prefix = |length: usize| {
         let end = ops.get(length).map_or(u32::MAX, |op| op.invoked);
@@ -227,7 +228,7 @@ fn shortest_prefix(
     let mut violating_length = ops.len();
     while valid_length + 1 < violating_length {
         let middle = valid_length.midpoint(violating_length);
-        if is_broken(&prefix(middle)) {
+        if is_violating(&prefix(middle)) {
             violating_length = middle;
         } else {
             valid_length = middle;

@@ -231,21 +231,21 @@ pub(super) fn with_source_updates(
     ops: &[RegisterOp],
     is_chosen: impl Fn(&RegisterOp) -> bool,
 ) -> Vec<RegisterOp> {
-    let mut chosen: Vec<bool> = ops.iter().map(is_chosen).collect();
+    let mut is_included: Vec<bool> = ops.iter().map(is_chosen).collect();
     let mut writers = vec![Vec::new(); count_values(ops)];
     for (index, op) in ops.iter().enumerate() {
         if let Some(value) = op.effect.written() {
             writers[value as usize].push(index);
         }
     }
-    let mut pending: Vec<usize> = (0..ops.len()).filter(|&index| chosen[index]).collect();
+    let mut pending: Vec<usize> = (0..ops.len()).filter(|&index| is_included[index]).collect();
     while let Some(index) = pending.pop() {
         let Some(value) = ops[index].effect.observed() else { continue };
         for writer in std::mem::take(&mut writers[value as usize]) {
-            if !std::mem::replace(&mut chosen[writer], true) {
+            if !std::mem::replace(&mut is_included[writer], true) {
                 pending.push(writer);
             }
         }
     }
-    ops.iter().zip(chosen).filter_map(|(op, chosen)| chosen.then_some(*op)).collect()
+    ops.iter().zip(is_included).filter_map(|(op, is_included)| is_included.then_some(*op)).collect()
 }

@@ -69,11 +69,12 @@ pub(super) fn search_furthest(ops: &[RegisterOp], budget: &mut SearchBudget) -> 
 }
 
 fn search_with(ops: &[RegisterOp], looks_ahead: bool, budget: &mut SearchBudget) -> SearchOutcome {
-    let observed = SortedSet::from_unsorted(ops.iter().filter_map(|op| op.effect.observed()));
+    let observed_values =
+        SortedSet::from_unsorted(ops.iter().filter_map(|op| op.effect.observed()));
     // Any previous search has ended, so this search can use the whole memory limit.
     budget.release_memory();
     let is_observed =
-        |op: &RegisterOp| op.effect.written().is_none_or(|value| observed.contains(&value));
+        |op: &RegisterOp| op.effect.written().is_none_or(|value| observed_values.contains(&value));
     // Leave out the updates of unknown outcome whose values nobody observes.
     let ops: Vec<RegisterOp> =
         ops.iter().filter(|op| op.is_certain() || is_observed(op)).copied().collect();
@@ -84,17 +85,17 @@ fn search_with(ops: &[RegisterOp], looks_ahead: bool, budget: &mut SearchBudget)
 /// and its return is entry `2 * i + 2`. So an odd entry is an invocation, and belongs to operation `entry / 2`.
 const HEAD: usize = 0;
 
-const fn invocation_entry(op: usize) -> usize {
-    2 * op + 1
+const fn invocation_entry(op_index: usize) -> usize {
+    2 * op_index + 1
 }
 
-const fn return_entry(op: usize) -> usize {
-    2 * op + 2
+const fn return_entry(op_index: usize) -> usize {
+    2 * op_index + 2
 }
 
 /// A choice of the next update, with the state to restore when it is undone.
 struct Choice {
-    op: usize,
+    op_index: usize,
     /// The register's value before the update.
     previous_value: ValueId,
     /// The value of `Search::needs_observer` before the update.
@@ -108,7 +109,7 @@ struct Choice {
 struct FirstOfKind {
     /// The value of `Search::round` when this record was set. A record from an earlier round is out of date.
     round: u64,
-    op: usize,
+    op_index: usize,
 }
 
 struct Search<'ops> {
@@ -210,12 +211,12 @@ impl<'ops> Search<'ops> {
             }
             // At an invocation, try to take its operation next.
             if entry != HEAD && entry % 2 == 1 {
-                let op = entry / 2;
-                if !self.is_worth_trying(op) {
+                let op_index = entry / 2;
+                if !self.is_worth_trying(op_index) {
                     entry = self.next[entry];
                     continue;
                 }
-                match self.choose(op, budget) {
+                match self.choose(op_index, budget) {
                     Ok((choice, true)) => {
                         choices.push(choice);
                         entry = self.begin_choice();
@@ -234,7 +235,7 @@ impl<'ops> Search<'ops> {
             let Some(choice) = choices.pop() else { return SearchOutcome::DeadEnd(self.furthest) };
             self.undo(&choice);
             self.begin_choice();
-            entry = self.next[invocation_entry(choice.op)];
+            entry = self.next[invocation_entry(choice.op_index)];
         }
         SearchOutcome::Explained
     }
@@ -245,12 +246,14 @@ impl<'ops> Search<'ops> {
         self.round += 1;
         let mut entry = self.next[HEAD];
         while entry != HEAD && entry % 2 == 1 {
-            let op = entry / 2;
-            let first = &mut self.first_of_kind[self.kind_of[op]];
+            let op_index = entry / 2;
+            let first = &mut self.first_of_kind[self.kind_of[op_index]];
             // All updates of unknown outcome have the same `returned`. On such a tie, the update that was invoked first
             // stays, because the scan meets it first and the comparison is strict.
-            if first.round < self.round || self.ops[op].returned < self.ops[first.op].returned {
-                *first = FirstOfKind { round: self.round, op };
+            if first.round < self.round
+                || self.ops[op_index].returned < self.ops[first.op_index].returned
+            {
+                *first = FirstOfKind { round: self.round, op_index };
             }
             entry = self.next[entry];
         }
@@ -259,23 +262,23 @@ impl<'ops> Search<'ops> {
 
     /// Whether the pruning rules allow this operation as the next choice. A read is never a choice, because
     /// `take_forced_ops` takes the reads.
-    fn is_worth_trying(&self, op: usize) -> bool {
-        let fits_current_value = match self.ops[op].effect {
+    fn is_worth_trying(&self, op_index: usize) -> bool {
+        let fits_current_value = match self.ops[op_index].effect {
             Effect::Read(_) => false,
             Effect::Write(_) => !self.needs_observer,
             Effect::Cas(from, _) => from == self.value,
         };
         fits_current_value
-            && self.first_of_kind[self.kind_of[op]].op == op
-            && (!self.looks_ahead || self.passes_lookahead(op))
+            && self.first_of_kind[self.kind_of[op_index]].op_index == op_index
+            && (!self.looks_ahead || self.passes_lookahead(op_index))
     }
 
     /// Whether the lookahead allows this update. The update must not overwrite a value that a remaining operation still
     /// needs. If the update's outcome is unknown, a remaining operation must also observe the written value.
-    fn passes_lookahead(&self, op: usize) -> bool {
-        let Some(written) = self.ops[op].effect.written() else { return true };
-        (written == self.value || self.remaining.may_overwrite(self.value, op))
-            && (self.ops[op].is_certain() || self.remaining.is_observed(written))
+    fn passes_lookahead(&self, op_index: usize) -> bool {
+        let Some(written) = self.ops[op_index].effect.written() else { return true };
+        (written == self.value || self.remaining.may_overwrite(self.value, op_index))
+            && (self.ops[op_index].is_certain() || self.remaining.is_observed(written))
     }
 
     /// Whether an operation is a successful write that replaces one unobserved value with another unobserved value.
@@ -292,24 +295,24 @@ impl<'ops> Search<'ops> {
     /// Takes an update, and then all operations that need no choice. Also returns whether the resulting state is new.
     fn choose(
         &mut self,
-        op: usize,
+        op_index: usize,
         budget: &mut SearchBudget,
     ) -> Result<(Choice, bool), Exhausted> {
         let choice = Choice {
-            op,
+            op_index,
             previous_value: self.value,
             previous_needs_observer: self.needs_observer,
             taken_count: self.taken.len(),
         };
-        self.take(op);
-        self.value = self.ops[op].effect.written().unwrap_or(self.value);
-        self.needs_observer = !self.ops[op].is_certain();
+        self.take(op_index);
+        self.value = self.ops[op_index].effect.written().unwrap_or(self.value);
+        self.needs_observer = !self.ops[op_index].is_certain();
         self.take_forced_ops(budget)?;
         let state = self.packed_state();
-        let size = state.len();
+        let word_count = state.len();
         let is_new = self.visited_states.insert(state);
         if is_new {
-            budget.spend_memory(size)?;
+            budget.spend_memory(word_count)?;
         }
         Ok((choice, is_new))
     }
@@ -348,14 +351,14 @@ impl<'ops> Search<'ops> {
         Ok(())
     }
 
-    fn take(&mut self, op: usize) {
-        self.unlink(invocation_entry(op));
-        self.remaining.take(op);
-        self.taken.push(op);
-        let word = self.bit_index[op] / 64;
-        let mask = 1 << (self.bit_index[op] % 64);
-        if self.ops[op].is_certain() {
-            self.unlink(return_entry(op));
+    fn take(&mut self, op_index: usize) {
+        self.unlink(invocation_entry(op_index));
+        self.remaining.take(op_index);
+        self.taken.push(op_index);
+        let word = self.bit_index[op_index] / 64;
+        let mask = 1 << (self.bit_index[op_index] % 64);
+        if self.ops[op_index].is_certain() {
+            self.unlink(return_entry(op_index));
             self.certain_remaining -= 1;
             self.taken_certain[word] |= mask;
             while self.taken_certain.get(self.full_prefix_length) == Some(&u64::MAX) {
@@ -369,19 +372,19 @@ impl<'ops> Search<'ops> {
     /// Undoes a choice. The operations are put back in reverse order, which restores the links of the list.
     fn undo(&mut self, choice: &Choice) {
         while self.taken.len() > choice.taken_count {
-            let Some(op) = self.taken.pop() else { break };
-            let word = self.bit_index[op] / 64;
-            let mask = 1 << (self.bit_index[op] % 64);
-            if self.ops[op].is_certain() {
-                self.relink(return_entry(op));
+            let Some(op_index) = self.taken.pop() else { break };
+            let word = self.bit_index[op_index] / 64;
+            let mask = 1 << (self.bit_index[op_index] % 64);
+            if self.ops[op_index].is_certain() {
+                self.relink(return_entry(op_index));
                 self.certain_remaining += 1;
                 self.taken_certain[word] &= !mask;
                 self.full_prefix_length = self.full_prefix_length.min(word);
             } else {
                 self.taken_uncertain[word] &= !mask;
             }
-            self.relink(invocation_entry(op));
-            self.remaining.put_back(op);
+            self.relink(invocation_entry(op_index));
+            self.remaining.put_back(op_index);
         }
         (self.value, self.needs_observer) = (choice.previous_value, choice.previous_needs_observer);
     }
@@ -406,23 +409,23 @@ impl<'ops> Search<'ops> {
     /// `taken_certain` begins with words that are all ones, and ends with words that are all zeros. Only the words in
     /// between are stored, so that the state stays small even for a long history.
     fn packed_state(&self) -> Box<[u64]> {
-        let taken_count = self.certain_count - self.certain_remaining;
+        let taken_certain_count = self.certain_count - self.certain_remaining;
         let mut ones_so_far = self.full_prefix_length * 64;
         let middle_words =
             self.taken_certain[self.full_prefix_length..].iter().take_while(|word| {
-                let is_needed = ones_so_far < taken_count;
+                let is_needed = ones_so_far < taken_certain_count;
                 ones_so_far += word.count_ones() as usize;
                 is_needed
             });
         let middle_words: Vec<u64> = middle_words.copied().collect();
         let is_unobserved = self.looks_ahead && !self.remaining.is_observed(self.value);
         // `u64::MAX` stands for any unobserved value. Otherwise the lowest bit holds `needs_observer`.
-        let value = if is_unobserved {
+        let packed_value = if is_unobserved {
             u64::MAX
         } else {
             u64::from(self.value) << 1 | u64::from(self.needs_observer)
         };
-        let header = [value, self.full_prefix_length as u64];
+        let header = [packed_value, self.full_prefix_length as u64];
         header.into_iter().chain(self.taken_uncertain.iter().copied()).chain(middle_words).collect()
     }
 
@@ -432,7 +435,8 @@ impl<'ops> Search<'ops> {
         if op.returned > self.furthest.position {
             self.furthest.position = op.returned;
             if self.ops.len() <= MAX_RECORDED_OPS {
-                self.furthest.order = self.taken.iter().map(|&op| self.ops[op]).collect();
+                self.furthest.order =
+                    self.taken.iter().map(|&op_index| self.ops[op_index]).collect();
             }
         }
     }

@@ -88,7 +88,7 @@ impl RegisterWitness {
         // The zone check compares the time spans (zones) in which each value was written and read. It gives the most
         // specific explanations, but applies only if no value in `ops` is written twice and there is no
         // compare-and-set.
-        let conflict = if zones::applies(ops) { zones::explain(ops) } else { None };
+        let conflict = if zones::applies(ops) { zones::classify_conflict(ops) } else { None };
         let (contradiction, why) = match conflict {
             Some(ZoneConflict::NeverWritten { read }) => explainer.explain_never_written(read),
             Some(ZoneConflict::BeforeItsWrite { read, write }) => {
@@ -175,14 +175,14 @@ impl<K: PartialEq, V: Ord + Display> WitnessExplainer<'_, K, V> {
 
     /// Explains a [`Contradiction::TwoOrders`]. `zones_in_conflict` holds the four operations that put the values A and
     /// B in both orders.
-    fn explain_cycle(&self, pair: ZonePair) -> (Contradiction, String) {
-        let earlier_on_a = pair.first_end_of_a.map(|op| op.id);
-        let later_on_b = pair.last_begin_of_b.id;
-        let earlier_on_b = pair.first_end_of_b.id;
-        let later_on_a = pair.last_begin_of_a.id;
+    fn explain_cycle(&self, zones_in_conflict: ZonePair) -> (Contradiction, String) {
+        let earlier_on_a = zones_in_conflict.first_to_end_in_a.map(|op| op.id);
+        let later_on_b = zones_in_conflict.last_to_begin_in_b.id;
+        let earlier_on_b = zones_in_conflict.first_to_end_in_b.id;
+        let later_on_a = zones_in_conflict.last_to_begin_in_a.id;
         let value_a = self.value_text(later_on_a);
         let value_b = self.value_text(later_on_b);
-        let beginning = earlier_on_a.map_or_else(
+        let opening_clause = earlier_on_a.map_or_else(
             || format!("the register began with {value_a}"),
             |earlier_on_a| {
                 format!(
@@ -192,15 +192,15 @@ impl<K: PartialEq, V: Ord + Display> WitnessExplainer<'_, K, V> {
                 )
             },
         );
-        let uniqueness_clause = if self.has_unique_value(pair.last_begin_of_b)
-            && self.has_unique_value(pair.last_begin_of_a)
+        let uniqueness_clause = if self.has_unique_value(zones_in_conflict.last_to_begin_in_b)
+            && self.has_unique_value(zones_in_conflict.last_to_begin_in_a)
         {
             "each was written only once"
         } else {
             "no other write of either explains it"
         };
         let why = format!(
-            "{beginning}, so {value_a} came before {value_b}; {} ended before {} began, so {value_b} came \
+            "{opening_clause}, so {value_a} came before {value_b}; {} ended before {} began, so {value_b} came \
              before {value_a}; and {uniqueness_clause}",
             self.describe(earlier_on_b),
             self.describe(later_on_a)

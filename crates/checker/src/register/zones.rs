@@ -43,13 +43,13 @@ pub(super) enum ZoneConflict {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct ZonePair {
     /// The first operation of A to end, or `None` if A is the cluster of the initial value, which precedes everything.
-    pub(super) first_end_of_a: Option<RegisterOp>,
+    pub(super) first_to_end_in_a: Option<RegisterOp>,
     /// An operation of B that began after `first_to_end_in_a` ended. This puts A before B.
-    pub(super) last_begin_of_b: RegisterOp,
+    pub(super) last_to_begin_in_b: RegisterOp,
     /// The first operation of B to end.
-    pub(super) first_end_of_b: RegisterOp,
+    pub(super) first_to_end_in_b: RegisterOp,
     /// An operation of A that began after `first_to_end_in_b` ended. This puts B before A.
-    pub(super) last_begin_of_a: RegisterOp,
+    pub(super) last_to_begin_in_a: RegisterOp,
 }
 
 /// Whether the zone check can decide these operations: there is no cas (compare-and-set), and no value was written
@@ -196,7 +196,7 @@ pub(super) fn check_unique_values(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>>
 
 /// Classifies the contradiction in the few operations that [`check`] returned. In a [`ZonePair`], A is the cluster with
 /// the earlier first end.
-pub(super) fn explain(ops: &[RegisterOp]) -> Option<ZoneConflict> {
+pub(super) fn classify_conflict(ops: &[RegisterOp]) -> Option<ZoneConflict> {
     let clusters = match group_into_clusters(ops) {
         Ok(clusters) => clusters,
         Err(conflict) => {
@@ -220,14 +220,18 @@ pub(super) fn explain(ops: &[RegisterOp]) -> Option<ZoneConflict> {
             {
                 continue;
             }
-            let first_end_of_a = if cluster_a.is_initial { None } else { cluster_a.first_to_end };
-            let parts = (cluster_b.last_to_begin, cluster_b.first_to_end, cluster_a.last_to_begin);
-            if let (Some(last_begin_of_b), Some(first_end_of_b), Some(last_begin_of_a)) = parts {
+            let first_to_end_in_a =
+                if cluster_a.is_initial { None } else { cluster_a.first_to_end };
+            let other_ops =
+                (cluster_b.last_to_begin, cluster_b.first_to_end, cluster_a.last_to_begin);
+            if let (Some(last_to_begin_in_b), Some(first_to_end_in_b), Some(last_to_begin_in_a)) =
+                other_ops
+            {
                 return Some(ZoneConflict::Cycle(ZonePair {
-                    first_end_of_a,
-                    last_begin_of_b,
-                    first_end_of_b,
-                    last_begin_of_a,
+                    first_to_end_in_a,
+                    last_to_begin_in_b,
+                    first_to_end_in_b,
+                    last_to_begin_in_a,
                 }));
             }
         }

@@ -36,7 +36,7 @@ struct Predecessor {
     /// The position at which the write of the version began.
     write_invoked: u32,
     /// The operation that wrote or read the version.
-    id: OperationId,
+    operation: OperationId,
     /// The write of the version. For monotonic writes, this is the same as `operation`.
     write: OperationId,
 }
@@ -55,7 +55,7 @@ pub(super) struct AcrossKeysChecker<'keys, K> {
     keys: &'keys [(&'keys K, KeyOps)],
     guarantee: Guarantee,
     /// The write of each version of each key.
-    writers: Vec<BTreeMap<VersionId, SessionOp>>,
+    writes_by_version: Vec<BTreeMap<VersionId, SessionOp>>,
     /// For each session and key index, the operations that create predecessors, sorted by `returned`. Each entry
     /// describes the newest version that the session had written or read by then.
     predecessors: BTreeMap<(u64, usize), Vec<Predecessor>>,
@@ -64,24 +64,27 @@ pub(super) struct AcrossKeysChecker<'keys, K> {
 impl<'keys, K: Display + Clone> AcrossKeysChecker<'keys, K> {
     /// Indexes the predecessors. `guarantee` must be monotonic writes or writes follow reads.
     pub(super) fn new(keys: &'keys [(&'keys K, KeyOps)], guarantee: Guarantee) -> Self {
-        let writers: Vec<BTreeMap<VersionId, SessionOp>> = keys
+        let writes_by_version: Vec<BTreeMap<VersionId, SessionOp>> = keys
             .iter()
-            .map(|(_, key)| key.ops.iter().filter_map(|op| Some((op.written?, *op))).collect())
+            .map(|(_, key_ops)| {
+                key_ops.ops.iter().filter_map(|op| Some((op.written?, *op))).collect()
+            })
             .collect();
         let mut predecessors: BTreeMap<(u64, usize), Vec<Predecessor>> = BTreeMap::new();
-        for (key_index, (_, key)) in keys.iter().enumerate() {
-            for op in key.ops.iter().filter(|op| op.returned != u32::MAX) {
+        for (key_index, (_, key_ops)) in keys.iter().enumerate() {
+            for op in key_ops.ops.iter().filter(|op| op.returned != u32::MAX) {
                 // `version(true)` is the version that the operation wrote, and `version(false)` is the version that it
                 // read.
                 let version = op.version(guarantee == Guarantee::MonotonicWrites);
-                let Some(write) = version.and_then(|version| writers[key_index].get(&version))
+                let Some(write) =
+                    version.and_then(|version| writes_by_version[key_index].get(&version))
                 else {
                     continue;
                 };
                 let write_invoked = write.invoked;
                 let returned = op.returned;
                 let predecessor =
-                    Predecessor { returned, write_invoked, id: op.id, write: write.id };
+                    Predecessor { returned, write_invoked, operation: op.id, write: write.id };
                 predecessors.entry((op.process, key_index)).or_default().push(predecessor);
             }
         }
@@ -95,7 +98,7 @@ impl<'keys, K: Display + Clone> AcrossKeysChecker<'keys, K> {
                 }
             }
         }
-        Self { keys, guarantee, writers, predecessors }
+        Self { keys, guarantee, writes_by_version, predecessors }
     }
 
     /// Finds the first read that violates the guarantee: the read's session has seen a write on another key, but the
@@ -107,8 +110,8 @@ impl<'keys, K: Display + Clone> AcrossKeysChecker<'keys, K> {
         // Visit each read twice, in order of time: check the read at its invocation, and record its result at its
         // return.
         let mut boundaries: Vec<(u32, usize, &SessionOp)> = Vec::new();
-        for (key_index, (_, key)) in self.keys.iter().enumerate() {
-            for op in key.ops.iter().filter(|op| op.read.is_some() && op.returned != u32::MAX) {
+        for (key_index, (_, key_ops)) in self.keys.iter().enumerate() {
+            for op in key_ops.ops.iter().filter(|op| op.read.is_some() && op.returned != u32::MAX) {
                 boundaries.extend([(op.invoked, key_index, op), (op.returned, key_index, op)]);
             }
         }
@@ -117,9 +120,9 @@ impl<'keys, K: Display + Clone> AcrossKeysChecker<'keys, K> {
         // different keys. Two are enough: whichever key is read next, one of the two writes is on a different key.
         let mut seen_by_reader: BTreeMap<u64, BTreeMap<u64, Vec<SeenWrite>>> = BTreeMap::new();
         for (position, key_index, op) in boundaries {
-            let seen_by_writer = seen_by_reader.entry(op.process).or_default();
+            let seen_per_writer = seen_by_reader.entry(op.process).or_default();
             if position == op.invoked {
-                let writes_on_other_keys = seen_by_writer
+                let writes_on_other_keys = seen_per_writer
                     .values()
                     .flatten()
                     .filter(|seen_write| seen_write.key_index != key_index);
@@ -137,9 +140,9 @@ impl<'keys, K: Display + Clone> AcrossKeysChecker<'keys, K> {
                 }
                 continue;
             }
-            let write = op.read.and_then(|version| self.writers[key_index].get(&version));
+            let write = op.read.and_then(|version| self.writes_by_version[key_index].get(&version));
             if let Some(&write) = write.filter(|write| write.process != op.process) {
-                let seen_writes = seen_by_writer.entry(write.process).or_default();
+                let seen_writes = seen_per_writer.entry(write.process).or_default();
                 seen_writes.push(SeenWrite { key_index, write, read: op.id });
                 // Keep the newest write, and the newest write on any other key.
                 sort_by_key(seen_writes, |seen_write| std::cmp::Reverse(seen_write.write.invoked));
@@ -183,28 +186,34 @@ impl<'keys, K: Display + Clone> AcrossKeysChecker<'keys, K> {
         seen_write: SeenWrite,
     ) -> SessionWitness<K> {
         let key = self.keys[key_index].0;
-        let other = self.keys[seen_write.key_index].0;
-        let name = |id: OperationId| history.describe(id);
-        let value = |id: OperationId| {
+        let other_key = self.keys[seen_write.key_index].0;
+        let describe = |id: OperationId| history.describe(id);
+        let written_value = |id: OperationId| {
             let call = &history.operations()[id.0 as usize].call;
             call.written().map_or_else(String::new, ToString::to_string)
         };
-        let writer = op.read.and_then(|version| self.writers[key_index].get(&version));
-        let mut operations =
-            vec![predecessor.write, predecessor.id, seen_write.write.id, seen_write.read, op.id];
-        operations.extend(writer.map(|write| write.id));
+        let source_write =
+            op.read.and_then(|version| self.writes_by_version[key_index].get(&version));
+        let mut operations = vec![
+            predecessor.write,
+            predecessor.operation,
+            seen_write.write.id,
+            seen_write.read,
+            op.id,
+        ];
+        operations.extend(source_write.map(|write| write.id));
         sort_by(&mut operations, Ord::cmp);
         operations.dedup();
         let why = format!(
-            "{} ended before {} on key {other} began, so by {} a session that has seen {} sees {} or a newer value on key {key}; \
+            "{} ended before {} on key {other_key} began, so by {} a session that has seen {} sees {} or a newer value on key {key}; \
              {} ended before {} began, which found an older value",
-            name(predecessor.id),
-            name(seen_write.write.id),
+            describe(predecessor.operation),
+            describe(seen_write.write.id),
             self.guarantee.name(),
-            value(seen_write.write.id),
-            value(predecessor.write),
-            name(seen_write.read),
-            name(op.id),
+            written_value(seen_write.write.id),
+            written_value(predecessor.write),
+            describe(seen_write.read),
+            describe(op.id),
         );
         debug_assert!(
             operations.iter().all(|id| {

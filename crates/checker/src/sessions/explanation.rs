@@ -55,8 +55,8 @@ pub(super) fn describe_cycle<K, V: Ord + Display>(
     }
     let value_text =
         |version: VersionId| values.get(&version).map_or_else(String::new, ToString::to_string);
-    let describe = |id: OperationId| history.describe(id);
-    let sentence = |edge: &Constraint| {
+    let describe_operation = |id: OperationId| history.describe(id);
+    let describe_constraint = |edge: &Constraint| {
         let older = value_text(edge.older);
         let newer = value_text(edge.newer);
         match edge.why {
@@ -65,26 +65,32 @@ pub(super) fn describe_cycle<K, V: Ord + Display>(
                 format!("the register began with {older}, so {newer} is newer")
             }
             Reason::InitialValue => format!("the register began with {older}"),
-            Reason::Cas(id) => format!("{} makes {newer} newer than {older}", describe(id)),
+            Reason::Cas(id) => {
+                format!("{} makes {newer} newer than {older}", describe_operation(id))
+            }
             Reason::OrderingRule(rule, earlier, later) => {
-                let pair = format!(
+                let timing_text = format!(
                     "{} before {}",
                     if earlier.is_source_write {
-                        format!("what {} found was written", describe(earlier.id))
+                        format!("what {} found was written", describe_operation(earlier.id))
                     } else {
-                        format!("{} ended", describe(earlier.id))
+                        format!("{} ended", describe_operation(earlier.id))
                     },
                     if later.is_source_write {
-                        format!("what {} found was written", describe(later.id))
+                        format!("what {} found was written", describe_operation(later.id))
                     } else {
-                        format!("{} began", describe(later.id))
+                        format!("{} began", describe_operation(later.id))
                     }
                 );
                 match rule {
-                    OrderingRule::Time => format!("{pair}, so {newer} is newer than {older}"),
-                    OrderingRule::Session(rule) => {
-                        let rule = rule.name();
-                        format!("{pair}, so by {rule} {newer} is not older than {older}")
+                    OrderingRule::WritesInRealTime => {
+                        format!("{timing_text}, so {newer} is newer than {older}")
+                    }
+                    OrderingRule::Session(session_guarantee) => {
+                        let guarantee_name = session_guarantee.name();
+                        format!(
+                            "{timing_text}, so by {guarantee_name} {newer} is not older than {older}"
+                        )
                     }
                 }
             }
@@ -93,7 +99,7 @@ pub(super) fn describe_cycle<K, V: Ord + Display>(
     let edges = list_constraints(ops, guarantee);
     shortest_cycle(key_ops, &edges, guarantee)
         .iter()
-        .map(|edge| sentence(edge))
+        .map(|edge| describe_constraint(edge))
         .collect::<Vec<_>>()
         .join("; ")
 }
@@ -110,13 +116,13 @@ fn list_constraints(ops: &[SessionOp], guarantee: Guarantee) -> Vec<Constraint> 
         }
     }
     // `rules` returns the guarantee itself, and a second rule that is assumed to hold and that the guarantee could
-    // contradict: either monotonic reads, or the real-time order of writes (`Time`).
+    // contradict: either monotonic reads, or the real-time order of writes (`WritesInRealTime`).
     for rule in rules(guarantee) {
         let real_ops = ops.iter().map(|op| (*op, false));
         // If a read's value could come from several writes, `placeholder_write` makes up a single write whose time span
         // covers all of them. The boolean in each pair becomes `ConstrainedOp::is_source_write`.
         let source_writes = ops.iter().filter_map(placeholder_write).map(|op| (op, true));
-        let candidates: Vec<(SessionOp, bool)> = if rule == OrderingRule::Time {
+        let candidates: Vec<(SessionOp, bool)> = if rule == OrderingRule::WritesInRealTime {
             real_ops.chain(source_writes).collect()
         } else {
             real_ops.collect()
@@ -154,13 +160,13 @@ fn shortest_cycle<'edges>(
     let cycles = edges.iter().filter(is_from_guarantee).filter_map(|first_edge| {
         // Search breadth-first for a path from `first_edge.newer` back to `first_edge.older`. `reached` holds the edge
         // by which the search first reached each version.
-        let mut reached: BTreeMap<VersionId, &Constraint> = BTreeMap::new();
+        let mut reached_by: BTreeMap<VersionId, &Constraint> = BTreeMap::new();
         let mut frontier = vec![first_edge.newer];
-        while !frontier.is_empty() && !reached.contains_key(&first_edge.older) {
+        while !frontier.is_empty() && !reached_by.contains_key(&first_edge.older) {
             let mut next_frontier = Vec::new();
             for edge in edges.iter().filter(|edge| frontier.contains(&edge.older)) {
-                if edge.newer != first_edge.newer && !reached.contains_key(&edge.newer) {
-                    reached.insert(edge.newer, edge);
+                if edge.newer != first_edge.newer && !reached_by.contains_key(&edge.newer) {
+                    reached_by.insert(edge.newer, edge);
                     next_frontier.push(edge.newer);
                 }
             }
@@ -169,7 +175,7 @@ fn shortest_cycle<'edges>(
         let mut cycle = Vec::new();
         let mut version = first_edge.older;
         while version != first_edge.newer {
-            let edge = reached.get(&version)?;
+            let edge = reached_by.get(&version)?;
             cycle.push(*edge);
             version = edge.older;
         }

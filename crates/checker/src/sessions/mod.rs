@@ -247,14 +247,14 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
         register_report.get_or_init(check_registers).keys[index].verdict == Verdict::Linearizable
     };
     let verdicts = Guarantee::ALL.map(|guarantee| {
-        let witnesses = keys.iter().filter_map(|(key, ops)| {
-            let suspects = without_version_order::find_cycle(ops, &ops.ops, guarantee)?;
-            Some(minimal_witness(history, initial, key, ops, &suspects, guarantee))
+        let witnesses = keys.iter().filter_map(|(key, key_ops)| {
+            let cycle_ops = without_version_order::find_cycle(key_ops, &key_ops.ops, guarantee)?;
+            Some(minimal_witness(history, initial, key, key_ops, &cycle_ops, guarantee))
         });
         let smallest_witness = witnesses.min_by_key(|witness| witness.operations.len());
-        let across_keys = || AcrossKeysChecker::new(&keys, guarantee).find_violation(history);
+        let find_across_keys = || AcrossKeysChecker::new(&keys, guarantee).find_violation(history);
         let verdict = if guarantee.constrains_writes() {
-            smallest_witness.or_else(across_keys).map(GuaranteeVerdict::Contested)
+            smallest_witness.or_else(find_across_keys).map(GuaranteeVerdict::Contested)
         } else {
             smallest_witness.map(|witness| verdict_for_witness(history, witness))
         };
@@ -262,9 +262,10 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
         // holds.
         let find_undecided = || {
             let mut keys = by_key.iter().zip(&keys).enumerate();
-            keys.find_map(|(index, ((key, ids), (_, ops)))| {
+            keys.find_map(|(index, ((key, ids), (_, key_ops)))| {
                 let find_unordered = || {
-                    let operation = ops.first_unordered(history, guarantee.constrains_writes())?;
+                    let operation =
+                        key_ops.first_unordered(history, guarantee.constrains_writes())?;
                     // An unordered operation makes the key undecided, unless the key is linearizable and all operations
                     // on the key have known outcomes. Known outcomes are needed because the history does not record
                     // when a write of unknown outcome took effect.
@@ -277,13 +278,13 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
                         .then(|| unordered_verdict(history, key, operation))
                 };
                 // `ambiguity` is set if the write that some read saw cannot be identified.
-                let Some(ambiguity) = ops.ambiguity else { return find_unordered() };
+                let Some(ambiguity) = key_ops.ambiguity else { return find_unordered() };
                 let holds_assuming = |assumption| {
-                    let ops = build_key_ops(ids, assumption);
-                    without_version_order::find_cycle(&ops, &ops.ops, guarantee).is_none()
+                    let key_ops = build_key_ops(ids, assumption);
+                    without_version_order::find_cycle(&key_ops, &key_ops.ops, guarantee).is_none()
                 };
-                let is_repeated = matches!(ambiguity, Ambiguity::RepeatedValue(_));
-                let holds = is_repeated
+                let is_value_repeated = matches!(ambiguity, Ambiguity::RepeatedValue(_));
+                let holds = is_value_repeated
                     && (holds_assuming(SourceAssumption::LastBegun)
                         || holds_assuming(SourceAssumption::LastEnded))
                     || is_linearizable(index);
@@ -324,10 +325,10 @@ fn minimal_witness<K: Clone, V: Ord + Display>(
     initial: &V,
     key: &K,
     key_ops: &KeyOps,
-    suspects: &[SessionOp],
+    cycle_ops: &[SessionOp],
     guarantee: Guarantee,
 ) -> SessionWitness<K> {
-    let without = |ops: &[SessionOp], range: Range<usize>| {
+    let without_range = |ops: &[SessionOp], range: Range<usize>| {
         let mut remaining = ops.to_vec();
         remaining.drain(range);
         remaining
@@ -335,7 +336,7 @@ fn minimal_witness<K: Clone, V: Ord + Display>(
     let is_broken = |subset: &[SessionOp]| {
         without_version_order::find_cycle(key_ops, subset, guarantee).is_some()
     };
-    let minimal_ops = crate::shrink::shrink(suspects, without, is_broken);
+    let minimal_ops = crate::shrink::shrink(cycle_ops, without_range, is_broken);
     let why = explanation::describe_cycle(history, initial, key_ops, &minimal_ops, guarantee);
     let operations = minimal_ops.iter().map(|op| op.id).collect();
     SessionWitness { key: key.clone(), operations, why }

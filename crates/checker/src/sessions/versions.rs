@@ -74,7 +74,7 @@ pub(super) struct KeyOps {
     pub(super) ambiguity: Option<Ambiguity>,
     /// For each version, the IDs of its values, which `add_writes` assigns. A version has one value, except that the
     /// placeholder for a read of siblings has the values of all the siblings.
-    values: Vec<Vec<u32>>,
+    value_ids: Vec<Vec<u32>>,
     /// For each version, the span of its write, or `None` if the write is not known.
     pub(super) write_spans: Vec<Option<Span>>,
 }
@@ -94,16 +94,16 @@ impl KeyOps {
         history: &History<K, V>,
         ids: &[OperationId],
         initial: &V,
-        siblings: impl Fn(&V) -> &[V],
+        split_siblings: impl Fn(&V) -> &[V],
         assumption: SourceAssumption,
     ) -> Self {
         let mut key_ops = Self {
             ops: Vec::with_capacity(ids.len()),
             ambiguity: None,
-            values: Vec::new(),
+            value_ids: Vec::new(),
             write_spans: Vec::new(),
         };
-        let writes = key_ops.add_writes(history, ids, initial);
+        let writes_by_value = key_ops.add_writes(history, ids, initial);
         let operations = history.operations();
         let mut unwritten_versions: BTreeMap<&V, VersionId> = BTreeMap::new();
         for index in 0..key_ops.ops.len() {
@@ -114,12 +114,12 @@ impl KeyOps {
             };
             // A partial read also found a tombstone, which the history leaves out of its value. A delete is a write of
             // the initial value, so add the initial value as another sibling.
-            let mut sibling_values: Vec<&V> = siblings(value).iter().collect();
+            let mut sibling_values: Vec<&V> = split_siblings(value).iter().collect();
             if is_partial {
                 sibling_values.extend(sibling_values.is_empty().then_some(value));
                 sibling_values.push(initial);
             }
-            let is_written = |value: &&V| writes.contains_key(value);
+            let is_written = |value: &&V| writes_by_value.contains_key(value);
             // Whether the read can be matched to a write of its value. A value with a single write is always matched to
             // that write. A value with several writes needs one that began before the read returned, and otherwise
             // counts as never written.
@@ -128,8 +128,8 @@ impl KeyOps {
             };
             // There are three cases: the read returned one written value, or siblings that were all written, or a value
             // that nobody wrote.
-            let (read, span) = if let Some((value_id, writes)) =
-                writes.get(value).filter(|_| !is_partial).filter(has_source)
+            let (read_version, source_span) = if let Some((value_id, writes)) =
+                writes_by_value.get(value).filter(|_| !is_partial).filter(has_source)
             {
                 key_ops.resolve_read_version(*value_id, writes, &op, assumption)
             } else if !sibling_values.is_empty() && sibling_values.iter().all(is_written) {
@@ -138,11 +138,12 @@ impl KeyOps {
                 } else {
                     Ambiguity::Siblings(op.id)
                 });
-                let sibling_writes = sibling_values.iter().filter_map(|value| writes.get(value));
+                let sibling_writes =
+                    sibling_values.iter().filter_map(|value| writes_by_value.get(value));
                 let sibling_writes: Vec<&(u32, Vec<Write>)> = sibling_writes.collect();
-                let spans =
+                let sources =
                     sibling_writes.iter().flat_map(|(_, writes)| possible_sources(writes, &op));
-                let span = covering_span(spans.map(|write| write.span));
+                let span = covering_span(sources.map(|write| write.span));
                 (
                     key_ops.add_version(
                         sibling_writes.iter().map(|(value_id, _)| *value_id).collect(),
@@ -152,13 +153,14 @@ impl KeyOps {
                 )
             } else {
                 key_ops.record_ambiguity(Ambiguity::NeverWritten(op.id));
-                let value_id = (writes.len() + unwritten_versions.len()) as u32;
+                let value_id = (writes_by_value.len() + unwritten_versions.len()) as u32;
                 let version = unwritten_versions
                     .entry(value)
                     .or_insert_with(|| key_ops.add_version(vec![value_id], None));
                 (*version, None)
             };
-            (key_ops.ops[index].read, key_ops.ops[index].source_span) = (Some(read), span);
+            (key_ops.ops[index].read, key_ops.ops[index].source_span) =
+                (Some(read_version), source_span);
         }
         key_ops.ops.retain(|op| op.read.is_some() || op.written.is_some());
         key_ops
@@ -172,10 +174,11 @@ impl KeyOps {
         ids: &[OperationId],
         initial: &'history V,
     ) -> BTreeMap<&'history V, (u32, Vec<Write>)> {
-        let mut writes: BTreeMap<&V, (u32, Vec<Write>)> = BTreeMap::new();
+        let mut writes_by_value: BTreeMap<&V, (u32, Vec<Write>)> = BTreeMap::new();
         let mut add_write = |key_ops: &mut Self, value, span| {
-            let next_value_id = writes.len() as u32;
-            let (value_id, writes) = writes.entry(value).or_insert((next_value_id, Vec::new()));
+            let next_value_id = writes_by_value.len() as u32;
+            let (value_id, writes) =
+                writes_by_value.entry(value).or_insert((next_value_id, Vec::new()));
             let version = key_ops.add_version(vec![*value_id], Some(span));
             writes.push(Write { version, span });
             version
@@ -200,7 +203,7 @@ impl KeyOps {
                 source_span: None,
             });
         }
-        writes
+        writes_by_value
     }
 
     /// Returns the first operation that took effect and that the history marks as unordered. The store may treat such
@@ -233,10 +236,10 @@ impl KeyOps {
         }
     }
 
-    fn add_version(&mut self, values: Vec<u32>, write_span: Option<Span>) -> VersionId {
-        self.values.push(values);
+    fn add_version(&mut self, value_ids: Vec<u32>, write_span: Option<Span>) -> VersionId {
+        self.value_ids.push(value_ids);
         self.write_spans.push(write_span);
-        self.values.len() as u32 - 1
+        self.value_ids.len() as u32 - 1
     }
 
     /// Returns the version that an operation read. If that is a placeholder for several possible writes, also returns
@@ -272,17 +275,17 @@ impl KeyOps {
     }
 
     pub(super) fn version_count(&self) -> u32 {
-        self.values.len() as u32
+        self.value_ids.len() as u32
     }
 
     /// Whether two versions certainly differ. A placeholder may stand for any version with the same value, so it
     /// certainly differs only from versions with other values.
     pub(super) fn certainly_differ(&self, one: VersionId, other: VersionId) -> bool {
         let is_known = |version: VersionId| self.write_spans[version as usize].is_some();
-        let values = |version: VersionId| &self.values[version as usize];
+        let value_ids = |version: VersionId| &self.value_ids[version as usize];
         one != other
             && (is_known(one) && is_known(other)
-                || values(one).iter().all(|value| !values(other).contains(value)))
+                || value_ids(one).iter().all(|value_id| !value_ids(other).contains(value_id)))
     }
 }
 

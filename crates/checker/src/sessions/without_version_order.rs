@@ -36,7 +36,7 @@ pub(super) enum OrderingRule {
     /// A session guarantee, applied within each session.
     Session(Guarantee),
     /// Of two writes that did not overlap, the later write has the newer version.
-    Time,
+    WritesInRealTime,
 }
 
 /// Returns the two rules that add constraints when a guarantee is checked. The first is the guarantee itself. The
@@ -46,7 +46,7 @@ pub(super) const fn rules(guarantee: Guarantee) -> [OrderingRule; 2] {
     let reference_rule = if guarantee.constrains_writes() {
         OrderingRule::Session(Guarantee::MonotonicReads)
     } else {
-        OrderingRule::Time
+        OrderingRule::WritesInRealTime
     };
     [OrderingRule::Session(guarantee), reference_rule]
 }
@@ -70,7 +70,7 @@ impl OrderingRule {
     const fn scope(self, op: &SessionOp) -> Option<u64> {
         match self {
             Self::Session(_) => Some(op.process),
-            Self::Time => None,
+            Self::WritesInRealTime => None,
         }
     }
 
@@ -78,7 +78,7 @@ impl OrderingRule {
     const fn which_are_writes(self) -> (bool, bool) {
         match self {
             Self::Session(guarantee) => guarantee.which_are_writes(),
-            Self::Time => (true, true),
+            Self::WritesInRealTime => (true, true),
         }
     }
 }
@@ -115,7 +115,7 @@ pub(super) fn find_cycle(
     for rule in rules(guarantee) {
         match rule {
             OrderingRule::Session(_) => add_chains(&mut edges, &op_boundaries, rule),
-            OrderingRule::Time => {
+            OrderingRule::WritesInRealTime => {
                 let with_placeholder_writes: Vec<SessionOp> =
                     ops.iter().copied().chain(ops.iter().filter_map(placeholder_write)).collect();
                 add_chains(&mut edges, &boundaries(&with_placeholder_writes), rule);
@@ -239,46 +239,46 @@ fn violating_components(
 /// Returns the ID of the strongly connected component of each vertex, using Tarjan's algorithm.
 fn strongly_connected_components(edges: &[Vec<u32>]) -> Vec<u32> {
     const NONE: u32 = u32::MAX;
-    let count = edges.len();
-    let mut index = vec![NONE; count];
-    let mut low_link = vec![0; count];
-    let mut component = vec![NONE; count];
+    let vertex_count = edges.len();
+    let mut visit_index = vec![NONE; vertex_count];
+    let mut low_link = vec![0; vertex_count];
+    let mut component = vec![NONE; vertex_count];
     let mut next_index = 0;
     let mut next_component = 0;
     // Tarjan's stack: the visited vertices that are not in a component yet.
     let mut unassigned: Vec<usize> = Vec::new();
-    for root in 0..count {
-        if index[root] != NONE {
+    for root in 0..vertex_count {
+        if visit_index[root] != NONE {
             continue;
         }
         // Recursion would overflow the call stack on a long history, so an explicit stack holds each vertex and the
         // index of its next edge.
         let mut call_stack = vec![(root, 0)];
-        while let Some((vertex, edge)) = call_stack.pop() {
-            if edge == 0 {
-                (index[vertex], low_link[vertex]) = (next_index, next_index);
+        while let Some((vertex, edge_index)) = call_stack.pop() {
+            if edge_index == 0 {
+                (visit_index[vertex], low_link[vertex]) = (next_index, next_index);
                 next_index += 1;
                 unassigned.push(vertex);
             } else {
-                let child = edges[vertex][edge - 1] as usize;
+                let child = edges[vertex][edge_index - 1] as usize;
                 low_link[vertex] = low_link[vertex].min(low_link[child]);
             }
-            let mut next_edge = edge;
+            let mut next_edge_index = edge_index;
             let mut child = None;
-            while let Some(&to) = edges[vertex].get(next_edge) {
-                next_edge += 1;
+            while let Some(&to) = edges[vertex].get(next_edge_index) {
+                next_edge_index += 1;
                 let to = to as usize;
-                if index[to] == NONE {
+                if visit_index[to] == NONE {
                     child = Some(to);
                     break;
                 }
                 if component[to] == NONE {
-                    low_link[vertex] = low_link[vertex].min(index[to]);
+                    low_link[vertex] = low_link[vertex].min(visit_index[to]);
                 }
             }
             if let Some(child) = child {
-                call_stack.extend([(vertex, next_edge), (child, 0)]);
-            } else if low_link[vertex] == index[vertex] {
+                call_stack.extend([(vertex, next_edge_index), (child, 0)]);
+            } else if low_link[vertex] == visit_index[vertex] {
                 while let Some(member) = unassigned.pop() {
                     component[member] = next_component;
                     if member == vertex {

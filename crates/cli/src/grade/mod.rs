@@ -16,7 +16,7 @@ use ringside_teaching::lesson::{Grading, Lesson};
 use serde_json::json;
 
 use crate::input;
-use crate::lesson::open;
+use crate::lesson::open_lesson;
 use crate::output::{print_json, spreadsheet_text};
 use crate::terminal::{coloured, print, print_wrapped};
 
@@ -74,13 +74,13 @@ type GradeResult = Result<Grading, UngradableReason>;
 
 /// Replays the run of each link, and grades it by the criteria of the lesson's challenge.
 pub(crate) fn grade(arguments: &Grade) -> Result<ExitCode> {
-    let lesson = Arc::new(open(&arguments.lesson)?);
+    let lesson = Arc::new(open_lesson(&arguments.lesson)?);
     if lesson.challenge.is_none() {
         bail!("{}: {}", arguments.lesson, lesson::GradeError::NoChallenge);
     }
     let mut submissions = Vec::new();
-    for link in &arguments.links {
-        collect_submissions(link, &mut submissions)?;
+    for link_or_file in &arguments.links {
+        collect_submissions(link_or_file, &mut submissions)?;
     }
     if submissions.is_empty() {
         bail!("there are no links to grade: give them as arguments or in a file");
@@ -148,7 +148,7 @@ fn failure_reason(result: &GradeResult) -> Option<String> {
         Ok(grading) => grading.first_failure().map(|criterion| {
             format!("{}: not met at {}", criterion.description, moment(criterion.at))
         }),
-        Err(refusal) => Some(refusal.to_string()),
+        Err(reason) => Some(reason.to_string()),
     }
 }
 
@@ -175,7 +175,7 @@ fn format_result((submission, result): &(Submission, GradeResult)) -> String {
             // Some challenges also have a score, which rates a solution independently of whether it passes.
             lines.extend(grading.score.iter().map(|score| format!("           {score}")));
         }
-        Err(refusal) => lines.push(format!("  {refusal}")),
+        Err(reason) => lines.push(format!("  {reason}")),
     }
     lines.join("\n")
 }
@@ -220,8 +220,8 @@ fn gradescope_json(lesson: &Lesson, result: &GradeResult) -> Result<String> {
             };
             grading.verdicts.iter().map(test).collect()
         }
-        Err(refusal) => vec![json!({
-            "name": "The link", "score": 0, "max_score": 1, "status": "failed", "output": refusal.to_string(),
+        Err(reason) => vec![json!({
+            "name": "The link", "score": 0, "max_score": 1, "status": "failed", "output": reason.to_string(),
         })],
     };
     let score = result.as_ref().ok().and_then(|grading| grading.score.as_deref());

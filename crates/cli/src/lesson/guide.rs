@@ -12,7 +12,7 @@ use ringside_planning::report;
 use ringside_teaching::lesson;
 use ringside_teaching::lesson::{Lesson, LessonRun, Question};
 
-use super::open;
+use super::open_lesson;
 use super::roles::roles;
 
 /// A question with the index of its correct choice, and the time at which the run shows that answer.
@@ -56,10 +56,10 @@ pub(super) fn guide(lesson: &Lesson) -> Result<String> {
             how_to_open(&lesson.name)
         ),
     ];
-    if !lesson.after.is_empty() {
-        let prerequisites = lesson.after.iter().map(|name| {
+    if !lesson.prerequisites.is_empty() {
+        let prerequisites = lesson.prerequisites.iter().map(|name| {
             let title =
-                open(name).map(|prerequisite| markdown_text(prerequisite.text.get("title")));
+                open_lesson(name).map(|prerequisite| markdown_text(prerequisite.text.get("title")));
             title.map(|title| format!("[{title}]({name}.md)"))
         });
         let prerequisites: Vec<String> = prerequisites.collect::<Result<_>>()?;
@@ -70,13 +70,13 @@ pub(super) fn guide(lesson: &Lesson) -> Result<String> {
         "Notes",
         text.list("note").map(|note| format!("- {}", markdown_text(note))),
     );
-    let mut questions = Vec::new();
+    let mut question_section = Vec::new();
     for run in &lesson.runs {
         for answered in find_correct_answers(lesson, run)? {
-            questions.extend(question_lines(lesson, &answered));
+            question_section.extend(question_lines(lesson, &answered));
         }
     }
-    push_section(&mut lines, "Questions", questions.into_iter());
+    push_section(&mut lines, "Questions", question_section.into_iter());
     push_section(
         &mut lines,
         "To remember",
@@ -209,7 +209,10 @@ fn challenge_section(lesson: &Lesson) -> Result<Vec<String>> {
     ];
     lines.push(String::new());
     lines.extend(
-        challenge.goals.iter().map(|goal| format!("- {}", markdown_text(text.get(&goal.id)))),
+        challenge
+            .goals
+            .iter()
+            .map(|goal| format!("- {}", markdown_text(text.get(&goal.description_key)))),
     );
     lines.extend([
         String::new(),

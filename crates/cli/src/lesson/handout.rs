@@ -45,7 +45,10 @@ pub(super) fn handout(lesson: &Lesson) -> Result<String> {
     }
     let rules = lesson.text.list("rule").map(|rule| format!("<li>{}</li>", escaped(rule)));
     let challenge = lesson.challenge.as_ref().map_or_else(String::new, |challenge| {
-        let goals = challenge.goals.iter().map(|goal| ["<li>", &text(&goal.id), "</li>"].concat());
+        let goals = challenge
+            .goals
+            .iter()
+            .map(|goal| ["<li>", &text(&goal.description_key), "</li>"].concat());
         format!(
             "<section><h2>Challenge</h2><p>{}</p><ul>{}</ul></section>",
             text("challenge"),

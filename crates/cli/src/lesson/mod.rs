@@ -25,7 +25,7 @@ use crate::terminal::{print, warn};
 const EXIT_FLAWED: u8 = 1;
 
 #[derive(Args, Debug)]
-pub(crate) struct Lessons {
+pub(crate) struct ListArguments {
     /// Print a JSON array instead of a table
     #[arg(long)]
     json: bool,
@@ -40,7 +40,7 @@ pub(crate) struct LessonArguments {
 #[derive(Debug, Subcommand)]
 enum LessonCommand {
     /// List the built-in lessons, as `ringside lessons` does
-    List(Lessons),
+    List(ListArguments),
     /// Run a lesson, and list where its texts and its runs disagree
     Check(LessonCheck),
     /// Print the teacher's guide as Markdown
@@ -81,7 +81,8 @@ struct QuestionJson<'a> {
     question: &'a str,
     choices: Vec<&'a str>,
     /// The index of the choice that the run shows to be correct.
-    right: usize,
+    #[serde(rename = "right")]
+    correct_index: usize,
 }
 
 /// A row of `ringside lessons`, for both the table and the JSON.
@@ -93,13 +94,14 @@ struct LessonRow {
     /// The number of questions.
     questions: usize,
     /// The names of the lessons that this lesson builds on.
-    after: Vec<String>,
+    #[serde(rename = "after")]
+    prerequisites: Vec<String>,
 }
 
 /// Lists the built-in lessons.
-pub(crate) fn list(arguments: &Lessons) -> Result<()> {
+pub(crate) fn list(arguments: &ListArguments) -> Result<()> {
     let row = |name: &&str| {
-        let lesson = open(name)?;
+        let lesson = open_lesson(name)?;
         let title = lesson.text.get("title").to_owned();
         let questions = lesson.question_count();
         Ok(LessonRow {
@@ -107,7 +109,7 @@ pub(crate) fn list(arguments: &Lessons) -> Result<()> {
             questions,
             name: lesson.name,
             minutes: lesson.minutes,
-            after: lesson.after,
+            prerequisites: lesson.prerequisites,
         })
     };
     let rows: Vec<LessonRow> = LESSONS.iter().map(row).collect::<Result<_>>()?;
@@ -130,16 +132,18 @@ pub(crate) fn list(arguments: &Lessons) -> Result<()> {
 pub(crate) fn lesson(arguments: &LessonArguments) -> Result<ExitCode> {
     match &arguments.command {
         LessonCommand::Check(arguments) => return check(&arguments.name.lesson, arguments.json),
-        LessonCommand::Guide(name) => print(guide::guide(&open(&name.lesson)?)?.trim_end())?,
-        LessonCommand::List(lessons) => list(lessons)?,
+        LessonCommand::Guide(name) => print(guide::guide(&open_lesson(&name.lesson)?)?.trim_end())?,
+        LessonCommand::List(arguments) => list(arguments)?,
         LessonCommand::Simplified => print(guide::simplifications_page()?.trim_end())?,
-        LessonCommand::Handout(name) => print(handout::handout(&open(&name.lesson)?)?.trim_end())?,
+        LessonCommand::Handout(name) => {
+            print(handout::handout(&open_lesson(&name.lesson)?)?.trim_end())?;
+        }
     }
     Ok(ExitCode::SUCCESS)
 }
 
 /// Opens a built-in lesson or a lesson file.
-pub(crate) fn open(name: &str) -> Result<Lesson> {
+pub(crate) fn open_lesson(name: &str) -> Result<Lesson> {
     if let Some(lesson) = built_in(name) {
         return lesson.with_context(|| name.to_owned());
     }
@@ -162,7 +166,7 @@ pub(crate) fn open(name: &str) -> Result<Lesson> {
 
 /// Runs `ringside lesson check`: simulates the lesson's runs, and prints any flaws that they reveal in the lesson.
 fn check(name: &str, json: bool) -> Result<ExitCode> {
-    let lesson = open(name)?;
+    let lesson = open_lesson(name)?;
     let report = lesson.examine().with_context(|| name.to_owned())?;
     let exit_code =
         if report.flaws.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(EXIT_FLAWED) };
@@ -203,7 +207,7 @@ fn answered_questions(lesson: &Lesson) -> Result<Vec<QuestionJson<'_>>> {
                     .iter()
                     .map(|choice| lesson.text.get(&choice.id))
                     .collect(),
-                right: answered.correct_index,
+                correct_index: answered.correct_index,
             }
         }));
     }

@@ -37,7 +37,8 @@ const MIN_TRIALS_FOR_PROGRESS_BAR: u32 = 2_000_000;
 #[derive(Serialize)]
 struct PredictionSummary<'a> {
     /// The name of the latency preset or files.
-    latency: &'a str,
+    #[serde(rename = "latency")]
+    latency_name: &'a str,
     n: u16,
     /// The size of the read quorum, or `None` if reads use a consistency level instead.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -65,7 +66,10 @@ struct PredictionSummary<'a> {
 #[serde(untagged)]
 enum Results {
     One(Box<AssumptionResults>),
-    Several { splittings: Vec<AssumptionResults> },
+    Several {
+        #[serde(rename = "splittings")]
+        assumptions: Vec<AssumptionResults>,
+    },
 }
 
 /// The results under one assumption.
@@ -73,19 +77,20 @@ enum Results {
 struct AssumptionResults {
     /// The assumption about how round trips split into one-way legs, or an empty string if none was needed.
     #[serde(skip_serializing_if = "String::is_empty")]
-    splitting: String,
+    #[serde(rename = "splitting")]
+    description: String,
     /// The mean delay of each leg, as text.
     #[serde(skip)]
     mean_delays: String,
     #[serde(flatten)]
-    results: latencies::ModelPrediction,
+    prediction: latencies::ModelPrediction,
 }
 
 impl Results {
     fn all(&self) -> &[AssumptionResults] {
         match self {
             Self::One(results) => std::slice::from_ref(results),
-            Self::Several { splittings } => splittings,
+            Self::Several { assumptions: splittings } => splittings,
         }
     }
 }
@@ -98,7 +103,7 @@ pub(crate) fn predict(arguments: &Predict) -> Result<()> {
     };
     let chosen_latencies = latency::read(&arguments.latency)?;
     chosen_latencies.print_notes();
-    let latency = chosen_latencies.name.as_str();
+    let latency_name = chosen_latencies.name.as_str();
     let reads_to = chosen_latencies.models.reads_to;
     let r = arguments.r;
     let w = arguments.w;
@@ -106,29 +111,29 @@ pub(crate) fn predict(arguments: &Predict) -> Result<()> {
     let centres = &arguments.centres;
     // If `--centres` is given, N is the total number of replicas in all data centres.
     let n = centres.n(arguments.n);
-    let threads = thread::available_parallelism().unwrap_or(NonZero::<usize>::MIN);
+    let thread_count = thread::available_parallelism().unwrap_or(NonZero::<usize>::MIN);
     let run_prediction = |legs: Legs, times_ms: &[f64]| {
         let wars = Wars::new(n, r, w, reads_to, centres.place_replicas(legs))
-            .map_err(|error| model_error(&error, arguments, latency))?;
+            .map_err(|error| model_error(&error, arguments, latency_name))?;
         // `centres.apply` sets the consistency levels. `cluster.apply` lets any node coordinate if `--nodes` is given.
         let wars = centres.apply(wars).with_coordinator(coordinator);
         let wars = arguments.cluster.apply(wars)?;
         let prediction = Prediction::new(wars, times_ms, seed)
             .map_err(|error| anyhow!("--t: {}", error.reason()))?;
-        run_trials(prediction, arguments.trials, threads)
+        run_trials(prediction, arguments.trials, thread_count)
     };
     let models = &chosen_latencies.models.all;
-    let label_with_assumption = |(model, results): (&Model, _)| AssumptionResults {
-        splitting: model.assumption.clone(),
+    let label_with_assumption = |(model, prediction): (&Model, _)| AssumptionResults {
+        description: model.assumption.clone(),
         mean_delays: describe_mean_delays(&model.legs),
-        results,
+        prediction,
     };
-    let results = latencies::predict(models, &arguments.t, run_prediction)?;
-    let mut splittings: Vec<AssumptionResults> =
-        models.iter().zip(results).map(label_with_assumption).collect();
-    let results = match splittings.len() {
-        1 => Results::One(Box::new(splittings.remove(0))),
-        _ => Results::Several { splittings },
+    let predictions = latencies::predict(models, &arguments.t, run_prediction)?;
+    let mut assumptions: Vec<AssumptionResults> =
+        models.iter().zip(predictions).map(label_with_assumption).collect();
+    let results = match assumptions.len() {
+        1 => Results::One(Box::new(assumptions.remove(0))),
+        _ => Results::Several { assumptions },
     };
     let confidence = CONFIDENCE;
     let r = centres.read_level.is_none().then_some(r);
@@ -139,7 +144,7 @@ pub(crate) fn predict(arguments: &Predict) -> Result<()> {
     };
     let through = arguments.cluster.nodes.map(|_| arguments.cluster.through());
     let summary = PredictionSummary {
-        latency,
+        latency_name,
         n,
         r,
         w,
@@ -160,7 +165,7 @@ pub(crate) fn predict(arguments: &Predict) -> Result<()> {
 
 /// Builds the error for an invalid WARS model, and names the option at fault. `latency_name` is the name of the
 /// latency preset or files.
-fn model_error(error: &WarsError, arguments: &Predict, latency: &str) -> anyhow::Error {
+fn model_error(error: &WarsError, arguments: &Predict, latency_name: &str) -> anyhow::Error {
     let reason = error.reason();
     let is_n_from_centres = arguments.centres.n(arguments.n) != arguments.n;
     match error {
@@ -169,7 +174,7 @@ fn model_error(error: &WarsError, arguments: &Predict, latency: &str) -> anyhow:
         // the command-line option.
         WarsError::Size { .. } => anyhow!("--{reason}"),
         WarsError::Leg { .. } | WarsError::Layout { .. } => {
-            anyhow!("--latency {latency}: {reason}")
+            anyhow!("--latency {latency_name}: {reason}")
         }
     }
 }
@@ -190,7 +195,7 @@ fn describe_mean_delays(legs: &Legs) -> String {
 pub(crate) fn run_trials<T: Trials>(
     empty_prediction: T,
     trials: u32,
-    threads: NonZero<usize>,
+    thread_count: NonZero<usize>,
 ) -> Result<T> {
     let batch_size = MIN_BATCH_SIZE.max(trials / MAX_BATCHES);
     let batch_count = trials.div_ceil(batch_size);
@@ -210,7 +215,7 @@ pub(crate) fn run_trials<T: Trials>(
     };
     thread::scope(|scope| {
         let (sender, receiver) = mpsc::channel();
-        let workers: Vec<_> = (0..threads.get().min(batch_count as usize))
+        let workers: Vec<_> = (0..thread_count.get().min(batch_count as usize))
             .map(|_| {
                 let prediction = empty_prediction.clone();
                 let sender = sender.clone();

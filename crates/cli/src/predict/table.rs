@@ -11,8 +11,9 @@ use super::{AssumptionResults, PredictionSummary};
 
 /// Formats a whole prediction: its settings, the chance of a fresh read, the percentiles of times, and k-staleness.
 pub(super) fn format_table(summary: &PredictionSummary<'_>) -> String {
-    let PredictionSummary { latency, reads_to, coordinator, seed, results, .. } = summary;
-    let results = results.all();
+    let PredictionSummary { latency_name: latency, reads_to, coordinator, seed, results, .. } =
+        summary;
+    let assumptions = results.all();
     // If `read_level` is set, reads use a consistency level such as `LOCAL_QUORUM` in place of R.
     let replicas_asked = match reads_to {
         pbs::ReadsTo::All if summary.centres.read_level.is_some() => "all replicas that count",
@@ -35,7 +36,7 @@ pub(super) fn format_table(summary: &PredictionSummary<'_>) -> String {
         }
     };
     let quorum_sizes = summary.centres.describe_quorum_sizes(summary.n, summary.r, summary.w);
-    let trials = results.first().map_or(0, |prediction| prediction.results.report.trials);
+    let trials = assumptions.first().map_or(0, |assumption| assumption.prediction.report.trials);
     let confidence = CONFIDENCE * 100.0;
     let mut lines = vec![
         format!(
@@ -43,9 +44,9 @@ pub(super) fn format_table(summary: &PredictionSummary<'_>) -> String {
         ),
         format!("{trials} trials, seed {seed}; ranges are {confidence}% confidence intervals"),
     ];
-    lines.extend(mean_delay_lines(results));
+    lines.extend(mean_delay_lines(assumptions));
     let labels: Vec<String> =
-        (b'a'..).zip(results).map(|(code, _)| assumption_label(code)).collect();
+        (b'a'..).zip(assumptions).map(|(letter, _)| assumption_label(letter)).collect();
     let (freshness_title, headings) = match labels.len() {
         1 => ("a read this long after a write", vec!["is fresh".to_owned()]),
         _ => ("a read is fresh after", labels),
@@ -53,31 +54,31 @@ pub(super) fn format_table(summary: &PredictionSummary<'_>) -> String {
     lines.push(format!("\n{}", format_row(freshness_title, &headings, "range")));
     // `p_consistent` has one point for each time after the write: the chance that a read at that time is fresh.
     let time_count =
-        results.first().map_or(0, |prediction| prediction.results.report.p_consistent.len());
+        assumptions.first().map_or(0, |assumption| assumption.prediction.report.p_consistent.len());
     lines.extend((0..time_count).map(|time_index| {
         freshness_row(
-            &results
+            &assumptions
                 .iter()
-                .filter_map(|prediction| prediction.results.report.p_consistent.get(time_index))
+                .filter_map(|assumption| assumption.prediction.report.p_consistent.get(time_index))
                 .collect::<Vec<_>>(),
         )
     }));
     // A single column has the heading "is fresh", which does not suit the next section, so leave its heading blank.
     let time_headings = if headings.len() == 1 { vec![String::new()] } else { headings };
     lines.push(format!("\n{}", format_row("in milliseconds", &time_headings, "range")));
-    lines.extend(percentile_rows("reads are fresh after", results, |prediction| {
+    lines.extend(percentile_rows("reads are fresh after", assumptions, |prediction| {
         (&prediction.report.t_visibility_ms, &prediction.not_measured.t_visibility)
     }));
-    lines.extend(percentile_rows("reads take", results, |prediction| {
+    lines.extend(percentile_rows("reads take", assumptions, |prediction| {
         (&prediction.report.read_ms, &prediction.not_measured.read)
     }));
-    lines.extend(percentile_rows("writes take", results, |prediction| {
+    lines.extend(percentile_rows("writes take", assumptions, |prediction| {
         (&prediction.report.write_ms, &prediction.not_measured.write)
     }));
     // k-staleness is the chance that a read returns one of the last k versions. It depends only on N, R and W, and not
     // on the delays, so the values of the first assumption apply to all assumptions.
     let k_staleness =
-        results.first().map_or(&[][..], |prediction| &prediction.results.report.k_staleness);
+        assumptions.first().map_or(&[][..], |assumption| &assumption.prediction.report.k_staleness);
     if !k_staleness.is_empty() {
         lines.push(format!("\n{:<30}{:>10}", "k-staleness, ignoring latency", "chance"));
     }
@@ -86,22 +87,22 @@ pub(super) fn format_table(summary: &PredictionSummary<'_>) -> String {
 }
 
 /// Returns lines with the mean delays of the legs, under each assumption.
-fn mean_delay_lines(results: &[AssumptionResults]) -> Vec<String> {
+fn mean_delay_lines(assumptions: &[AssumptionResults]) -> Vec<String> {
     let title = "mean one-way delays in milliseconds";
-    match results {
-        [AssumptionResults { splitting, mean_delays: means, .. }] if splitting.is_empty() => {
-            vec![format!("{title}: {means}")]
+    match assumptions {
+        [AssumptionResults { description: splitting, mean_delays, .. }] if splitting.is_empty() => {
+            vec![format!("{title}: {mean_delays}")]
         }
-        [AssumptionResults { splitting, mean_delays: means, .. }] => {
-            vec![format!("{title}, if {splitting}: {means}")]
+        [AssumptionResults { description: splitting, mean_delays, .. }] => {
+            vec![format!("{title}, if {splitting}: {mean_delays}")]
         }
         several => {
-            let line = |(letter, prediction): (u8, &AssumptionResults)| {
+            let line = |(letter, assumption): (u8, &AssumptionResults)| {
                 format!(
                     "  {} {}: {}",
                     assumption_label(letter),
-                    prediction.splitting,
-                    prediction.mean_delays
+                    assumption.description,
+                    assumption.mean_delays
                 )
             };
             let lines = (b'a'..).zip(several).map(line);
@@ -150,26 +151,26 @@ fn freshness_row(points: &[&Point]) -> String {
 /// has too little data. An unknown value is shown as `?`.
 fn percentile_rows(
     name: &str,
-    results: &[AssumptionResults],
+    assumptions: &[AssumptionResults],
     select_quantiles: fn(&latencies::ModelPrediction) -> (&[Quantile], &[f64]),
 ) -> Vec<String> {
     let Some((known, unmeasured)) =
-        results.first().map(|prediction| select_quantiles(&prediction.results))
+        assumptions.first().map(|assumption| select_quantiles(&assumption.prediction))
     else {
         return Vec::new();
     };
-    let mut shares: Vec<f64> =
+    let mut probabilities: Vec<f64> =
         known.iter().map(|quantile| quantile.quantile).chain(unmeasured.iter().copied()).collect();
-    shares.sort_by(f64::total_cmp);
-    let line = |share: f64| {
-        let find_quantile = |prediction: &AssumptionResults| {
-            select_quantiles(&prediction.results)
+    probabilities.sort_by(f64::total_cmp);
+    let row = |probability: f64| {
+        let find_quantile = |assumption: &AssumptionResults| {
+            select_quantiles(&assumption.prediction)
                 .0
                 .iter()
-                .find(|quantile| quantile.quantile.total_cmp(&share).is_eq())
+                .find(|quantile| quantile.quantile.total_cmp(&probability).is_eq())
                 .copied()
         };
-        let per_assumption: Vec<Option<Quantile>> = results.iter().map(find_quantile).collect();
+        let per_assumption: Vec<Option<Quantile>> = assumptions.iter().map(find_quantile).collect();
         let values: Vec<String> = per_assumption
             .iter()
             .map(|quantile| {
@@ -188,9 +189,13 @@ fn percentile_rows(
                 format!("{} to {}", format_ms(low_ms), high_ms.map_or("?".to_owned(), format_ms))
             },
         );
-        format_row(&format!("  {name}, p{}", (share * 1_000.0).round() / 10.0), &values, &range)
+        format_row(
+            &format!("  {name}, p{}", (probability * 1_000.0).round() / 10.0),
+            &values,
+            &range,
+        )
     };
-    shares.into_iter().map(line).collect()
+    probabilities.into_iter().map(row).collect()
 }
 
 fn k_staleness_row(staleness: &KStaleness) -> String {

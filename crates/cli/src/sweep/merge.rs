@@ -39,7 +39,7 @@ pub(crate) fn merge(arguments: &Merge) -> Result<ExitCode> {
         cells.add_shard_file(sweep, &text).context(name)?;
     }
     let Some((sweep, cells)) = whole else { bail!("there are no shard files") };
-    output::warn_of_mixed_versions(&cells.programs());
+    output::warn_of_mixed_versions(&cells.program_versions());
     let missing = describe_missing(&sweep, &cells);
     let mut summary = SweepSummary::new(&sweep, &cells, 0);
     summary.out = arguments.out.as_ref().map(Out::to_string);
@@ -70,7 +70,7 @@ pub(crate) fn merge(arguments: &Merge) -> Result<ExitCode> {
 fn read_header(text: &str) -> Result<Sweep> {
     let (line, _) =
         text.trim_start().split_once('\n').context("this is not a sweep's shard file")?;
-    Ok(Sweep::from_header(line)?)
+    Ok(Sweep::from_header_line(line)?)
 }
 
 /// Returns a sentence that names the missing runs, or `None` if all are there.

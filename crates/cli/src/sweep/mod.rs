@@ -56,7 +56,7 @@ pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode> {
     }
     let mut remaining_cells = cells.missing_cells(&sweep);
     remaining_cells.retain(|cell| arguments.shard.is_none_or(|shard| shard.contains(*cell)));
-    let mut program_versions = cells.programs();
+    let mut program_versions = cells.program_versions();
     if !remaining_cells.is_empty() {
         program_versions.insert(sweep.program().to_owned());
     }
@@ -77,9 +77,16 @@ pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode> {
             remaining_cells.len()
         ));
     }
-    let is_finished = remaining_cells.iter().all(|cell| cells.contains(*cell));
-    finish(arguments, &sweep, &cells, shard_file, previously_finished, is_finished)?;
-    Ok(if is_finished { ExitCode::SUCCESS } else { ExitCode::from(STOPPED) })
+    let has_run_all_remaining = remaining_cells.iter().all(|cell| cells.contains(*cell));
+    output_results(
+        arguments,
+        &sweep,
+        &cells,
+        shard_file,
+        previously_finished,
+        has_run_all_remaining,
+    )?;
+    Ok(if has_run_all_remaining { ExitCode::SUCCESS } else { ExitCode::from(STOPPED) })
 }
 
 /// Returns the sweep that the command line asks for.
@@ -104,7 +111,7 @@ fn plan(arguments: &Sweep) -> Result<PlannedSweep> {
     if let Ok(base) = Scenario::from_value(scenario.clone()) {
         let end =
             Instant::ZERO + arguments.until.map_or(base.duration, |until| until.max(base.duration));
-        warnings::of_late_events(&base, end).iter().for_each(|warning| warn(warning));
+        warnings::about_late_events(&base, end).iter().for_each(|warning| warn(warning));
     }
     let plan = SweepPlan {
         program: VERSION.to_owned(),
@@ -126,27 +133,27 @@ fn plan(arguments: &Sweep) -> Result<PlannedSweep> {
 }
 
 /// Writes and prints the results so far. `previously_finished` is the number of runs that had finished before this
-/// command started. `is_finished` says whether this command completed all the runs that it had to do.
-fn finish(
+/// command started. `has_run_all_remaining` says whether this command completed all the runs that it had to do.
+fn output_results(
     arguments: &Sweep,
     sweep: &PlannedSweep,
     cells: &FinishedCells,
     shard_file: Option<ShardFile>,
     previously_finished: u64,
-    is_finished: bool,
+    has_run_all_remaining: bool,
 ) -> Result<()> {
     let mut summary = SweepSummary::new(sweep, cells, cells.count() - previously_finished);
     summary.out = arguments.out.as_ref().map(Out::to_string);
-    let counts = format!("{} of {} runs", cells.count(), sweep.cell_count());
+    let progress_text = format!("{} of {} runs", cells.count(), sweep.cell_count());
     if let Some(out @ Out::ShardFile(_)) = &arguments.out {
         shard_file.map_or(Ok(()), |shard_file| shard_file.put_in_order(sweep, cells))?;
-        if !is_finished {
+        if !has_run_all_remaining {
             note(&format!("interrupted: run the same command to continue from {out}"));
         }
         return print(&if arguments.json {
             summary.json()?
         } else {
-            format!("{counts} are in {out}")
+            format!("{progress_text} are in {out}")
         });
     }
     let row_mode = if arguments.each_seed { RowMode::EachSeed } else { RowMode::Finished };
@@ -161,14 +168,16 @@ fn finish(
             shard_file.remove()?;
         } else {
             note(&format!(
-                "interrupted: {counts} are finished and saved in {}; run the same command to \
+                "interrupted: {progress_text} are finished and saved in {}; run the same command to \
                  continue. {out} has {} finished rows",
                 out.shard_path().display(),
                 table.rows.len()
             ));
         }
     } else if !is_sweep_complete {
-        note(&format!("interrupted: {counts} are finished, but not saved; use --out to save them"));
+        note(&format!(
+            "interrupted: {progress_text} are finished, but not saved; use --out to save them"
+        ));
     }
     summary.rows = Some(&table);
     print(&if arguments.json { summary.json()? } else { output::text_table(&table) })

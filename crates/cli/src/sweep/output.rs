@@ -23,7 +23,8 @@ pub(super) struct SweepSummary<'a> {
     pub(super) seeds: u32,
     pub(super) runs: RunCounts,
     /// The versions of Ringside that produced the runs. There can be several if the sweep was resumed or merged.
-    pub(super) programs: BTreeSet<String>,
+    #[serde(rename = "programs")]
+    pub(super) program_versions: BTreeSet<String>,
     /// The combinations of settings that were not run because they are invalid, such as R greater than N.
     pub(super) skipped: &'a [ImpossibleCombination],
     /// The table of results, or `None` if the output is a shard file. A shard file holds only a part of the sweep, and
@@ -40,19 +41,20 @@ pub(super) struct RunCounts {
     /// The number of finished runs, including those that earlier invocations of `ringside` finished.
     pub(super) finished: u64,
     /// The number of runs that this invocation finished.
-    pub(super) ran: u64,
+    #[serde(rename = "ran")]
+    pub(super) newly_finished: u64,
 }
 
 impl<'a> SweepSummary<'a> {
     /// Creates a summary without an output file or a table.
-    pub(super) fn new(sweep: &'a Sweep, cells: &FinishedCells, ran: u64) -> Self {
+    pub(super) fn new(sweep: &'a Sweep, cells: &FinishedCells, newly_finished: u64) -> Self {
         Self {
-            title: sweep.rows().first().map_or("", |row| row.title.as_str()),
+            title: sweep.combinations().first().map_or("", |row| row.title.as_str()),
             out: None,
             first_seed: sweep.first_seed(),
-            seeds: sweep.seeds(),
-            runs: RunCounts { all: sweep.cell_count(), finished: cells.count(), ran },
-            programs: cells.programs(),
+            seeds: sweep.seed_count(),
+            runs: RunCounts { all: sweep.cell_count(), finished: cells.count(), newly_finished },
+            program_versions: cells.program_versions(),
             skipped: sweep.skipped(),
             rows: None,
         }
@@ -80,8 +82,8 @@ pub(super) fn csv(table: &SweepTable) -> Result<Vec<u8>> {
     writer.write_record(&table.columns)?;
     for row in &table.rows {
         // `spreadsheet_text` escapes text that a spreadsheet would evaluate as a formula.
-        let cells = row.iter().map(|field| spreadsheet_text(&field.to_string()));
-        writer.write_record(cells)?;
+        let fields = row.iter().map(|field| spreadsheet_text(&field.to_string()));
+        writer.write_record(fields)?;
     }
     Ok(writer.into_inner()?)
 }
@@ -116,13 +118,13 @@ const MAIN_COLUMNS: [(&str, &str, ColumnFormat); 12] = [
 pub(super) fn text_table(table: &SweepTable) -> String {
     // The first columns identify a row: one column for each varied setting, and then the seed if each seed has its own
     // row.
-    let has_seeds = table.columns.get(table.varied_count).is_some_and(|name| name == "seed");
-    let setting_column_count = table.varied_count + usize::from(has_seeds);
+    let has_seed_column = table.columns.get(table.varied_count).is_some_and(|name| name == "seed");
+    let setting_column_count = table.varied_count + usize::from(has_seed_column);
     // Each heading has two lines. A setting's path is split at its last dot, so `cluster.r` becomes "cluster" above
     // "r".
     let setting_headings = table.columns[..setting_column_count]
         .iter()
-        .map(|field| field.rsplit_once('.').unwrap_or(("", field)));
+        .map(|path| path.rsplit_once('.').unwrap_or(("", path)));
     let result_headings = MAIN_COLUMNS.iter().filter_map(|(heading, ..)| heading.split_once('\n'));
     let (upper, lower) = setting_headings
         .chain(result_headings)
@@ -142,8 +144,8 @@ pub(super) fn text_table(table: &SweepTable) -> String {
     let widths: Vec<usize> = (0..lines[0].len())
         .map(|column| lines.iter().map(|line| line[column].chars().count()).max().unwrap_or(0))
         .collect();
-    let format_line = |cells: &Vec<String>| {
-        let padded = cells.iter().zip(&widths).map(|(cell, width)| format!("{cell:>width$}"));
+    let format_line = |entries: &Vec<String>| {
+        let padded = entries.iter().zip(&widths).map(|(entry, width)| format!("{entry:>width$}"));
         padded.collect::<Vec<_>>().join(" ")
     };
     let mut lines: Vec<String> = lines.iter().map(format_line).collect();

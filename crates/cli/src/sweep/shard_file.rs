@@ -49,8 +49,8 @@ impl ShardFile {
         let mut part = Self { path: path.to_owned(), file };
         // Another version of the program may have begun the file. The runs of this one stand below its own header.
         let header = text[..whole as usize].lines().rfind(|line| Sweep::is_header(line));
-        if header != Some(sweep.header()) {
-            part.append(sweep.header())?;
+        if header != Some(sweep.header_line()) {
+            part.append(sweep.header_line())?;
         }
         if let Some(line) = shard.and_then(|shard| cells.record_shard(shard)) {
             part.append(&line)?;
@@ -83,7 +83,7 @@ impl ShardFile {
 /// Refuses a file whose only line has no end, because that line would be cut off, unless it is the
 /// beginning of this sweep's header.
 fn check_beginning(path: &Path, text: &str, sweep: &Sweep) -> Result<()> {
-    if text.contains('\n') || sweep.header().starts_with(text) {
+    if text.contains('\n') || sweep.header_line().starts_with(text) {
         return Ok(());
     }
     bail!("--out {}: line 1: this is not a sweep's shard file", path.display())

@@ -44,7 +44,7 @@ pub struct Answer {
     /// The time of the request or the `show` command.
     pub at: Instant,
     /// The time of the answer, or `None` if the request is still in progress.
-    pub ended: Option<Instant>,
+    pub ended_at: Option<Instant>,
     /// The name of the key.
     pub key: String,
     /// The request or the `show` command, with its result.
@@ -72,12 +72,12 @@ pub struct RequestResult {
     /// The kind of operation.
     pub operation: Operation,
     /// The value of a write. For an update of a counter, this is the amount. For an update of a set, it is the member.
-    pub value: Option<String>,
+    pub written_value: Option<String>,
     /// Whether the request succeeded, as far as the client knows.
     pub status: Status,
     /// The values that a read returned, without tombstones. A read of a counter returns the count, and a read of a set
     /// returns the members.
-    pub values: Vec<String>,
+    pub returned_values: Vec<String>,
 }
 
 /// Whether a request succeeded, as far as its client knows.
@@ -96,7 +96,7 @@ impl Answer {
     /// Returns the request, or `None` for a `show`.
     pub const fn request(&self) -> Option<&RequestResult> {
         match &self.subject {
-            AnswerSubject::Request(requested) => Some(requested),
+            AnswerSubject::Request(result) => Some(result),
             AnswerSubject::Show(_) => None,
         }
     }
@@ -104,9 +104,9 @@ impl Answer {
     /// Describes the request as a clause: `Ann writes x = v1`.
     pub fn describe_request(&self) -> String {
         let key = client_text(&self.key);
-        let Some(requested) = self.request() else { return text!("show {key}") };
-        let who = client_name(ClientId::of(requested.request));
-        match (requested.operation, &requested.value) {
+        let Some(result) = self.request() else { return text!("show {key}") };
+        let who = client_name(ClientId::of(result.request));
+        match (result.operation, &result.written_value) {
             (Operation::Get, _) => text!("{who} reads {key}"),
             (operation, Some(value)) if operation.is_update() => {
                 update_clause(&who, operation, &describe_value(value), &key)

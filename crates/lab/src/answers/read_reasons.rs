@@ -100,19 +100,19 @@ impl<'run> ReadExplainer<'run> {
             self.counted_answers()
                 .filter_map(|(node, siblings)| Some((node, siblings.with_state()?)))
         };
-        states().find_map(|(one, first)| {
-            let (other, second) = states().find(|(_, second)| !first.includes(second) && !second.includes(first))?;
+        states().find_map(|(first_node, first)| {
+            let (second_node, second) = states().find(|(_, second)| !first.includes(second) && !second.includes(first))?;
             Some(text!(
                 "{one} answered {first} and {other} answered {second}, and the read merged their states.",
                 first = first.value.as_ref()?,
-                second = second.value.as_ref()?
+                second = second.value.as_ref()?, one = first_node, other = second_node
             ))
         })
     }
 
     /// Lists the replicas' answers that counted towards the quorum.
     fn counted_answers(&self) -> impl Iterator<Item = (NodeId, &Siblings)> {
-        self.record.until_answer().iter().filter_map(|entry| match &entry.kind {
+        self.record.entries_until_result().iter().filter_map(|entry| match &entry.kind {
             EntryKind::Node { event: Event::Answered { from, siblings, .. }, .. }
                 if self.voters.contains(from) =>
             {
@@ -182,11 +182,11 @@ impl<'run> ReadExplainer<'run> {
             .rev()
             .filter(|other| other.has_ended_by(self.record.invoked));
         // Only a successful read has `found` any versions.
-        ended_requests.filter(|other| other.found().is_some()).take(MAX_COMPARED_READS).find_map(|read| {
-            let newer = read.found()?.iter().find(|version| !self.result_includes(version))?;
+        ended_requests.filter(|other| other.found().is_some()).take(MAX_COMPARED_READS).find_map(|earlier_read| {
+            let newer = earlier_read.found()?.iter().find(|version| !self.result_includes(version))?;
             Some(text!(
                 "An earlier read by {who} returned {write}, but this answer came from {nodes}, which did not have it.",
-                who = read.client_name(),
+                who = earlier_read.client_name(),
                 write = self.write_that_created(newer)?.describe(),
                 nodes = list_nodes(&self.voters)
             ))
@@ -272,10 +272,10 @@ impl<'run> ReadExplainer<'run> {
 
     /// Names two replicas that answered with different values.
     fn explain_disagreement(&self) -> Option<String> {
-        let (behind, old) =
+        let (behind, old_siblings) =
             self.counted_answers().find(|(_, siblings)| *siblings != self.result)?;
         let (ahead, _) = self.counted_answers().find(|(_, siblings)| *siblings == self.result)?;
-        let old = describe_values(&values_of(old));
+        let old = describe_values(&values_of(old_siblings));
         Some(if self.result.is_live() {
             text!("{behind} answered {old}, but {ahead} has a newer version.")
         } else {

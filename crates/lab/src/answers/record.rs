@@ -22,7 +22,7 @@ pub(super) struct RequestRecord {
     pub(super) value: Option<Value>,
     pub(super) invoked: Instant,
     /// The index of the scenario's event that made it, if any.
-    pub(super) event: Option<usize>,
+    pub(super) event_index: Option<usize>,
     /// Whether it writes a starting value.
     pub(super) is_preload: bool,
     /// The order of versions when it began, or `None` if clocks were truncated or keys were registers.
@@ -74,7 +74,7 @@ impl RequestRecord {
     }
 
     /// Lists the entries up to the answer, or all of them if there is no answer.
-    pub(super) fn until_answer(&self) -> &[Entry] {
+    pub(super) fn entries_until_result(&self) -> &[Entry] {
         let answer =
             self.entries.iter().position(|entry| matches!(entry.kind, EntryKind::Returned { .. }));
         &self.entries[..answer.map_or(self.entries.len(), |index| index + 1)]
@@ -82,7 +82,7 @@ impl RequestRecord {
 
     /// Returns the request as it was at its answer.
     pub(super) fn frame(&self) -> OperationFrame {
-        let Some(frame) = operation_frame(self.until_answer()) else {
+        let Some(frame) = operation_frame(self.entries_until_result()) else {
             unreachable!("a record begins with its invocation");
         };
         frame
@@ -94,7 +94,8 @@ impl RequestRecord {
             EntryKind::Node { node, event: Event::Stored { .. } } => Some(node),
             _ => None,
         };
-        let nodes: SortedSet<NodeId> = self.until_answer().iter().filter_map(stored).collect();
+        let nodes: SortedSet<NodeId> =
+            self.entries_until_result().iter().filter_map(stored).collect();
         nodes.into_iter().collect()
     }
 

@@ -47,14 +47,14 @@ impl Recorder {
             .map(|(index, event)| (Instant::ZERO + event.at, index, event.command.clone()))
             .collect();
         sort_by_key(&mut events, |(at, ..)| *at);
-        let (shows, other_commands) = events.into_iter().partition(|(.., command)| {
+        let (pending_shows, other_commands) = events.into_iter().partition(|(.., command)| {
             matches!(command, Command::Show(_) | Command::ShowClocks(_))
         });
         Self {
             records: Vec::new(),
             record_indices: BTreeMap::new(),
             pending_commands: other_commands,
-            pending_shows: shows,
+            pending_shows,
             show_answers: Vec::new(),
             version_order: sole_version_order(&lab.scenario().store),
             has_workload: false,
@@ -75,14 +75,14 @@ impl Recorder {
         max_entries: u64,
         sink: &mut dyn FnMut(&Entry),
     ) -> bool {
-        let stop = self.pending_shows.front().map_or(until, |(at, ..)| until.min(*at));
-        let has_reached_stop = lab.advance_with(stop, max_entries, &mut |entry| {
+        let stop_at = self.pending_shows.front().map_or(until, |(at, ..)| until.min(*at));
+        let has_reached_stop = lab.advance_with(stop_at, max_entries, &mut |entry| {
             self.observe(entry);
             sink(entry);
         });
         while has_reached_stop
             && let Some((at, event_index, command)) =
-                self.pending_shows.pop_front_if(|(at, ..)| *at <= stop)
+                self.pending_shows.pop_front_if(|(at, ..)| *at <= stop_at)
             && let Command::Show(key) | Command::ShowClocks(key) = &command
         {
             let holdings = lab.holdings_of(key);
@@ -94,14 +94,14 @@ impl Recorder {
             self.show_answers.push(Answer {
                 line: example_line(lab, event_index),
                 at,
-                ended: Some(at),
+                ended_at: Some(at),
                 key: key.clone(),
                 summary: holdings.describe(),
                 reason: remarks.join(" "),
                 subject: AnswerSubject::Show(holdings),
             });
         }
-        has_reached_stop && stop == until
+        has_reached_stop && stop_at == until
     }
 
     fn observe(&mut self, entry: &Entry) {
@@ -113,7 +113,7 @@ impl Recorder {
                 self.has_workload = true;
             }
             EntryKind::Invoked { request, operation, key, value, .. } => {
-                let event =
+                let scheduled_command =
                     self.take_scheduled_command(entry.at, ClientId::of(*request), key.name());
                 self.record_indices.insert(*request, self.records.len());
                 self.records.push(RequestRecord {
@@ -122,8 +122,8 @@ impl Recorder {
                     key: key.name().to_owned(),
                     value: value.clone(),
                     invoked: entry.at,
-                    is_preload: matches!(event, Some((_, Command::Preload { .. }))),
-                    event: event.map(|(index, _)| index),
+                    is_preload: matches!(scheduled_command, Some((_, Command::Preload { .. }))),
+                    event_index: scheduled_command.map(|(index, _)| index),
                     order: self.version_order,
                     dot: None,
                     returned: None,
@@ -148,8 +148,8 @@ impl Recorder {
         key: &str,
     ) -> Option<(usize, Command)> {
         while self.pending_commands.pop_front_if(|(at, ..)| *at < now).is_some() {}
-        let mut due_events = self.pending_commands.iter().take_while(|(at, ..)| *at == now);
-        let position = due_events.position(|(.., command)| match command {
+        let mut due_commands = self.pending_commands.iter().take_while(|(at, ..)| *at == now);
+        let position = due_commands.position(|(.., command)| match command {
             Command::Retry(person) => person.client() == client,
             // A preload writes a key's starting value, using a client that is located at a node.
             Command::Preload { key: preloaded_key, .. } => {
@@ -177,7 +177,7 @@ impl Recorder {
             });
             let earlier = &key_records[end.saturating_sub(MAX_EARLIER_REQUESTS)..end];
             answers.push(Answer {
-                line: record.event.and_then(|event| example_line(lab, event)),
+                line: record.event_index.and_then(|event_index| example_line(lab, event_index)),
                 ..self.build_answer(lab, record, earlier)
             });
         }
@@ -219,14 +219,14 @@ impl Recorder {
         Answer {
             line: None,
             at: record.invoked,
-            ended: record.returned.as_ref().map(|(at, _)| *at),
+            ended_at: record.returned.as_ref().map(|(at, _)| *at),
             key: record.key.clone(),
             subject: AnswerSubject::Request(RequestResult {
                 request: record.request,
                 operation: record.operation,
-                value: record.value.as_ref().map(|value| value.as_str().to_owned()),
+                written_value: record.value.as_ref().map(|value| value.as_str().to_owned()),
                 status: record.status(),
-                values,
+                returned_values: values,
             }),
             summary,
             reason: sentences.join(" "),

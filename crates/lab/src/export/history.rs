@@ -58,7 +58,7 @@ pub struct Transcript {
     /// The versions of each key that each client has seen, without versions that were replaced since.
     seen_versions: BTreeMap<(ClientId, Key), Vec<Arc<Version>>>,
     /// Whether a key keeps only one version, regardless of which versions its writer had seen.
-    latest_wins: bool,
+    last_write_wins: bool,
     /// The latest read that ended. In a read-modify-write, the put directly follows the read, so remembering one read
     /// is enough to fill in `modifies`.
     last_read: Option<(RequestId, OperationId)>,
@@ -95,7 +95,7 @@ impl Transcript {
             names_by_dot: BTreeMap::new(),
             has_default_ttl: lab.cluster().settings().deletes.default_ttl.is_some(),
             seen_versions: BTreeMap::new(),
-            latest_wins: latest_wins(lab.cluster().settings()),
+            last_write_wins: latest_wins(lab.cluster().settings()),
             last_read: None,
         }
     }
@@ -144,11 +144,12 @@ impl Transcript {
                 let id = self.allocate_id();
                 write_line(file, id, Phase::Invoke, &register_operation)?;
                 let client_and_key = (ClientId::of(*request), register_operation.key.clone());
-                let seen = self.seen_versions.get(&client_and_key).cloned().unwrap_or_default();
+                let seen_versions =
+                    self.seen_versions.get(&client_and_key).cloned().unwrap_or_default();
                 let mut open = OpenOperation {
                     id,
                     operation: register_operation,
-                    seen_versions: seen,
+                    seen_versions,
                     expiry: None,
                 };
                 if *operation == Operation::Put && (ttl.is_some() || self.has_default_ttl) {
@@ -160,8 +161,8 @@ impl Transcript {
                 event: NodeEvent::Coordinating { request, key, dot: Some(dot), .. },
                 ..
             } => {
-                if let Some(value) = self.names_by_request.get(request) {
-                    self.names_by_dot.insert((key.clone(), *dot), value.clone());
+                if let Some(name) = self.names_by_request.get(request) {
+                    self.names_by_dot.insert((key.clone(), *dot), name.clone());
                 }
             }
             EntryKind::Returned { request, outcome } => {
@@ -174,7 +175,7 @@ impl Transcript {
                     self.begin_expiry_of_open_puts(file)?;
                 }
                 self.has_default_ttl = has_default_ttl;
-                self.latest_wins = latest_wins(settings);
+                self.last_write_wins = latest_wins(settings);
             }
             _ => {}
         }
@@ -217,10 +218,10 @@ impl Transcript {
         open: &OpenOperation,
         versions: &[Arc<Version>],
     ) -> bool {
-        let latest_wins = self.latest_wins;
+        let last_write_wins = self.last_write_wins;
         let is_replaced = |older: &Arc<Version>| {
             // `SeenWrite` wraps a version with the rule that decides which versions replace it.
-            let older = SeenWrite::new(older, latest_wins);
+            let older = SeenWrite::new(older, last_write_wins);
             versions.iter().any(|version| older.is_replaced_by(version))
         };
         let seen = self

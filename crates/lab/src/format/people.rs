@@ -19,7 +19,7 @@ impl Person {
     /// The second person, Ben by default, who knows nothing of what the first does.
     pub const SECOND: Self = Self(1);
     /// The two people whom the user plays.
-    pub const PLAYED: [Self; 2] = [Self::FIRST, Self::SECOND];
+    pub const ANN_AND_BEN: [Self; 2] = [Self::FIRST, Self::SECOND];
 
     /// Returns the person with this client, or `None` if it is another client.
     pub fn of(client: ClientId) -> Option<Self> {
@@ -73,7 +73,7 @@ impl<'de> Deserialize<'de> for Person {
         let name = String::deserialize(deserializer)?;
         let named = name.parse().ok().and_then(Self::of_node);
         let unnamed =
-            UNNAMED.iter().position(|word| *word == name).map(|index| Self::PLAYED[index]);
+            UNNAMED.iter().position(|word| *word == name).map(|index| Self::ANN_AND_BEN[index]);
         named.or(unnamed).ok_or_else(|| {
             de::Error::custom(format!(
                 "{name:?} is not a person: use \"you\", \"other\", or a name from names.people"

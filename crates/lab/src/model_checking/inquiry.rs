@@ -17,7 +17,7 @@ use super::{
 use crate::lab::Lab;
 use crate::run::{LinkError, url_fragment};
 use crate::scenario::Scenario;
-use crate::story::{Look, Moment, Step, Story};
+use crate::story::{Look, Step, Story, Trigger};
 
 /// The result of model checking: whether an anomaly can happen.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -25,14 +25,14 @@ pub enum ModelCheckResult {
     /// The anomaly happens in no interleaving within the scope.
     Never {
         /// The number of states that the search explored.
-        states: u32,
+        state_count: u32,
         /// The operations, nodes and faults that the search covered.
         scope: Box<Scope>,
     },
     /// The anomaly can happen.
     Possible {
         /// The number of states that were explored until the anomaly was found.
-        states: u32,
+        state_count: u32,
         /// The number of steps in the shortest run.
         step_count: u32,
         /// The shortest run that shows the anomaly.
@@ -41,7 +41,7 @@ pub enum ModelCheckResult {
     /// The search has reached a limit.
     Undecided {
         /// The number of states that were explored.
-        states: u32,
+        state_count: u32,
         /// No run of up to this many steps shows the anomaly.
         step_count: u32,
     },
@@ -61,7 +61,7 @@ pub struct ShortestRun {
     /// The operation that shows the anomaly, or `None` if that operation is not known.
     pub request: Option<RequestId>,
     /// Sentences that describe the run's starting state. Empty for the default starting state.
-    pub start: Vec<String>,
+    pub start_description: Vec<String>,
     /// The time of each step, with a sentence that describes the step.
     pub steps: Vec<(Instant, String)>,
     /// Whether any step is a fault, such as a crash or a lost message.
@@ -117,7 +117,8 @@ impl Inquiry {
     fn of_script(setup: &ModelSetup, script: Script, question: Question, limits: Limits) -> Self {
         // Clients may never notice a lost write, so for that question the contents of the disks are part of the
         // outcome.
-        let script = if question == Question::LostWrite { script.watching_disks() } else { script };
+        let script =
+            if question == Question::LostWrite { script.looking_for_lost_writes() } else { script };
         let scope = Scope::new(setup, &script, question);
         Self { question, scope, search: OutcomeSearch::new(setup, script, limits) }
     }
@@ -136,26 +137,26 @@ impl Inquiry {
     /// anomaly. Returns the result once it is known, and otherwise `None`.
     pub fn advance(&mut self, max_states: u32) -> Option<ModelCheckResult> {
         let progress = self.search.advance(max_states);
-        let states = self.search.states();
+        let state_count = self.search.states();
         match progress {
             Ok(SearchProgress::Searching) => None,
             Ok(SearchProgress::Outcome(replay)) => {
                 // If this outcome does not have the anomaly, `?` returns `None`, and the search continues with the next
                 // call.
-                let request = self.question.shown_by(&replay.lab)?.request;
+                let request = self.question.first_anomaly_in(&replay.lab)?.request;
                 let step_count = replay.steps.len() as u32;
                 Some(match self.build_shortest_run(*replay, request) {
                     Ok(run) => {
-                        ModelCheckResult::Possible { states, step_count, run: Box::new(run) }
+                        ModelCheckResult::Possible { state_count, step_count, run: Box::new(run) }
                     }
                     Err(error) => ModelCheckResult::Unsupported(error.to_string()),
                 })
             }
             Ok(SearchProgress::Exhausted) => {
-                Some(ModelCheckResult::Never { states, scope: Box::new(self.scope.clone()) })
+                Some(ModelCheckResult::Never { state_count, scope: Box::new(self.scope.clone()) })
             }
             Ok(SearchProgress::Stopped(step_count)) => {
-                Some(ModelCheckResult::Undecided { states, step_count })
+                Some(ModelCheckResult::Undecided { state_count, step_count })
             }
             Err(error) => Some(ModelCheckResult::Unsupported(error.to_string())),
         }
@@ -193,7 +194,7 @@ impl Inquiry {
         };
         let mut lab = Lab::open(scenario)?;
         lab.advance_to(at);
-        let Replay { start_description: start, steps, has_faults, .. } = replay;
+        let Replay { start_description, steps, has_faults, .. } = replay;
         let is_shortest = self.search.is_shortest(steps.len() as u32);
         let key = self.script().key.clone();
         Ok(ShortestRun {
@@ -201,7 +202,7 @@ impl Inquiry {
             at,
             key,
             request,
-            start,
+            start_description,
             steps,
             has_faults,
             is_shortest,
@@ -227,7 +228,7 @@ impl ModelCheckResult {
     /// Describes the evidence for the result in a sentence: the states that were checked, or the length of the run.
     pub fn describe(&self) -> String {
         match self {
-            Self::Never { states, .. } => {
+            Self::Never { state_count: states, .. } => {
                 count!(*states, "# state was checked.", "All # states were checked.")
             }
             Self::Possible { step_count, run, .. } if !run.is_shortest => {
@@ -251,10 +252,10 @@ impl ModelCheckResult {
                     "The shortest such run takes # messages."
                 )
             }
-            Self::Undecided { states, step_count: 0 } => {
+            Self::Undecided { state_count: states, step_count: 0 } => {
                 count!(*states, "Not decided: # state checked.", "Not decided: # states checked.")
             }
-            Self::Undecided { states, step_count } => count!(
+            Self::Undecided { state_count: states, step_count } => count!(
                 *states,
                 "Not decided: # state checked, covering all runs of up to {moves} messages.",
                 "Not decided: # states checked, covering all runs of up to {moves} messages.",
@@ -280,17 +281,22 @@ impl ShortestRun {
     /// Fails if the link is damaged.
     pub fn scenario(&self, question: Question) -> Result<Scenario, LinkError> {
         let scenario = Lab::open_link(&self.link)?.0.scenario().clone();
-        let step = |at: Instant, caption: String| Step {
-            when: Moment::At(at.since(Instant::ZERO)),
+        let story_step = |at: Instant, caption: String| Step {
+            when: Trigger::At(at.since(Instant::ZERO)),
             caption,
             look: Look { key: Some(self.key.clone()), ..Look::default() },
-            over: None,
+            playback_time: None,
             stop: false,
         };
-        let mut steps: Vec<Step> =
-            self.steps.iter().map(|(at, description)| step(*at, description.clone())).collect();
-        steps.push(Step { stop: true, ..step(self.at, format!("{}.", question.describe())) });
-        steps[0].caption = [&self.start[..], &[steps[0].caption.clone()]].concat().join(" ");
+        let mut story_steps: Vec<Step> = self
+            .steps
+            .iter()
+            .map(|(at, description)| story_step(*at, description.clone()))
+            .collect();
+        story_steps
+            .push(Step { stop: true, ..story_step(self.at, format!("{}.", question.describe())) });
+        story_steps[0].caption =
+            [&self.start_description[..], &[story_steps[0].caption.clone()]].concat().join(" ");
         let rule = if self.is_shortest {
             text!("No run of these operations shows this in fewer steps.")
         } else {
@@ -298,6 +304,9 @@ impl ShortestRun {
         };
         let rules = vec![rule.to_owned()];
         let suggestion = text!("Change R or W, and see whether it can still happen.").to_owned();
-        Ok(Scenario { story: Some(Arc::new(Story { steps, rules, suggestion })), ..scenario })
+        Ok(Scenario {
+            story: Some(Arc::new(Story { steps: story_steps, rules, suggestion })),
+            ..scenario
+        })
     }
 }

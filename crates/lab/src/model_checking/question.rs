@@ -8,7 +8,7 @@ use super::Script;
 use crate::format::Person;
 use crate::lab::Lab;
 use crate::observers::{Anomaly, FirstAnomaly};
-use crate::story::{Moment, OperationFilter};
+use crate::story::{OperationFilter, Trigger};
 use crate::views::guarantees::Invariant;
 
 /// Something that may happen in some order of messages.
@@ -57,12 +57,12 @@ impl Question {
             Self::BackwardRead => none().put(Person::SECOND).get(Person::FIRST).get(Person::FIRST),
             Self::OwnWriteMissed => none().put(Person::FIRST).get(Person::FIRST),
             Self::Siblings => two(),
-            Self::LostWrite => two().watching_disks(),
+            Self::LostWrite => two().looking_for_lost_writes(),
         }
     }
 
     /// Returns the run's first anomaly of this kind, or `None` if the run has no such anomaly.
-    pub(super) fn shown_by(self, lab: &Lab) -> Option<FirstAnomaly> {
+    pub(super) fn first_anomaly_in(self, lab: &Lab) -> Option<FirstAnomaly> {
         let is_match = |anomaly| match self {
             Self::StaleRead => matches!(anomaly, Anomaly::Stale { .. }),
             Self::BackwardRead => anomaly == Anomaly::WentBack,
@@ -70,12 +70,12 @@ impl Question {
             Self::Siblings => matches!(anomaly, Anomaly::Conflict { .. }),
             Self::LostWrite => matches!(anomaly, Anomaly::Lost { .. }),
         };
-        lab.checker.anomalies.first(is_match).copied()
+        lab.checker.anomalies.find_first(is_match).copied()
     }
 
     /// Whether a run has shown the anomaly so far.
     pub fn is_shown_by(self, lab: &Lab) -> bool {
-        self.shown_by(lab).is_some()
+        self.first_anomaly_in(lab).is_some()
     }
 
     /// Returns the question whether an invariant can break, if there is one.
@@ -84,13 +84,13 @@ impl Question {
     }
 
     /// Returns the question whether a condition can be met, if there is one. One with a filter has none.
-    pub fn of_moment(moment: &Moment) -> Option<Self> {
+    pub fn of_moment(moment: &Trigger) -> Option<Self> {
         let (question, filter) = match moment {
-            Moment::StaleRead(filter) => (Self::StaleRead, filter),
-            Moment::BackwardRead(filter) => (Self::BackwardRead, filter),
-            Moment::MissedWrite(filter) => (Self::OwnWriteMissed, filter),
-            Moment::Conflict(filter) => (Self::Siblings, filter),
-            Moment::LostWrite(filter) => (Self::LostWrite, filter),
+            Trigger::StaleRead(filter) => (Self::StaleRead, filter),
+            Trigger::BackwardRead(filter) => (Self::BackwardRead, filter),
+            Trigger::MissedOwnWrite(filter) => (Self::OwnWriteMissed, filter),
+            Trigger::Conflict(filter) => (Self::Siblings, filter),
+            Trigger::LostWrite(filter) => (Self::LostWrite, filter),
             _ => return None,
         };
         (*filter == OperationFilter::default()).then_some(question)

@@ -50,7 +50,7 @@ impl Replay {
         start: &StartState,
         lab: &Lab,
         script: &Script,
-        run: &Run,
+        interleaving: &Run,
     ) -> Result<Self, ModelCheckError> {
         let mut replay = Self {
             lab: lab.clone(),
@@ -61,8 +61,9 @@ impl Replay {
             operations: vec![None; script.operations.len()],
             messages: Vec::new(),
         };
-        let applied = run.steps.iter().try_for_each(|step| replay.apply_step(script, *step));
-        let expected = run.answers.iter().map(|answer| answer.as_ref().map(dots));
+        let applied =
+            interleaving.steps.iter().try_for_each(|step| replay.apply_step(script, *step));
+        let expected = interleaving.answers.iter().map(|answer| answer.as_ref().map(dots));
         let actual = replay
             .operations
             .iter()
@@ -106,14 +107,14 @@ impl Replay {
                 self.operations[operation] = Some((self.lab.command(command).ok()??, None));
                 2
             }
-            RunStep::Deliver(sent) => {
-                self.execute(Command::Release(self.find_message(sent)?)).map(|()| 1)?
+            RunStep::Deliver(message) => {
+                self.execute(Command::Release(self.find_message(message)?)).map(|()| 1)?
             }
-            RunStep::Duplicate(sent) => {
-                self.execute(Command::Duplicate(self.find_message(sent)?)).map(|()| 2)?
+            RunStep::Duplicate(message) => {
+                self.execute(Command::Duplicate(self.find_message(message)?)).map(|()| 2)?
             }
-            RunStep::Lose(sent) => {
-                self.execute(Command::Drop(self.find_message(sent)?)).map(|()| 0)?
+            RunStep::Lose(message) => {
+                self.execute(Command::Drop(self.find_message(message)?)).map(|()| 0)?
             }
             RunStep::Crash { node, is_wiped } => {
                 self.execute(if is_wiped { Command::Wipe(node) } else { Command::Crash(node) })?;
@@ -205,13 +206,14 @@ impl Replay {
     }
 
     /// Returns the simulator's ID of a message that the explorer refers to.
-    fn find_message(&self, sent: MessageRef) -> Option<MessageId> {
-        let request = self.operations[sent.operation].as_ref()?.0;
-        let identity = (Endpoint::Node(sent.from), Endpoint::Node(sent.to), sent.kind, request);
+    fn find_message(&self, wanted: MessageRef) -> Option<MessageId> {
+        let request = self.operations[wanted.operation].as_ref()?.0;
+        let identity =
+            (Endpoint::Node(wanted.from), Endpoint::Node(wanted.to), wanted.kind, request);
         let mut matching = self.messages.iter().filter(|message| {
             (message.from, message.to, message.kind, message.request) == identity
         });
-        matching.nth(sent.earlier).map(|message| message.id)
+        matching.nth(wanted.earlier_match_count).map(|message| message.id)
     }
 }
 

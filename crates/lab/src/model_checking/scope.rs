@@ -46,7 +46,7 @@ impl Scope {
         Self {
             operations: describe_operations(script),
             cluster,
-            faults: describe_faults(setup.faults, script.watches_disks),
+            faults: describe_faults(setup.faults, script.looks_for_lost_writes),
             starting_states: describe_starting_states(setup, script),
             left_out: describe_omissions(setup, script, question),
         }
@@ -127,7 +127,7 @@ fn describe_operation(scripted: &ScriptedOperation) -> String {
     }
 }
 
-fn describe_faults(faults: Faults, loses_disks: bool) -> Vec<String> {
+fn describe_faults(faults: Faults, may_lose_disks: bool) -> Vec<String> {
     let Faults { losses, duplicates, crashes, timeouts } = faults;
     let mut clauses = Vec::new();
     if losses > 0 {
@@ -142,7 +142,7 @@ fn describe_faults(faults: Faults, loses_disks: bool) -> Vec<String> {
     }
     if crashes > 0 {
         let crashes = count!(crashes, "up to # crash", "up to # crashes");
-        clauses.push(if loses_disks {
+        clauses.push(if may_lose_disks {
             text!("{crashes} with a restart, in which the disk may be lost")
         } else {
             text!("{crashes} with a restart, in which no disk is lost")

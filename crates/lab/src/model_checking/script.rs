@@ -40,7 +40,7 @@ pub struct Script {
     pub(super) initial_value: Option<&'static str>,
     pub(super) operations: Vec<ScriptedOperation>,
     /// Whether the search also looks at what the disks hold, and lets a crash wipe a disk. This finds lost writes.
-    pub(super) watches_disks: bool,
+    pub(super) looks_for_lost_writes: bool,
 }
 
 impl Default for Script {
@@ -49,7 +49,7 @@ impl Default for Script {
             key: DEFAULT_KEY.to_owned(),
             initial_value: Some(INITIAL_VALUE),
             operations: Vec::new(),
-            watches_disks: false,
+            looks_for_lost_writes: false,
         }
     }
 }
@@ -90,7 +90,7 @@ impl Script {
                 key: request.key.to_owned(),
                 initial_value: None,
                 operations: chosen,
-                watches_disks: false,
+                looks_for_lost_writes: false,
             })
         })
     }
@@ -138,8 +138,8 @@ impl Script {
     /// Makes the search look at what the disks hold as well as at what the clients see, and allows a crash to wipe a
     /// disk.
     #[must_use]
-    pub const fn watching_disks(mut self) -> Self {
-        self.watches_disks = true;
+    pub const fn looking_for_lost_writes(mut self) -> Self {
+        self.looks_for_lost_writes = true;
         self
     }
 

@@ -173,7 +173,7 @@ impl OutcomeSearch {
         let key = Key::new(&self.script.key);
         // The explorer identifies a client by the index of the client's first operation.
         let client_index = |client: ClientId| {
-            operations.iter().position(|planned| planned.client == client).unwrap_or(0)
+            operations.iter().position(|scripted| scripted.client == client).unwrap_or(0)
         };
         let planned_operations = operations.iter().map(|scripted| PlannedOperation {
             client: client_index(scripted.client),
@@ -196,7 +196,7 @@ impl OutcomeSearch {
             timeout: MAX_CLIENT_WAIT,
             // Nodes of one class are interchangeable, so the explorer skips states that differ only by swapping them.
             classes: start.symmetry_classes(),
-            watches_disks: self.script.watches_disks,
+            watches_disks: self.script.looks_for_lost_writes,
         }
     }
 }

@@ -106,13 +106,14 @@ impl ModelSetup {
         if n > MAX_REPLICAS {
             return Err(ModelCheckError::TooManyReplicas);
         }
-        let slowest = skews.iter().copied().min().unwrap_or(0);
-        let fastest = skews.iter().copied().max().unwrap_or(0);
+        let lowest_skew = skews.iter().copied().min().unwrap_or(0);
+        let highest_skew = skews.iter().copied().max().unwrap_or(0);
         let mut clocks = Vec::new();
         // If timestamps order the versions, the worst case is the pair of clocks that differ most. So keep only the
         // lowest and the highest skew, and give them to the first nodes.
-        if uses_timestamp_order(store) && slowest < fastest {
-            let extremes = [slowest.min(0), fastest.max(0)].into_iter().filter(|skew| *skew != 0);
+        if uses_timestamp_order(store) && lowest_skew < highest_skew {
+            let extremes =
+                [lowest_skew.min(0), highest_skew.max(0)].into_iter().filter(|skew| *skew != 0);
             let clock = |(skew, node)| Clock { node: NodeId(node), skew: Skew(skew), drift_ppm: 0 };
             clocks.extend(extremes.zip(0..).map(clock));
         }
@@ -187,9 +188,9 @@ impl ModelSetup {
             Order::LastWriteWins => cluster.n == 1,
             Order::Dotted => false,
         };
-        let non_replicas =
-            u16::from(needs_non_replica && script.watches_disks && !store.quorum.register);
-        (cluster.n + non_replicas).max(cluster.clocks.len() as u16 + 1).min(cluster.nodes)
+        let extra_nodes =
+            u16::from(needs_non_replica && script.looks_for_lost_writes && !store.quorum.register);
+        (cluster.n + extra_nodes).max(cluster.clocks.len() as u16 + 1).min(cluster.nodes)
     }
 }
 

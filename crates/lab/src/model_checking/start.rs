@@ -89,15 +89,15 @@ impl StartState {
                 .flat_map(|start| start.with_and_without_truncation(rule))
                 .collect();
         }
-        let base_starts = starts.clone();
+        let starts_to_vary = starts.clone();
         let is_register = setup.store.quorum.register;
         let latest_wins = setup.store.versions.order == Order::LastWriteWins && !is_register;
         if setup.has_skew() && latest_wins && script.initial_value.is_some() {
-            starts.extend(base_starts.iter().map(Self::with_initial_value_ahead));
+            starts.extend(starts_to_vary.iter().map(Self::with_initial_value_ahead));
         }
         if setup.is_sloppy() {
             for side in baseline.distinct_partition_sides() {
-                starts.extend(base_starts.iter().map(|start| start.with_partition(&side)));
+                starts.extend(starts_to_vary.iter().map(|start| start.with_partition(&side)));
             }
         }
         Ok(starts)
@@ -206,10 +206,10 @@ impl StartState {
         };
         // Every node's ID matters in two cases. With `Ask::Quorum`, a read asks only R replicas, chosen in ring order.
         // And truncation drops the entries of a vector clock in the order of node IDs.
-        let order_matters =
+        let every_id_matters =
             self.store.quorum.ask == Ask::Quorum || self.store.versions.truncation.is_some();
         let id_matters =
-            order_matters || self.named_nodes.contains(&node) || self.skew_us(node) != 0;
+            every_id_matters || self.named_nodes.contains(&node) || self.skew_us(node) != 0;
         NodeClass { role, id: id_matters.then_some(node) }
     }
 
@@ -257,11 +257,11 @@ impl StartState {
         let skews = || self.cluster.clocks.iter().map(|clock| clock.skew.0).chain([0]);
         let gaps = skews().flat_map(|one| skews().map(move |other| one.abs_diff(other)));
         let two_gossip_rounds = self.store.gossip.on.then(|| 2 * self.store.gossip.period.as_us());
-        let max_run_us =
+        let max_replay_us =
             gaps.filter(|gap| *gap > 0).chain(two_gossip_rounds).min().unwrap_or(u64::MAX);
         // `& !1` makes the number even, because a replay advances in half delays.
         Duration::from_us(
-            (max_run_us / MAX_MESSAGE_DELAYS).clamp(2, DEFAULT_MESSAGE_DELAY.as_us()) & !1,
+            (max_replay_us / MAX_MESSAGE_DELAYS).clamp(2, DEFAULT_MESSAGE_DELAY.as_us()) & !1,
         )
     }
 

@@ -157,14 +157,14 @@ impl Anomalies {
     /// Records an anomaly if it is the first of its kind. `mark` is the anomaly's mark on the timeline, which
     /// supplies the time, the journal entry and the operation.
     pub(crate) fn record_if_first(&mut self, mark: &Mark, anomaly: Anomaly) {
-        if self.first(|other| discriminant(&other) == discriminant(&anomaly)).is_none() {
-            let Mark { at, number: entry, request, .. } = *mark;
+        if self.find_first(|other| discriminant(&other) == discriminant(&anomaly)).is_none() {
+            let Mark { at, entry_number: entry, request, .. } = *mark;
             self.first_of_each_kind.push(FirstAnomaly { at, entry, request, anomaly });
         }
     }
 
     /// Returns the earliest anomaly whose kind matches a predicate.
-    pub(crate) fn first(&self, predicate: impl Fn(Anomaly) -> bool) -> Option<&FirstAnomaly> {
+    pub(crate) fn find_first(&self, predicate: impl Fn(Anomaly) -> bool) -> Option<&FirstAnomaly> {
         self.first_of_each_kind.iter().find(|first| predicate(first.anomaly))
     }
 

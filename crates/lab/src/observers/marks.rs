@@ -19,7 +19,8 @@ pub struct Mark {
     /// The virtual time of the event.
     pub at: Instant,
     /// The number of the journal entry. For an alert, this is the last entry before the alert.
-    pub number: u64,
+    #[serde(rename = "number")]
+    pub entry_number: u64,
     /// The kind of the mark.
     pub kind: MarkKind,
     /// The operation that the mark is about, if any.
@@ -97,7 +98,7 @@ impl Mark {
 
     /// Whether the mark is still in the future for a run that is at `now` and has written `entries_written` entries.
     pub(crate) fn is_ahead_of(&self, now: Instant, entries_written: u64) -> bool {
-        self.at > now || (self.number >= entries_written && !self.is_between_entries())
+        self.at > now || (self.entry_number >= entries_written && !self.is_between_entries())
     }
 }
 
@@ -123,22 +124,21 @@ impl MarkLog {
     ///
     /// `entry_number` is the number of the latest journal entry. `ended_request` is the operation that ended with that
     /// entry, if any. An anomaly that names no operation belongs to `ended_request`.
-    pub(crate) fn collect_findings(
+    pub(crate) fn collect_alerts_and_anomalies(
         &mut self,
         metrics: &mut MetricsObserver,
         anomalies: &mut Anomalies,
         entry_number: u64,
         ended_request: Option<RequestId>,
     ) {
-        let alert_mark =
-            |at| Mark { at, number: entry_number, kind: MarkKind::Alert, request: None };
+        let alert_mark = |at| Mark { at, entry_number, kind: MarkKind::Alert, request: None };
         metrics.take_alert_times().into_iter().map(alert_mark).for_each(|mark| self.push(mark));
         for FoundAnomaly { at, request, anomaly } in metrics.take_anomalies() {
             let request = request.or(ended_request);
             if let Some(request) = request {
                 anomalies.add(request, anomaly);
             }
-            let mark = Mark { at, number: entry_number, kind: anomaly.mark_kind(), request };
+            let mark = Mark { at, entry_number, kind: anomaly.mark_kind(), request };
             anomalies.record_if_first(&mark, anomaly);
             self.push(mark);
         }
@@ -175,7 +175,7 @@ pub(super) fn mark_for_entry(entry: &Entry) -> Option<Mark> {
         }
         _ => return None,
     };
-    Some(Mark { at: entry.at, number: entry.number, kind, request })
+    Some(Mark { at: entry.at, entry_number: entry.number, kind, request })
 }
 
 #[cfg(test)]
@@ -195,6 +195,6 @@ mod tests {
             log.observe(&Entry { number, at, kind });
             assert!(log.0.len() <= 2 * MAX_MARKS);
         }
-        assert_eq!(log.take().last().map(|mark| mark.number), Some(5 * MAX_MARKS as u64 - 1));
+        assert_eq!(log.take().last().map(|mark| mark.entry_number), Some(5 * MAX_MARKS as u64 - 1));
     }
 }

@@ -51,7 +51,7 @@ impl RunChecker {
 
     /// Processes an omniscient observation.
     pub(crate) fn record(&mut self, observation: Observation) {
-        self.summary.record(&observation);
+        self.summary.record_observation(&observation);
         let previous_entry = observation.before.saturating_sub(1);
         self.metrics.record(observation);
         self.collect_findings(previous_entry, None);
@@ -81,7 +81,12 @@ impl RunChecker {
     fn collect_findings(&mut self, number: u64, ended: Option<&Entry>) {
         if self.metrics.has_new_alerts_or_anomalies() {
             let ended = ended.and_then(|entry| entry.kind.request());
-            self.marks.collect_findings(&mut self.metrics, &mut self.anomalies, number, ended);
+            self.marks.collect_alerts_and_anomalies(
+                &mut self.metrics,
+                &mut self.anomalies,
+                number,
+                ended,
+            );
         }
     }
 }

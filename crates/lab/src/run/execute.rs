@@ -57,12 +57,12 @@ impl Run {
             Command::Coordinator(choice) => cluster.set_coordinator(*choice),
             Command::Settings(settings) => cluster.set_settings((**settings).clone()),
             Command::Latency(model) => self.set_latency(model)?,
-            Command::Legs(models) => self.set_legs(models.as_ref())?,
+            Command::Legs(leg_delays) => self.set_legs(leg_delays.as_ref())?,
             Command::Regions(regions) => self.set_regions(*regions)?,
             Command::Loss(share) => cluster.set_loss(*share),
             Command::Duplication(share) => cluster.set_duplication(*share),
             Command::Reordering(share) => cluster.set_reordering(*share),
-            Command::Chaos(level) => cluster.set_chaos(*level),
+            Command::Chaos(fault_rate) => cluster.set_chaos(*fault_rate),
             Command::Crash(node) => cluster.crash(*node)?,
             Command::Restart(node) => cluster.restart(*node)?,
             Command::Wipe(node) => cluster.wipe(*node)?,
@@ -159,11 +159,11 @@ impl Run {
 
     /// Sets separate delays for the four legs of an operation: write, acknowledgement, read and answer. A preset of
     /// these delays may also define regions, so the cluster's regions are updated too.
-    fn set_legs(&mut self, models: Option<&Legs>) -> Result<(), CommandError> {
-        let regions = legs::effective_regions(models, self.regions);
+    fn set_legs(&mut self, leg_delays: Option<&Legs>) -> Result<(), CommandError> {
+        let regions = legs::effective_regions(leg_delays, self.regions);
         self.check_regions_match_centres(regions)?;
-        self.cluster.set_legs(legs::to_sim(models)?);
-        self.legs = models.cloned();
+        self.cluster.set_legs(legs::to_sim(leg_delays)?);
+        self.legs = leg_delays.cloned();
         if self.cluster.channels().regions != regions {
             self.cluster.set_regions(regions);
         }

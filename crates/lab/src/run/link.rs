@@ -74,7 +74,7 @@ impl LinkContent {
     pub(crate) fn unpack(link: &str) -> Result<Self, LinkError> {
         let link = clean_link(link);
         // Drop the view part, which only the app reads.
-        let link = link.split_once('?').map_or(&*link, |(run, _)| run);
+        let link = link.split_once('?').map_or(&*link, |(run_part, _)| run_part);
         if link.len() > MAX_LINK_BYTES {
             return Err(LinkError::Damaged);
         }
@@ -127,11 +127,13 @@ pub fn clean_link(text: &str) -> String {
     let unwrapped = unwrap_redirect(text);
     let link = fragment(unwrapped.as_deref().unwrap_or(text));
     match link.split_once('?') {
-        Some((run, view)) => clean_run_and_view(&percent_decode_str(run).decode_utf8_lossy(), view),
+        Some((run_part, view)) => {
+            clean_run_and_view(&percent_decode_str(run_part).decode_utf8_lossy(), view)
+        }
         // The question mark may be hidden as `%3F` if the whole link was percent-encoded, so decode it and look again.
         None => match percent_decode_str(link).decode_utf8_lossy().split_once('?') {
-            Some((run, view)) => clean_run_and_view(run, view),
-            None => clean_run(&percent_decode_str(link).decode_utf8_lossy()),
+            Some((run_part, view)) => clean_run_and_view(run_part, view),
+            None => clean_run_part(&percent_decode_str(link).decode_utf8_lossy()),
         },
     }
 }
@@ -141,12 +143,12 @@ pub fn clean_link(text: &str) -> String {
 pub fn has_link(text: &str) -> bool {
     let unwrapped = unwrap_redirect(text);
     let text = unwrapped.as_deref().unwrap_or(text);
-    let starts_with_run = |tail: &str| {
+    let starts_with_run_part = |tail: &str| {
         tail.bytes().take_while(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(byte)).count()
             >= 20
     };
     // `%23` is a percent-encoded `#`.
-    ["#", "%23"].iter().any(|separator| text.split(separator).skip(1).any(starts_with_run))
+    ["#", "%23"].iter().any(|separator| text.split(separator).skip(1).any(starts_with_run_part))
 }
 
 /// Returns the original URL from a mail service's redirect URL, or `None` if the text is not such a redirect.
@@ -194,7 +196,7 @@ fn fragment(text: &str) -> &str {
 }
 
 /// Cleans both parts of a link, and joins them with a question mark.
-fn clean_run_and_view(run: &str, view: &str) -> String {
+fn clean_run_and_view(run_part: &str, view: &str) -> String {
     // Remove trailing punctuation and encoded white space, which come from the surrounding text. This is safe because
     // the app percent-encodes all punctuation in values except the dot, and never ends a link with a dot or an encoded
     // space.
@@ -207,16 +209,16 @@ fn clean_run_and_view(run: &str, view: &str) -> String {
         view = shorter.trim_end_matches(is_trailing_junk);
     }
     let view: String = view.chars().filter(|character| !is_invisible(*character)).collect();
-    format!("{}?{view}", clean_run(run))
+    format!("{}?{view}", clean_run_part(run_part))
 }
 
 /// Extracts the base64url characters of a link's run part. Skips line breaks and the quote markers of mail, and stops
 /// at the first other character.
-fn clean_run(run: &str) -> String {
+fn clean_run_part(run_part: &str) -> String {
     let is_base64 =
         |character: char| character.is_ascii_alphanumeric() || matches!(character, '-' | '_');
-    let run = run.trim_start_matches(|character| !is_base64(character));
-    let lines = run.lines().map(|line| line.trim_start_matches(['>', '|', ' ']));
+    let run_part = run_part.trim_start_matches(|character| !is_base64(character));
+    let lines = run_part.lines().map(|line| line.trim_start_matches(['>', '|', ' ']));
     // Quoted-printable mail puts an equals sign at the end of each line that it wraps, so those signs are skipped too.
     let characters = lines
         .flat_map(str::chars)

@@ -104,27 +104,28 @@ impl Run {
     ///
     /// Fails if the link is damaged, has an unsupported format, or contains an invalid run.
     pub(crate) fn open_link(link: &str) -> Result<(Self, Instant), LinkError> {
-        let LinkContent { scenario, commands, copied_at: moment } = LinkContent::unpack(link)?;
+        let LinkContent { scenario, commands, copied_at } = LinkContent::unpack(link)?;
         // A command may name a node that joins later, so `node_count` includes the nodes that join through the schedule
         // or through earlier commands. A command that runs before its node has joined passes this check, but the
         // cluster refuses that command during the replay.
         let scheduled = scenario.events.iter().map(|event| &event.command);
-        let mut node_count = scheduled
-            .fold(scenario.cluster.nodes, |node_count, command| command.nodes_after(node_count));
+        let mut node_count = scheduled.fold(scenario.cluster.nodes, |node_count, command| {
+            command.node_count_after(node_count)
+        });
         for (index, (at, command)) in commands.iter().enumerate() {
             let add_path = |error: ScenarioError| error.within(format!("commands[{index}]"));
             command.check(node_count).map_err(add_path)?;
             // Checks that a request fits the type of its key, which may be a counter or a set.
             scenario.check_type(command).map_err(add_path)?;
-            node_count = command.nodes_after(node_count);
+            node_count = command.node_count_after(node_count);
             // The commands must be in order of time, and none may be later than the time at which the link was copied.
             let previous_at = index.checked_sub(1).map(|previous| commands[previous].0);
-            if previous_at.is_some_and(|previous_at| previous_at > *at) || *at > moment {
+            if previous_at.is_some_and(|previous_at| previous_at > *at) || *at > copied_at {
                 return Err(LinkError::Damaged);
             }
         }
         let run = Self::open(scenario)?;
-        Ok((Self { commands, ..run }, moment))
+        Ok((Self { commands, ..run }, copied_at))
     }
 
     /// Returns the virtual time.
@@ -145,8 +146,8 @@ impl Run {
     pub(crate) fn whole_link(&self, furthest: Instant) -> LinkContent {
         let scenario = self.scenario.clone();
         let commands = self.commands.clone();
-        let moment = commands.last().map_or(furthest, |(at, _)| furthest.max(*at));
-        LinkContent { scenario, commands, copied_at: moment }
+        let opens_at = commands.last().map_or(furthest, |(at, _)| furthest.max(*at));
+        LinkContent { scenario, commands, copied_at: opens_at }
     }
 
     /// Returns a scenario that reproduces the current state: the run's scenario with the user's commands added to its

@@ -96,7 +96,7 @@ impl Scenario {
             let placement_check = self.cluster.check_command(&event.command);
             placement_check
                 .map_err(|error| add_path(error.within(event.command.name()).within("do")))?;
-            node_count = event.command.nodes_after(node_count);
+            node_count = event.command.node_count_after(node_count);
         }
         if let Some(story) = &self.story {
             story.check(node_count).map_err(|error| error.within("story"))?;

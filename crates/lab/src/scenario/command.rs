@@ -282,10 +282,10 @@ impl Command {
 
     /// Returns the number of nodes after the command, given the number before it. The number grows by one if the
     /// command lets a new node join, or plans such a join.
-    pub(crate) fn nodes_after(&self, node_count: u16) -> u16 {
+    pub(crate) fn node_count_after(&self, node_count: u16) -> u16 {
         match self {
             Self::Join(node) if node.0 == node_count => node_count.saturating_add(1).min(MAX_NODES),
-            Self::Plan(planned) => planned.command.nodes_after(node_count),
+            Self::Plan(planned) => planned.command.node_count_after(node_count),
             _ => node_count,
         }
     }
@@ -315,7 +315,7 @@ impl Command {
             Self::Service(service) => service.to_sim().map(|_| ()),
             Self::Settings(settings) => check::check_settings(settings),
             Self::Latency(model) => model.to_latency().map(|_| ()),
-            Self::Legs(models) => legs::to_sim(models.as_ref()).map(|_| ()),
+            Self::Legs(leg_delays) => legs::to_sim(leg_delays.as_ref()).map(|_| ()),
             Self::Regions(regions) => legs::check_regions(*regions),
             Self::Loss(share)
             | Self::Duplication(share)
@@ -410,7 +410,7 @@ impl Command {
                 text!("tell {client} which versions of {key} you have read", key = client_text(key))
             }
             Self::InformPeople { key } => {
-                let [first, second] = Person::PLAYED.map(Person::name);
+                let [first, second] = Person::ANN_AND_BEN.map(Person::name);
                 text!("tell {first} and {second} the value of {key}", key = client_text(key))
             }
             Self::Quorum { n, r, w } => text!("set N, R, W to {n}, {r}, {w}"),

@@ -19,12 +19,14 @@ enum PathStep<'a> {
 fn parse_path(path: &str) -> Vec<PathStep<'_>> {
     let mut steps = Vec::new();
     for part in path.split('.').filter(|part| !part.is_empty()) {
-        let (name, items) = part.split_once('[').map_or((part, ""), |(name, rest)| (name, rest));
+        let (name, subscripts) =
+            part.split_once('[').map_or((part, ""), |(name, rest)| (name, rest));
         if !name.is_empty() {
             steps.push(PathStep::Field(name));
         }
-        let items = items.split('[').filter_map(|item| item.trim_end_matches(']').parse().ok());
-        steps.extend(items.map(PathStep::Item));
+        let indices =
+            subscripts.split('[').filter_map(|item| item.trim_end_matches(']').parse().ok());
+        steps.extend(indices.map(PathStep::Item));
     }
     steps
 }
@@ -113,11 +115,11 @@ impl JsonCursor<'_> {
             let is_match = match step {
                 PathStep::Item(target_index) => index == *target_index,
                 PathStep::Field(target_name) => {
-                    let name = self.skip_string();
+                    let name_range = self.skip_string();
                     if !self.skip_byte(b':') {
                         return None;
                     }
-                    &self.text[name] == target_name.as_bytes()
+                    &self.text[name_range] == target_name.as_bytes()
                 }
             };
             if is_match {
@@ -148,8 +150,8 @@ fn find_value(text: &str, path: &str) -> Option<Range<usize>> {
 /// Converts the byte offset of a parser error into a path, such as `events[2].do.crash`. The path names the field or
 /// item that ends or begins at `error_offset`. If the offset is at the end of an object or an array, the path names
 /// that object or array. The JSON in `text` must contain no white space.
-pub(super) fn path_at(text: &str, position: usize) -> String {
-    let prefix = text.get(..position).unwrap_or(text);
+pub(super) fn path_at(text: &str, error_offset: usize) -> String {
+    let prefix = text.get(..error_offset).unwrap_or(text);
     // When the parser reports an error in an item, it has already consumed the comma after the item. Remove that comma,
     // so that the path does not name the next item.
     let prefix = prefix.strip_suffix(',').unwrap_or(prefix);
@@ -175,11 +177,11 @@ pub(super) fn path_at(text: &str, position: usize) -> String {
                 path.push(next_segment);
             }
             b'"' => {
-                let name = cursor.skip_string();
+                let string_range = cursor.skip_string();
                 if let Some(last) =
                     path.last_mut().filter(|last| may_be_field_name && !last.starts_with('['))
                 {
-                    *last = format!(".{}", prefix.get(name).unwrap_or_default());
+                    *last = format!(".{}", prefix.get(string_range).unwrap_or_default());
                 }
                 continue;
             }

@@ -24,7 +24,7 @@ fn next_field<'de, T: Deserialize<'de>, A: SeqAccess<'de>>(
 
 /// Announces a scenario's newer fields. The layout is then: marker, `names`, `keys`, `example`, original fields. The
 /// original fields begin with the format number, which is never zero, so the two layouts cannot be confused.
-const HAS_NAMES_MARKER: u32 = 0;
+const NEWER_SCENARIO_FIELDS_MARKER: u32 = 0;
 
 impl Serialize for Scenario {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
@@ -50,7 +50,7 @@ impl Serialize for Scenario {
         if names.is_empty() && keys.is_empty() && example.is_none() {
             return original_fields.serialize(serializer);
         }
-        (HAS_NAMES_MARKER, names, keys, example, original_fields).serialize(serializer)
+        (NEWER_SCENARIO_FIELDS_MARKER, names, keys, example, original_fields).serialize(serializer)
     }
 }
 
@@ -85,7 +85,7 @@ impl<'de> Visitor<'de> for ScenarioVisitor {
         let mut names = Names::default();
         let mut keys = Vec::new();
         let mut example = None;
-        if format == HAS_NAMES_MARKER {
+        if format == NEWER_SCENARIO_FIELDS_MARKER {
             names = next_field(sequence)?;
             keys = next_field(sequence)?;
             example = next_field(sequence)?;
@@ -115,7 +115,7 @@ impl<'de> Visitor<'de> for ScenarioVisitor {
 /// Announces a cluster's newer fields. The layout is then: marker, `placement`, `read_level`, `write_level`, original
 /// fields. The original fields begin with the number of nodes, which is never zero, so the two layouts cannot be
 /// confused.
-const HAS_PLACEMENT_MARKER: u16 = 0;
+const NEWER_CLUSTER_FIELDS_MARKER: u16 = 0;
 
 impl Serialize for Cluster {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
@@ -131,7 +131,7 @@ impl Serialize for Cluster {
             return original_fields.serialize(serializer);
         }
         let Self { placement, read_level, write_level, .. } = self;
-        (HAS_PLACEMENT_MARKER, placement, read_level, write_level, original_fields)
+        (NEWER_CLUSTER_FIELDS_MARKER, placement, read_level, write_level, original_fields)
             .serialize(serializer)
     }
 }
@@ -167,7 +167,7 @@ impl<'de> Visitor<'de> for ClusterVisitor {
         let mut placement = None;
         let mut read_level = None;
         let mut write_level = None;
-        if nodes == HAS_PLACEMENT_MARKER {
+        if nodes == NEWER_CLUSTER_FIELDS_MARKER {
             placement = next_field(sequence)?;
             read_level = next_field(sequence)?;
             write_level = next_field(sequence)?;

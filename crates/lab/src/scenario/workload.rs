@@ -207,9 +207,10 @@ impl Serialize for Workload {
         }
         let Self { on, rate, read_share, distribution, clients, .. } = self;
         let Self { keys, modify_share, insert_share, delete_share, .. } = *self;
-        let keys = PackedKeys { key_count: keys, modify_share, insert_share };
+        let packed_keys = PackedKeys { key_count: keys, modify_share, insert_share };
         let Self { blind, shared_keys, ttl, .. } = self;
-        let fields = (on, rate, read_share, keys, distribution, clients, delete_share, blind);
+        let fields =
+            (on, rate, read_share, packed_keys, distribution, clients, delete_share, blind);
         (fields, shared_keys, ttl).serialize(serializer)
     }
 }
@@ -221,8 +222,9 @@ impl<'de> Deserialize<'de> for Workload {
             return Self::deserialize(deserializer);
         }
         let (fields, shared_keys, ttl) = Deserialize::deserialize(deserializer)?;
-        let (on, rate, read_share, keys, distribution, clients, delete_share, blind) = fields;
-        let PackedKeys { key_count: keys, modify_share, insert_share } = keys;
+        let (on, rate, read_share, packed_keys, distribution, clients, delete_share, blind) =
+            fields;
+        let PackedKeys { key_count: keys, modify_share, insert_share } = packed_keys;
         Ok(Self {
             on,
             rate,

@@ -1,7 +1,7 @@
 //! Stories: how a scenario is told, step by step.
 //!
 //! A scenario describes what happens, and its story describes how that is shown. Each step has a caption, a view and a
-//! trigger (a `Moment`). A trigger is a condition on the run, such as the first stale read of a key, so a caption
+//! trigger (a `Trigger`). A trigger is a condition on the run, such as the first stale read of a key, so a caption
 //! appears only when it is true. A story does not affect the run: digests do not depend on it, and a link does not
 //! contain it.
 
@@ -15,7 +15,7 @@ mod text;
 mod timing;
 mod watched;
 
-pub use moment::{ClusterChange, EmptyFilter, Moment, NodeFilter, OperationFilter};
+pub use moment::{ClusterChange, EmptyFilter, NodeFilter, OperationFilter, Trigger};
 pub use narrator::{Cue, Narrator, Rehearsal};
 pub use timing::{StepSearch, TimedStep, TimedStory, UnreachedStep};
 pub use watched::{WatchedOperation, WatchedOperations};
@@ -41,7 +41,7 @@ pub struct Story {
 #[serde(deny_unknown_fields)]
 pub struct Step {
     /// The moment of the step: the first one after the previous step that meets the condition.
-    pub when: Moment,
+    pub when: Trigger,
     /// The caption: one or two sentences.
     pub caption: String,
     /// The view from this step on.
@@ -50,7 +50,8 @@ pub struct Step {
     /// The real time in which the run goes on from the previous step to this one, at the default pace, or `None`
     /// to take as long as the gap between two operations needs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub over: Option<Duration>,
+    #[serde(rename = "over")]
+    pub playback_time: Option<Duration>,
     /// Whether the story waits here until it is continued.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub stop: bool,

@@ -17,7 +17,7 @@ use crate::observers::{Mark, MarkKind};
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, IntoStaticStr, VariantNames)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 #[strum(serialize_all = "snake_case")]
-pub enum Moment {
+pub enum Trigger {
     /// A virtual time.
     At(Duration),
     /// A client sends a request.
@@ -31,7 +31,9 @@ pub enum Moment {
     /// A read misses a version that its client had read before.
     BackwardRead(OperationFilter),
     /// A read misses a version that its client had written before.
-    MissedWrite(OperationFilter),
+    #[serde(rename = "missed_write")]
+    #[strum(serialize = "missed_write")]
+    MissedOwnWrite(OperationFilter),
     /// A read returns siblings.
     Conflict(OperationFilter),
     /// A lost write: a write is acknowledged and later dropped. Files spell this `lost_update`, but a lost update in
@@ -166,16 +168,16 @@ pub enum ClusterChange {
 
 impl OperationFilter {
     /// Whether an operation matches all fields of the filter except `value`.
-    fn matches_ignoring_value(&self, request: RequestId, operation: &WatchedOperation) -> bool {
-        self.operation.is_none_or(|expected| expected == operation.operation)
-            && self.key.as_ref().is_none_or(|expected| *expected == operation.key)
+    fn matches_ignoring_value(&self, request: RequestId, watched: &WatchedOperation) -> bool {
+        self.operation.is_none_or(|expected| expected == watched.operation)
+            && self.key.as_ref().is_none_or(|expected| *expected == watched.key)
             && self.through.is_none_or(|expected| ClientId::of(request).node() == Some(expected))
     }
 
     /// Whether an operation matches the filter. The filter's value is compared with the value that the request writes.
-    fn matches_request(&self, request: RequestId, operation: &WatchedOperation) -> bool {
-        let value = operation.value.as_deref();
-        self.matches_ignoring_value(request, operation)
+    fn matches_request(&self, request: RequestId, watched: &WatchedOperation) -> bool {
+        let value = watched.value.as_deref();
+        self.matches_ignoring_value(request, watched)
             && self.value.as_deref().is_none_or(|expected| Some(expected) == value)
     }
 
@@ -183,14 +185,14 @@ impl OperationFilter {
     fn matches_outcome(
         &self,
         request: RequestId,
-        operation: &WatchedOperation,
+        watched: &WatchedOperation,
         outcome: &Outcome,
     ) -> bool {
         match (&self.value, outcome) {
             (Some(value), Outcome::Answered(Response::Found { siblings, .. })) => {
-                self.matches_ignoring_value(request, operation) && contains_value(siblings, value)
+                self.matches_ignoring_value(request, watched) && contains_value(siblings, value)
             }
-            _ => self.matches_request(request, operation),
+            _ => self.matches_request(request, watched),
         }
     }
 }
@@ -208,7 +210,7 @@ impl NodeFilter {
     }
 }
 
-impl Moment {
+impl Trigger {
     /// Returns the name of the condition as it is written in files.
     pub fn name(&self) -> &'static str {
         self.into()
@@ -220,7 +222,7 @@ impl Moment {
         let filter = match (self, mark.kind) {
             (Self::StaleRead(filter), MarkKind::StaleRead)
             | (Self::BackwardRead(filter), MarkKind::BackwardRead)
-            | (Self::MissedWrite(filter), MarkKind::MissedOwnWrite)
+            | (Self::MissedOwnWrite(filter), MarkKind::MissedOwnWrite)
             | (Self::Conflict(filter), MarkKind::Conflict)
             | (Self::LostWrite(filter), MarkKind::LostWrite)
             | (Self::Overwritten(filter), MarkKind::Overwritten) => filter,

@@ -39,7 +39,7 @@ pub struct Narrator {
     /// The number of steps that have been shown.
     steps_shown: usize,
     /// The real time since the latest step was shown, at the default pace, in milliseconds.
-    since_last_step_ms: f64,
+    since_shown_ms: f64,
     /// The virtual time at which the run began to fast-forward to the next step, or `None` if it has not begun.
     gap_start: Option<Instant>,
     /// Whether the story is waiting for the user at the step that was shown last.
@@ -60,10 +60,10 @@ impl Narrator {
 
     /// Whether the current caption has been shown for as long as it takes to read it.
     pub fn is_caption_read(&self, timed_story: &TimedStory) -> bool {
-        let last_step =
+        let shown_step =
             self.steps_shown.checked_sub(1).and_then(|index| timed_story.steps.get(index));
-        last_step
-            .is_none_or(|last_step| self.since_last_step_ms >= reading_ms(&last_step.step.caption))
+        shown_step
+            .is_none_or(|shown_step| self.since_shown_ms >= reading_ms(&shown_step.step.caption))
     }
 
     /// Continues a story that has stopped.
@@ -73,7 +73,7 @@ impl Narrator {
 
     /// Adds real time that has passed, in milliseconds at the default pace.
     pub fn add_elapsed(&mut self, real_ms: f64) {
-        self.since_last_step_ms += real_ms;
+        self.since_shown_ms += real_ms;
     }
 
     /// Returns the instruction for the current state of the run. After [`Cue::Run`], call [`Narrator::add_elapsed`]
@@ -83,19 +83,19 @@ impl Narrator {
             return Cue::Stop;
         }
         let now = lab.now();
-        let last_step =
+        let shown_step =
             self.steps_shown.checked_sub(1).and_then(|index| timed_story.steps.get(index));
         let is_caption_read = self.is_caption_read(timed_story);
         let Some(next_step) = timed_story.steps.get(self.steps_shown) else {
             let stretch =
-                last_step.and_then(|last_step| pace_after_step(last_step, is_caption_read, lab));
+                shown_step.and_then(|shown_step| pace_after_step(shown_step, is_caption_read, lab));
             return stretch.map_or(Cue::End, Cue::Run);
         };
         if now >= next_step.caption_at {
             if !is_caption_read {
                 return Cue::Run(Stretch::paused(now));
             }
-            (self.since_last_step_ms, self.gap_start, self.is_stopped) =
+            (self.since_shown_ms, self.gap_start, self.is_stopped) =
                 (0.0, None, next_step.step.stop);
             self.steps_shown += 1;
             return Cue::Show(self.steps_shown - 1);
@@ -112,19 +112,20 @@ impl Narrator {
         // Before the gap begins, let the shown step's operation end and its caption be read.
         if self.gap_start.is_none()
             && let Some(stretch) =
-                last_step.and_then(|last_step| pace_after_step(last_step, is_caption_read, lab))
+                shown_step.and_then(|shown_step| pace_after_step(shown_step, is_caption_read, lab))
         {
             return Cue::Run(stretch.ending_by(next_step.follow_from));
         }
         // Fast-forward over the gap to the next step's operation. This takes `GAP_MS` of real time, unless the step
         // gives another duration in its `over` field.
         let gap_start = *self.gap_start.get_or_insert(now);
-        let gap_ms = next_step.step.over.map_or(GAP_MS, |duration| duration.as_ms().max(1.0));
+        let gap_ms =
+            next_step.step.playback_time.map_or(GAP_MS, |duration| duration.as_ms().max(1.0));
         let us_per_ms = next_step.follow_from.since(gap_start).as_us().max(1) as f64 / gap_ms;
         Cue::Run(Stretch {
             until: next_step.follow_from,
             us_per_ms,
-            skips: next_step.step.over.is_none(),
+            is_skipping: next_step.step.playback_time.is_none(),
         })
     }
 }
@@ -136,20 +137,20 @@ fn reading_ms(caption: &str) -> f64 {
 
 /// Returns the speed just after a step was shown. The run first plays the step's operation to its end, and then
 /// continues slowly or pauses until the caption has been read. Returns `None` once both are done.
-fn pace_after_step(last_step: &TimedStep, is_caption_read: bool, lab: &Lab) -> Option<Stretch> {
-    let running_request = last_step.request.filter(|request| lab.is_under_way(*request));
+fn pace_after_step(shown_step: &TimedStep, is_caption_read: bool, lab: &Lab) -> Option<Stretch> {
+    let running_request = shown_step.request.filter(|request| lab.is_under_way(*request));
     match running_request {
         Some(request) => Some(lab.pace(Attention::Operation(request))),
         None if is_caption_read => None,
         // These views show charts, which need virtual time to keep passing.
-        None if matches!(last_step.view, Some(View::Staleness | View::OverTime | View::Slos)) => {
+        None if matches!(shown_step.view, Some(View::Staleness | View::OverTime | View::Slos)) => {
             Some(lab.pace(Attention::Measurements))
         }
         None => {
             let stretch = lab.pace(Attention::Messages);
             // `stretch.skips` is set if no message is moving. Pause in that case, instead of skipping ahead while the
             // user reads the caption.
-            Some(if stretch.skips { Stretch::paused(lab.now()) } else { stretch })
+            Some(if stretch.is_skipping { Stretch::paused(lab.now()) } else { stretch })
         }
     }
 }
@@ -158,7 +159,7 @@ fn pace_after_step(last_step: &TimedStep, is_caption_read: bool, lab: &Lab) -> O
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Rehearsal {
     /// The real time at which each step is shown, in milliseconds.
-    pub steps_ms: Vec<f64>,
+    pub step_times_ms: Vec<f64>,
     /// The real length of the story, in milliseconds.
     pub length_ms: f64,
 }
@@ -179,7 +180,7 @@ impl TimedStory {
             match narrator.cue(self, lab) {
                 Cue::End => return rehearsal,
                 Cue::Stop => narrator.resume(),
-                Cue::Show(_) => rehearsal.steps_ms.push(rehearsal.length_ms),
+                Cue::Show(_) => rehearsal.step_times_ms.push(rehearsal.length_ms),
                 Cue::Run(stretch) => {
                     let mut remaining_ms = TICK_MS;
                     let until = time_converter.advance(lab.now(), stretch, &mut remaining_ms);

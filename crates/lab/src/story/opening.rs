@@ -17,7 +17,7 @@ use crate::scenario::{
 /// The key that the clients write and read.
 pub const KEY: &str = "colour";
 /// The values, in the order in which they are written.
-pub const VALUES: [&str; 3] = ["blue", "yellow", "green"];
+pub const PROPOSED_VALUES: [&str; 3] = ["blue", "yellow", "green"];
 /// The virtual time from which the run is shown. By then, all replicas have the first value.
 pub const SHOWN_FROM: Instant = Instant::from_us(200_000);
 
@@ -25,15 +25,15 @@ pub const SHOWN_FROM: Instant = Instant::from_us(200_000);
 /// there.
 const SEED: u64 = 737;
 /// The node that coordinates the writes: A.
-const WRITER: NodeId = NodeId(0);
+const WRITE_COORDINATOR: NodeId = NodeId(0);
 /// The node that coordinates the reads: E.
-const READER: NodeId = NodeId(4);
+const READ_COORDINATOR: NodeId = NodeId(4);
 /// The number of rounds. The limit ensures that a forgotten browser tab becomes idle, and that its link stays short.
 const ROUNDS: usize = 30;
 /// The real time for which the run pauses before a write, in milliseconds.
-const BEFORE_WRITE_MS: f64 = 2_400.0;
+const PAUSE_BEFORE_WRITE_MS: f64 = 2_400.0;
 /// The real time for which the run pauses between a write and its read, in milliseconds.
-const BEFORE_READ_MS: f64 = 1_000.0;
+const PAUSE_BEFORE_READ_MS: f64 = 1_000.0;
 /// The virtual time between planning an operation and its start. A command can only be planned for the future.
 const PLANNING_DELAY: Duration = Duration::from_ms(1);
 
@@ -68,8 +68,8 @@ pub fn is_opening_scenario(other: &Scenario) -> bool {
 
 /// Returns the write of a round. Round 0 is the initial write, which happens before the run is shown.
 fn put(round: usize) -> Command {
-    let value = VALUES[round % VALUES.len()].to_owned();
-    Command::Put { key: KEY.to_owned(), value, through: Some(WRITER), ttl: None }
+    let value = PROPOSED_VALUES[round % PROPOSED_VALUES.len()].to_owned();
+    Command::Put { key: KEY.to_owned(), value, through: Some(WRITE_COORDINATOR), ttl: None }
 }
 
 /// An instruction that tells the caller what to do next to play the opening.
@@ -107,7 +107,7 @@ pub struct Opening {
     /// The number of operations that have been planned. Writes and reads alternate, beginning with a write.
     planned_count: usize,
     /// The virtual time at which the last planned operation begins.
-    last_start: Instant,
+    last_operation_start: Instant,
     /// The real time since the last operation ended, in milliseconds.
     idle_ms: f64,
 }
@@ -126,9 +126,11 @@ impl Opening {
     /// Returns the instruction for the present moment of the run.
     pub fn cue(&mut self, lab: &Lab) -> OpeningCue {
         let now = lab.now();
-        if now < self.last_start {
+        if now < self.last_operation_start {
             // Run until the planned operation begins. `Attention::Measurements` selects real-time speed.
-            return OpeningCue::Run(lab.pace(Attention::Measurements).ending_by(self.last_start));
+            return OpeningCue::Run(
+                lab.pace(Attention::Measurements).ending_by(self.last_operation_start),
+            );
         }
         let last_request = lab.observers.user_operations.last();
         // An operation has a deadline only while it is in progress. Play such an operation slowly enough to watch its
@@ -147,12 +149,12 @@ impl Opening {
             }
             (OpeningStage::Answered, _) => {
                 // The user has continued after the stop, so count the pause before the next write as already over.
-                (self.stage, self.idle_ms) = (OpeningStage::LaterRounds, BEFORE_WRITE_MS);
+                (self.stage, self.idle_ms) = (OpeningStage::LaterRounds, PAUSE_BEFORE_WRITE_MS);
             }
             _ => {}
         }
         let is_write_next = self.planned_count.is_multiple_of(2);
-        if self.idle_ms < if is_write_next { BEFORE_WRITE_MS } else { BEFORE_READ_MS } {
+        if self.idle_ms < if is_write_next { PAUSE_BEFORE_WRITE_MS } else { PAUSE_BEFORE_READ_MS } {
             return OpeningCue::Run(Stretch::paused(now));
         }
         // Before the next write, let the remaining messages of the previous round arrive.
@@ -165,12 +167,15 @@ impl Opening {
         if self.stage == OpeningStage::BeforeFirstRound {
             self.stage = OpeningStage::FirstRound;
         }
-        let get = Command::Get { key: KEY.to_owned(), through: Some(READER) };
+        let get = Command::Get { key: KEY.to_owned(), through: Some(READ_COORDINATOR) };
         let command = Box::new(if is_write_next { put(self.planned_count / 2 + 1) } else { get });
-        (self.planned_count, self.last_start, self.idle_ms) =
+        (self.planned_count, self.last_operation_start, self.idle_ms) =
             (self.planned_count + 1, now + PLANNING_DELAY, 0.0);
         // Plan the request instead of sending it directly, so that the app does not treat it as an action of the user.
-        OpeningCue::Execute(Command::Plan(Planned { at: self.last_start.since_start(), command }))
+        OpeningCue::Execute(Command::Plan(Planned {
+            at: self.last_operation_start.since_start(),
+            command,
+        }))
     }
 }
 
@@ -178,10 +183,10 @@ impl Opening {
 /// if all these messages have arrived.
 fn pace_for_remaining_messages(lab: &Lab) -> Option<Stretch> {
     /// The playback speed, in virtual microseconds per real millisecond: a tenth of real-time speed.
-    const US_PER_MS: f64 = 100.0;
+    const SLOW_SPEED_US_PER_MS: f64 = 100.0;
     let user_messages = lab
         .in_flight()
         .filter(|message| message.held.is_none() && ClientId::of(message.request).is_user());
     let until = user_messages.map(|message| message.arrives).min()?;
-    Some(Stretch { until, us_per_ms: US_PER_MS, skips: false })
+    Some(Stretch { until, us_per_ms: SLOW_SPEED_US_PER_MS, is_skipping: false })
 }

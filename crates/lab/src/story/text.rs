@@ -1,14 +1,14 @@
 //! Describes the triggers of story steps in words, and derives triggers for a key or an invariant.
 //!
-//! A trigger is a [`Moment`]: a time, or a condition on the events of a run, such as "a read is stale".
+//! A trigger is a [`Trigger`]: a time, or a condition on the events of a run, such as "a read is stale".
 
 use ringside_language::text;
 use ringside_store::Operation;
 
-use super::{ClusterChange, Moment, NodeFilter, OperationFilter};
+use super::{ClusterChange, NodeFilter, OperationFilter, Trigger};
 use crate::views::guarantees::Invariant;
 
-impl Moment {
+impl Trigger {
     /// Returns this condition restricted to one key, or `None` if the condition is not about operations.
     pub fn restricted_to_key(&self, key: &str) -> Option<Self> {
         let mut moment = self.clone();
@@ -18,7 +18,7 @@ impl Moment {
             | Self::Fails(filter)
             | Self::StaleRead(filter)
             | Self::BackwardRead(filter)
-            | Self::MissedWrite(filter)
+            | Self::MissedOwnWrite(filter)
             | Self::Conflict(filter)
             | Self::LostWrite(filter)
             | Self::Overwritten(filter)
@@ -48,7 +48,7 @@ impl Moment {
             Self::BackwardRead(filter) => {
                 text!("{read} goes back in time", read = describe_read(filter))
             }
-            Self::MissedWrite(filter) => {
+            Self::MissedOwnWrite(filter) => {
                 text!("{read} misses its client\u{2019}s own write", read = describe_read(filter))
             }
             Self::Conflict(filter) => {
@@ -201,14 +201,14 @@ fn describe_change(change: ClusterChange) -> &'static str {
 impl Invariant {
     /// Returns the trigger that fires when this invariant (a guarantee of the store) is violated. Returns `None` if no
     /// single event shows a violation.
-    pub fn violation_trigger(self) -> Option<Moment> {
+    pub fn violation_trigger(self) -> Option<Trigger> {
         let any_operation = OperationFilter::default();
         match self {
-            Self::Durable => Some(Moment::LostWrite(any_operation)),
+            Self::Durable => Some(Trigger::LostWrite(any_operation)),
             // The invariant `Overlap` states that read and write quorums overlap, so a stale read violates it.
-            Self::Overlap => Some(Moment::StaleRead(any_operation)),
-            Self::ReadYourWrites => Some(Moment::MissedWrite(any_operation)),
-            Self::MonotonicReads => Some(Moment::BackwardRead(any_operation)),
+            Self::Overlap => Some(Trigger::StaleRead(any_operation)),
+            Self::ReadYourWrites => Some(Trigger::MissedOwnWrite(any_operation)),
+            Self::MonotonicReads => Some(Trigger::BackwardRead(any_operation)),
             Self::Agreement
             | Self::MonotonicWrites
             | Self::WritesFollowReads

@@ -11,7 +11,7 @@ use ringside_language::text;
 use ringside_sim::Entry;
 use ringside_store::{Instant, Operation, RequestId};
 
-use super::moment::Moment;
+use super::moment::Trigger;
 use super::watched::WatchedOperations;
 use super::{Step, Story, View};
 use crate::lab::Lab;
@@ -56,14 +56,14 @@ pub struct TimedStep {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UnreachedStep {
     /// The index of the step.
-    pub step: usize,
+    pub step_index: usize,
     /// The name of the step's condition.
     pub condition: &'static str,
 }
 
 impl fmt::Display for UnreachedStep {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let step = self.step + 1;
+        let step = self.step_index + 1;
         let condition = self.condition;
         f.write_str(&text!("step {step} ({condition}) did not happen before the scenario ended"))
     }
@@ -146,12 +146,12 @@ impl StepSearch {
 
     /// Ends the search, and returns the steps that were found.
     pub fn into_timed_story(self) -> TimedStory {
-        let step = self.steps.len();
+        let step_index = self.steps.len();
         let unreached = self
             .story
             .steps
-            .get(step)
-            .map(|next_step| UnreachedStep { step, condition: next_step.when.name() });
+            .get(step_index)
+            .map(|next_step| UnreachedStep { step_index, condition: next_step.when.name() });
         TimedStory { steps: self.steps, unreached }
     }
 
@@ -168,8 +168,9 @@ impl StepSearch {
             self.add_step(entry.at, request, key);
         }
         let mut now = entry.at;
-        let first_mark = marks.partition_point(|mark| mark.number < entry.number);
-        for mark in marks[first_mark..].iter().take_while(|mark| mark.number == entry.number) {
+        let first_mark = marks.partition_point(|mark| mark.entry_number < entry.number);
+        for mark in marks[first_mark..].iter().take_while(|mark| mark.entry_number == entry.number)
+        {
             // An entry and its marks together trigger at most one step per instant. So a mark can trigger a further
             // step only if its time is later.
             if mark.at > now {
@@ -196,7 +197,8 @@ impl StepSearch {
 
     /// Adds the upcoming steps that are triggered by a fixed time, as long as that time is not after `now`.
     fn add_steps_due_by(&mut self, now: Instant) {
-        while let Some(Step { when: Moment::At(at), .. }) = self.story.steps.get(self.steps.len()) {
+        while let Some(Step { when: Trigger::At(at), .. }) = self.story.steps.get(self.steps.len())
+        {
             let at = Instant::ZERO + *at;
             if at > now {
                 break;
@@ -234,12 +236,12 @@ impl StepSearch {
             .operations
             .get(request)
             .is_some_and(|operation| operation.operation != Operation::Get);
-        let is_near_stop = step.stop || self.steps.last().is_some_and(|last| last.step.stop);
+        let is_near_pause = step.stop || self.steps.last().is_some_and(|last| last.step.stop);
         let is_already_mentioned =
             self.steps.iter().any(|timed_step| timed_step.request == request);
-        matches!(step.when, Moment::Succeeds(_))
+        matches!(step.when, Trigger::Succeeds(_))
             && is_write
-            && !is_near_stop
+            && !is_near_pause
             && !is_already_mentioned
     }
 }

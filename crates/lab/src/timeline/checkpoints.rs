@@ -52,12 +52,12 @@ impl Checkpoints {
     }
 
     /// Keeps the present state as the near checkpoint, in place of the previous one.
-    pub(super) fn keep_near(&mut self, lab: &mut Lab) {
+    pub(super) fn save_near(&mut self, lab: &mut Lab) {
         self.near = Some(Arc::new(lab.checkpoint()));
     }
 
     /// Returns the number of entries up to the next checkpoint; at least one.
-    pub(super) fn distance(&self, lab: &Lab) -> u64 {
+    pub(super) fn entries_until_next(&self, lab: &Lab) -> u64 {
         let next = self.next();
         if lab.entries_written() < next { next - lab.entries_written() } else { self.distance }
     }

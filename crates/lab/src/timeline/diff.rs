@@ -21,23 +21,23 @@ pub struct FrameDiff {
     /// The time between the two frames.
     pub time_apart: Duration,
     /// A phrase for each difference, the most important first. Empty if the frames do not differ.
-    pub phrases: Vec<String>,
+    pub changes: Vec<String>,
 }
 
 impl Frame {
     /// Describes how this frame differs from `other`, which is a frame of the same run at an earlier or later time.
-    pub fn diff_since(&self, other: &Self) -> FrameDiff {
+    pub fn diff_from(&self, other: &Self) -> FrameDiff {
         // Two frames can have the same time. The number of journal entries (`events`) then tells which is earlier.
         let is_backward = (self.now, self.totals.events) < (other.now, other.totals.events);
         let time_apart =
             if is_backward { other.now.since(self.now) } else { self.now.since(other.now) };
-        let mut diff = FrameDiff { is_backward, time_apart, phrases: Vec::new() };
+        let mut diff = FrameDiff { is_backward, time_apart, changes: Vec::new() };
         diff.compare_nodes(&other.nodes, &self.nodes);
         diff.compare_links(other, self);
         diff.compare_quorum_and_workload(other, self);
         diff.compare_network(other, self);
         diff.compare_settings(other, self);
-        diff.compare_key(other, self);
+        diff.compare_key_agreement(other, self);
         diff.compare_operations(other, self);
         diff
     }
@@ -53,7 +53,7 @@ impl FrameDiff {
         backward_text: impl FnOnce() -> U,
     ) {
         if differs {
-            self.phrases.push(if self.is_backward {
+            self.changes.push(if self.is_backward {
                 backward_text().into()
             } else {
                 forward_text().into()
@@ -86,25 +86,26 @@ impl FrameDiff {
         for newcomer in from.iter().skip(to.len()) {
             add_phrase(newcomer.id, text!("had not begun to join"));
         }
-        self.phrases.extend(nodes_by_phrase.into_iter().map(|(phrase, nodes)| {
+        self.changes.extend(nodes_by_phrase.into_iter().map(|(phrase, nodes)| {
             text!("{nodes} {words}", nodes = joined(&nodes), words = phrase)
         }));
     }
 
     fn compare_links(&mut self, from: &Frame, to: &Frame) {
-        let [was_cut, is_cut] = [from, to].map(|frame| undirected_pairs(&frame.cuts));
-        let cut: Vec<_> = is_cut.iter().filter(|pair| !was_cut.contains(pair)).copied().collect();
-        let healed: Vec<_> =
-            was_cut.iter().filter(|pair| !is_cut.contains(pair)).copied().collect();
+        let [cuts_in_from, cuts_in_to] = [from, to].map(|frame| undirected_pairs(&frame.cuts));
+        let added_cuts: Vec<_> =
+            cuts_in_to.iter().filter(|pair| !cuts_in_from.contains(pair)).copied().collect();
+        let removed_cuts: Vec<_> =
+            cuts_in_from.iter().filter(|pair| !cuts_in_to.contains(pair)).copied().collect();
         self.add_phrase_if(
-            !cut.is_empty(),
-            || text!("{links} cut", links = describe_links(&cut)),
-            || text!("{links} still cut", links = describe_links(&cut)),
+            !added_cuts.is_empty(),
+            || text!("{links} cut", links = describe_links(&added_cuts)),
+            || text!("{links} still cut", links = describe_links(&added_cuts)),
         );
         self.add_phrase_if(
-            !healed.is_empty(),
-            || text!("{links} healed", links = describe_links(&healed)),
-            || text!("{links} not cut", links = describe_links(&healed)),
+            !removed_cuts.is_empty(),
+            || text!("{links} healed", links = describe_links(&removed_cuts)),
+            || text!("{links} not cut", links = describe_links(&removed_cuts)),
         );
         // A clogged link holds its messages until it is unclogged.
         let [previously_clogged, now_clogged] = [from.clogs.len() as u64, to.clogs.len() as u64];
@@ -161,22 +162,22 @@ impl FrameDiff {
             || text!("the delays between nodes were changed"),
             || text!("the delays between nodes were different"),
         );
-        let differ = |from: f64, to: f64| from.to_bits() != to.to_bits();
+        let shares_differ = |from: f64, to: f64| from.to_bits() != to.to_bits();
         let share = percent(to.loss);
         self.add_phrase_if(
-            differ(from.loss, to.loss),
+            shares_differ(from.loss, to.loss),
             || text!("{share} of messages between nodes are lost now"),
             || text!("{share} of messages between nodes were lost"),
         );
         let share = percent(to.duplication);
         self.add_phrase_if(
-            differ(from.duplication, to.duplication),
+            shares_differ(from.duplication, to.duplication),
             || text!("{share} of messages between nodes arrive twice now"),
             || text!("{share} of messages between nodes arrived twice"),
         );
         let share = percent(to.reordering);
         self.add_phrase_if(
-            differ(from.reordering, to.reordering),
+            shares_differ(from.reordering, to.reordering),
             || text!("{share} of messages between nodes are delayed a second time now"),
             || text!("{share} of messages between nodes were delayed a second time"),
         );
@@ -189,7 +190,7 @@ impl FrameDiff {
             || text!("the mechanisms’ settings differed"),
         );
         self.add_phrase_if(
-            from.coordinator != to.coordinator,
+            from.coordinator_choice != to.coordinator_choice,
             || text!("the choice of a coordinator changed"),
             || text!("the choice of a coordinator differed"),
         );
@@ -213,7 +214,7 @@ impl FrameDiff {
     }
 
     /// Adds a phrase if the replicas of the selected key agree in one frame but not in the other.
-    fn compare_key(&mut self, from: &Frame, to: &Frame) {
+    fn compare_key_agreement(&mut self, from: &Frame, to: &Frame) {
         let Some((from_key, to_key)) = from.key.as_ref().zip(to.key.as_ref()) else { return };
         let key = &to_key.key;
         let differs = from_key.key == to_key.key && from_key.agreed != to_key.agreed;
@@ -236,7 +237,7 @@ impl FrameDiff {
         let (earlier, later) = if self.is_backward { (to, from) } else { (from, to) };
         let earlier = &earlier.totals;
         let later = &later.totals;
-        let stale = later.stale.saturating_sub(earlier.stale);
+        let stale = later.stale_reads.saturating_sub(earlier.stale_reads);
         let reads = EndedOperations::between(&earlier.reads, &later.reads);
         let writes = EndedOperations::between(&earlier.writes, &later.writes);
         let counts = [
@@ -252,7 +253,7 @@ impl FrameDiff {
             || operations.as_str(),
             || text!("{operations} were still to come"),
         );
-        let lost = later.dropped.saturating_sub(earlier.dropped);
+        let lost = later.lost.saturating_sub(earlier.lost);
         self.add_phrase_if(
             lost > 0,
             || count!(lost, "# message lost", "# messages lost"),

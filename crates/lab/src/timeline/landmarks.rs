@@ -127,7 +127,7 @@ impl Timeline {
     /// Directly after a seek to an entry, the present begins with the first entry of the simulator event that wrote the
     /// sought entry. Otherwise it begins with the first entry that has the current time. If no entry has that time, the
     /// result is the number that the next entry will get.
-    pub fn current_entry(&self) -> u64 {
+    pub fn first_present_entry(&self) -> u64 {
         let entries_written = self.lab.entries_written();
         if let Some(last_seek) = self.current_seek() {
             return last_seek.first_entry;
@@ -193,9 +193,9 @@ impl Timeline {
                 let at = self.now();
                 self.last_seek = Some(EntrySeek {
                     at,
-                    number,
+                    target_entry: number,
                     first_entry: written_before,
-                    written: written_after,
+                    entries_written: written_after,
                 });
                 return SearchForward::Found { number, request };
             }

@@ -76,11 +76,11 @@ struct EntrySeek {
     /// The run's time after the seek.
     at: Instant,
     /// The number of the target entry.
-    number: u64,
+    target_entry: u64,
     /// The number of the first entry that was written in the same step as the target.
     first_entry: u64,
     /// The number of entries that the run had written after the seek.
-    written: u64,
+    entries_written: u64,
 }
 
 impl Timeline {
@@ -138,8 +138,9 @@ impl Timeline {
         let entry_limit = self.lab.entries_written().saturating_add(max_entries);
         loop {
             let remaining = entry_limit.saturating_sub(self.lab.entries_written());
-            let has_reached_until =
-                self.lab.advance(until, remaining.min(self.checkpoints.distance(&self.lab)));
+            let has_reached_until = self
+                .lab
+                .advance(until, remaining.min(self.checkpoints.entries_until_next(&self.lab)));
             self.record_progress();
             if has_reached_until || self.lab.entries_written() >= entry_limit {
                 return has_reached_until;
@@ -178,10 +179,10 @@ impl Timeline {
 
     /// Makes the present moment the end of the run, and drops the checkpoints and marks after it.
     fn discard_future(&mut self) {
-        let written = self.lab.entries_written();
-        self.checkpoints.forget_after(written);
+        let entries_written = self.lab.entries_written();
+        self.checkpoints.forget_after(entries_written);
         let now = self.now();
-        self.retain_marks(|mark| mark.at <= now && mark.number < written);
+        self.retain_marks(|mark| mark.at <= now && mark.entry_number < entries_written);
         self.furthest = self.lab.now();
         self.columns_before_rewind.clear();
         self.record_progress();
@@ -211,8 +212,9 @@ impl Timeline {
     /// Returns the next mark after the present moment. If `kind` is given, only marks of that kind count.
     pub fn next_mark(&self, kind: Option<MarkKind>) -> Option<&Mark> {
         let now = self.now();
-        let written = self.lab.entries_written();
-        let mut future_marks = self.marks.iter().filter(|mark| mark.is_ahead_of(now, written));
+        let entries_written = self.lab.entries_written();
+        let mut future_marks =
+            self.marks.iter().filter(|mark| mark.is_ahead_of(now, entries_written));
         future_marks.find(|mark| kind.is_none_or(|kind| kind == mark.kind))
     }
 
@@ -220,7 +222,7 @@ impl Timeline {
     /// after a seek to an entry, returns the last mark before that entry.
     pub fn previous_mark(&self, kind: Option<MarkKind>) -> Option<&Mark> {
         let is_past = |mark: &&Mark| match self.current_seek() {
-            Some(last_seek) => mark.number < last_seek.number,
+            Some(last_seek) => mark.entry_number < last_seek.target_entry,
             None => mark.at < self.now(),
         };
         self.marks
@@ -234,12 +236,13 @@ impl Timeline {
     /// else the latest client operation. Returns `None` if the entries that the journal still keeps have no operation.
     pub fn latest_operation(&self, since: Instant) -> Option<RequestId> {
         let now = self.now();
-        let written = self.lab.entries_written();
-        let mut marks = self.marks.iter().rev().skip_while(|mark| mark.is_ahead_of(now, written));
+        let entries_written = self.lab.entries_written();
+        let mut marks =
+            self.marks.iter().rev().skip_while(|mark| mark.is_ahead_of(now, entries_written));
         let marked_request =
             marks.by_ref().take_while(|mark| mark.at > since).find_map(|mark| mark.request);
         marked_request.or_else(|| {
-            self.lab.journal(0..written).rev().find_map(|entry| match &entry.kind {
+            self.lab.journal(0..entries_written).rev().find_map(|entry| match &entry.kind {
                 EntryKind::Invoked { request, .. } => Some(*request),
                 _ => None,
             })
@@ -339,8 +342,8 @@ impl Timeline {
             }
         }
         let at = self.now();
-        let written = self.lab.entries_written();
-        self.last_seek = Some(EntrySeek { at, number, first_entry, written });
+        let entries_written = self.lab.entries_written();
+        self.last_seek = Some(EntrySeek { at, target_entry: number, first_entry, entries_written });
         true
     }
 
@@ -386,26 +389,25 @@ impl Timeline {
     /// checkpoint before that command.
     pub(crate) fn replace_commands(&mut self, commands: Vec<(Instant, Command)>) {
         let old_commands = self.lab.run.all_commands();
-        let common_prefix =
+        let common_count =
             old_commands.iter().zip(&commands).take_while(|(old, new)| old == new).count();
-        let first_differing_commands =
-            [old_commands.get(common_prefix), commands.get(common_prefix)];
+        let first_differing_commands = [old_commands.get(common_count), commands.get(common_count)];
         let Some(diverges_at) =
             first_differing_commands.into_iter().flatten().map(|(at, _)| *at).min()
         else {
             return;
         };
         let is_unaffected =
-            |lab: &Lab| lab.commands().len() <= common_prefix && lab.now() <= diverges_at;
+            |lab: &Lab| lab.commands().len() <= common_count && lab.now() <= diverges_at;
         self.checkpoints.keep(is_unaffected);
         if !is_unaffected(&self.lab) {
             self.lab = self.checkpoints.last(is_unaffected).clone();
         }
         self.furthest = self.lab.now();
         self.columns_before_rewind.clear();
-        let written = self.lab.entries_written();
+        let entries_written = self.lab.entries_written();
         let now = self.now();
-        self.retain_marks(|mark| mark.at <= now && mark.number < written);
+        self.retain_marks(|mark| mark.at <= now && mark.entry_number < entries_written);
         self.lab.run.set_commands(commands);
     }
 
@@ -420,7 +422,7 @@ impl Timeline {
         let start_state = self.lab.clone();
         self.lab.advance(self.furthest, distance);
         if self.lab.entries_written() < number {
-            self.checkpoints.keep_near(&mut self.lab);
+            self.checkpoints.save_near(&mut self.lab);
         } else {
             // A single step wrote so many entries that it passed the target, so go back and save no checkpoint.
             self.lab = start_state;
@@ -430,10 +432,10 @@ impl Timeline {
     /// Updates the furthest moment and the marks, and saves a checkpoint if one is due.
     fn record_progress(&mut self) {
         self.furthest = self.furthest.max(self.lab.now());
-        let last_mark = self.marks.back().map(|mark| (mark.at, mark.number));
+        let last_mark = self.marks.back().map(|mark| (mark.at, mark.entry_number));
         for mark in self.lab.take_marks() {
             // A replay finds the same marks again, so add only the marks after the last known mark.
-            if last_mark.is_none_or(|last_mark| (mark.at, mark.number) > last_mark) {
+            if last_mark.is_none_or(|last_mark| (mark.at, mark.entry_number) > last_mark) {
                 if self.marks.len() == MAX_MARKS {
                     self.marks.pop_front();
                 }
@@ -445,8 +447,9 @@ impl Timeline {
 
     /// Returns the result of the last seek to an entry, or `None` if the run has moved since.
     fn current_seek(&self) -> Option<EntrySeek> {
-        self.last_seek
-            .filter(|seek| (seek.at, seek.written) == (self.now(), self.lab.entries_written()))
+        self.last_seek.filter(|seek| {
+            (seek.at, seek.entries_written) == (self.now(), self.lab.entries_written())
+        })
     }
 
     /// Advances by a slice if the target is far, or else by one step. Returns `false` if the run can go no further.

@@ -47,7 +47,8 @@ impl Timeline {
     fn mark_breach(&mut self, breach: Breach, why: &str) {
         if self.breaches.insert(breach.request, (breach, why.to_owned())).is_none() {
             let mark = Mark::from(breach);
-            let is_before = |other: &Mark| (other.at, other.number) <= (mark.at, mark.number);
+            let is_before =
+                |other: &Mark| (other.at, other.entry_number) <= (mark.at, mark.entry_number);
             self.marks.insert(self.marks.partition_point(is_before), mark);
         }
     }

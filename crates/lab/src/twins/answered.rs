@@ -12,7 +12,7 @@ use crate::observers::metrics::{OracleRules, Replicas, RingsideStore};
 
 /// The measurements of one run, over the operations that both runs have answered.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Answered {
+pub struct AnswerMeasurements {
     /// The gets.
     pub reads: AnsweredOperations,
     /// The puts and deletes.
@@ -96,7 +96,7 @@ impl Meter {
     }
 
     /// Returns the measurements so far.
-    pub(super) fn read(&self) -> Answered {
+    pub(super) fn read(&self) -> AnswerMeasurements {
         let gauges = Gauges::default();
         let sessions = Sessions::default();
         let Tallies { reads, writes, conflicts, .. } = self.meters.tallies(gauges, &sessions, 0);
@@ -104,7 +104,7 @@ impl Meter {
             let quantile = |share| latency_us.quantile(share).map(|us| us as f64 / 1e3);
             AnsweredOperations { ok, failed, p50_ms: quantile(0.5), p99_ms: quantile(0.99) }
         };
-        Answered {
+        AnswerMeasurements {
             reads: operations(reads.ok, reads.failed, &reads.latency_us),
             writes: operations(writes.ok, writes.failed, &writes.latency_us),
             staleness: self.meters.measured(0, gauges, sessions, 0).staleness,

@@ -3,7 +3,7 @@
 use ringside_sim::Entry;
 use ringside_store::Instant;
 
-use super::answered::Answered;
+use super::answered::AnswerMeasurements;
 use super::comparison::{ComparedAnswers, Comparison, Difference, Unpaired};
 use super::reader::JournalReader;
 use super::setting::TwinSetting;
@@ -36,7 +36,7 @@ pub struct Companion {
     timeline: Timeline,
     setting: Option<TwinSetting>,
     /// The commands of the shown run at the latest call of `sync_commands`.
-    commands: Vec<(Instant, Command)>,
+    shown_commands: Vec<(Instant, Command)>,
     /// The readers of the two journals: index 0 for the shown run, and index 1 for the companion.
     readers: [JournalReader; 2],
     comparison: Comparison,
@@ -55,7 +55,7 @@ impl Companion {
         setting.apply(&mut scenario);
         let mut companion = Self::from_run(Timeline::new(Lab::open(scenario)?), shown);
         companion.setting = Some(setting);
-        companion.timeline.replace_commands(setting.adapt_commands(&companion.commands));
+        companion.timeline.replace_commands(setting.adapt_commands(&companion.shown_commands));
         Ok(companion)
     }
 
@@ -66,7 +66,7 @@ impl Companion {
             comparison: new_comparison(shown, &other),
             timeline: other,
             setting: None,
-            commands: shown.lab().run.all_commands().to_vec(),
+            shown_commands: shown.lab().run.all_commands().to_vec(),
             readers: [JournalReader::default(), JournalReader::default()],
             compared_until: Instant::ZERO,
         }
@@ -138,7 +138,7 @@ impl Companion {
 
     /// Returns the latency and staleness figures of the shown run and of the companion, in that order. They cover only
     /// the operations that have ended in both runs.
-    pub fn paired_measurements(&self) -> [Answered; 2] {
+    pub fn paired_measurements(&self) -> [AnswerMeasurements; 2] {
         self.comparison.paired_measurements()
     }
 
@@ -157,22 +157,22 @@ impl Companion {
     /// `compared_until`.
     fn sync_commands(&mut self, shown: &Timeline) {
         let commands = shown.lab().run.all_commands();
-        if self.commands == commands {
+        if self.shown_commands == commands {
             return;
         }
         let common_prefix =
-            self.commands.iter().zip(commands).take_while(|(old, new)| old == new).count();
-        let is_appended = common_prefix == self.commands.len();
-        if !is_appended
+            self.shown_commands.iter().zip(commands).take_while(|(old, new)| old == new).count();
+        let keeps_old_commands = common_prefix == self.shown_commands.len();
+        if !keeps_old_commands
             || commands.get(common_prefix).is_some_and(|(at, _)| *at < self.compared_until)
         {
             self.readers = [JournalReader::default(), JournalReader::default()];
             self.comparison = new_comparison(shown, &self.timeline);
             self.compared_until = Instant::ZERO;
         }
-        self.commands = commands.to_vec();
+        self.shown_commands = commands.to_vec();
         if let Some(setting) = self.setting {
-            self.timeline.replace_commands(setting.adapt_commands(&self.commands));
+            self.timeline.replace_commands(setting.adapt_commands(&self.shown_commands));
         }
     }
 }

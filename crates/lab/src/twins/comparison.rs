@@ -8,7 +8,7 @@ use ringside_staleness::Finding;
 use ringside_store::{Instant, Key, Operation, RequestId, Response, Settings, Value};
 use serde::Serialize;
 
-use super::answered::{AnswerChecker, Answered, Meter};
+use super::answered::{AnswerChecker, AnswerMeasurements, Meter};
 use crate::format::{capitalised, client_name, operation_name, read_result};
 
 /// The maximum number of operations per run that wait for their counterpart in the other run to end. A limit is needed
@@ -58,7 +58,7 @@ struct ClientRequest {
 /// An operation that has ended in one run.
 #[derive(Clone, Debug)]
 struct EndedOperation {
-    request: ClientRequest,
+    client_request: ClientRequest,
     answer: ClientAnswer,
     outcome: Outcome,
     took_us: u64,
@@ -74,9 +74,9 @@ pub struct ComparedAnswers {
     /// The number of operations that got different answers.
     pub different: u64,
     /// Of the operations whose answers or latencies differ, the one that was requested first. Its texts are in English.
-    pub first: Option<Difference>,
+    pub first_difference: Option<Difference>,
     /// Of the operations whose answers differ, the one that was requested first. Its texts are in English.
-    pub first_answer: Option<Difference>,
+    pub first_answer_difference: Option<Difference>,
 }
 
 /// The operations that one run has answered and the other has not.
@@ -85,7 +85,7 @@ pub struct Unpaired {
     /// The number of these operations that are still in progress in the other run.
     pub open: u64,
     /// The number of these operations that were never requested in the other run.
-    pub alone: u64,
+    pub never_requested: u64,
 }
 
 /// The outcome of an operation, reduced to the parts that are compared between the runs.
@@ -155,7 +155,7 @@ impl Comparison {
                 self.pair_with_other_run(
                     run_index,
                     *request,
-                    EndedOperation { request: client_request, answer, outcome, took_us, finding },
+                    EndedOperation { client_request, answer, outcome, took_us, finding },
                 );
             }
             _ => {}
@@ -188,13 +188,13 @@ impl Comparison {
         ComparedAnswers {
             compared: self.compared_count,
             different: self.different_count,
-            first: to_english(&self.first_difference),
-            first_answer: to_english(&self.first_answer_difference),
+            first_difference: to_english(&self.first_difference),
+            first_answer_difference: to_english(&self.first_answer_difference),
         }
     }
 
     /// Returns the measurements of each run over the operations that have ended in both runs.
-    pub(super) fn paired_measurements(&self) -> [Answered; 2] {
+    pub(super) fn paired_measurements(&self) -> [AnswerMeasurements; 2] {
         self.meters.each_ref().map(Meter::read)
     }
 
@@ -205,22 +205,30 @@ impl Comparison {
             let open_in_other_run = &self.open_requests[1 - run_index];
             let open =
                 ended.filter(|request| open_in_other_run.contains_key(request)).count() as u64;
-            Unpaired { open, alone: self.unpaired_operations[run_index].len() as u64 - open }
+            Unpaired {
+                open,
+                never_requested: self.unpaired_operations[run_index].len() as u64 - open,
+            }
         })
     }
 
     /// Compares an operation that has just ended in one run with its counterpart in the other run. If the counterpart
     /// has not ended yet, remembers the operation for later.
-    fn pair_with_other_run(&mut self, run_index: usize, request: RequestId, ended: EndedOperation) {
-        let Some(other) = self.unpaired_operations[1 - run_index].remove(&request) else {
+    fn pair_with_other_run(
+        &mut self,
+        run_index: usize,
+        request_id: RequestId,
+        ended: EndedOperation,
+    ) {
+        let Some(counterpart) = self.unpaired_operations[1 - run_index].remove(&request_id) else {
             if self.unpaired_operations[run_index].len() < MAX_UNPAIRED {
-                self.unpaired_operations[run_index].insert(request, ended);
+                self.unpaired_operations[run_index].insert(request_id, ended);
             }
             return;
         };
-        let operations = if run_index == 0 { [ended, other] } else { [other, ended] };
+        let operations = if run_index == 0 { [ended, counterpart] } else { [counterpart, ended] };
         let [a, b] = &operations;
-        if a.request != b.request {
+        if a.client_request != b.client_request {
             return;
         }
         self.compared_count += 1;
@@ -233,9 +241,9 @@ impl Comparison {
             return;
         }
         if answers_differ {
-            keep_if_earlier(&mut self.first_answer_difference, request, &operations);
+            keep_if_earlier(&mut self.first_answer_difference, request_id, &operations);
         }
-        keep_if_earlier(&mut self.first_difference, request, &operations);
+        keep_if_earlier(&mut self.first_difference, request_id, &operations);
     }
 }
 
@@ -266,12 +274,12 @@ fn describe_outcome(outcome: &Outcome) -> String {
     }
 }
 
-fn build_difference(request: RequestId, operations: &[EndedOperation; 2]) -> Difference {
+fn build_difference(request_id: RequestId, operations: &[EndedOperation; 2]) -> Difference {
     let [a, b] = operations;
-    let ClientRequest { at, operation, key, .. } = &a.request;
-    let who = capitalised(&client_name(ClientId::of(request)));
+    let ClientRequest { at, operation, key, .. } = &a.client_request;
+    let who = capitalised(&client_name(ClientId::of(request_id)));
     Difference {
-        request,
+        request: request_id,
         invoked: *at,
         description: format!("{who}: {} {key}", operation_name(*operation)),
         answers: [describe_outcome(&a.outcome), describe_outcome(&b.outcome)],
@@ -284,17 +292,17 @@ fn build_difference(request: RequestId, operations: &[EndedOperation; 2]) -> Dif
 /// earlier.
 fn keep_if_earlier(
     first_difference: &mut Option<FirstDifference>,
-    request: RequestId,
+    request_id: RequestId,
     operations: &[EndedOperation; 2],
 ) {
-    let order_key = (operations[0].request.at, request);
+    let order_key = (operations[0].client_request.at, request_id);
     let is_earlier = |current: &FirstDifference| {
         order_key < (current.difference.invoked, current.difference.request)
     };
     if first_difference.as_ref().is_none_or(is_earlier) {
         *first_difference = Some(FirstDifference {
             operations: operations.clone(),
-            difference: build_difference(request, operations),
+            difference: build_difference(request_id, operations),
         });
     }
 }

@@ -6,7 +6,7 @@ mod comparison;
 mod reader;
 mod setting;
 
-pub use answered::{Answered, AnsweredOperations};
+pub use answered::{AnswerMeasurements, AnsweredOperations};
 pub use companion::Companion;
 pub use comparison::{ComparedAnswers, Difference, Unpaired};
 pub use setting::TwinSetting;

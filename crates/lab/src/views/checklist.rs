@@ -61,10 +61,11 @@ const VALUES: [&str; 8] = ["blue", "red", "green", "yellow", "orange", "violet",
 ///
 /// Fails if the task can't be completed with the run's settings.
 pub fn actions(task: Task, frame: &Frame) -> Result<Vec<TaskAction>, TaskError> {
-    let Some(key) = frame.key.as_ref().filter(|key| !key.replicas.is_empty()) else {
+    let Some(key_frame) = frame.key.as_ref().filter(|key_frame| !key_frame.replicas.is_empty())
+    else {
         return Err(TaskError::NoKey);
     };
-    let planner = ActionPlanner { frame, key };
+    let planner = ActionPlanner { frame, key_frame };
     match task {
         Task::ReadBack => Ok(planner.read_back()),
         Task::StaleRead => planner.stale_read(),
@@ -77,7 +78,7 @@ pub fn actions(task: Task, frame: &Frame) -> Result<Vec<TaskAction>, TaskError> 
 /// Plans the actions of a task from the state of a run and the selected key.
 struct ActionPlanner<'a> {
     frame: &'a Frame,
-    key: &'a KeyFrame,
+    key_frame: &'a KeyFrame,
 }
 
 impl ActionPlanner<'_> {
@@ -169,9 +170,9 @@ impl ActionPlanner<'_> {
         let Some([coordinator, missed_replica]) = self.two_replicas() else {
             return Err(TaskError::TooFewRunningReplicas);
         };
-        let cut =
+        let cut_off =
             (!self.is_cut(coordinator, missed_replica)).then(|| cut_off_action(missed_replica));
-        let mut actions: Vec<TaskAction> = cut.into_iter().collect();
+        let mut actions: Vec<TaskAction> = cut_off.into_iter().collect();
         actions.extend([
             self.write_action(self.unused_value(0), Some(coordinator)),
             heal_action(),
@@ -189,11 +190,11 @@ impl ActionPlanner<'_> {
     /// replicas are running.
     fn two_replicas(&self) -> Option<[NodeId; 2]> {
         let running: Vec<NodeId> = self
-            .key
+            .key_frame
             .replicas
             .iter()
             .map(|replica| replica.node)
-            .filter(|node| self.is_up(*node))
+            .filter(|node| self.is_running(*node))
             .collect();
         let pairs = running.iter().flat_map(|first| running.iter().map(|second| [*first, *second]));
         let cut_pair = pairs.into_iter().find(|[first, second]| self.is_cut(*first, *second));
@@ -206,11 +207,11 @@ impl ActionPlanner<'_> {
     /// running node if there are too few.
     fn coordinator(&self, index: usize) -> NodeId {
         let running =
-            || self.frame.nodes.iter().map(|node| node.id).filter(|node| self.is_up(*node));
+            || self.frame.nodes.iter().map(|node| node.id).filter(|node| self.is_running(*node));
         running().nth(index).or_else(|| running().next()).unwrap_or(NodeId(0))
     }
 
-    fn is_up(&self, node: NodeId) -> bool {
+    fn is_running(&self, node: NodeId) -> bool {
         self.frame.nodes.get(node.index()).is_some_and(|node| node.up && !node.paused)
     }
 
@@ -223,7 +224,7 @@ impl ActionPlanner<'_> {
     /// Returns a value that no replica holds: the first such value for index 0, the second for index 1, and so on. If
     /// too few values are unused, returns `VALUES[index]`.
     fn unused_value(&self, index: usize) -> &'static str {
-        let versions = || self.key.replicas.iter().flat_map(|replica| &replica.versions);
+        let versions = || self.key_frame.replicas.iter().flat_map(|replica| &replica.versions);
         let is_held =
             |value: &&str| versions().any(|version| version.value.as_deref() == Some(*value));
         VALUES.into_iter().filter(|value| !is_held(value)).nth(index).unwrap_or(VALUES[index])
@@ -256,7 +257,7 @@ impl ActionPlanner<'_> {
         through: Option<NodeId>,
     ) -> Command {
         let operation = if value.is_some() { Operation::Put } else { Operation::Get };
-        let key = self.key.key.clone();
+        let key = self.key_frame.key.clone();
         let value = value.map(str::to_owned);
         Command::Ask { person, operation, key, value, through, ttl: None }
     }

@@ -155,7 +155,7 @@ fn each_quorum_for_writes_leaves_no_stale_read_in_the_other_data_centre() {
     let counts = |level| {
         let run = run_with("local-quorum", &[("cluster.write_level", level)]);
         let totals = run.lab.frame(&Focus::default()).totals;
-        (totals.stale, totals.writes.failed)
+        (totals.stale_reads, totals.writes.failed)
     };
     assert_eq!(counts("LOCAL_QUORUM"), (1, 0));
     assert_eq!(counts("EACH_QUORUM"), (0, 1));

@@ -134,14 +134,14 @@ fn an_exchange_costs_less_than_a_tenth_of_copying_all_keys() {
     lab.advance_to(at(13));
     let exchanges = lab.exchanges().into_iter();
     let found: Vec<_> = exchanges
-        .filter(|line| line.began > at(9) && line.differing > 0 && line.ended.is_some())
-        .map(|line| lab.exchange(line.exchange, None).expect("it is kept").bytes)
+        .filter(|line| line.began > at(9) && line.differing_key_count > 0 && line.ended.is_some())
+        .map(|line| lab.exchange(line.id, None).expect("it is kept").bytes)
         .collect();
     assert!(found.len() >= 3, "{found:?}");
     for bytes in found {
-        assert!(bytes.keys > 300 && bytes.moved * 10 < bytes.full, "{bytes:?}");
+        assert!(bytes.key_count > 300 && bytes.sent * 10 < bytes.all_versions, "{bytes:?}");
         assert!(
-            bytes.moved < bytes.digest_list,
+            bytes.sent < bytes.digest_list,
             "{bytes:?}: the digests of all keys would be cheaper"
         );
     }
@@ -151,7 +151,7 @@ fn an_exchange_costs_less_than_a_tenth_of_copying_all_keys() {
 fn tombstones_are_dropped_after_their_grace_period() {
     let tombstones = |changes: &[(&str, &str)]| {
         let frame = run_with("tombstones", changes).lab.frame(&ringside_lab::Focus::default());
-        frame.nodes.iter().map(|node| node.tombstones).sum::<u32>()
+        frame.nodes.iter().map(|node| node.tombstone_key_count).sum::<u32>()
     };
     assert!(tombstones(&[]) < tombstones(&[("store.deletes.grace", "null")]));
     assert_eq!(run("tombstones").values_read_by_user(), ["", ""], "a deleted cart stays deleted");

@@ -84,7 +84,7 @@ fn check_story(built_in: BuiltIn, scenario: Scenario) {
     assert_eq!(timed_story.unreached, None);
     assert!(timed_story.steps.is_sorted_by_key(|step| step.at));
     let rehearsal = timed_story.rehearse(Lab::open(scenario).expect("it can be opened"));
-    assert_eq!(rehearsal.steps_ms.len(), timed_story.steps.len());
+    assert_eq!(rehearsal.step_times_ms.len(), timed_story.steps.len());
 }
 
 #[test]

@@ -125,8 +125,8 @@ impl Deployment {
         .english()
         .clone_into(&mut scenario.description);
         scenario.duration = Duration::from_secs(60);
-        let nodes = self.nodes.unwrap_or(n + EXTRA_NODES).max(n).min(MAX_NODES);
-        let (nodes, regions) = nodes_and_regions(legs, n, nodes);
+        let preferred_nodes = self.nodes.unwrap_or(n + EXTRA_NODES).max(n).min(MAX_NODES);
+        let (nodes, regions) = nodes_and_regions(legs, n, preferred_nodes);
         if self.reads_to == pbs::ReadsTo::Quorum {
             scenario.store.quorum.ask = Ask::Quorum;
         }
@@ -156,10 +156,10 @@ impl Deployment {
         // average. All other operations are reads, and the rate is high enough that at least half of all operations are
         // reads.
         let write_interval_s = self.write_every.as_ms() / 1e3;
-        let keys = (WRITES_PER_SECOND * write_interval_s).round().clamp(1.0, MAX_KEYS);
-        let writes_per_second = keys / write_interval_s;
+        let key_count = (WRITES_PER_SECOND * write_interval_s).round().clamp(1.0, MAX_KEYS);
+        let writes_per_second = key_count / write_interval_s;
         let workload = &mut scenario.workload;
-        workload.keys = keys as u32;
+        workload.keys = key_count as u32;
         workload.rate = MIN_OPERATIONS_PER_SECOND.max(2.0 * writes_per_second);
         workload.read_share = 1.0 - writes_per_second / workload.rate;
         scenario.check()?;

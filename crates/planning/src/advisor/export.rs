@@ -44,12 +44,12 @@ impl<'a> From<&'a AdviceRow> for JsonRow<'a> {
             meets: row.meets_slo(),
             verdict: in_english(|| row.verdict()),
             all_up: &row.all_up,
-            with_nodes_down: row.degraded.as_ref(),
+            with_nodes_down: row.with_nodes_down.as_ref(),
             messages: row.messages,
             bytes: row.bytes,
             guaranteed_replicas: row.guaranteed_replicas(),
             monotonic_reads: row.has_monotonic_reads(),
-            is_on_front: row.is_on_front,
+            is_on_front: row.is_on_pareto_front,
             failures: english_reasons(row),
         }
     }
@@ -98,7 +98,7 @@ impl Advice {
             ("r", facts.r.to_string()),
             ("w", facts.w.to_string()),
             ("meets", row.meets_slo().to_string()),
-            ("is_on_front", row.is_on_front.to_string()),
+            ("is_on_front", row.is_on_pareto_front.to_string()),
             ("messages_per_read", row.messages.read.to_string()),
             ("messages_per_write", row.messages.write.to_string()),
             ("bytes_per_read", row.bytes.read.to_string()),
@@ -112,7 +112,7 @@ impl Advice {
         .map(|(name, value)| (name.to_owned(), value))
         .into();
         let all_up = named_figures(&row.all_up);
-        let degraded = row.degraded.as_ref().map(named_figures);
+        let with_nodes_down = row.with_nodes_down.as_ref().map(named_figures);
         let mut add_band = |name: &str, band: Option<Band>| {
             for (end, value) in
                 [("low", band.map(|band| band.low)), ("high", band.map(|band| band.high))]
@@ -127,7 +127,7 @@ impl Advice {
         // empty.
         if self.down > 0 {
             for (index, (name, _)) in all_up.iter().enumerate() {
-                let band = degraded
+                let band = with_nodes_down
                     .as_ref()
                     .and_then(|figures| figures.get(index))
                     .and_then(|(_, band)| *band);
@@ -170,12 +170,12 @@ impl Advice {
     /// - whether the choice meets the SLO
     pub fn table(&self) -> Vec<Vec<String>> {
         let mut names: Vec<String> = ["N", "R", "W"].map(str::to_owned).into();
-        let times = self.rows.first().map_or(&[][..], |row| &row.all_up.p_fresh);
+        let fresh_shares = self.rows.first().map_or(&[][..], |row| &row.all_up.p_fresh);
         let column_name = |fresh: &FreshAfter| {
             let after = duration(fresh.t_ms);
             if after == Duration::ZERO { "at once".to_owned() } else { after.to_string() }
         };
-        names.extend(times.iter().map(column_name));
+        names.extend(fresh_shares.iter().map(column_name));
         let other_names = ["stale", "t 99.9%", "read p99", "write p99", "msgs", "down", "meets"];
         names.extend(other_names.map(str::to_owned));
         let cells_of = |row: &AdviceRow| {

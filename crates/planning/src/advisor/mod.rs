@@ -45,7 +45,7 @@ use ringside_staleness::pbs::{Legs, MergeError, QuorumGrid, ReadsTo};
 use ringside_store::Duration;
 use serde::{Deserialize, Serialize};
 
-use crate::latencies::Ranges;
+use crate::latencies::RangePlan;
 use predictions::{Choice, Predictions};
 use ranking::rank;
 use ringside_lab::ScenarioError;
@@ -73,21 +73,21 @@ pub struct Advisor {
     replicas_down: u16,
     /// Measured latencies do not determine the delays exactly, so each figure is predicted as a range. Each entry of
     /// `ranges.legs` is one possible set of one-way delays. The predictions for these sets give the ends of a range.
-    ranges: Ranges,
+    ranges: RangePlan,
     /// The times after a write at which the chance of a fresh read is predicted.
     times_ms: Vec<f64>,
     grids_by_n: Vec<GridsForN>,
 }
 
 /// The predictions for one N. A [`QuorumGrid`] holds the predictions for every pair of R and W, for one set of one-way
-/// delays. Each list has one grid for each entry of [`Ranges::legs`].
+/// delays. Each list has one grid for each entry of [`RangePlan::legs`].
 #[derive(Clone, Debug)]
 struct GridsForN {
     n: u16,
     /// The predictions with all replicas up.
     all_up: Vec<QuorumGrid>,
     /// The predictions with [`Advisor::replicas_down`] replicas down. Empty if that number is zero, or at least N.
-    degraded: Vec<QuorumGrid>,
+    with_nodes_down: Vec<QuorumGrid>,
 }
 
 /// The ranked choices of N, R and W, with their predictions.
@@ -119,24 +119,24 @@ impl Advisor {
     pub fn new(
         deployment: Deployment,
         slo: AdvisorSlo,
-        n: RangeInclusive<u16>,
-        down: u16,
+        n_range: RangeInclusive<u16>,
+        replicas_down: u16,
         seed: u64,
     ) -> Result<Self, ScenarioError> {
         deployment.check()?;
-        check_range("n", *n.start(), 1..=MAX_REPLICAS)?;
-        check_range("n", *n.end(), *n.start()..=MAX_REPLICAS)?;
+        check_range("n", *n_range.start(), 1..=MAX_REPLICAS)?;
+        check_range("n", *n_range.end(), *n_range.start()..=MAX_REPLICAS)?;
         let nodes = deployment.max_replicas();
-        if *n.end() > nodes {
-            let reason = text!("n is {n}, but there are only {nodes} nodes", n = n.end());
+        if *n_range.end() > nodes {
+            let reason = text!("n is {n}, but there are only {nodes} nodes", n = n_range.end());
             return Err(ScenarioError::new("n", reason));
         }
-        let ranges = Ranges::new(&deployment.models);
+        let ranges = RangePlan::new(&deployment.models);
         // The SLO names some times after a write. To compute the ends of a range, the chance of a fresh read must also
         // be predicted at a few other times.
         let times_ms = ranges.times_to_predict_ms(&slo.times_ms());
         let build_grids = |n, down| {
-            let legs = ranges.legs.iter();
+            let leg_sets = ranges.legs.iter();
             let build_grid = |legs: &Legs| {
                 // `Wars` is the model of PBS, named after its four message legs W, A, R and S.
                 let wars = deployment.wars_model(n, legs);
@@ -144,14 +144,18 @@ impl Advisor {
                 let grid = QuorumGrid::new(wars, down, &times_ms, seed);
                 grid.map_err(|error| ScenarioError::new("", error.reason()))
             };
-            legs.map(build_grid).collect::<Result<Vec<_>, _>>()
+            leg_sets.map(build_grid).collect::<Result<Vec<_>, _>>()
         };
         let grids_for_n = |n| {
-            let degraded = if (1..n).contains(&down) { build_grids(n, down)? } else { Vec::new() };
-            Ok(GridsForN { n, all_up: build_grids(n, 0)?, degraded })
+            let with_nodes_down = if (1..n).contains(&replicas_down) {
+                build_grids(n, replicas_down)?
+            } else {
+                Vec::new()
+            };
+            Ok(GridsForN { n, all_up: build_grids(n, 0)?, with_nodes_down })
         };
-        let grids_by_n = n.map(grids_for_n).collect::<Result<_, ScenarioError>>()?;
-        Ok(Self { deployment, slo, replicas_down: down, ranges, times_ms, grids_by_n })
+        let grids_by_n = n_range.map(grids_for_n).collect::<Result<_, ScenarioError>>()?;
+        Ok(Self { deployment, slo, replicas_down, ranges, times_ms, grids_by_n })
     }
 
     /// Runs the trials whose numbers are in `trial_numbers`, and skips any that have already run.
@@ -172,7 +176,7 @@ impl Advisor {
     /// unchanged.
     pub fn merge(&mut self, other: &Self) -> Result<(), MergeError> {
         let grid_counts = |advisor: &Self| -> Vec<(u16, usize)> {
-            advisor.grids_by_n.iter().map(|grids| (grids.n, grids.degraded.len())).collect()
+            advisor.grids_by_n.iter().map(|grids| (grids.n, grids.with_nodes_down.len())).collect()
         };
         let is_same = self.deployment == other.deployment
             && (&self.slo, self.replicas_down) == (&other.slo, other.replicas_down)
@@ -182,15 +186,17 @@ impl Advisor {
         }
         // All grids of one advisor have run the same trials. So if the two advisors share a trial, the very first grid
         // fails to merge, and `self` is never left partly merged.
-        let other_grids =
-            other.grids_by_n.iter().flat_map(|grids| grids.all_up.iter().chain(&grids.degraded));
+        let other_grids = other
+            .grids_by_n
+            .iter()
+            .flat_map(|grids| grids.all_up.iter().chain(&grids.with_nodes_down));
         self.grids_mut().zip(other_grids).try_for_each(|(grid, other)| grid.merge(other))
     }
 
     fn grids_mut(&mut self) -> impl Iterator<Item = &mut QuorumGrid> {
         self.grids_by_n
             .iter_mut()
-            .flat_map(|grids| grids.all_up.iter_mut().chain(&mut grids.degraded))
+            .flat_map(|grids| grids.all_up.iter_mut().chain(&mut grids.with_nodes_down))
     }
 
     /// Returns the deployment that the predictions are for.
@@ -230,43 +236,43 @@ impl Advisor {
                 overlaps: r + w > n_grids.n.saturating_sub(down),
             };
             let all_up = predictions_from(&n_grids.all_up, 0);
-            let degraded = predictions_from(&n_grids.degraded, self.replicas_down);
+            let with_nodes_down = predictions_from(&n_grids.with_nodes_down, self.replicas_down);
             let replicas_asked =
                 if self.deployment.reads_to == ReadsTo::Quorum { r } else { n_grids.n };
             let facts = QuorumFacts::new(n_grids.n, r, w).ok()?;
             let mut failures = all_up.failures(&self.slo, 0);
             if self.replicas_down > 0 {
-                failures.extend(self.degraded_failures(facts, &degraded, &failures));
+                failures.extend(self.failures_with_nodes_down(facts, &with_nodes_down, &failures));
             }
             // `false` sorts before `true`, so definite failures come before undecided ones.
             sort_by_key(&mut failures, Failure::is_undecided);
             Some(AdviceRow {
                 facts,
                 all_up: all_up.figures(&self.slo)?,
-                degraded: degraded.figures(&self.slo),
+                with_nodes_down: with_nodes_down.figures(&self.slo),
                 messages: traffic::messages(n_grids.n, replicas_asked),
                 bytes: traffic::bytes(n_grids.n, replicas_asked, self.deployment.value_bytes),
                 failures,
                 // `rank` sets this later, because finding the Pareto front needs all rows.
-                is_on_front: false,
+                is_on_pareto_front: false,
             })
         })
     }
 
     /// Returns the reasons why a choice misses the SLO while replicas are down, except for those that are already in
     /// `all_up_failures`.
-    fn degraded_failures(
+    fn failures_with_nodes_down(
         &self,
         facts: QuorumFacts,
-        degraded: &Predictions<'_>,
+        with_nodes_down: &Predictions<'_>,
         all_up_failures: &[Failure],
     ) -> Vec<Failure> {
         let down = self.replicas_down;
         let reads_fail = facts.reads_survive < down;
         let writes_fail = facts.writes_survive < down;
         if reads_fail || writes_fail {
-            let reads = reads_fail.then_some(Failure::NoReads { down });
-            return reads
+            let read_failure = reads_fail.then_some(Failure::NoReads { down });
+            return read_failure
                 .into_iter()
                 .chain(writes_fail.then_some(Failure::NoWrites { down }))
                 .collect();
@@ -279,7 +285,7 @@ impl Advisor {
                     && (!existing.is_undecided() || failure.is_undecided())
             })
         };
-        degraded.failures(&self.slo, down).into_iter().filter(is_new).collect()
+        with_nodes_down.failures(&self.slo, down).into_iter().filter(is_new).collect()
     }
 }
 

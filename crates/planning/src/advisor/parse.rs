@@ -145,29 +145,30 @@ fn parse_requirement(text: &str) -> Result<Vec<Requirement>, RequirementProblem>
     Ok(match ([mentions_fresh, mentions_stale, mentions_replicas], &values[..]) {
         ([true, false, false], [one, other]) => {
             // The percentage and the duration may come in either order.
-            let (share, after) = if other.ends_with('%') { (other, one) } else { (one, other) };
-            let percent = parse_percent(share)?;
-            let after = parse_duration(after)?;
+            let (percent_text, duration_text) =
+                if other.ends_with('%') { (other, one) } else { (one, other) };
+            let percent = parse_percent(percent_text)?;
+            let after = parse_duration(duration_text)?;
             if percent <= 0.0 {
                 return Err(RequirementProblem::NoFreshReads);
             }
             vec![Requirement::Fresh { percent, after }]
         }
-        ([false, true, false], [share]) if !is_lower_limit => {
-            vec![Requirement::Stale { percent: parse_percent(share)? }]
+        ([false, true, false], [percent_text]) if !is_lower_limit => {
+            vec![Requirement::Stale { percent: parse_percent(percent_text)? }]
         }
         // Refuse `replicas > 1`. `>` and `>=` both set `is_lower_limit`, so `> 1` would be misread as "at least 1".
-        ([false, false, true], [min])
+        ([false, false, true], [min_text])
             if !is_upper_limit && (text.contains(">=") || !text.contains('>')) =>
         {
-            let min = min.parse().ok().filter(|count| *count > 0);
+            let min = min_text.parse().ok().filter(|count| *count > 0);
             vec![Requirement::Replicas { min: min.ok_or(RequirementProblem::UnknownForm)? }]
         }
-        ([false, false, false], [percentile_text, within])
+        ([false, false, false], [percentile_text, duration_text])
             if !is_lower_limit && (is_upper_limit || mentions_reads || mentions_writes) =>
         {
             let percentile = parse_percentile(percentile_text)?;
-            let within = parse_duration(within)?;
+            let within = parse_duration(duration_text)?;
             // Keep only the limit on reads if the text mentions only reads, and likewise for writes. If the text
             // mentions both or neither, keep both limits. For this filter, each limit is paired with a flag that says
             // whether the text mentions the opposite kind of operation.

@@ -3,7 +3,7 @@
 use ringside_staleness::pbs::{Quantile, QuorumGrid};
 
 use super::{AdvisorSlo, Band, Failure, Figures, FreshAfter, PercentileBands, Requirement};
-use crate::latencies::{Ranges, ShareRange, TimeKind, TimeRange, TrialResults};
+use crate::latencies::{RangePlan, ShareRange, TimeKind, TimeRange, TrialResults};
 
 /// The results of one choice in a grid.
 #[derive(Clone, Copy, Debug)]
@@ -38,8 +38,8 @@ impl TrialResults for Choice<'_> {
 /// The predictions for one choice, over all of the deployment's models.
 #[derive(Clone, Debug)]
 pub(super) struct Predictions<'a> {
-    pub(super) ranges: &'a Ranges,
-    /// The results for each entry of [`Ranges::legs`]. Empty if nothing is predicted.
+    pub(super) ranges: &'a RangePlan,
+    /// The results for each entry of [`RangePlan::legs`]. Empty if nothing is predicted.
     pub(super) choices: Vec<Choice<'a>>,
     pub(super) write_every_ms: f64,
     /// Whether every read quorum overlaps every write quorum, so that reads are fresh whatever the delays are.
@@ -97,7 +97,7 @@ impl Predictions<'_> {
         let requirement = requirement.clone();
         match (requirement.is_met(measured), requirement.is_met(value)) {
             (_, true) => None,
-            (true, false) => Some(Failure::Unknown { requirement, value, down }),
+            (true, false) => Some(Failure::Undecided { requirement, value, down }),
             (false, false) => Some(Failure::Missed { requirement, value, down }),
         }
     }

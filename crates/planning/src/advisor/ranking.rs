@@ -10,7 +10,7 @@ pub(super) fn rank(rows: &mut [AdviceRow]) {
     let has_p99 = has_p99(rows);
     let all_criteria: Vec<[f64; 3]> = rows.iter().map(|row| criteria(row, has_p99)).collect();
     for (row, row_criteria) in rows.iter_mut().zip(&all_criteria) {
-        row.is_on_front = !all_criteria.iter().any(|other| dominates(other, row_criteria));
+        row.is_on_pareto_front = !all_criteria.iter().any(|other| dominates(other, row_criteria));
     }
     sort_by_key(rows, |row| {
         let [read_ms, write_ms, _] = criteria(row, has_p99);

@@ -15,7 +15,8 @@ pub struct AdviceRow {
     pub all_up: Figures,
     /// The predicted figures while some replicas are down; [`Advice::down`](super::Advice::down) says how many. `None`
     /// if that number is zero, or if reads or writes would then fail.
-    pub degraded: Option<Figures>,
+    #[serde(rename = "degraded")]
+    pub with_nodes_down: Option<Figures>,
     /// The number of messages between nodes for one read and for one write.
     pub messages: PerOperation,
     /// The total size of those messages in bytes.
@@ -25,7 +26,8 @@ pub struct AdviceRow {
     pub failures: Vec<Failure>,
     /// Whether the choice is on the Pareto front of read latency, write latency and staleness. This means that no other
     /// choice is better in one of the three and at least as good in the other two.
-    pub is_on_front: bool,
+    #[serde(rename = "is_on_front")]
+    pub is_on_pareto_front: bool,
 }
 
 /// The staleness and the latencies that are predicted for a choice.
@@ -102,7 +104,8 @@ pub enum Failure {
         down: u16,
     },
     /// A requirement cannot be decided, because it depends on times above the highest measured percentile.
-    Unknown {
+    #[serde(rename = "Unknown")]
+    Undecided {
         /// The requirement that cannot be decided.
         requirement: Requirement,
         /// The range of the predicted value, in the same unit as for `Missed`.
@@ -164,13 +167,13 @@ impl AdviceRow {
 impl Failure {
     /// Whether the measurements are not enough to decide the requirement.
     pub(super) const fn is_undecided(&self) -> bool {
-        matches!(self, Self::Unknown { .. })
+        matches!(self, Self::Undecided { .. })
     }
 
     /// Returns the requirement that is missed or undecided. Returns `None` for `NoReads` and `NoWrites`.
     pub const fn requirement(&self) -> Option<&Requirement> {
         match self {
-            Self::Missed { requirement, .. } | Self::Unknown { requirement, .. } => {
+            Self::Missed { requirement, .. } | Self::Undecided { requirement, .. } => {
                 Some(requirement)
             }
             Self::NoReads { .. } | Self::NoWrites { .. } => None,

@@ -105,23 +105,24 @@ impl Failure {
     /// Describes the reason, as a clause: `read p99 <= 2ms: 4.12 ms`.
     pub fn describe(&self) -> String {
         match self {
-            Self::Missed { requirement: part, value, down }
-            | Self::Unknown { requirement: part, value, down } => {
-                let value = match part {
+            Self::Missed { requirement, value, down }
+            | Self::Undecided { requirement, value, down } => {
+                let value = match requirement {
                     Requirement::Fresh { .. } | Requirement::Stale { .. } => share(*value),
                     Requirement::Read { .. } | Requirement::Write { .. } => time(*value),
                     Requirement::Replicas { .. } => value.low.to_string(),
                 };
                 let value = match self {
-                    Self::Unknown { .. } => text!("not measured, {value}"),
+                    Self::Undecided { .. } => text!("not measured, {value}"),
                     _ => value,
                 };
                 match down {
-                    0 => format!("{part}: {value}"),
+                    0 => format!("{requirement}: {value}"),
                     down => count!(
                         *down,
                         "{part}: {value} with # node down",
-                        "{part}: {value} with # nodes down"
+                        "{part}: {value} with # nodes down",
+                        part = requirement
                     ),
                 }
             }

@@ -79,14 +79,14 @@ impl AdvisorSlo {
         let mut left_out = Vec::new();
         // `objectives` is the list of the SLO's targets.
         for slo_target in &slo.objectives {
-            let target = slo_target.target;
+            let limit = slo_target.target;
             match slo_target.indicator {
                 Indicator::StalenessAge { quantile } => requirements.push(Requirement::Fresh {
                     percent: percent_of(quantile),
-                    after: format::duration(target),
+                    after: format::duration(limit),
                 }),
                 Indicator::StaleReadRate => {
-                    requirements.push(Requirement::Stale { percent: percent_of(target) });
+                    requirements.push(Requirement::Stale { percent: percent_of(limit) });
                 }
                 Indicator::LostWrites => requirements.push(TWO_REPLICAS),
                 Indicator::Convergence { .. } => left_out.push(slo_target.indicator),
@@ -203,7 +203,7 @@ mod tests {
         let time = || any::<u32>().prop_map(|us| Duration::from_us(us.into()));
         prop_oneof![
             (percent(), time()).prop_map(|(percent, after)| Requirement::Fresh { percent, after }),
-            (1..9_u16).prop_map(|least| Requirement::Replicas { min: least }),
+            (1..9_u16).prop_map(|min| Requirement::Replicas { min }),
             percent().prop_map(|percent| Requirement::Stale { percent }),
             (percentile(), time())
                 .prop_map(|(percentile, within)| Requirement::Read { percentile, within }),

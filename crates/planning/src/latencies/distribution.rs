@@ -36,14 +36,14 @@ pub struct Bucket {
 impl Bucket {
     /// Returns the time below which this `fraction` of the bucket's times lie. An unbounded bucket gives its lower
     /// bound.
-    fn interpolate(&self, share: f64) -> f64 {
+    fn interpolate(&self, fraction: f64) -> f64 {
         let Self { from_ms, to_ms, .. } = *self;
         if to_ms.is_infinite() {
             from_ms
         } else if from_ms > 0.0 && to_ms > from_ms * WIDE_BUCKET_RATIO {
-            from_ms * pow(to_ms / from_ms, share)
+            from_ms * pow(to_ms / from_ms, fraction)
         } else {
-            from_ms + share * (to_ms - from_ms)
+            from_ms + fraction * (to_ms - from_ms)
         }
     }
 }
@@ -113,17 +113,17 @@ impl Distribution {
         bucket_ratio: f64,
     ) -> Option<Self> {
         let mut from_ms = min_ms;
-        let mut previous_share = 0.0;
+        let mut previous_quantile = 0.0;
         let mut buckets = Vec::new();
-        for &(share, to_ms) in percentiles.iter().chain([&(1.0, max_ms)]) {
+        for &(quantile, to_ms) in percentiles.iter().chain([&(1.0, max_ms)]) {
             // The true percentile may be as low as `to_ms / bucket_ratio`, so the next bucket starts there. The next
             // bucket therefore overlaps the bucket that is added here.
             buckets.push(Bucket {
                 from_ms: from_ms.min(to_ms),
                 to_ms,
-                weight: share - previous_share,
+                weight: quantile - previous_quantile,
             });
-            (from_ms, previous_share) = (to_ms / bucket_ratio, share);
+            (from_ms, previous_quantile) = (to_ms / bucket_ratio, quantile);
         }
         let max_known_quantile = percentiles.last()?.0;
         Some(Self { buckets, total_weight: 1.0, max_known_quantile, has_counts: false })

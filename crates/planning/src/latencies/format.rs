@@ -106,26 +106,26 @@ impl Format {
             (Self::Prometheus, any_line(prometheus::is_exposition_line)),
             (Self::Ycsb, ycsb::is_raw_ycsb(&lines)),
         ];
-        let mut matching: Vec<Self> = tool_formats
+        let mut matching_formats: Vec<Self> = tool_formats
             .iter()
             .filter(|candidate| candidate.1)
             .map(|candidate| candidate.0)
             .collect();
-        if matching.is_empty() {
+        if matching_formats.is_empty() {
             if let Some(problem) = summaries::detect(&lines) {
                 return Err(problem);
             }
-            matching = Self::detect_table(&Sheet::new(text, DETECTION_LINES));
+            matching_formats = Self::detect_table(&Sheet::new(text, DETECTION_LINES));
             // Only tables of percentiles and tables of operations let the user select a column. So if the user has
             // selected one, and this cannot be a table of percentiles, it must be a table of operations.
-            if options.column.is_some() && !matching.contains(&Self::Percentiles) {
-                matching = vec![Self::Operations];
+            if options.column.is_some() && !matching_formats.contains(&Self::Percentiles) {
+                matching_formats = vec![Self::Operations];
             }
         }
-        if let [only] = matching[..] {
+        if let [only] = matching_formats[..] {
             return Ok(only);
         }
-        Err(LatencyProblem::SeveralFormats(matching))
+        Err(LatencyProblem::SeveralFormats(matching_formats))
     }
 
     /// Returns the formats that a table could have. If no format matches, this returns [`Self::Delays`], so that the

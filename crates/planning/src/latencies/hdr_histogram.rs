@@ -59,7 +59,7 @@ impl Decoder {
     ) -> Result<(), LatencyProblem> {
         let decompressed = zlib_stream(base64, &mut self.compressed)?
             .and_then(|stream| self.inflater.unpack(stream));
-        let (layout, count_size, counts) =
+        let (layout, count_size, count_bytes) =
             decompressed.and_then(parse_header).ok_or(LatencyProblem::DamagedHistogram)?;
         let existing_index = sums.iter().position(|sum| sum.layout == layout);
         let index = existing_index.unwrap_or(sums.len());
@@ -67,8 +67,10 @@ impl Decoder {
             sums.push(BucketCounts { layout, counts: Vec::new() });
         }
         let result = match count_size {
-            Some(count_size) => sums[index].add_fixed(counts, count_size, &mut self.bucket_budget),
-            None => sums[index].add_varints(counts, &mut self.bucket_budget),
+            Some(count_size) => {
+                sums[index].add_fixed(count_bytes, count_size, &mut self.bucket_budget)
+            }
+            None => sums[index].add_varints(count_bytes, &mut self.bucket_budget),
         };
         result.ok_or(LatencyProblem::DamagedHistogram)
     }
@@ -108,8 +110,8 @@ fn parse_header(mut bytes: &[u8]) -> Option<(BucketLayout, Option<usize>, &[u8])
     let mut is_supported = version == V0;
     if version != V0 {
         counts_length = u32::from_be_bytes(take_bytes(&mut bytes)?) as usize;
-        let shift = u32::from_be_bytes(take_bytes(&mut bytes)?);
-        is_supported = [V1, V2].contains(&version) && shift == 0;
+        let index_shift = u32::from_be_bytes(take_bytes(&mut bytes)?);
+        is_supported = [V1, V2].contains(&version) && index_shift == 0;
     }
     let significant_digits = u32::from_be_bytes(take_bytes(&mut bytes)?);
     let lowest_discernible_value = u64::from_be_bytes(take_bytes(&mut bytes)?);
@@ -266,11 +268,11 @@ impl BucketCounts {
 
     /// Returns the non-empty buckets with their bounds in milliseconds. `ms_per_value` is 0.001 if the histogram
     /// recorded microseconds.
-    pub(super) fn buckets(&self, unit_ms: f64) -> impl Iterator<Item = Bucket> {
+    pub(super) fn buckets(&self, ms_per_value: f64) -> impl Iterator<Item = Bucket> {
         let non_empty = self.counts.iter().enumerate().filter(|(_, count)| **count > 0);
         non_empty.map(move |(index, &count)| {
             let (from, to) = self.layout.bounds(index);
-            let [from_ms, to_ms] = [from, to].map(|value| value as f64 * unit_ms);
+            let [from_ms, to_ms] = [from, to].map(|value| value as f64 * ms_per_value);
             Bucket { from_ms, to_ms, weight: count as f64 }
         })
     }

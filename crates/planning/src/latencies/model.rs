@@ -79,13 +79,13 @@ pub struct Model {
     /// The delays.
     pub legs: Legs,
     /// The round trips that the legs were derived from, or `None` if the legs were given directly.
-    pub(super) measured: Option<RoundTrips>,
+    pub(super) measured: Option<MeasuredTimes>,
 }
 
 /// The measured times of reads and of writes. In a [`Model`], each time is a round trip to a single replica. While a
 /// model is being built, the times may still be those of whole operations, or of a replica's local work.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub(super) struct RoundTrips {
+pub(super) struct MeasuredTimes {
     pub(super) reads: Distribution,
     pub(super) writes: Distribution,
     /// The highest quantile that the file gives a time for, from 0 to 1: 0.99 for a table that ends at p99.
@@ -118,22 +118,23 @@ impl Latencies {
             LatencyData::Legs(legs) => return Ok(Models { reads_to, ..legs.clone().into() }),
             LatencyData::Measured(series) => series,
         };
-        let mut operations = RoundTrips::from_series(series, SeriesKind::Read, SeriesKind::Write)?;
-        let mut local_work =
-            RoundTrips::from_series(series, SeriesKind::LocalRead, SeriesKind::LocalWrite)?;
+        let mut operation_times =
+            MeasuredTimes::from_series(series, SeriesKind::Read, SeriesKind::Write)?;
+        let mut local_work_times =
+            MeasuredTimes::from_series(series, SeriesKind::LocalRead, SeriesKind::LocalWrite)?;
         // If the user says where the times were measured, that overrides what the names of the series suggest.
         match setup.measured_at {
             Some(MeasurementPoint::Replica) => {
-                (operations, local_work) = (None, local_work.or(operations));
+                (operation_times, local_work_times) = (None, local_work_times.or(operation_times));
             }
             Some(MeasurementPoint::Client | MeasurementPoint::Coordinator) => {
-                (operations, local_work) = (operations.or(local_work), None);
+                (operation_times, local_work_times) = (operation_times.or(local_work_times), None);
             }
             None => {}
         }
         let mut notes: Vec<Note> = missing_kind_note(series).into_iter().map(Note::from).collect();
-        if let Some(operations) = &mut operations {
-            notes.extend(operations.reduce_to_one_replica(setup, reads_to)?);
+        if let Some(operation_times) = &mut operation_times {
+            notes.extend(operation_times.reduce_to_one_replica(setup, reads_to)?);
         } else if setup.level.is_some() {
             notes.push(
                 text!(
@@ -149,11 +150,12 @@ impl Latencies {
                 ReadsTo::Quorum => text!("reads are assumed to ask only as many replicas as they need, as in Cassandra"),
             }));
         }
-        let models = splitting::models(operations.as_ref(), local_work.as_ref(), setup.rtt)?;
+        let models =
+            splitting::models(operation_times.as_ref(), local_work_times.as_ref(), setup.rtt)?;
         let max_known_quantile = models
             .iter()
             .flat_map(|model| &model.measured)
-            .map(|round_trips| round_trips.max_known_quantile)
+            .map(|times| times.max_known_quantile)
             .fold(1.0, f64::min);
         if max_known_quantile < MAX_PREDICTED_QUANTILE - 1e-9 {
             notes.push(
@@ -168,7 +170,7 @@ impl Latencies {
     }
 }
 
-impl RoundTrips {
+impl MeasuredTimes {
     /// Takes the read times from the series of `read_kind`, and the write times from the series of `write_kind`. If
     /// only one of the two kinds was measured, its times are used for both. Returns `None` if neither was measured.
     fn from_series(

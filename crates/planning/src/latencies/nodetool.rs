@@ -114,8 +114,8 @@ pub(super) fn read(
     if series.is_empty() {
         return Err(LatencyProblem::IdleNode.into());
     }
-    let count = count!(tables.len() as u64, "# table", "# tables");
-    let format = format!("{}, {count}", Format::Nodetool.name());
+    let table_count_text = count!(tables.len() as u64, "# table", "# tables");
+    let format = format!("{}, {table_count_text}", Format::Nodetool.name());
     Ok(Latencies {
         is_cassandra: true,
         ..parse_log.into_latencies(&format, file_name, series, options)?
@@ -203,16 +203,17 @@ impl NodetoolTable {
     /// Reads a word of the header, a unit, the label of a row, or a value.
     fn read_cell(&mut self, cell: &str) -> Result<(), LatencyProblem> {
         // A spreadsheet may write 50% as 0.5.
-        let fraction = || percentiles::number(cell).filter(|number| *number > 0.0 && *number < 1.0);
+        let parse_decimal_quantile =
+            || percentiles::number(cell).filter(|number| *number > 0.0 && *number < 1.0);
         match self.current_row {
-            Some((share, cell_count)) if cell_count < self.columns.len() => {
+            Some((quantile, cell_count)) if cell_count < self.columns.len() => {
                 // Some system locales print a decimal comma.
                 let value = cell.replace(',', ".").parse().map_err(|_| self.invalid_row_error())?;
                 // Add the pair (quantile, value) to this column's `Percentiles`.
-                self.columns[cell_count].1.0.push((share, value));
-                self.current_row = Some((share, cell_count + 1));
+                self.columns[cell_count].1.0.push((quantile, value));
+                self.current_row = Some((quantile, cell_count + 1));
                 // The row `Max`, whose quantile is 1, is the last row of a table.
-                self.is_complete = share >= 1.0 && cell_count + 1 == self.columns.len();
+                self.is_complete = quantile >= 1.0 && cell_count + 1 == self.columns.len();
             }
             // While `current_row` is `None`, the cells belong to the header.
             None if cell == "Percentile" => {}
@@ -227,8 +228,8 @@ impl NodetoolTable {
                 self.unit = self.unit.or_else(|| Unit::in_name(cell));
             }
             // The header or the previous row has ended, so this cell should be the label of a row.
-            _ => match percentiles::share(cell).or_else(fraction) {
-                Some(share) => self.current_row = Some((share, 0)),
+            _ => match percentiles::parse_quantile(cell).or_else(parse_decimal_quantile) {
+                Some(quantile) => self.current_row = Some((quantile, 0)),
                 // A word that is not a label means that the table's last rows were cut off. End the table here.
                 None if self.current_row.is_some() && cell.starts_with(char::is_alphabetic) => {
                     self.is_complete = true;

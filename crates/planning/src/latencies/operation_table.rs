@@ -107,10 +107,10 @@ fn find_latency_columns<'a>(
     if candidates.is_empty() {
         candidates.clone_from(&numeric_columns);
     }
-    let headers: Vec<String> =
+    let candidate_headers: Vec<String> =
         candidates.iter().map(|column| columns::name(names, *column)).collect();
     // If the tag matches some of these headers, keep only those columns. `take` marks the tag as used.
-    if let Ok(selection) = Selection::new(tag, headers.iter().map(String::as_str))
+    if let Ok(selection) = Selection::new(tag, candidate_headers.iter().map(String::as_str))
         && tag.take().is_some()
     {
         candidates.retain(|column| selection.contains(&columns::name(names, *column)));
@@ -153,14 +153,14 @@ fn check_rows_are_operations(
         (is_count(column) && !is_row_number(column))
             || (is_increasing(latency_column) && !values(column).is_sorted())
     };
-    let Some(&other) =
+    let Some(&suspect_column) =
         numeric_columns.iter().find(|column| **column != latency_column && is_suspect(**column))
     else {
         return Ok(());
     };
     Err(LatencyProblem::PossibleHistogram {
         latency_column: columns::name(names, latency_column),
-        other_column: columns::name(names, other),
+        other_column: columns::name(names, suspect_column),
     })
 }
 
@@ -188,12 +188,12 @@ pub(super) fn read(
         .collect();
     let decimal_mark =
         sheet::detect_decimal_mark(data_rows(), |column| latency_columns.contains(&column))?;
-    let headers: Vec<String> =
+    let latency_headers: Vec<String> =
         latency_columns.iter().map(|column| columns::name(&names, *column)).collect();
-    let units: Vec<Option<Unit>> = headers.iter().map(|name| Unit::in_name(name)).collect();
+    let units: Vec<Option<Unit>> = latency_headers.iter().map(|name| Unit::in_name(name)).collect();
     let mut parse_log = ParseLog::default();
     // Maps each operation's name to a histogram: the number of latencies in each bucket (see `DROPPED_BITS`).
-    let mut counts: BTreeMap<String, BTreeMap<u64, f64>> = BTreeMap::new();
+    let mut histograms: BTreeMap<String, BTreeMap<u64, f64>> = BTreeMap::new();
     let mut failed_count = 0_u64;
     for row in data_rows() {
         if let Some((_, cell)) =
@@ -211,11 +211,11 @@ pub(super) fn read(
         for (index, column) in
             latency_columns.iter().enumerate().filter(|(_, column)| !row.cell(**column).is_empty())
         {
-            let name = operation_column.map_or(&*headers[index], |column| row.cell(column));
+            let name = operation_column.map_or(&*latency_headers[index], |column| row.cell(column));
             let time_ms =
                 parse_log.parse_time_ms(&row, *column, decimal_mark, units[index], options)?;
             let bucket = time_ms.abs().to_bits() >> DROPPED_BITS;
-            *counts.entry(name.to_owned()).or_default().entry(bucket).or_default() += 1.0;
+            *histograms.entry(name.to_owned()).or_default().entry(bucket).or_default() += 1.0;
         }
     }
     if failed_count > 0 {
@@ -231,15 +231,15 @@ pub(super) fn read(
     {
         parse_log.leave_out_column(name);
     }
-    parse_log.columns = headers;
-    let series = series_from_counts(&counts, tag)?;
+    parse_log.columns = latency_headers;
+    let series = series_from_histograms(&histograms, tag)?;
     // Ask the user for a tag if the names do not make clear which series to use.
     series::check_names_are_clear(&series)?;
     let measurement_count: f64 =
         series.iter().filter_map(|series| series.distribution.count()).sum();
-    let count = count!(measurement_count as u64, "# measurement", "# measurements");
+    let count_text = count!(measurement_count as u64, "# measurement", "# measurements");
     parse_log.into_latencies(
-        &format!("{}, {count}", Format::Operations.name()),
+        &format!("{}, {count_text}", Format::Operations.name()),
         file_name,
         series,
         options,
@@ -248,14 +248,14 @@ pub(super) fn read(
 
 /// Builds one series (a named distribution of latencies) for each operation that `tag` selects. `histograms` maps an
 /// operation's name to the number of latencies in each bucket.
-fn series_from_counts(
-    counts: &BTreeMap<String, BTreeMap<u64, f64>>,
+fn series_from_histograms(
+    histograms: &BTreeMap<String, BTreeMap<u64, f64>>,
     tag: Option<&str>,
 ) -> Result<Vec<Series>, LatencyProblem> {
-    let selection = Selection::new(tag, counts.keys().map(String::as_str))?;
-    let series =
-        counts.iter().filter(|(name, _)| selection.contains(name)).filter_map(|(name, counts)| {
-            let buckets = counts.iter().map(|(&bucket, &weight)| {
+    let selection = Selection::new(tag, histograms.keys().map(String::as_str))?;
+    let series = histograms.iter().filter(|(name, _)| selection.contains(name)).filter_map(
+        |(name, bucket_counts)| {
+            let buckets = bucket_counts.iter().map(|(&bucket, &weight)| {
                 let [from_ms, to_ms] =
                     [bucket, bucket + 1].map(|bits| f64::from_bits(bits << DROPPED_BITS));
                 Bucket { from_ms, to_ms, weight }
@@ -263,6 +263,7 @@ fn series_from_counts(
             // `true` says that the weights are counts of operations.
             let distribution = Distribution::new(buckets.collect(), true)?;
             Some(Series { name: name.clone(), kind: SeriesKind::from_name(name), distribution })
-        });
+        },
+    );
     Ok(series.collect())
 }

@@ -148,10 +148,10 @@ impl ParseLog {
         let mut parts = vec![head.join(", ")];
         if !self.columns.is_empty() {
             let names: Vec<String> = self.columns.iter().map(|name| sheet::quoted(name)).collect();
-            let columns = names.len() as u64;
+            let column_count = names.len() as u64;
             let names = first_few(&names, MAX_LISTED_NAMES);
             parts.push(count!(
-                columns,
+                column_count,
                 "times from # column, {names}",
                 "times from # columns, {names}"
             ));

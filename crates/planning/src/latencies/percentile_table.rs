@@ -46,7 +46,7 @@ struct LatencyCell<'a> {
     row: &'a SheetRow,
     column: usize,
     /// The cell's percentile as a number from 0 to 1, such as 0.99 for p99.
-    share: f64,
+    quantile: f64,
     /// The text that the column contributes to the name of the cell's series. In a long table, this is the column's
     /// whole header. In a wide table, it is the header without the percentile and the unit: `read` for `read_p99_ms`.
     heading: String,
@@ -62,8 +62,9 @@ struct CellGroup<'a> {
 /// Whether a table is certainly a table of percentiles: either its header says so, or several rows begin with a label
 /// such as `p99`.
 pub(super) fn is_percentile_table(sheet: &Sheet) -> bool {
-    let labelled = sheet.rows().take(20).filter(|row| percentiles::share(row.cell(0)).is_some());
-    sheet.header(is_header).is_some() || labelled.count() > 1
+    let labelled_rows =
+        sheet.rows().take(20).filter(|row| percentiles::parse_quantile(row.cell(0)).is_some());
+    sheet.header(is_header).is_some() || labelled_rows.count() > 1
 }
 
 /// Whether a table without a header may be a table of percentiles. Its first column must ascend, and must contain at
@@ -77,28 +78,31 @@ pub(super) fn may_be_percentile_table(sheet: &Sheet) -> bool {
     let contains = |wanted: f64| numbers.iter().any(|number| (number - wanted).abs() < 1e-9);
     let are_percentiles_up_to = |scale: f64| {
         numbers.last() <= Some(&scale)
-            && [0.5, 0.75, 0.9, 0.95, 0.99].iter().filter(|share| contains(*share * scale)).count()
+            && [0.5, 0.75, 0.9, 0.95, 0.99]
+                .iter()
+                .filter(|quantile| contains(*quantile * scale))
+                .count()
                 > 1
     };
     numbers.is_sorted_by(|one, other| one < other)
         && (are_percentiles_up_to(1.0) || are_percentiles_up_to(100.0))
 }
 
-fn is_header(names: &[String]) -> bool {
-    is_wide(names) || find_percentile_column(names).is_some()
+fn is_header(headers: &[String]) -> bool {
+    is_wide(headers) || find_percentile_column(headers).is_some()
 }
 
 /// Finds the column that lists a long table's percentiles. Its header has a word such as `percentile`, but does not
 /// name one particular percentile, as `99th percentile` does.
-fn find_percentile_column(names: &[String]) -> Option<usize> {
-    let is_label =
+fn find_percentile_column(headers: &[String]) -> Option<usize> {
+    let is_percentile_header =
         |name: &String| has_word(name, &PERCENTILE_HEADERS) && percentile_in_name(name).is_none();
-    names.iter().position(is_label).filter(|_| names.len() > 1)
+    headers.iter().position(is_percentile_header).filter(|_| headers.len() > 1)
 }
 
 /// Whether at least two headers name a percentile other than the minimum and the maximum.
-fn is_wide(names: &[String]) -> bool {
-    names
+fn is_wide(headers: &[String]) -> bool {
+    headers
         .iter()
         .filter_map(|name| percentile_in_name(name))
         .filter(|percentile| percentile.0 > 0.0 && percentile.0 < 1.0)
@@ -122,14 +126,14 @@ fn percentile_in_name(name: &str) -> Option<(f64, String)> {
             _ => words.push(word.to_owned()),
         }
     }
-    let share = words.iter().find_map(|word| percentiles::share(word))?;
+    let quantile = words.iter().find_map(|word| percentiles::parse_quantile(word))?;
     words.retain(|word| {
         let is_filler = Unit::in_name(word).is_some()
             || has_word(word, &PERCENTILE_HEADERS)
             || has_word(word, &FILLERS);
-        percentiles::share(word).is_none() && !is_filler
+        percentiles::parse_quantile(word).is_none() && !is_filler
     });
-    Some((share, words.join(" ")))
+    Some((quantile, words.join(" ")))
 }
 
 /// Reads the percentiles of each series.
@@ -138,25 +142,26 @@ pub(super) fn read(
     sheet: &Sheet,
     options: &Options,
 ) -> Result<Latencies, LatencyFileError> {
-    let header = sheet.best_header(is_header);
-    let (names, header_rows) =
-        header.map_or((Vec::new(), 0), |header| (header.names, header.rows_before_data));
-    let rows: Vec<SheetRow> = sheet.rows().skip(header_rows).collect();
+    let header_row = sheet.best_header(is_header);
+    let (headers, rows_before_data) =
+        header_row.map_or((Vec::new(), 0), |header| (header.names, header.rows_before_data));
+    let rows: Vec<SheetRow> = sheet.rows().skip(rows_before_data).collect();
     // `None` means a wide table. A long table has its percentiles in the first column, unless a header says otherwise.
-    let percentile_column = (!is_wide(&names)).then(|| find_percentile_column(&names).unwrap_or(0));
+    let percentile_column =
+        (!is_wide(&headers)).then(|| find_percentile_column(&headers).unwrap_or(0));
     let mut cells = match percentile_column {
-        Some(percentile_column) => long_cells(&names, &rows, percentile_column)?,
-        None => wide_cells(&names, &rows),
+        Some(percentile_column) => long_cells(&headers, &rows, percentile_column)?,
+        None => wide_cells(&headers, &rows),
     };
     let numeric_columns =
         SortedSet::from_unsorted(cells.iter().map(|cell| cell.column).chain(percentile_column));
     if let Some(column_option) = &options.column {
-        let width = numeric_columns.last().map_or(0, |last| last + 1).max(names.len());
-        let chosen = columns::chosen(&names, width, column_option)?;
+        let width = numeric_columns.last().map_or(0, |last| last + 1).max(headers.len());
+        let chosen = columns::chosen(&headers, width, column_option)?;
         cells.retain(|cell| chosen.contains(&cell.column));
     }
     let latency_columns = SortedSet::from_unsorted(cells.iter().map(|cell| cell.column));
-    let name_columns = NameColumns::new(&names, &rows, &numeric_columns, &cells);
+    let name_columns = NameColumns::new(&headers, &rows, &numeric_columns, &cells);
     // A long table with a column of operation names should have only one latency column. If it has several latency
     // columns, the user must choose one, or give a tag, which selects series by name.
     if name_columns.operation.is_some()
@@ -165,9 +170,9 @@ pub(super) fn read(
         && options.tag.is_none()
     {
         let candidates: Vec<usize> = latency_columns.into_iter().collect();
-        return Err(columns::ambiguity(&names, &candidates).into());
+        return Err(columns::ambiguity(&headers, &candidates).into());
     }
-    let decimal_mark = sheet::detect_decimal_mark(sheet.rows().skip(header_rows), |column| {
+    let decimal_mark = sheet::detect_decimal_mark(sheet.rows().skip(rows_before_data), |column| {
         latency_columns.contains(&column)
     })?;
     let groups = name_columns.group_by_series(
@@ -183,26 +188,23 @@ pub(super) fn read(
         groups.iter().filter(|group| selection.contains(&group.name))
     {
         let mut percentiles = Percentiles::default();
-        for LatencyCell { row, column, share, .. } in cells {
+        for LatencyCell { row, column, quantile, .. } in cells {
             let stated_unit =
-                Unit::in_name(&columns::name(&names, *column)).or_else(|| name_columns.unit(row));
-            percentiles.0.push((
-                *share,
-                parse_log.parse_time_ms(row, *column, decimal_mark, stated_unit, options)?,
-            ));
+                Unit::in_name(&columns::name(&headers, *column)).or_else(|| name_columns.unit(row));
+            let time_ms =
+                parse_log.parse_time_ms(row, *column, decimal_mark, stated_unit, options)?;
+            percentiles.0.push((*quantile, time_ms));
         }
         // The first 1.0 is the unit: the times are already in milliseconds. The second 1.0 is the ratio between a
         // histogram's bucket bounds: these times are exact, and were not rounded to buckets.
         let distribution = percentiles.distribution(name, 1.0, 1.0)?;
-        series.extend(distribution.map(|distribution| Series {
-            name: name.clone(),
-            kind: *kind,
-            distribution,
-        }));
+        if let Some(distribution) = distribution {
+            series.push(Series { name: name.clone(), kind: *kind, distribution });
+        }
     }
     parse_log.columns =
-        latency_columns.iter().map(|column| columns::name(&names, *column)).collect();
-    for (column, name) in names.iter().enumerate() {
+        latency_columns.iter().map(|column| columns::name(&headers, *column)).collect();
+    for (column, name) in headers.iter().enumerate() {
         if !latency_columns.contains(&column)
             && percentile_column != Some(column)
             && !name_columns.includes_column(column)
@@ -228,13 +230,13 @@ struct NameColumns {
 
 impl NameColumns {
     fn new(
-        names: &[String],
+        headers: &[String],
         rows: &[SheetRow],
         numeric_columns: &SortedSet<usize>,
         cells: &[LatencyCell<'_>],
     ) -> Self {
         let unit_column =
-            names.iter().position(|name| ["unit", "units"].contains(&&*name.to_lowercase()));
+            headers.iter().position(|name| ["unit", "units"].contains(&&*name.to_lowercase()));
         let is_text = |column: usize| {
             let is_word = |row: &SheetRow| {
                 row.cell(column).trim_start_matches('/').starts_with(char::is_alphabetic)
@@ -243,9 +245,9 @@ impl NameColumns {
                 && unit_column != Some(column)
                 && 2 * rows.iter().filter(|row| is_word(row)).count() >= rows.len()
         };
-        let mut text_columns = (0..names.len()).filter(|column| is_text(*column));
+        let mut text_columns = (0..headers.len()).filter(|column| is_text(*column));
         let operation_column =
-            columns::find_operation_column(names, rows, is_text).or_else(|| text_columns.next());
+            columns::find_operation_column(headers, rows, is_text).or_else(|| text_columns.next());
         // If an operation has the same percentile twice in one column, the operation's name alone does not identify a
         // series. The other text columns then become qualifiers.
         let mut seen_keys = SortedSet::new();
@@ -253,7 +255,7 @@ impl NameColumns {
             (
                 operation_column.map(|column| cell.row.cell(column).to_owned()),
                 cell.column,
-                cell.share.to_bits(),
+                cell.quantile.to_bits(),
             )
         };
         let has_duplicates = !cells.iter().all(|cell| seen_keys.insert(key(cell)));
@@ -325,7 +327,7 @@ impl NameColumns {
 
 /// Returns the latency cells of a long table. `percentile_column` is the column that lists the percentiles.
 fn long_cells<'a>(
-    names: &[String],
+    headers: &[String],
     rows: &'a [SheetRow],
     percentile_column: usize,
 ) -> Result<Vec<LatencyCell<'a>>, LatencyFileError> {
@@ -341,20 +343,26 @@ fn long_cells<'a>(
             percentiles::number(label)
                 .map(|number| if is_percent { number / 100.0 } else { number })
         };
-        let Some(share) =
-            percentiles::share(label).or_else(bare_number).filter(|share| *share <= 1.0)
+        let Some(quantile) = percentiles::parse_quantile(label)
+            .or_else(bare_number)
+            .filter(|quantile| *quantile <= 1.0)
         else {
             return Err(LatencyProblem::NotAPercentile { cell: label.to_owned() }.at_line(row.line));
         };
         for (column, cell) in
             row.non_empty_cells().filter(|(column, _)| *column != percentile_column)
         {
-            if !names.is_empty() && column >= names.len() {
+            if !headers.is_empty() && column >= headers.len() {
                 return Err(
                     LatencyProblem::UnnamedColumn { cell: cell.to_owned() }.at_line(row.line)
                 );
             }
-            cells.push(LatencyCell { row, column, share, heading: columns::name(names, column) });
+            cells.push(LatencyCell {
+                row,
+                column,
+                quantile,
+                heading: columns::name(headers, column),
+            });
         }
     }
     let numeric_cells = cells.iter().filter(|cell| sheet::is_number(cell.row.cell(cell.column)));
@@ -365,13 +373,13 @@ fn long_cells<'a>(
 }
 
 /// Returns the latency cells of a wide table.
-fn wide_cells<'a>(names: &[String], rows: &'a [SheetRow]) -> Vec<LatencyCell<'a>> {
+fn wide_cells<'a>(headers: &[String], rows: &'a [SheetRow]) -> Vec<LatencyCell<'a>> {
     let headings: Vec<Option<(f64, String)>> =
-        names.iter().map(|name| percentile_in_name(name)).collect();
+        headers.iter().map(|name| percentile_in_name(name)).collect();
     let cell = |row: &'a SheetRow, column: usize| {
-        let (share, heading) =
+        let (quantile, heading) =
             headings.get(column)?.clone().filter(|(_, heading)| is_latency_heading(heading))?;
-        Some(LatencyCell { row, column, share, heading })
+        Some(LatencyCell { row, column, quantile, heading })
     };
     rows.iter()
         .flat_map(|row| row.non_empty_cells().filter_map(move |(column, _)| cell(row, column)))

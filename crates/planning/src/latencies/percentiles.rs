@@ -9,7 +9,7 @@ use super::problem::LatencyProblem;
 pub(super) const CASSANDRA_BUCKET_RATIO: f64 = 1.2;
 
 /// Returns the share, from 0 to 1, of a label that can only be a percentile: `99%`, `p99.9`, `p999`, `95th`, `median`, `Max`.
-pub(crate) fn share(label: &str) -> Option<f64> {
+pub(crate) fn parse_quantile(label: &str) -> Option<f64> {
     let label = label.trim().trim_end_matches(':').to_lowercase();
     let label = label.trim_end_matches("percentile").trim_end();
     let digits = match label {
@@ -97,11 +97,17 @@ mod tests {
     #[test]
     fn labels_are_read_as_people_write_them() {
         for label in ["99.9%", "99,90 %", "p99.9", "P999", "99.9th", "999thPercentile"] {
-            assert!(share(label).is_some_and(|share| (share - 0.999).abs() < 1e-12), "{label}");
+            assert!(
+                parse_quantile(label).is_some_and(|share| (share - 0.999).abs() < 1e-12),
+                "{label}"
+            );
         }
-        assert_eq!([share("Min"), share("median"), share("p100")], [0.0, 0.5, 1.0].map(Some));
+        assert_eq!(
+            [parse_quantile("Min"), parse_quantile("median"), parse_quantile("p100")],
+            [0.0, 0.5, 1.0].map(Some)
+        );
         for label in ["99", "p", "p101", "mean", "-5%", "pod"] {
-            assert_eq!(share(label), None, "{label}");
+            assert_eq!(parse_quantile(label), None, "{label}");
         }
     }
 

@@ -4,7 +4,7 @@ use ringside_staleness::pbs::{Legs, Point, Prediction, PredictionReport, Quantil
 use serde::Serialize;
 
 use super::Model;
-use super::ranges::{Ranges, TimeKind, TrialResults, legs_from_round_trips};
+use super::ranges::{RangePlan, TimeKind, TrialResults, legs_from_round_trips};
 
 /// The results under one assumption.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -60,7 +60,7 @@ pub fn predict<E>(
     times_ms: &[f64],
     mut run: impl FnMut(Legs, &[f64]) -> Result<Prediction, E>,
 ) -> Result<Vec<ModelPrediction>, E> {
-    let mut ranges = Ranges::new(models);
+    let mut ranges = RangePlan::new(models);
     let add_best_estimate = |model: &Model| {
         let round_trip_legs = model.measured.as_ref().map(|measured| {
             legs_from_round_trips(measured.reads.samples(), measured.writes.samples())

@@ -17,7 +17,7 @@
 use ringside_staleness::pbs::{Delay, Legs, Quantile};
 
 use super::distribution::{Distribution, UNMEASURED_MS};
-use super::model::{Model, RoundTrips};
+use super::model::{MeasuredTimes, Model};
 
 /// The quantiles at which the relative width of the buckets is measured, for the bounds on freshness.
 const REFERENCE_QUANTILES: [f64; 3] = [0.5, 0.95, 0.99];
@@ -67,21 +67,21 @@ pub(crate) struct ShareRange {
 /// The predictions that must be run to compute the ranges of several models. A model is one way of dividing the
 /// measured round trips into legs.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Ranges {
+pub(crate) struct RangePlan {
     /// The distinct sets of legs to run a prediction for.
     pub(crate) legs: Vec<Legs>,
-    pub(crate) models: Vec<ModelRanges>,
+    pub(crate) models: Vec<ModelRangePlan>,
 }
 
 /// The inputs for one model's ranges. A prediction is identified by its index in [`RangePlan::legs`]. The `results`
 /// argument of each method must list the predictions in that same order.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct ModelRanges {
+pub(crate) struct ModelRangePlan {
     /// The predictions in which the unmeasured writes are as fast as possible, and as slow as possible.
-    tail_legs: [usize; 2],
+    tail_predictions: [usize; 2],
     /// The predictions with all round trips at the lower ends of their buckets, and at the upper ends. `None` if the
     /// file gave one-way delays, which need no such bounds.
-    round_trip_legs: Option<[usize; 2]>,
+    round_trip_predictions: Option<[usize; 2]>,
     /// The highest quantile that the file gives a time for, from 0 to 1.
     max_known_quantile: f64,
     /// The minimum and maximum of `true time / sample`, over reads and writes. For example, a sample of 10 ms from a
@@ -91,20 +91,20 @@ pub(crate) struct ModelRanges {
     slow_write_ratios: [f64; 2],
 }
 
-impl Ranges {
+impl RangePlan {
     pub(crate) fn new(models: &[Model]) -> Self {
-        let mut ranges = Self { legs: Vec::new(), models: Vec::new() };
-        ranges.models = models.iter().map(|model| ranges.add_model(model)).collect();
-        ranges
+        let mut plan = Self { legs: Vec::new(), models: Vec::new() };
+        plan.models = models.iter().map(|model| plan.add_model(model)).collect();
+        plan
     }
 
-    fn add_model(&mut self, model: &Model) -> ModelRanges {
-        let Some(RoundTrips { reads, writes, max_known_quantile }) = &model.measured else {
-            let tail_legs = [self.intern(model.legs.clone()); 2];
+    fn add_model(&mut self, model: &Model) -> ModelRangePlan {
+        let Some(MeasuredTimes { reads, writes, max_known_quantile }) = &model.measured else {
+            let tail_predictions = [self.intern(model.legs.clone()); 2];
             let ratios = [1.0; 2];
-            return ModelRanges {
-                tail_legs,
-                round_trip_legs: None,
+            return ModelRangePlan {
+                tail_predictions,
+                round_trip_predictions: None,
                 max_known_quantile: 1.0,
                 ratios,
                 slow_write_ratios: ratios,
@@ -118,9 +118,10 @@ impl Ranges {
         ];
         let read_ratios = error_ratios(reads, &REFERENCE_QUANTILES);
         let write_ratios = error_ratios(writes, &REFERENCE_QUANTILES);
-        ModelRanges {
-            tail_legs: legs_with_extreme_tails(&model.legs, writes).map(|legs| self.intern(legs)),
-            round_trip_legs: Some(bound_legs.map(|legs| self.intern(legs))),
+        ModelRangePlan {
+            tail_predictions: legs_with_extreme_tails(&model.legs, writes)
+                .map(|legs| self.intern(legs)),
+            round_trip_predictions: Some(bound_legs.map(|legs| self.intern(legs))),
             max_known_quantile: *max_known_quantile,
             ratios: [read_ratios[0].min(write_ratios[0]), read_ratios[1].max(write_ratios[1])],
             slow_write_ratios: error_ratios(writes, &[writes.max_known_quantile().min(0.99)]),
@@ -190,7 +191,7 @@ fn error_ratios(distribution: &Distribution, quantiles: &[f64]) -> [f64; 2] {
     })
 }
 
-impl ModelRanges {
+impl ModelRangePlan {
     /// Returns the earliest and the latest time in a prediction that may correspond to `ms` after a write in the real
     /// cluster. For example, if the true delays are twice their samples, a real read after 10 ms is as likely to be
     /// fresh as a predicted read after 5 ms.
@@ -221,8 +222,8 @@ impl ModelRanges {
 
     /// Calls `bounds` with the index of each prediction in `tail_predictions`, and combines the two results.
     fn over_both_tails(&self, bounds: impl Fn(usize) -> Option<[f64; 2]>) -> Option<ShareRange> {
-        let measured = bounds(self.tail_legs[0])?;
-        let slow = bounds(self.tail_legs[1])?;
+        let measured = bounds(self.tail_predictions[0])?;
+        let slow = bounds(self.tail_predictions[1])?;
         Some(ShareRange { overall: range_union(measured, slow), measured })
     }
 
@@ -233,11 +234,11 @@ impl ModelRanges {
         kind: TimeKind,
         quantile: f64,
     ) -> Option<TimeRange> {
-        let Some([lower_index, upper_index]) = self.round_trip_legs else {
-            let exact = results[self.tail_legs[0]].time(kind, quantile)?;
+        let Some([lower_index, upper_index]) = self.round_trip_predictions else {
+            let predicted = results[self.tail_predictions[0]].time(kind, quantile)?;
             return Some(TimeRange {
-                low: exact.low_ms,
-                high: Some(exact.high_ms.unwrap_or(exact.value_ms)),
+                low: predicted.low_ms,
+                high: Some(predicted.high_ms.unwrap_or(predicted.value_ms)),
             });
         };
         // If the quantile is near the edge of a bucket, sampling error can move a result into the neighbouring bucket,
@@ -250,8 +251,10 @@ impl ModelRanges {
         };
         let (indices, [min_ratio, max_ratio]) = match kind {
             // The high quantiles of visibility depend on the slow writes.
-            TimeKind::Visibility if quantile > 0.5 => (self.tail_legs, self.slow_write_ratios),
-            TimeKind::Visibility => (self.tail_legs, self.ratios),
+            TimeKind::Visibility if quantile > 0.5 => {
+                (self.tail_predictions, self.slow_write_ratios)
+            }
+            TimeKind::Visibility => (self.tail_predictions, self.ratios),
             TimeKind::Read | TimeKind::Write => ([lower_index, upper_index], [1.0; 2]),
         };
         let low = value_at(indices[0], slack)?;

@@ -122,14 +122,14 @@ impl SeriesKind {
     /// `operation`.
     pub(super) fn from_metric(name: &str) -> Self {
         let words = significant_words(name);
-        let has = |names: &[&str]| words.iter().any(|word| names.contains(&&**word));
+        let has = |keywords: &[&str]| words.iter().any(|word| keywords.contains(&&**word));
         Self::from_words("", &words, has(&LOCAL_WORDS) && !has(&["coordinator"]))
     }
 
     /// Infers the kind from a name's significant words. `name` is used only to rule out rates such as `reads/s`, and an
     /// empty `name` skips that check.
     fn from_words(name: &str, words: &[String], is_local: bool) -> Self {
-        let has = |names: &[&str]| words.iter().any(|word| names.contains(&&**word));
+        let has = |keywords: &[&str]| words.iter().any(|word| keywords.contains(&&**word));
         match (
             has(&READ_WORDS),
             has(&WRITE_WORDS),
@@ -168,11 +168,10 @@ pub(super) fn is_plain_name(name: &str) -> bool {
 /// predictions do not use them. For example, `READ` is preferred to `Intended-READ` or `read_input`.
 pub(super) fn prefer_plain_names(series: &mut [Series]) {
     let plain = series.iter().filter(|series| is_plain_name(&series.name));
-    let kinds = SortedSet::from_unsorted(plain.map(|series| series.kind));
-    for series in series
-        .iter_mut()
-        .filter(|series| kinds.contains(&series.kind) && !is_plain_name(&series.name))
-    {
+    let kinds_with_plain_name = SortedSet::from_unsorted(plain.map(|series| series.kind));
+    for series in series.iter_mut().filter(|series| {
+        kinds_with_plain_name.contains(&series.kind) && !is_plain_name(&series.name)
+    }) {
         series.kind = SeriesKind::Unknown;
     }
 }

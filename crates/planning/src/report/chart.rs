@@ -7,10 +7,10 @@ use std::fmt::Write as _;
 
 use ringside_lab::plot::{Line, Plot, PointSeries, Stroke};
 
-use super::escape::markup;
+use super::escape::escape_markup;
 
 /// The line styles of a report's first and second run. `run_style` also uses the line style to look up a run's colour.
-pub(super) const STROKES: [Stroke; 2] = [Stroke::Solid, Stroke::Dashed];
+pub(super) const RUN_STROKES: [Stroke; 2] = [Stroke::Solid, Stroke::Dashed];
 
 /// A plot with its title and description.
 #[derive(Debug)]
@@ -84,14 +84,14 @@ fn draw(chart: &Chart, id: usize, attributes: &str, style: &str) -> String {
          font-family=\"system-ui, sans-serif\" font-size=\"12\">\
          <title id=\"chart-{id}\">{}</title><desc id=\"about-{id}\">{}</desc>{style}\
          <rect width=\"{width}\" height=\"{height}\" {}/>",
-        markup(&chart.title),
-        markup(&chart.description),
+        escape_markup(&chart.title),
+        escape_markup(&chart.description),
         BACKGROUND.fill_attributes()
     );
     let plot = &chart.plot;
     draw_axes(&mut svg, plot);
     plot.lines.iter().for_each(|series| draw_line(&mut svg, plot, series));
-    plot.points.iter().for_each(|series| draw_points(&mut svg, plot, series));
+    plot.point_series.iter().for_each(|series| draw_points(&mut svg, plot, series));
     draw_legend(&mut svg, plot);
     svg + "</svg>"
 }
@@ -105,11 +105,11 @@ fn to_svg_coordinates(plot: &Plot, x_value: f64, y_value: f64) -> (f64, f64) {
 }
 
 fn draw_text(svg: &mut String, x: f64, y: f64, anchor: &str, text: &str) {
-    let colour = TEXT.fill_attributes();
-    let text = markup(text);
+    let fill = TEXT.fill_attributes();
+    let text = escape_markup(text);
     _ = write!(
         svg,
-        "<text x=\"{x:.1}\" y=\"{y:.1}\" text-anchor=\"{anchor}\" {colour}>{text}</text>"
+        "<text x=\"{x:.1}\" y=\"{y:.1}\" text-anchor=\"{anchor}\" {fill}>{text}</text>"
     );
 }
 
@@ -133,7 +133,7 @@ fn draw_axes(svg: &mut String, plot: &Plot) {
 
 /// Returns the colour and the dash attribute of the run that is drawn with `stroke`.
 fn run_style(stroke: Stroke) -> (Colour, &'static str) {
-    if stroke == STROKES[0] {
+    if stroke == RUN_STROKES[0] {
         (RUN_COLOURS[0], "")
     } else {
         (RUN_COLOURS[1], " stroke-dasharray=\"7 4\"")
@@ -172,7 +172,7 @@ fn draw_points(svg: &mut String, plot: &Plot, PointSeries { stroke, points, .. }
     }
     _ = write!(svg, "<path d=\"{interval_path}\" {}/>", colour.stroke_attributes());
     points.iter().for_each(|point| {
-        draw_marker(svg, *stroke, to_svg_coordinates(plot, point.at, point.value))
+        draw_marker(svg, *stroke, to_svg_coordinates(plot, point.at, point.value));
     });
 }
 
@@ -180,7 +180,7 @@ fn draw_points(svg: &mut String, plot: &Plot, PointSeries { stroke, points, .. }
 fn draw_marker(svg: &mut String, stroke: Stroke, centre: (f64, f64)) {
     let (x, y) = centre;
     let fill = run_style(stroke).0.fill_attributes();
-    _ = if stroke == STROKES[0] {
+    _ = if stroke == RUN_STROKES[0] {
         write!(svg, "<circle cx=\"{x:.1}\" cy=\"{y:.1}\" r=\"3.5\" {fill}/>")
     } else {
         let x = x - 3.2;
@@ -193,15 +193,18 @@ fn draw_marker(svg: &mut String, stroke: Stroke, centre: (f64, f64)) {
 fn draw_legend(svg: &mut String, plot: &Plot) {
     let mut x = PLOT_AREA[0];
     let y = SIZE.1 - 12.0;
-    for stroke in STROKES {
+    for stroke in RUN_STROKES {
         let lines =
             plot.lines.iter().filter(|line| line.stroke == stroke).map(|line| (&line.name, true));
-        let points = plot.points.iter().filter(|series| series.stroke == stroke);
+        let points = plot.point_series.iter().filter(|series| series.stroke == stroke);
         for (name, is_line) in lines.chain(points.map(|series| (&series.name, false))) {
             if is_line {
                 let (colour, dashes) = run_style(stroke);
-                let colour = colour.stroke_attributes();
-                _ = write!(svg, "<path d=\"M{x:.1} {y}h22\" {colour}{dashes} stroke-width=\"2\"/>");
+                let stroke_attributes = colour.stroke_attributes();
+                _ = write!(
+                    svg,
+                    "<path d=\"M{x:.1} {y}h22\" {stroke_attributes}{dashes} stroke-width=\"2\"/>"
+                );
             } else {
                 draw_marker(svg, stroke, (x + 11.0, y));
             }

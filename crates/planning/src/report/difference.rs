@@ -19,7 +19,12 @@ pub(super) fn blocks(runs: &[ReportedRun<'_>], answers: &ComparedAnswers) -> Vec
         blocks.push(Block::Text(text));
         return blocks;
     }
-    let ComparedAnswers { compared, different, first, first_answer } = answers;
+    let ComparedAnswers {
+        compared,
+        different,
+        first_difference: first,
+        first_answer_difference: first_answer,
+    } = answers;
     blocks.push(Block::Text(match compared {
         0 => "No request was made in both runs.".to_owned(),
         _ => format!(

@@ -1,7 +1,7 @@
 //! Escapes users' text in documents, so that a key, a value or a title is never interpreted as markup.
 
 /// Returns a text in which no character has a meaning in HTML, XML or SVG, for elements and for quoted attributes.
-pub(super) fn markup(text: &str) -> String {
+pub(super) fn escape_markup(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for letter in text.chars() {
         match letter {
@@ -88,7 +88,7 @@ mod tests {
     proptest! {
         #[test]
         fn markup_is_read_back_as_the_same_text(text in "[ -~äß\u{202e}<>&'\"]*") {
-            let escaped = markup(&text);
+            let escaped = escape_markup(&text);
             prop_assert!(!escaped.contains(['<', '>', '"', '\'']));
             let read = escaped.replace("&lt;", "<").replace("&gt;", ">").replace("&quot;", "\"");
             prop_assert_eq!(read.replace("&#39;", "'").replace("&amp;", "&"), text);

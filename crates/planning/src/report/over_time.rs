@@ -6,7 +6,7 @@
 
 use ringside_staleness::Window;
 
-use super::chart::{Chart, STROKES};
+use super::chart::{Chart, RUN_STROKES};
 use super::document::{Block, ReportTable};
 use super::run::{EMPTY_CELL, ReportedRun, format_time};
 use ringside_lab::axis::{Axis, round_step};
@@ -108,13 +108,14 @@ fn interval_values(
 ) -> IntervalValues {
     let mut intervals = Vec::new();
     let mut remaining = windows;
-    while let Some(last) = remaining.last() {
-        let end_ms = (intervals.len() + 1) as f64 * interval_ms;
+    while let Some(last_window) = remaining.last() {
+        let interval_end_ms = (intervals.len() + 1) as f64 * interval_ms;
         // A window belongs to the interval that contains its midpoint.
-        let window_count = remaining
-            .partition_point(|window| f64::midpoint(window.from_ms, window.to_ms) <= end_ms);
+        let window_count = remaining.partition_point(|window| {
+            f64::midpoint(window.from_ms, window.to_ms) <= interval_end_ms
+        });
         let (interval_windows, later_windows) = remaining.split_at(window_count);
-        intervals.push((end_ms.min(last.to_ms), value(interval_windows)));
+        intervals.push((interval_end_ms.min(last_window.to_ms), value(interval_windows)));
         remaining = later_windows;
     }
     intervals
@@ -132,9 +133,11 @@ fn chart(
     let mut lines = Vec::new();
     let mut description = Vec::new();
     let mut max = 0.0;
-    for ((run, windows), stroke) in runs.iter().zip(windows_by_run).zip(STROKES) {
+    for ((run, windows), stroke) in runs.iter().zip(windows_by_run).zip(RUN_STROKES) {
         let values = interval_values(windows, interval_ms, quantity.value);
-        let points = values.iter().filter_map(|(end_ms, value)| Some((*end_ms, (*value)?)));
+        let points = values
+            .iter()
+            .filter_map(|(interval_end_ms, value)| Some((*interval_end_ms, (*value)?)));
         // The end time and the value of the interval with the highest value.
         let peak =
             points.fold((0.0, 0.0), |best, point| if point.1 > best.1 { point } else { best });

@@ -48,22 +48,22 @@ pub(super) fn blocks(runs: &[ReportedRun<'_>]) -> Vec<Block> {
 /// Returns a table with one row for each setting and one column for each run. A row is left out if its setting is off
 /// or absent in every run.
 fn settings_table(runs: &[ReportedRun<'_>]) -> ReportTable {
-    type SettingRow = (&'static str, fn(&Lab) -> String);
-    const FIRST_ROWS: [SettingRow; 4] = [
+    type FixedRow = (&'static str, fn(&Lab) -> String);
+    const FIRST_ROWS: [FixedRow; 4] = [
         ("Scenario", |lab| lab.scenario().title.clone()),
         ("Seed", |lab| lab.scenario().seed.to_string()),
         ("Virtual time", |lab| moment(lab.now())),
         ("Nodes", |lab| thousands(lab.cluster().ring().nodes().len() as u64)),
     ];
-    const LAST_ROWS: [SettingRow; 5] = [
+    const LAST_ROWS: [FixedRow; 5] = [
         ("Consistency levels", levels_cell),
         ("Delay between nodes", |lab| describe_mean(lab.latency().mean_ms())),
         ("Delays of reads and writes", |lab| lab.delays().map_or_else(empty_cell, describe_legs)),
         ("Regions", describe_regions),
         ("Load", describe_workload),
     ];
-    let fixed_row = |(name, value): SettingRow| {
-        (name, runs.iter().map(|run| value(run.lab)).collect::<Vec<String>>())
+    let fixed_row = |(name, cell_of): FixedRow| {
+        (name, runs.iter().map(|run| cell_of(run.lab)).collect::<Vec<String>>())
     };
     // A `TwinSetting` is a setting that the app can vary in a side-by-side comparison, such as N or read repair. These
     // settings go between `FIRST_ROWS` and `LAST_ROWS`.
@@ -77,19 +77,20 @@ fn settings_table(runs: &[ReportedRun<'_>]) -> ReportTable {
             names.push(setting.display_name());
         }
     }
-    let setting_row = |name: &'static str| {
-        let value = |settings: &Vec<TwinSetting>| {
+    let twin_setting_row = |name: &'static str| {
+        let cell_of = |settings: &Vec<TwinSetting>| {
             let setting = settings.iter().find(|setting| setting.display_name() == name);
             setting.map_or_else(empty_cell, TwinSetting::display_value)
         };
-        (name, settings.iter().map(value).collect::<Vec<String>>())
+        (name, settings.iter().map(cell_of).collect::<Vec<String>>())
     };
     let is_in_use = |(_, values): &(&str, Vec<String>)| {
         values.iter().any(|value| !matches!(value.as_str(), "off" | EMPTY_CELL))
     };
     let rows = FIRST_ROWS.into_iter().map(fixed_row);
-    let rows =
-        rows.chain(names.into_iter().map(setting_row)).chain(LAST_ROWS.into_iter().map(fixed_row));
+    let rows = rows
+        .chain(names.into_iter().map(twin_setting_row))
+        .chain(LAST_ROWS.into_iter().map(fixed_row));
     table_by_run(runs, rows.filter(is_in_use))
 }
 
@@ -141,10 +142,10 @@ fn describe_workload(lab: &Lab) -> String {
 
 /// Returns the blocks that list the fields in which two scenarios differ.
 fn scenario_differences(first: &Lab, second: &Lab) -> Vec<Block> {
-    let [one, other] =
+    let [first_json, second_json] =
         [first, second].map(|lab| serde_json::to_value(lab.scenario()).unwrap_or_default());
     let mut rows = Vec::new();
-    collect_differences("", &one, &other, &mut rows);
+    collect_differences("", &first_json, &second_json, &mut rows);
     rows.retain(|row| !IGNORED_FIELDS.contains(&row[0].as_str()));
     let text = match rows.len() {
         0 => "The scenarios have the same settings.".to_owned(),
@@ -170,18 +171,19 @@ fn scenario_differences(first: &Lab, second: &Lab) -> Vec<Block> {
 
 /// Compares two JSON values recursively. For each field that differs, adds a row with the field's dotted path, its
 /// value in `first`, and its value in `second`.
-fn collect_differences(path: &str, one: &Value, other: &Value, rows: &mut Vec<Vec<String>>) {
-    let (Value::Object(one), Value::Object(other)) = (one, other) else {
-        if one != other {
-            rows.push(vec![path.to_owned(), format_value(one), format_value(other)]);
+fn collect_differences(path: &str, first: &Value, second: &Value, rows: &mut Vec<Vec<String>>) {
+    let (Value::Object(first), Value::Object(second)) = (first, second) else {
+        if first != second {
+            rows.push(vec![path.to_owned(), format_value(first), format_value(second)]);
         }
         return;
     };
-    let only_in_other = other.keys().filter(|name| !one.contains_key(*name));
-    for name in one.keys().chain(only_in_other) {
-        let [one, other] = [one, other].map(|fields| fields.get(name).unwrap_or(&Value::Null));
+    let only_in_second = second.keys().filter(|name| !first.contains_key(*name));
+    for name in first.keys().chain(only_in_second) {
+        let [first, second] =
+            [first, second].map(|fields| fields.get(name).unwrap_or(&Value::Null));
         let path = if path.is_empty() { name.clone() } else { format!("{path}.{name}") };
-        collect_differences(&path, one, other, rows);
+        collect_differences(&path, first, second, rows);
     }
 }
 
@@ -201,11 +203,11 @@ fn format_value(value: &Value) -> String {
 /// Returns a row with the time and a description for each intervention in a run, such as a crash or a partition. Client
 /// requests are not included.
 fn event_rows(run: &ReportedRun<'_>) -> Vec<Vec<String>> {
-    let event = |entry: &ringside_sim::Entry| match &entry.kind {
+    let event_row = |entry: &ringside_sim::Entry| match &entry.kind {
         EntryKind::Intervention(intervention) => {
             Some(vec![moment(entry.at), capitalised(&describe_intervention(intervention))])
         }
         _ => None,
     };
-    run.lab.interventions().filter_map(event).collect()
+    run.lab.interventions().filter_map(event_row).collect()
 }

@@ -5,7 +5,7 @@
 
 use ringside_staleness::pbs::{PredictionReport, Quantile, Share};
 
-use super::chart::{Chart, STROKES};
+use super::chart::{Chart, RUN_STROKES};
 use super::document::{Block, ReportTable};
 use super::forecast::Forecast;
 use super::run::{EMPTY_CELL, ReportedRun, format_quantile, format_share, format_time};
@@ -96,11 +96,11 @@ fn table(runs: &[ReportedRun<'_>]) -> ReportTable {
 
 /// Makes a row with two cells per run.
 fn row(
-    name: &str,
+    label: &str,
     runs: &[ReportedRun<'_>],
     cells: impl Fn(&ReportedRun<'_>) -> [String; 2],
 ) -> Vec<String> {
-    std::iter::once(name.to_owned()).chain(runs.iter().flat_map(cells)).collect()
+    std::iter::once(label.to_owned()).chain(runs.iter().flat_map(cells)).collect()
 }
 
 /// Returns the text that `cell` makes from the run's prediction, or an empty cell if there is no prediction or no text.
@@ -181,12 +181,12 @@ fn caveats(run: &ReportedRun<'_>, prefix_run_name: bool) -> Vec<String> {
 fn chart(runs: &[ReportedRun<'_>]) -> Option<Chart> {
     let end_ms = runs.iter().map(curve_end_ms).fold(10.0, f64::max);
     let mut lines = Vec::new();
-    let mut measured = Vec::new();
+    let mut measured_series = Vec::new();
     // The vertical axis reaches down to the lowest share, or to 90% if all shares are higher.
     let mut min_share = 0.9;
-    let mut description = Vec::new();
-    for (run, stroke) in runs.iter().zip(STROKES) {
-        let name = |label: &str| match runs {
+    let mut sentences = Vec::new();
+    for (run, stroke) in runs.iter().zip(RUN_STROKES) {
+        let series_name = |label: &str| match runs {
             [_] => label.to_owned(),
             _ => format!("{}, {label}", run.name),
         };
@@ -198,7 +198,7 @@ fn chart(runs: &[ReportedRun<'_>]) -> Option<Chart> {
                 .p_consistent
                 .first()
                 .map_or(min_share, |point| point.share.value.min(min_share));
-            lines.push(Line::new(&name("predicted"), stroke, line));
+            lines.push(Line::new(&series_name("predicted"), stroke, line));
         }
         let plot_point = |curve_point: &CurvePoint| {
             let Share { value, low, high } = curve_point.fresh;
@@ -211,17 +211,21 @@ fn chart(runs: &[ReportedRun<'_>]) -> Option<Chart> {
         let points: Vec<Point> = reliable_points.map(plot_point).collect();
         min_share = points.iter().map(|point| point.value).fold(min_share, f64::min);
         if !points.is_empty() {
-            measured.push(PointSeries { name: name("measured"), stroke, points });
+            measured_series.push(PointSeries { name: series_name("measured"), stroke, points });
         }
-        description.push(describe_curve(run));
+        sentences.push(describe_curve(run));
     }
-    let x_axis =
-        Axis::from_zero("time from the write's acknowledgement to the read", knee_ms(runs), end_ms);
+    let x_axis = Axis::linear_then_log(
+        "time from the write's acknowledgement to the read",
+        knee_ms(runs),
+        end_ms,
+    );
     let y_axis = Axis::shares_to_one("share of fresh reads", min_share);
-    let plot = Box::new(Plot { points: measured, ..Plot::of_lines(x_axis, y_axis, lines) });
+    let plot =
+        Box::new(Plot { point_series: measured_series, ..Plot::of_lines(x_axis, y_axis, lines) });
     (!plot.is_empty()).then(|| Chart {
         title: "Fresh reads by the time since the last write".to_owned(),
-        description: description.join(" "),
+        description: sentences.join(" "),
         plot,
     })
 }

@@ -144,5 +144,5 @@ fn data_source() -> Value {
 fn bad_share_query(sli: &Sli, range: &str) -> String {
     let count =
         |count: &EventCount| count.promql(|metric| format!("sum(increase({metric}[{range}]))"));
-    format!("({})\n/ ({})", count(&sli.bad), count(&sli.events))
+    format!("({})\n/ ({})", count(&sli.bad_events), count(&sli.all_events))
 }

@@ -94,7 +94,7 @@ pub fn rules(
     in_english(|| {
         let plan = RulesPlan::new(scenario, store, timescale);
         match format {
-            RulesFormat::Prometheus => prometheus::write(&plan),
+            RulesFormat::Prometheus => prometheus::rules_text(&plan),
             RulesFormat::OpenSlo => openslo::write(&plan),
             RulesFormat::Sloth => sloth::write(&plan),
             RulesFormat::Grafana => grafana::write(&plan),

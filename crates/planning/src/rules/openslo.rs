@@ -51,9 +51,9 @@ pub(super) fn write(plan: &RulesPlan) -> String {
         ),
     ];
     for targets in [&plan.template_targets, &plan.proxy_targets] {
-        let conditions =
+        let condition_slis =
             targets.iter().flat_map(|target| &target.conditions).map(|condition| &condition.sli);
-        let slis = distinct_slis(targets.iter().map(|target| &target.sli).chain(conditions));
+        let slis = distinct_slis(targets.iter().map(|target| &target.sli).chain(condition_slis));
         objects.extend(slis.into_iter().map(|sli| sli_object(plan, sli)));
         objects.extend(targets.iter().flat_map(|target| slo_objects(plan, target)));
         objects.extend(targets.iter().flat_map(|target| {
@@ -86,7 +86,7 @@ fn object(kind: &str, name: &str, title: &str, spec: Vec<(&'static str, Yaml)>) 
 
 /// Returns an SLI object, defined as the ratio of bad events to all events.
 fn sli_object(plan: &RulesPlan, sli: &Sli) -> Yaml {
-    let metric = |count: &EventCount| {
+    let metric_source = |count: &EventCount| {
         let query = Yaml::Block(count.promql(|metric| format!("sum({metric})")));
         let source =
             vec![("type", Yaml::text("Prometheus")), ("spec", Yaml::Map(vec![("query", query)]))];
@@ -96,8 +96,8 @@ fn sli_object(plan: &RulesPlan, sli: &Sli) -> Yaml {
         // A counter must never decrease. The convergence SLI is the sum of a gauge of pending writes and a histogram of
         // converged writes. That sum is still a counter, because a write that leaves the gauge enters the histogram.
         ("counter", Yaml::Plain("true".to_owned())),
-        ("bad", metric(&sli.bad)),
-        ("total", metric(&sli.events)),
+        ("bad", metric_source(&sli.bad_events)),
+        ("total", metric_source(&sli.all_events)),
     ];
     let mut spec = vec![("ratioMetric", Yaml::Map(ratio))];
     if let Some(caveat) = sli.proxy_caveat {
@@ -173,12 +173,12 @@ fn alert_policy_object(
 ) -> Yaml {
     let severity = severity_label(condition.severity);
     // `AtOnce` tests the whole SLO window. The window is divided into equal parts, such as an hour into minutes. The
-    // other conditions look back over one part, and must hold for `ms`. `compressed_ms` shortens `ms` if the export
+    // other conditions look back over one part, and must hold for `ms`. `scaled_ms` shortens `ms` if the export
     // uses a compressed timescale.
     let (lookback_ms, alert_after_ms) = match condition.lasting {
         Lasting::AtOnce => (plan.window_ms(), None),
         Lasting::Within { ms } | Lasting::Running { ms } => {
-            (plan.part_ms(), Some(plan.compressed_ms(ms)))
+            (plan.part_ms(), Some(plan.scaled_ms(ms)))
         }
     };
     let mut burn_rate = vec![
@@ -189,22 +189,22 @@ fn alert_policy_object(
     ];
     burn_rate.extend(alert_after_ms.map(|ms| ("alertAfter", Yaml::Plain(format_duration(ms)))));
     let name = policy_name(plan, target, condition);
-    let alert = vec![
+    let condition_spec = vec![
         ("description", Yaml::text(plan.describe(condition))),
         ("severity", Yaml::text(severity)),
         ("condition", Yaml::Map(burn_rate)),
     ];
-    let alert = Yaml::Map(vec![
+    let alert_condition = Yaml::Map(vec![
         ("kind", Yaml::text("AlertCondition")),
         ("metadata", Yaml::Map(vec![("name", Yaml::text(&*name))])),
-        ("spec", Yaml::Map(alert)),
+        ("spec", Yaml::Map(condition_spec)),
     ]);
     let notification_target = Yaml::Map(vec![("targetRef", Yaml::text(NOTIFICATION_TARGET))]);
     let spec = vec![
         ("alertWhenNoData", Yaml::Plain("false".to_owned())),
         ("alertWhenResolved", Yaml::Plain("false".to_owned())),
         ("alertWhenBreaching", Yaml::Plain("true".to_owned())),
-        ("conditions", Yaml::List(vec![alert])),
+        ("conditions", Yaml::List(vec![alert_condition])),
         ("notificationTargets", Yaml::List(vec![notification_target])),
     ];
     object("AlertPolicy", &name, &format!("{}: {severity}", target.title), spec)
@@ -214,8 +214,8 @@ fn alert_policy_object(
 fn format_duration(ms: u64) -> String {
     let minutes = ms.div_ceil(MINUTE_MS).max(1);
     let units = [("d", 1_440), ("h", 60), ("m", 1)];
-    let unit = units.into_iter().find(|(_, length)| minutes.is_multiple_of(*length));
-    let (unit, length) = unit.unwrap_or(("m", 1));
+    let largest_unit = units.into_iter().find(|(_, length)| minutes.is_multiple_of(*length));
+    let (unit, length) = largest_unit.unwrap_or(("m", 1));
     format!("{}{unit}", minutes / length)
 }
 

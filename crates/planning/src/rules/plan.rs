@@ -89,12 +89,12 @@ impl RulesPlan {
                 store.is_none_or(|store| store.proxy_sli(slo_target.indicator).is_some())
             };
             for slo_target in scenario.slo.objectives.iter().filter(has_metric) {
-                let indicator = slug(&indicator_name(slo_target.indicator));
-                let mut unique_name = indicator.clone();
+                let base_name = slug(&indicator_name(slo_target.indicator));
+                let mut unique_name = base_name.clone();
                 let mut number = 1;
                 while targets.iter().any(|target| target.name == unique_name) {
                     number += 1;
-                    unique_name = format!("{indicator}-{number}");
+                    unique_name = format!("{base_name}-{number}");
                 }
                 targets.push(ExportedTarget::new(unique_name, slo_target, window_parts, store));
             }
@@ -127,7 +127,7 @@ impl RulesPlan {
 
     /// Converts one of the SLO's durations to the plan's timescale, in milliseconds. On the full timescale, the result
     /// equals `ms`.
-    pub(super) fn compressed_ms(&self, ms: f64) -> u64 {
+    pub(super) fn scaled_ms(&self, ms: f64) -> u64 {
         (ms / self.window_parts.compression).round() as u64
     }
 
@@ -136,11 +136,11 @@ impl RulesPlan {
         let AlertCondition { sli, allowed_share, .. } = condition;
         let percent = decimal(allowed_share * 100.0);
         let window = self.window_text();
-        let time = |ms| duration(self.compressed_ms(ms));
+        let duration_text = |ms| duration(self.scaled_ms(ms));
         let lasting = match condition.lasting {
             Lasting::AtOnce => format!("Over {window}"),
-            Lasting::Within { ms } => format!("For {} in total within {window}", time(ms)),
-            Lasting::Running { ms } => format!("For more than {} continuously", time(ms)),
+            Lasting::Within { ms } => format!("For {} in total within {window}", duration_text(ms)),
+            Lasting::Running { ms } => format!("For more than {} continuously", duration_text(ms)),
         };
         format!("{lasting}, more than {percent}% of the {} {}.", sli.subject, sli.bad_predicate)
     }
@@ -166,17 +166,18 @@ impl ExportedTarget {
     ) -> Self {
         let indicator = slo_target.indicator;
         let proxy = store.and_then(|store| store.proxy_sli(indicator));
-        let sli = |limit| proxy.clone().unwrap_or_else(|| Sli::from_template(indicator, limit));
+        let sli_with_limit =
+            |limit| proxy.clone().unwrap_or_else(|| Sli::from_template(indicator, limit));
         let condition = |rule: AlertRule, severity| AlertCondition {
             severity,
-            sli: sli(rule.above),
+            sli: sli_with_limit(rule.above),
             allowed_share: allowed_share(indicator, rule.above),
             lasting: rule.lasting,
             min_events: indicator.events_min(),
             // If even all parts of the window are not enough, as for the condition "for more than a whole window", the
             // value is `window_parts.count + 1`. `AtOnce` also gets that value, but does not use it.
             parts_needed: (1..=window_parts.count)
-                .find(|number| window_parts.are_enough(*number, rule.lasting))
+                .find(|part_count| window_parts.are_enough(*part_count, rule.lasting))
                 .unwrap_or(window_parts.count + 1),
         };
         let warning = condition(slo_target.warning, Severity::Warning);
@@ -187,7 +188,7 @@ impl ExportedTarget {
             && warning.allowed_share.total_cmp(&page.allowed_share).is_eq()
             && warning.lasting == page.lasting;
         let conditions = if store.is_some() && is_same { vec![page] } else { vec![warning, page] };
-        let check_first = slo_target
+        let runbook_texts = slo_target
             .look_at
             .iter()
             .map(|entry| describe_runbook_entry(*entry))
@@ -199,11 +200,11 @@ impl ExportedTarget {
                 indicator_name(indicator),
                 indicator_value(indicator, slo_target.target)
             )),
-            sli: sli(slo_target.target),
+            sli: sli_with_limit(slo_target.target),
             allowed_share: allowed_share(indicator, slo_target.target),
             conditions,
-            check_first: (!check_first.is_empty())
-                .then(|| format!("Check first: {}.", check_first.join("; "))),
+            check_first: (!runbook_texts.is_empty())
+                .then(|| format!("Check first: {}.", runbook_texts.join("; "))),
         }
     }
 }
@@ -224,14 +225,14 @@ pub(super) fn distinct_slis<'a>(slis: impl Iterator<Item = &'a Sli>) -> Vec<&'a 
 pub(super) fn bucket_limits_ms(scenario: &Scenario) -> [Vec<f64>; 2] {
     let mut limits = [Vec::new(), Vec::new()];
     for slo_target in &scenario.slo.objectives {
-        let limits = match slo_target.indicator {
+        let histogram_limits = match slo_target.indicator {
             Indicator::StalenessAge { .. } => &mut limits[0],
             Indicator::Convergence { .. } => &mut limits[1],
             Indicator::StaleReadRate | Indicator::LostWrites => continue,
         };
         for limit in [slo_target.warning.above, slo_target.page.above] {
-            if !limits.contains(&limit) {
-                limits.push(limit);
+            if !histogram_limits.contains(&limit) {
+                histogram_limits.push(limit);
             }
         }
     }

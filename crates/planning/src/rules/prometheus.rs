@@ -38,7 +38,7 @@ pub(super) struct Alert {
 
 /// Returns the text of the rules file. It has one group of rules for the `ringside_*` metrics, and one group for the
 /// closest metrics that a real store exports.
-pub(super) fn write(plan: &RulesPlan) -> String {
+pub(super) fn rules_text(plan: &RulesPlan) -> String {
     let window = plan.window_text();
     let part = plan.part_text();
     let mut text = comment(
@@ -115,8 +115,9 @@ impl RecordedSeries {
         Self {
             bad: format!("ringside:bad_events:increase{part}{labels}"),
             events: format!("ringside:events:increase{part}{labels}"),
-            bad_gauge: has_gauges(&sli.bad).then(|| format!("ringside:bad_events:present{labels}")),
-            events_gauge: has_gauges(&sli.events)
+            bad_gauge: has_gauges(&sli.bad_events)
+                .then(|| format!("ringside:bad_events:present{labels}")),
+            events_gauge: has_gauges(&sli.all_events)
                 .then(|| format!("ringside:events:present{labels}")),
         }
     }
@@ -124,12 +125,12 @@ impl RecordedSeries {
     /// Returns a query for the share of bad events. `aggregate` wraps each series of per-part counts, for example in a
     /// sum over the window.
     fn bad_share_query(&self, aggregate: impl Fn(&str) -> String) -> String {
-        let count = |per_part_series: &str, gauge: &Option<String>| match gauge {
+        let count_query = |per_part_series: &str, gauge: &Option<String>| match gauge {
             Some(gauge) => format!("(\n  {}\n  + {gauge}\n)", aggregate(per_part_series)),
             None => aggregate(per_part_series),
         };
-        let bad = count(&self.bad, &self.bad_gauge);
-        format!("{bad}\n/ {}", count(&self.events, &self.events_gauge))
+        let bad = count_query(&self.bad, &self.bad_gauge);
+        format!("{bad}\n/ {}", count_query(&self.events, &self.events_gauge))
     }
 }
 
@@ -151,7 +152,7 @@ fn recording_rules(plan: &RulesPlan, sli: &Sli) -> Vec<Yaml> {
     };
     let labels =
         || Yaml::Map(vec![("slo", Yaml::text(&*plan.name)), ("sli", Yaml::text(&*sli.name))]);
-    let record = |name: String, expression: String| {
+    let recording_rule = |name: String, expression: String| {
         Yaml::Map(vec![
             ("record", Yaml::text(name)),
             ("expr", Yaml::Block(expression)),
@@ -166,13 +167,18 @@ fn recording_rules(plan: &RulesPlan, sli: &Sli) -> Vec<Yaml> {
         description = format!("{description} {caveat}");
     }
     let mut rules = vec![
-        record(format!("ringside:bad_events:increase{part}"), counter_query(&sli.bad))
-            .with_comment(description),
-        record(format!("ringside:events:increase{part}"), counter_query(&sli.events)),
+        recording_rule(
+            format!("ringside:bad_events:increase{part}"),
+            counter_query(&sli.bad_events),
+        )
+        .with_comment(description),
+        recording_rule(format!("ringside:events:increase{part}"), counter_query(&sli.all_events)),
     ];
-    for (name, count) in [("bad_events", &sli.bad), ("events", &sli.events)] {
+    for (name, count) in [("bad_events", &sli.bad_events), ("events", &sli.all_events)] {
         let gauge_query = count.promql_of_gauges();
-        rules.extend(gauge_query.map(|query| record(format!("ringside:{name}:present"), query)));
+        rules.extend(
+            gauge_query.map(|query| recording_rule(format!("ringside:{name}:present"), query)),
+        );
     }
     rules
 }
@@ -201,8 +207,8 @@ fn alert_rules(plan: &RulesPlan, target: &ExportedTarget, condition: &AlertCondi
         Lasting::Running { .. } => {
             // Enough consecutive parts must exceed the limit. Prometheus starts the `for` timer at the end of the first
             // such part, so the timer covers only the remaining parts.
-            let held_for = (condition.parts_needed - 1) * plan.part_ms();
-            (part_exceeds_query(&limit), (held_for > 0).then(|| duration(held_for)))
+            let held_for_ms = (condition.parts_needed - 1) * plan.part_ms();
+            (part_exceeds_query(&limit), (held_for_ms > 0).then(|| duration(held_for_ms)))
         }
         Lasting::Within { .. } => {
             // Enough parts anywhere in the window must exceed the limit. Record 1 or 0 for each part, and sum these.
@@ -221,10 +227,10 @@ fn alert_rules(plan: &RulesPlan, target: &ExportedTarget, condition: &AlertCondi
             (format!("{} >= {}", over_window(&above_limit_series), condition.parts_needed), None)
         }
     };
-    let mut alert = vec![("alert", Yaml::text(name)), ("expr", Yaml::Block(expression))];
-    alert.extend(held_for.map(|held_for| ("for", Yaml::Plain(held_for))));
-    alert.extend([("labels", labels), ("annotations", annotations)]);
-    rules.push(Yaml::Map(alert));
+    let mut alert_fields = vec![("alert", Yaml::text(name)), ("expr", Yaml::Block(expression))];
+    alert_fields.extend(held_for.map(|held_for| ("for", Yaml::Plain(held_for))));
+    alert_fields.extend([("labels", labels), ("annotations", annotations)]);
+    rules.push(Yaml::Map(alert_fields));
     rules
 }
 

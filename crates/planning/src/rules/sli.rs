@@ -32,18 +32,19 @@ impl EventCount {
     /// Counts the observations of a histogram that exceed `above_ms`, or all observations if it is `None`.
     fn from_histogram(metric: &str, above_ms: Option<f64>) -> Self {
         let mut count = Self::from_counters(&[&format!("{metric}_count")]);
-        let within_limit =
+        let bucket_within_limit =
             above_ms.map(|limit| format!("{metric}_bucket{{{}}}", bucket_matcher(limit)));
-        count.counters.extend(within_limit.map(|metric| (Sign::Minus, metric)));
+        count.counters.extend(bucket_within_limit.map(|metric| (Sign::Minus, metric)));
         count
     }
 
     /// Adds the pending writes, which are acknowledged but have not reached all replicas yet. If `above_ms` is given,
     /// only the writes older than that are added.
     fn with_pending(mut self, above_ms: Option<f64>) -> Self {
-        let pending = |bucket: &str| format!("{PENDING_METRIC}{{{bucket}}}");
-        self.gauges.push((Sign::Plus, pending("le=\"+Inf\"")));
-        self.gauges.extend(above_ms.map(|limit| (Sign::Minus, pending(&bucket_matcher(limit)))));
+        let pending_metric = |bucket: &str| format!("{PENDING_METRIC}{{{bucket}}}");
+        self.gauges.push((Sign::Plus, pending_metric("le=\"+Inf\"")));
+        self.gauges
+            .extend(above_ms.map(|limit| (Sign::Minus, pending_metric(&bucket_matcher(limit)))));
         self
     }
 
@@ -94,9 +95,9 @@ pub(super) struct Sli {
     /// The words after `subject` that say what makes an event bad: `were more than 500 ms stale`.
     pub(super) bad_predicate: String,
     /// The bad events.
-    pub(super) bad: EventCount,
+    pub(super) bad_events: EventCount,
     /// All events.
-    pub(super) events: EventCount,
+    pub(super) all_events: EventCount,
     /// For an SLI over a real store's metrics, which only approximate the indicator, a text that says what those
     /// metrics miss. `None` for the `ringside_*` metrics, which measure the indicator exactly.
     pub(super) proxy_caveat: Option<&'static str>,
@@ -107,7 +108,7 @@ impl Sli {
     /// staleness age and convergence, an event is bad if it exceeds `limit` milliseconds. The other indicators ignore
     /// `limit`.
     pub(super) fn from_template(indicator: Indicator, limit: f64) -> Self {
-        let (name, subject, bad_predicate, bad, events) = match indicator {
+        let (name, subject, bad_predicate, bad_events, all_events) = match indicator {
             Indicator::StaleReadRate => (
                 "reads-stale".to_owned(),
                 "reads",
@@ -145,7 +146,7 @@ impl Sli {
                 )
             }
         };
-        Self { name, subject, bad_predicate, bad, events, proxy_caveat: None }
+        Self { name, subject, bad_predicate, bad_events, all_events, proxy_caveat: None }
     }
 
     /// Describes the allowed share of bad events: `At most 5% of the reads were more than 500 ms stale.`
@@ -183,14 +184,14 @@ mod tests {
         let sli = Sli::from_template(Indicator::StalenessAge { quantile: 0.95 }, 500.0);
         assert_eq!(sli.name, "reads-stale-for-500-ms");
         let expected = "<ringside_staleness_age_seconds_count>\n- <ringside_staleness_age_seconds_bucket{le=\"0.5\"}>";
-        assert_eq!(sli.bad.promql(|metric| format!("<{metric}>")), expected);
-        assert_eq!(sli.bad.promql_of_gauges(), None);
+        assert_eq!(sli.bad_events.promql(|metric| format!("<{metric}>")), expected);
+        assert_eq!(sli.bad_events.promql_of_gauges(), None);
         let sli = Sli::from_template(Indicator::Convergence { quantile: 0.999 }, 5_000.0);
         assert_eq!(sli.name, "writes-not-converged-in-5-s");
         let late = format!(
             "sum({PENDING_METRIC}{{le=\"+Inf\"}})\n- sum({PENDING_METRIC}{{le=~\"5|5.0\"}})"
         );
-        assert_eq!(sli.bad.promql_of_gauges(), Some(late));
+        assert_eq!(sli.bad_events.promql_of_gauges(), Some(late));
     }
 
     proptest! {

@@ -40,8 +40,10 @@ fn slo_entry(plan: &RulesPlan, target: &ExportedTarget) -> Yaml {
         let increase = |metric: &str| format!("sum(increase({metric}[{{{{.window}}}}]))");
         Yaml::Block(count.promql(increase))
     };
-    let events =
-        vec![("error_query", query(&target.sli.bad)), ("total_query", query(&target.sli.events))];
+    let events = vec![
+        ("error_query", query(&target.sli.bad_events)),
+        ("total_query", query(&target.sli.all_events)),
+    ];
     let severity = |severity: &str| {
         Yaml::Map(vec![("labels", Yaml::Map(vec![("severity", Yaml::text(severity))]))])
     };

@@ -106,8 +106,8 @@ impl Store {
             name: format!("{}-{}", self.id(), proxy.name),
             subject: proxy.subject,
             bad_predicate: proxy.bad_predicate.to_owned(),
-            bad: EventCount::from_counters(proxy.bad_counters),
-            events: EventCount::from_counters(proxy.event_counters),
+            bad_events: EventCount::from_counters(proxy.bad_counters),
+            all_events: EventCount::from_counters(proxy.event_counters),
             proxy_caveat: Some(proxy.caveat),
         })
     }
@@ -211,7 +211,7 @@ mod tests {
             ] {
                 let sli = store.proxy_sli(indicator).expect("it has one");
                 assert!(sli.proxy_caveat.is_some_and(|misses| misses.contains("This metric ")));
-                let metrics = sli.bad.counters.iter().chain(&sli.events.counters);
+                let metrics = sli.bad_events.counters.iter().chain(&sli.all_events.counters);
                 assert!(
                     metrics.map(|(_, metric)| metric).all(|metric| metric.starts_with(store.id()))
                 );

@@ -45,7 +45,7 @@ pub struct RulesTest {
     /// The histogram bucket limits for staleness age, and for convergence time.
     bucket_limits_ms: [Vec<f64>; 2],
     /// The length of the run in whole seconds.
-    seconds: u64,
+    duration_s: u64,
     /// One entry for time zero, and one for the end of each replayed second. An entry has the value of every series, in
     /// the order of `series_names`.
     samples: Vec<Vec<u64>>,
@@ -60,21 +60,21 @@ impl RulesTest {
     pub fn new(lab: &Lab, until: Instant, store: Store, timescale: Timescale) -> Self {
         let scenario = lab.scenario();
         let plan = in_english(|| RulesPlan::new(scenario, store, timescale));
-        let limits_ms = bucket_limits_ms(scenario);
+        let bucket_limits_ms = bucket_limits_ms(scenario);
         let slo = with_one_second_parts(&scenario.slo, plan.window_parts);
         // Replacing the SLO does not change what happens in the run. The restart should not fail, because the rescaled
         // SLO is as valid as the original. `Interest::Operations` saves time by not observing individual messages.
         let replay = lab.restart_with_scenario(Scenario { slo, ..scenario.clone() });
         let mut replay =
             replay.unwrap_or_else(|_| lab.at_start()).for_interest(Interest::Operations);
-        let [ages, convergence] = limits_ms.clone();
+        let [ages, convergence] = bucket_limits_ms.clone();
         replay.export_metrics(AlertMetrics::new(ages, convergence));
-        let seconds = until.as_us() / SECOND_US;
+        let duration_s = until.as_us() / SECOND_US;
         let mut test = Self {
             lab: replay,
             plan,
-            bucket_limits_ms: limits_ms,
-            seconds,
+            bucket_limits_ms,
+            duration_s,
             samples: Vec::new(),
             active_alerts: Vec::new(),
         };
@@ -86,8 +86,9 @@ impl RulesTest {
     /// Returns whether the test is complete.
     pub fn advance(&mut self, max_entries: u64) -> bool {
         let sampled_seconds = self.samples.len() as u64 - 1;
-        let end = Instant::from_us(sampled_seconds.saturating_add(1).min(self.seconds) * SECOND_US);
-        if sampled_seconds < self.seconds {
+        let end =
+            Instant::from_us(sampled_seconds.saturating_add(1).min(self.duration_s) * SECOND_US);
+        if sampled_seconds < self.duration_s {
             // Events exactly at the end of a second belong to the next second.
             let last_instant = Instant::from_us(end.as_us() - 1);
             if !self.lab.advance(last_instant, max_entries) {
@@ -102,7 +103,7 @@ impl RulesTest {
             return false;
         }
         // All seconds are sampled. Advance to the very end, so that the monitor also evaluates the last second.
-        if (self.active_alerts.len() as u64) < self.seconds {
+        if (self.active_alerts.len() as u64) < self.duration_s {
             if !self.lab.advance(end, max_entries) {
                 return false;
             }
@@ -113,7 +114,11 @@ impl RulesTest {
 
     /// Returns the share of the run that has been replayed, from 0 to 1.
     pub fn progress(&self) -> f64 {
-        if self.seconds == 0 { 1.0 } else { self.active_alerts.len() as f64 / self.seconds as f64 }
+        if self.duration_s == 0 {
+            1.0
+        } else {
+            self.active_alerts.len() as f64 / self.duration_s as f64
+        }
     }
 
     /// Returns the number of alerts that the SLO monitor has raised so far.
@@ -122,8 +127,10 @@ impl RulesTest {
             let previous =
                 index.checked_sub(1).map(|previous_index| &self.active_alerts[previous_index]);
             let is_new = |condition: usize| !previous.is_some_and(|previous| previous[condition]);
-            let active = active.iter().enumerate();
-            active.filter(|(condition, is_active)| **is_active && is_new(*condition)).count() as u64
+            let active_by_condition = active.iter().enumerate();
+            active_by_condition
+                .filter(|(condition, is_active)| **is_active && is_new(*condition))
+                .count() as u64
         };
         self.active_alerts.iter().enumerate().map(count_new_alerts).sum()
     }
@@ -146,26 +153,26 @@ impl RulesTest {
                 self.plan.title
             ),
         );
-        let series = self.series_names().into_iter().enumerate().map(|(index, series)| {
-            let samples: Vec<u64> = self.samples.iter().map(|sample| sample[index]).collect();
+        let series = self.series_names().into_iter().enumerate().map(|(index, series_name)| {
+            let values: Vec<u64> = self.samples.iter().map(|sample| sample[index]).collect();
             Yaml::Map(vec![
-                ("series", Yaml::text(series)),
-                ("values", Yaml::text(promtool_values(&samples))),
+                ("series", Yaml::text(series_name)),
+                ("values", Yaml::text(promtool_values(&values))),
             ])
         });
-        let mut alerts = Vec::new();
-        let mut totals = Vec::new();
+        let mut change_cases = Vec::new();
+        let mut total_cases = Vec::new();
         for (index, (target, condition)) in self.conditions().enumerate() {
             let alert = alert(&self.plan, target, condition);
-            alerts.extend(self.expected_changes(index, &alert));
-            totals.push(self.expected_total(index, &alert));
+            change_cases.extend(self.expected_changes(index, &alert));
+            total_cases.push(self.expected_total(index, &alert));
         }
         let test = Yaml::Map(vec![
             ("name", Yaml::text(&*self.plan.title)),
             ("interval", Yaml::Plain(interval.clone())),
             ("input_series", Yaml::List(series.collect())),
-            ("alert_rule_test", Yaml::List(alerts)),
-            ("promql_expr_test", Yaml::List(totals)),
+            ("alert_rule_test", Yaml::List(change_cases)),
+            ("promql_expr_test", Yaml::List(total_cases)),
         ]);
         let document = Yaml::Map(vec![
             ("rule_files", Yaml::List(vec![Yaml::text(rules_file)])),
@@ -189,19 +196,19 @@ impl RulesTest {
             active_alerts.is_some_and(|active| active[condition_index])
         };
         let changes_at = move |second: u64| is_active(second) != is_active(second - 1);
-        let seconds = (1..=self.seconds).filter(move |&second| {
-            second == self.seconds || changes_at(second) || changes_at(second + 1)
+        let checked_seconds = (1..=self.duration_s).filter(move |&second| {
+            second == self.duration_s || changes_at(second) || changes_at(second + 1)
         });
-        seconds.map(move |second| {
-            let expected = Yaml::Map(vec![
+        checked_seconds.map(move |second| {
+            let expected_alert = Yaml::Map(vec![
                 ("exp_labels", alert.labels.clone()),
                 ("exp_annotations", alert.annotations.clone()),
             ]);
-            let expected = if is_active(second) { vec![expected] } else { Vec::new() };
+            let expected_alerts = if is_active(second) { vec![expected_alert] } else { Vec::new() };
             Yaml::Map(vec![
                 ("eval_time", Yaml::Plain(self.test_time(second))),
                 ("alertname", Yaml::text(&*alert.name)),
-                ("exp_alerts", Yaml::List(expected)),
+                ("exp_alerts", Yaml::List(expected_alerts)),
             ])
         })
     }
@@ -217,11 +224,11 @@ impl RulesTest {
         let expression = format!(
             "sum(count_over_time(ALERTS{{alertname=\"{}\", alertstate=\"firing\"}}[{}]))",
             alert.name,
-            self.test_time(self.seconds + 1)
+            self.test_time(self.duration_s + 1)
         );
         Yaml::Map(vec![
             ("expr", Yaml::text(expression)),
-            ("eval_time", Yaml::Plain(self.test_time(self.seconds))),
+            ("eval_time", Yaml::Plain(self.test_time(self.duration_s))),
             ("exp_samples", Yaml::List(if total > 0 { vec![sample] } else { Vec::new() })),
         ])
     }
@@ -296,12 +303,12 @@ impl RulesTest {
             })
         };
         let targets = self.plan.template_targets.iter().enumerate();
-        let active = targets.flat_map(|(target_index, target)| {
+        let alert_keys = targets.flat_map(|(target_index, target)| {
             let conditions = target.conditions.iter();
             conditions.map(move |condition| (target_index, condition.severity))
         });
         let active =
-            active.map(|(target_index, severity)| is_active(target_index, severity)).collect();
+            alert_keys.map(|(target_index, severity)| is_active(target_index, severity)).collect();
         self.active_alerts.push(active);
     }
 }
@@ -330,21 +337,22 @@ fn with_one_second_parts(slo: &Slo, parts: WindowParts) -> Slo {
 }
 
 /// Writes values in the notation of `promtool`: `0+2x3` is 0, 2, 4 and 6.
-fn promtool_values(samples: &[u64]) -> String {
+fn promtool_values(values: &[u64]) -> String {
     let mut terms: Vec<String> = Vec::new();
-    let mut remaining = samples;
+    let mut remaining = values;
     while let [first, rest @ ..] = remaining {
-        let step = rest.first().map_or(0, |second| i128::from(*second) - i128::from(*first));
-        let steps = remaining
+        let step =
+            rest.first().map_or(0, |next_value| i128::from(*next_value) - i128::from(*first));
+        let equal_steps = remaining
             .windows(2)
             .take_while(|pair| i128::from(pair[1]) - i128::from(pair[0]) == step);
-        let steps = steps.count();
-        if steps < MIN_EQUAL_STEPS {
+        let step_count = equal_steps.count();
+        if step_count < MIN_EQUAL_STEPS {
             terms.push(first.to_string());
             remaining = rest;
         } else {
-            terms.push(format!("{first}{step:+}x{steps}"));
-            remaining = &remaining[steps + 1..];
+            terms.push(format!("{first}{step:+}x{step_count}"));
+            remaining = &remaining[step_count + 1..];
         }
     }
     terms.join(" ")

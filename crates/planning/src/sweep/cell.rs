@@ -54,7 +54,7 @@ impl Sweep {
     /// Panics if the sweep has no cell of this number.
     pub fn run(&self, cell: u64, stop: &dyn Fn() -> bool) -> Result<Option<Cell>, ScenarioError> {
         let (row, seed) = self.row_and_seed(cell);
-        let combination = row.combination;
+        let combination = row.grid_index;
         let mut scenario = self.scenario(combination)?;
         scenario.seed = seed;
         let until = Instant::ZERO + self.header.until.unwrap_or(scenario.duration);

@@ -25,7 +25,9 @@ mod table;
 pub use axis::{Axis, AxisError};
 pub use cell::Cell;
 pub use grid::{Grid, GridError};
-pub use plan::{FORMAT, HeaderError, ImpossibleCombination, PlanError, Sweep, SweepPlan, SweepRow};
+pub use plan::{
+    HeaderError, ImpossibleCombination, PlanError, SHARD_FORMAT, Sweep, SweepCombination, SweepPlan,
+};
 pub use predicted::{SweepFigures, SweepPrediction};
 pub use shard::{FinishedCells, Shard, ShardError, ShardFileError, ShardLineError};
 pub use table::{Field, RowMode, SweepTable};

@@ -20,7 +20,7 @@ use ringside_lab::Scenario;
 use ringside_lab::ScenarioError;
 
 /// The version of the shard file format that this program reads and writes.
-pub const FORMAT: u32 = 1;
+pub const SHARD_FORMAT: u32 = 1;
 /// The beginning of a header line.
 const HEADER_PREFIX: &str = "{\"sweep_format\"";
 /// How error messages refer to the inputs that define a sweep's scenario.
@@ -56,7 +56,7 @@ pub struct Sweep {
     /// The header, serialised as one line.
     header_line: String,
     grid: Grid,
-    rows: Vec<SweepRow>,
+    rows: Vec<SweepCombination>,
     skipped: Vec<ImpossibleCombination>,
 }
 
@@ -80,9 +80,9 @@ pub(super) struct SweepHeader {
 
 /// A possible combination: a row of the table.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct SweepRow {
+pub struct SweepCombination {
     /// The number of the combination in the grid.
-    pub combination: u32,
+    pub grid_index: u32,
     /// The title of the combination's scenario.
     pub title: String,
     /// N, R and W at the beginning of the combination's runs.
@@ -118,7 +118,7 @@ pub enum PlanError {
         /// The number of impossible combinations.
         count: u32,
         /// Whether all combinations are impossible.
-        all: bool,
+        are_all_impossible: bool,
     },
     /// No field is varied, and the scenario is invalid.
     Scenario(ScenarioError),
@@ -132,7 +132,7 @@ impl fmt::Display for PlanError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Grid(error) => error.fmt(f),
-            Self::Impossible { first, count, all } => {
+            Self::Impossible { first, count, are_all_impossible: all } => {
                 write!(f, "{}: {}", first.combination, first.reason)?;
                 match (all, count) {
                     (true, _) => f.write_str("; no combination is possible"),
@@ -164,8 +164,8 @@ pub enum HeaderError {
     /// The line does not name a format.
     #[error("this is not a sweep's shard file: its first line is not a sweep header")]
     NotAHeader,
-    /// The file has the given format version, which differs from [`FORMAT`].
-    #[error("it has format {0}, but this program reads format {FORMAT}")]
+    /// The file has the given format version, which differs from [`SHARD_FORMAT`].
+    #[error("it has format {0}, but this program reads format {SHARD_FORMAT}")]
     OtherFormat(u64),
     /// A field is missing, unknown or invalid.
     #[error(transparent)]
@@ -201,7 +201,7 @@ impl Sweep {
             skip_impossible,
         } = plan;
         let header = SweepHeader {
-            sweep_format: FORMAT,
+            sweep_format: SHARD_FORMAT,
             program,
             scenario,
             vary,
@@ -214,7 +214,7 @@ impl Sweep {
         // The header line is filled in below, once the first seed is known.
         let mut sweep = Self::from_parsed_header(header, String::new())?;
         if first_seed.is_none() {
-            let first_scenario = sweep.rows.first().map(|row| sweep.scenario(row.combination));
+            let first_scenario = sweep.rows.first().map(|row| sweep.scenario(row.grid_index));
             sweep.header.first_seed =
                 first_scenario.and_then(Result::ok).map_or(0, |scenario| scenario.seed);
         }
@@ -235,12 +235,12 @@ impl Sweep {
     /// # Errors
     ///
     /// Fails if the line is not a header of this format, or if its plan is invalid.
-    pub fn from_header(line: &str) -> Result<Self, HeaderError> {
+    pub fn from_header_line(line: &str) -> Result<Self, HeaderError> {
         let format = serde_json::from_str::<Value>(line).ok();
         let format =
             format.as_ref().and_then(|json| json.get("sweep_format")).and_then(Value::as_u64);
         let format = format.ok_or(HeaderError::NotAHeader)?;
-        if format != u64::from(FORMAT) {
+        if format != u64::from(SHARD_FORMAT) {
             return Err(HeaderError::OtherFormat(format));
         }
         let header = serde_json::from_str(line).map_err(HeaderError::Json)?;
@@ -261,7 +261,7 @@ impl Sweep {
                     let quorum = sizes.map_or([cluster.n, cluster.r, cluster.w], |quorum| {
                         [quorum.n(), quorum.r(), quorum.w()]
                     });
-                    sweep.rows.push(SweepRow { combination, title, quorum });
+                    sweep.rows.push(SweepCombination { grid_index: combination, title, quorum });
                 }
                 Err(error) if sweep.header.vary.is_empty() => {
                     return Err(PlanError::Scenario(error));
@@ -276,8 +276,8 @@ impl Sweep {
         if let Some(first) = sweep.skipped.first().filter(|_| rejects_impossible) {
             let count = sweep.skipped.len() as u32;
             let first = first.clone();
-            let all = sweep.rows.is_empty();
-            return Err(PlanError::Impossible { first, count, all });
+            let are_all_impossible = sweep.rows.is_empty();
+            return Err(PlanError::Impossible { first, count, are_all_impossible });
         }
         if sweep.cell_count() > MAX_CELLS {
             return Err(PlanError::TooManyCells);
@@ -293,7 +293,7 @@ impl Sweep {
     }
 
     /// Returns the header line of this sweep's shard files, without a line feed.
-    pub fn header(&self) -> &str {
+    pub fn header_line(&self) -> &str {
         &self.header_line
     }
 
@@ -310,7 +310,7 @@ impl Sweep {
         let ours = &self.header;
         let theirs = &other.header;
         let combinations =
-            |sweep: &Self| -> Vec<u32> { sweep.rows.iter().map(|row| row.combination).collect() };
+            |sweep: &Self| -> Vec<u32> { sweep.rows.iter().map(|row| row.grid_index).collect() };
         let has_other_rows = combinations(self) != combinations(other);
         let differs_in_skipping = ours.skip_impossible != theirs.skip_impossible;
         let comparisons = [
@@ -328,7 +328,7 @@ impl Sweep {
             return None;
         }
         // The scenarios or the durations are written differently, but may still give the same runs.
-        self.rows.iter().find_map(|row| self.differing_input_for(other, row.combination))
+        self.rows.iter().find_map(|row| self.differing_input_for(other, row.grid_index))
     }
 
     /// Compares the runs of one combination in two sweeps. Returns the name of the input that makes them differ, or
@@ -354,7 +354,7 @@ impl Sweep {
     }
 
     /// Lists the possible combinations.
-    pub fn rows(&self) -> &[SweepRow] {
+    pub fn combinations(&self) -> &[SweepCombination] {
         &self.rows
     }
 
@@ -369,7 +369,7 @@ impl Sweep {
     }
 
     /// Returns the number of seeds of each combination.
-    pub const fn seeds(&self) -> u32 {
+    pub const fn seed_count(&self) -> u32 {
         self.header.seeds
     }
 
@@ -379,30 +379,31 @@ impl Sweep {
     }
 
     /// Returns the row and the seed of a cell.
-    pub(super) fn row_and_seed(&self, cell: u64) -> (&SweepRow, u64) {
-        let seeds = u64::from(self.header.seeds);
-        (&self.rows[(cell / seeds) as usize], self.header.first_seed + cell % seeds)
+    pub(super) fn row_and_seed(&self, cell: u64) -> (&SweepCombination, u64) {
+        let seed_count = u64::from(self.header.seeds);
+        (&self.rows[(cell / seed_count) as usize], self.header.first_seed + cell % seed_count)
     }
 
     /// Returns the number of the cell of a combination and a seed, or `None` if the sweep has no such cell.
     pub(super) fn cell_number(&self, combination: u32, seed: u64) -> Option<u64> {
-        let row = self.rows.binary_search_by_key(&combination, |row| row.combination).ok()?;
+        let row_index =
+            self.rows.binary_search_by_key(&combination, |row_index| row_index.grid_index).ok()?;
         let seed_index = seed.checked_sub(self.header.first_seed)?;
-        let seeds = u64::from(self.header.seeds);
-        (seed_index < seeds).then_some(row as u64 * seeds + seed_index)
+        let seed_count = u64::from(self.header.seeds);
+        (seed_index < seed_count).then_some(row_index as u64 * seed_count + seed_index)
     }
 
     /// Whether a cell also computes the PBS prediction for its row. The prediction does not depend on the seed, so only
     /// one cell in each row computes it. To spread this work over the shards, the choice rotates: row 0 uses its first
     /// seed, row 1 its second seed, and so on.
     pub(super) fn has_prediction(&self, cell: u64) -> bool {
-        let seeds = u64::from(self.header.seeds);
-        cell % seeds == (cell / seeds) % seeds
+        let seed_count = u64::from(self.header.seeds);
+        cell % seed_count == (cell / seed_count) % seed_count
     }
 
     /// Describes a cell, such as `cluster.r=1 seed 4`.
     pub fn describe_cell(&self, cell: u64) -> String {
         let (row, seed) = self.row_and_seed(cell);
-        format!("{} seed {seed}", self.grid.describe(row.combination))
+        format!("{} seed {seed}", self.grid.describe(row.grid_index))
     }
 }

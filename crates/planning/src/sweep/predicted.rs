@@ -29,9 +29,11 @@ pub struct SweepFigures {
     /// The time after the acknowledgement from which 99.9% of the reads are fresh.
     pub t_visibility_ns: u64,
     /// The 99.9th percentile of the latency of reads.
-    pub read_ns: u64,
+    #[serde(rename = "read_ns")]
+    pub read_p99_9_ns: u64,
     /// The 99.9th percentile of the latency of writes.
-    pub write_ns: u64,
+    #[serde(rename = "write_ns")]
+    pub write_p99_9_ns: u64,
 }
 
 impl SweepPrediction {
@@ -71,8 +73,8 @@ impl SweepFigures {
             trials,
             fresh_at_once: (prediction.p_at_once()?.value * f64::from(trials)).round() as u32,
             t_visibility_ns: ns(prediction.t_visibility(0.999)?),
-            read_ns: ns(prediction.read_latency(0.999)?),
-            write_ns: ns(prediction.write_latency(0.999)?),
+            read_p99_9_ns: ns(prediction.read_latency(0.999)?),
+            write_p99_9_ns: ns(prediction.write_latency(0.999)?),
         })
     }
 }

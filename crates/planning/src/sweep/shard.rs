@@ -26,15 +26,15 @@ pub struct Shard {
 
 impl Shard {
     /// Whether a cell belongs to this shard.
-    pub fn contains(self, cell: u64) -> bool {
-        cell % u64::from(self.count) == u64::from(self.number) - 1
+    pub fn contains(self, cell_number: u64) -> bool {
+        cell_number % u64::from(self.count) == u64::from(self.number) - 1
     }
 
     /// Returns the shard that contains `cell`, if the sweep is divided into `self.count` shards.
     #[must_use]
-    pub fn shard_of(self, cell: u64) -> Self {
+    pub fn shard_of(self, cell_number: u64) -> Self {
         // The cast loses nothing, because the remainder is less than `count`, which is a `u32`.
-        Self { number: (cell % u64::from(self.count)) as u32 + 1, count: self.count }
+        Self { number: (cell_number % u64::from(self.count)) as u32 + 1, count: self.count }
     }
 }
 
@@ -108,7 +108,7 @@ enum Line {
 pub struct FinishedCells {
     /// Maps each header line to the cells that followed that header. The inner map goes from a cell's number to its
     /// line. There are several headers if different versions of the program ran the cells.
-    lines: BTreeMap<String, BTreeMap<u64, String>>,
+    lines_by_header: BTreeMap<String, BTreeMap<u64, String>>,
     /// The shards that were assigned to the processes that ran the cells. These shards may be unfinished.
     shards: Vec<Shard>,
 }
@@ -195,14 +195,15 @@ impl FinishedCells {
             }
             // This line must be a header. Checking a header is slow, so skip the check for a header that is already
             // known.
-            let is_known = [&*self, &new_cells].iter().any(|cells| cells.lines.contains_key(line));
-            if line != sweep.header() && !is_known {
+            let is_known =
+                [&*self, &new_cells].iter().any(|cells| cells.lines_by_header.contains_key(line));
+            if line != sweep.header_line() && !is_known {
                 check_header(sweep, line).map_err(error)?;
             }
             header = line;
         }
-        for (header, mut lines) in new_cells.lines {
-            self.lines.entry(header).or_default().append(&mut lines);
+        for (header, mut lines) in new_cells.lines_by_header {
+            self.lines_by_header.entry(header).or_default().append(&mut lines);
         }
         new_cells.shards.into_iter().for_each(|shard| {
             self.record_shard(shard);
@@ -243,10 +244,10 @@ impl FinishedCells {
             }
             Some((other_header, _)) => Err(ShardLineError::ConflictingResults {
                 cell: sweep.describe_cell(number),
-                programs: [other_header, header].map(program_of),
+                programs: [other_header, header].map(program_version_of),
             }),
             None => {
-                let lines = new_cells.lines.entry(header.to_owned()).or_default();
+                let lines = new_cells.lines_by_header.entry(header.to_owned()).or_default();
                 lines.insert(number, line.to_owned());
                 Ok(())
             }
@@ -255,7 +256,9 @@ impl FinishedCells {
 
     /// Returns the header and the line of a cell, or `None` if the cell is not finished.
     fn header_and_line(&self, number: u64) -> Option<(&str, &str)> {
-        self.lines.iter().find_map(|(header, lines)| Some((&**header, &**lines.get(&number)?)))
+        self.lines_by_header
+            .iter()
+            .find_map(|(header, lines)| Some((&**header, &**lines.get(&number)?)))
     }
 
     /// Adds a cell that this program has run. Returns its line for the shard file, without a line feed.
@@ -265,7 +268,7 @@ impl FinishedCells {
     /// Fails only if the cell cannot be serialised, which does not happen in practice.
     pub fn add(&mut self, sweep: &Sweep, number: u64, cell: Cell) -> serde_json::Result<&str> {
         let line = serde_json::to_string(&Line::Cell(Box::new(cell)))?;
-        let lines = self.lines.entry(sweep.header().to_owned()).or_default();
+        let lines = self.lines_by_header.entry(sweep.header_line().to_owned()).or_default();
         Ok(lines.entry(number).insert_entry(line).into_mut())
     }
 
@@ -281,7 +284,7 @@ impl FinishedCells {
 
     /// Returns the number of finished cells.
     pub fn count(&self) -> u64 {
-        self.lines.values().map(|lines| lines.len() as u64).sum()
+        self.lines_by_header.values().map(|lines| lines.len() as u64).sum()
     }
 
     /// Whether a cell is finished.
@@ -296,8 +299,8 @@ impl FinishedCells {
     }
 
     /// Returns the versions of the program that made the cells.
-    pub fn programs(&self) -> BTreeSet<String> {
-        self.lines.keys().map(|header| program_of(header)).collect()
+    pub fn program_versions(&self) -> BTreeSet<String> {
+        self.lines_by_header.keys().map(|header| program_version_of(header)).collect()
     }
 
     /// Lists the numbers of the cells that are not finished.
@@ -307,10 +310,11 @@ impl FinishedCells {
 
     /// Lists the shards that contain the given cells. Returns `None` if no shard is recorded, or if the recorded shards
     /// disagree on the number of shards.
-    pub fn shards_of(&self, cells: &[u64]) -> Option<Vec<Shard>> {
+    pub fn shards_of(&self, cell_numbers: &[u64]) -> Option<Vec<Shard>> {
         let first = *self.shards.first()?;
         let have_same_count = self.shards.iter().all(|shard| shard.count == first.count);
-        let mut shards: Vec<Shard> = cells.iter().map(|cell| first.shard_of(*cell)).collect();
+        let mut shards: Vec<Shard> =
+            cell_numbers.iter().map(|cell_number| first.shard_of(*cell_number)).collect();
         shards.sort_unstable();
         shards.dedup();
         have_same_count.then_some(shards)
@@ -321,18 +325,18 @@ impl FinishedCells {
     pub fn text(&self, sweep: &Sweep) -> String {
         let mut shards = self.shards.clone();
         shards.sort_unstable();
-        let shards =
+        let shard_lines =
             shards.into_iter().filter_map(|shard| serde_json::to_string(&Line::Shard(shard)).ok());
         let mut lines: Vec<String> = Vec::new();
-        for (header, cells) in &self.lines {
+        for (header, cell_lines) in &self.lines_by_header {
             lines.push(header.clone());
-            lines.extend(cells.values().cloned());
+            lines.extend(cell_lines.values().cloned());
         }
         if lines.is_empty() {
-            lines.push(sweep.header().to_owned());
+            lines.push(sweep.header_line().to_owned());
         }
         // The shard lines go directly after the first header.
-        lines.splice(1..1, shards);
+        lines.splice(1..1, shard_lines);
         lines.push(String::new());
         lines.join("\n")
     }
@@ -347,14 +351,14 @@ fn parse_cell(line: &str) -> Option<Cell> {
 }
 
 /// Returns the version of the program that a header names.
-fn program_of(header: &str) -> String {
+fn program_version_of(header: &str) -> String {
     // Parsing succeeds, because every stored header was read or written as a header.
     serde_json::from_str::<SweepHeader>(header).map(|header| header.program).unwrap_or_default()
 }
 
 /// Checks that a line is the header of a sweep with the same runs.
 fn check_header(sweep: &Sweep, line: &str) -> Result<(), ShardLineError> {
-    let other = Sweep::from_header(line).map_err(ShardLineError::Header)?;
+    let other = Sweep::from_header_line(line).map_err(ShardLineError::Header)?;
     match sweep.differing_input(&other) {
         Some(input) => Err(ShardLineError::OtherSweep { input }),
         None => Ok(()),

@@ -12,7 +12,7 @@ use serde::{Serialize, Serializer};
 use serde_json::Value;
 
 use super::cell::Cell;
-use super::plan::{Sweep, SweepRow};
+use super::plan::{Sweep, SweepCombination};
 use super::predicted::{SweepFigures, SweepPrediction};
 use super::shard::FinishedCells;
 
@@ -146,7 +146,7 @@ pub enum RowMode {
 impl Sweep {
     /// Makes the table of the finished cells.
     pub fn table(&self, cells: &FinishedCells, mode: RowMode) -> SweepTable {
-        let seeds = u64::from(self.seeds());
+        let seed_count = u64::from(self.seed_count());
         let axes = self.grid().axes();
         let mut columns: Vec<String> = axes.iter().map(|axis| axis.field.clone()).collect();
         let varied_count = columns.len();
@@ -155,10 +155,11 @@ impl Sweep {
         }
         let mut rows = Vec::new();
         // The cells of one combination have consecutive numbers.
-        for (index, row) in self.rows().iter().enumerate() {
-            let first_cell = index as u64 * seeds;
-            let finished: Vec<Cell> =
-                (first_cell..first_cell + seeds).filter_map(|number| cells.get(number)).collect();
+        for (index, combination) in self.combinations().iter().enumerate() {
+            let first_cell = index as u64 * seed_count;
+            let finished: Vec<Cell> = (first_cell..first_cell + seed_count)
+                .filter_map(|number| cells.get(number))
+                .collect();
             // Only one cell of each combination holds the PBS prediction.
             let predicted = finished.iter().find_map(|cell| cell.predicted.as_ref());
             // One entry for each table row of this combination. The seed is `Some` only if the row is a single run.
@@ -166,24 +167,26 @@ impl Sweep {
                 RowMode::EachSeed => {
                     finished.iter().map(|cell| (Some(cell.seed), combine([cell]))).collect()
                 }
-                RowMode::Finished if (finished.len() as u64) < seeds => Vec::new(),
+                RowMode::Finished if (finished.len() as u64) < seed_count => Vec::new(),
                 RowMode::Begun if finished.is_empty() => Vec::new(),
                 RowMode::Finished | RowMode::Begun => vec![(None, combine(&finished))],
             };
             for (seed, runs) in table_rows {
-                let settings = self.grid().values(row.combination);
+                let settings = self.grid().values(combination.grid_index);
                 let mut fields: Vec<Field> =
                     settings.into_iter().map(|value| Field::Setting(value.into())).collect();
                 fields.extend(seed.map(Field::from));
                 fields.extend(
-                    result_fields(row, &runs, predicted).into_iter().map(|(_, field)| field),
+                    result_fields(combination, &runs, predicted)
+                        .into_iter()
+                        .map(|(_, field)| field),
                 );
                 rows.push(fields);
             }
         }
         // `result_fields` also defines the names of the columns. Call it with placeholder data to get just the names.
-        let placeholder_row = SweepRow { combination: 0, title: String::new(), quorum: [0; 3] };
-        let names = result_fields(&placeholder_row, &CombinedRuns::default(), None)
+        let placeholder = SweepCombination { grid_index: 0, title: String::new(), quorum: [0; 3] };
+        let names = result_fields(&placeholder, &CombinedRuns::default(), None)
             .into_iter()
             .map(|(name, _)| name.into());
         columns.extend(names);
@@ -202,11 +205,11 @@ type NamedField = (&'static str, Field);
 
 /// Returns the result fields of a table row, which follow the varied settings and the seed.
 fn result_fields(
-    row: &SweepRow,
+    combination: &SweepCombination,
     runs: &CombinedRuns,
     predicted: Option<&SweepPrediction>,
 ) -> Vec<NamedField> {
-    let [n, r, w] = row.quorum;
+    let [n, r, w] = combination.quorum;
     let overlap = i128::from(r) + i128::from(w) - i128::from(n);
     let mut fields = vec![
         ("n", u64::from(n).into()),
@@ -224,8 +227,8 @@ fn result_fields(
 }
 
 /// Returns a quantile of a histogram of microseconds, in milliseconds.
-fn quantile_ms(histogram: &Histogram, share: f64) -> Field {
-    histogram.quantile(share).map(|us| us as f64 / 1e3).into()
+fn quantile_ms(histogram: &Histogram, quantile: f64) -> Field {
+    histogram.quantile(quantile).map(|us| us as f64 / 1e3).into()
 }
 
 fn operation_fields(tallies: &Tallies) -> Vec<NamedField> {
@@ -296,8 +299,8 @@ fn prediction_fields(predicted: Option<&SweepPrediction>) -> Vec<NamedField> {
     vec![
         ("predicted_fresh_at_0_ms", figures.map(fresh_share).into()),
         ("predicted_t_visibility_p99.9_ms", field_in_ms(|figures| figures.t_visibility_ns)),
-        ("predicted_read_p99.9_ms", field_in_ms(|figures| figures.read_ns)),
-        ("predicted_write_p99.9_ms", field_in_ms(|figures| figures.write_ns)),
+        ("predicted_read_p99.9_ms", field_in_ms(|figures| figures.read_p99_9_ns)),
+        ("predicted_write_p99.9_ms", field_in_ms(|figures| figures.write_p99_9_ns)),
         ("prediction_caveats", caveats.map_or(Field::None, Field::Text)),
     ]
 }

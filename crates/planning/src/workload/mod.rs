@@ -41,9 +41,9 @@ pub struct ImportedWorkload {
 /// Whether a benchmark specifies each of the optional settings.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct SpecifiedFields {
-    rate: bool,
-    clients: bool,
-    keys: bool,
+    has_rate: bool,
+    has_clients: bool,
+    has_keys: bool,
 }
 
 /// A workload that is built in.
@@ -152,11 +152,11 @@ impl ImportedWorkload {
     /// Returns the settings to use for a run whose current workload is `current`. The run keeps its rate, its number of
     /// clients and its number of keys, unless the benchmark specifies them.
     pub fn apply_to(&self, current: &Workload) -> Workload {
-        let SpecifiedFields { rate, clients, keys } = self.specified;
+        let SpecifiedFields { has_rate, has_clients, has_keys } = self.specified;
         let mut settings = self.settings.clone();
-        settings.rate = if rate { settings.rate } else { current.rate };
-        settings.clients = if clients { settings.clients } else { current.clients };
-        settings.keys = if keys { settings.keys } else { current.keys };
+        settings.rate = if has_rate { settings.rate } else { current.rate };
+        settings.clients = if has_clients { settings.clients } else { current.clients };
+        settings.keys = if has_keys { settings.keys } else { current.keys };
         settings
     }
 }

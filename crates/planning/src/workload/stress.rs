@@ -112,7 +112,7 @@ pub(super) fn read(
 fn classify_operation(
     operation: &str,
     queries: &SortedMap<&str, Query<'_>>,
-    line: u32,
+    command_line_number: u32,
 ) -> Result<Statement, WorkloadError> {
     match operation {
         "insert" | "write" | "counter_write" => return Ok(Statement::Write),
@@ -120,7 +120,8 @@ fn classify_operation(
         _ => {}
     }
     let Some(Query { line, cql }) = queries.get(operation) else {
-        return Err(WorkloadProblem::UnknownQuery { operation: operation.to_owned() }.at_line(line));
+        return Err(WorkloadProblem::UnknownQuery { operation: operation.to_owned() }
+            .at_line(command_line_number));
     };
     let cql = cql.unwrap_or_default();
     match cql.split_whitespace().next().unwrap_or_default().to_lowercase().as_str() {
@@ -217,7 +218,7 @@ fn find_mix_command_among(text: &str, is_eligible: fn(&str) -> bool) -> Option<M
             command += next_line.trim_start_matches(['#', ' ', '\t']).trim_end();
         }
         // Remove the backslashes and quotes that protect parentheses from the shell.
-        command.retain(|letter| !matches!(letter, '\\' | '"' | '\''));
+        command.retain(|character| !matches!(character, '\\' | '"' | '\''));
         if command.contains("ops(") || command.contains("ratio(") {
             with_ratios = Some(MixCommand { line, command });
             continue;
@@ -259,21 +260,21 @@ fn apply_options(
         command.split_once(PROGRAM_NAME).map_or("", |(_, options)| options).split_whitespace();
     for word in words {
         let (name, value) = word.split_once('=').unwrap_or((word, ""));
-        let number = |value: &str| {
+        let parse_number = |value: &str| {
             parse_count(value)
                 .ok_or_else(|| WorkloadProblem::OptionWithoutNumber { option: word.to_owned() })
         };
         match name {
             "threads" => {
-                let clients = number(value)?.max(1.0);
+                let clients = parse_number(value)?.max(1.0);
                 workload.clients = clamp_with_note(name, clients, MAX_CLIENTS.into(), notes) as u16;
-                specified.clients = true;
+                specified.has_clients = true;
             }
             "throttle" | "fixed" => {
-                let rate = number(value.trim_end_matches("/s"))?;
+                let rate = parse_number(value.trim_end_matches("/s"))?;
                 if rate > 0.0 {
                     workload.rate = clamp_with_note(name, rate, MAX_RATE, notes);
-                    specified.rate = true;
+                    specified.has_rate = true;
                 }
             }
             // These give the keys: a range, as in `seq=1..10M` and `dist=gaussian(1..10M,5)`, or a single key, as in
@@ -283,10 +284,10 @@ fn apply_options(
                 let range = range.split([',', ')']).next().unwrap_or_default();
                 let default_first = if name == "seq" { "1" } else { range };
                 let (first, last) = range.split_once("..").unwrap_or((default_first, range));
-                let keys = (number(last)? - number(first)? + 1.0).max(1.0);
+                let keys = (parse_number(last)? - parse_number(first)? + 1.0).max(1.0);
                 workload.keys =
                     clamp_with_note(name, keys, Popularity::MAX_KEYS.into(), notes) as u32;
-                specified.keys = true;
+                specified.has_keys = true;
                 if name == "dist" && keys > 1.0 && !value.to_lowercase().starts_with("uniform") {
                     notes.push(text!("All keys are equally popular here, instead of {value}."));
                 }

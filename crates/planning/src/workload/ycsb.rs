@@ -38,17 +38,19 @@ struct Properties<'text>(BTreeMap<&'text str, (u32, &'text str)>);
 impl<'text> Properties<'text> {
     fn read(text: &'text str) -> Result<Self, WorkloadError> {
         let mut properties = BTreeMap::new();
-        for (line, text) in (1..).zip(text.lines()) {
-            let text = text.trim();
-            if text.is_empty() || text.starts_with(['#', '!']) {
+        for (line, line_text) in (1..).zip(text.lines()) {
+            let line_text = line_text.trim();
+            if line_text.is_empty() || line_text.starts_with(['#', '!']) {
                 continue;
             }
-            if text.ends_with('\\') {
+            if line_text.ends_with('\\') {
                 return Err(WorkloadProblem::ContinuedProperty.at_line(line));
             }
             // In a Java properties file, a name ends at an equals sign, a colon or whitespace.
-            let Some((name, value)) = text.split_once(['=', ':', ' ', '\t']) else {
-                return Err(WorkloadProblem::NotAProperty { text: text.to_owned() }.at_line(line));
+            let Some((name, value)) = line_text.split_once(['=', ':', ' ', '\t']) else {
+                return Err(
+                    WorkloadProblem::NotAProperty { text: line_text.to_owned() }.at_line(line)
+                );
             };
             let value = value.trim_start();
             let value = value.strip_prefix(['=', ':']).unwrap_or(value).trim();
@@ -100,20 +102,21 @@ impl<'text> Properties<'text> {
         {
             return Err(WorkloadProblem::Scans.at_line(line));
         }
-        let mut names = Vec::new();
+        let mut ignored_names = Vec::new();
         for (&name, &(line, _)) in self.0.iter().filter(|property| {
             !SUPPORTED_PROPERTIES.contains(property.0) && *property.0 != "workload"
         }) {
-            let lower = name.to_lowercase();
+            let lowercase_name = name.to_lowercase();
             // Allow one typo for every six letters. Comparing the lengths first saves time.
             let is_similar = |known: &&str| {
-                known.len().abs_diff(lower.len()) < 3
-                    && strsim::osa_distance(known, &lower) <= known.len() / 6
+                known.len().abs_diff(lowercase_name.len()) < 3
+                    && strsim::osa_distance(known, &lowercase_name) <= known.len() / 6
             };
             let intended_name = SUPPORTED_PROPERTIES.into_iter().find(is_similar);
             // Forks of YCSB add other operations, with properties whose names end in `proportion`. Ringside cannot run
             // these operations, so it accepts such a property only if its value is zero.
-            let is_operation_share = lower.ends_with("proportion") && !lower.contains('.');
+            let is_operation_share =
+                lowercase_name.ends_with("proportion") && !lowercase_name.contains('.');
             let is_zero = || self.number(name, 0.0).is_ok_and(|share| share == 0.0);
             if intended_name.is_some() || (is_operation_share && !is_zero()) {
                 let problem = WorkloadProblem::UnknownProperty {
@@ -122,12 +125,12 @@ impl<'text> Properties<'text> {
                 };
                 return Err(problem.at_line(line));
             }
-            names.push(name);
+            ignored_names.push(name);
         }
-        if names.len() == self.0.len() {
+        if ignored_names.len() == self.0.len() {
             return Err(WorkloadProblem::NoProperties.into());
         }
-        Ok(names)
+        Ok(ignored_names)
     }
 
     fn distribution(&self) -> Result<Distribution, WorkloadError> {
@@ -169,7 +172,7 @@ pub(super) fn read(name: &str, text: &str) -> Result<ImportedWorkload, WorkloadE
     if reads + puts == 0.0 {
         return Err(WorkloadProblem::NoOperations.into());
     }
-    let share_of_puts = |share: f64| if puts > 0.0 { share / puts } else { 0.0 };
+    let share_of_puts = |proportion: f64| if puts > 0.0 { proportion / puts } else { 0.0 };
     // Zero means that the file does not specify the setting. YCSB's `target` is the rate in operations per second.
     let [keys, rate, clients] = [
         properties.number("recordcount", 0.0)?,
@@ -177,8 +180,11 @@ pub(super) fn read(name: &str, text: &str) -> Result<ImportedWorkload, WorkloadE
         properties.number("threadcount", 0.0)?,
     ];
     let mut notes = Vec::new();
-    let specified =
-        SpecifiedFields { rate: rate > 0.0, clients: clients >= 1.0, keys: keys >= 1.0 };
+    let specified = SpecifiedFields {
+        has_rate: rate > 0.0,
+        has_clients: clients >= 1.0,
+        has_keys: keys >= 1.0,
+    };
     let mut workload = Workload {
         on: true,
         read_share: reads / (reads + puts),
@@ -190,14 +196,14 @@ pub(super) fn read(name: &str, text: &str) -> Result<ImportedWorkload, WorkloadE
         shared_keys: true,
         ..Workload::default()
     };
-    if specified.keys {
+    if specified.has_keys {
         workload.keys =
             clamp_with_note("recordcount", keys, Popularity::MAX_KEYS.into(), &mut notes) as u32;
     }
-    if specified.rate {
+    if specified.has_rate {
         workload.rate = clamp_with_note("target", rate, MAX_RATE, &mut notes);
     }
-    if specified.clients {
+    if specified.has_clients {
         workload.clients =
             clamp_with_note("threadcount", clients, MAX_CLIENTS.into(), &mut notes) as u16;
     }
@@ -216,7 +222,7 @@ fn describe_differences(workload: &Workload, specified: SpecifiedFields) -> Vec<
         text!("The workload has no writes, so all keys stay empty and every read finds nothing.")
     };
     let mut notes = vec![empty_keys_note.to_owned()];
-    if let (true, Distribution::Zipf { exponent }) = (specified.keys, workload.distribution)
+    if let (true, Distribution::Zipf { exponent }) = (specified.has_keys, workload.distribution)
         && let Ok(popularity) = Popularity::zipf(workload.keys, exponent)
     {
         // In YCSB, the most popular key gets the top item's share, plus an average share of all other items.

@@ -25,7 +25,7 @@ enum Undo {
     Heal(Vec<Link>),
     /// The fault set the node's extra delay to `delay`. Restore `previous`, unless an intervention has changed the delay
     /// since.
-    Slow { node: NodeId, previous: Duration, by: Duration },
+    Slow { node: NodeId, previous: Duration, delay: Duration },
     /// Let messages flow again on the clogged link. The fields are the link's sender and receiver.
     Unclog(NodeId, NodeId),
     /// The fault set the loss rate to `burst`. Restore `previous`, unless an intervention has changed the rate since.
@@ -130,7 +130,7 @@ impl Cluster {
         let loss = channels.loss;
         let duplication = channels.duplication;
         Ok(Some(match fault {
-            Fault::Crash(node) | Fault::Pause(node) if self.is_last_live_node(node) => {
+            Fault::Crash(node) | Fault::Pause(node) if self.is_last_working_node(node) => {
                 return Ok(None);
             }
             Fault::Crash(node) => {
@@ -156,10 +156,10 @@ impl Cluster {
             Fault::Slow(node, _) if active_faults.values().any(|undo| undo.slows(node)) => {
                 return Ok(None);
             }
-            Fault::Slow(node, by) => {
+            Fault::Slow(node, delay) => {
                 let previous = self.host_mut(node)?.slow_by;
-                self.slow(node, by)?;
-                Undo::Slow { node, previous, by }
+                self.slow(node, delay)?;
+                Undo::Slow { node, previous, delay }
             }
             Fault::Clog(from, to) => {
                 self.clog(from, to)?;
@@ -203,8 +203,8 @@ impl Cluster {
                 }
                 Ok(())
             }
-            Undo::Slow { node, previous, by } => match self.host_mut(node) {
-                Ok(host) if host.slow_by == by => self.slow(node, previous),
+            Undo::Slow { node, previous, delay } => match self.host_mut(node) {
+                Ok(host) if host.slow_by == delay => self.slow(node, previous),
                 _ => Ok(()),
             },
             Undo::Unclog(from, to) => self.unclog(from, to),
@@ -228,7 +228,7 @@ impl Cluster {
     }
 
     /// Whether all nodes other than `node` are stopped or paused.
-    fn is_last_live_node(&self, node: NodeId) -> bool {
-        self.ids().all(|other| other == node || !self.hosts[other].is_live())
+    fn is_last_working_node(&self, node: NodeId) -> bool {
+        self.ids().all(|other| other == node || !self.hosts[other].is_working())
     }
 }

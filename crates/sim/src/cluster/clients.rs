@@ -235,8 +235,8 @@ impl Cluster {
 
     /// Updates a client's session with the writes to `key` that the client has been offered, and tells the observers.
     fn inform_client(&mut self, client: ClientId, key: &Key) {
-        if let Some(shared) = self.clients.inform(client, key) {
-            let writes = Box::new(shared);
+        if let Some(learned_writes) = self.clients.inform(client, key) {
+            let writes = Box::new(learned_writes);
             self.observe_client(ObservationKind::Told { client, key: key.clone(), writes });
         }
     }
@@ -311,7 +311,7 @@ impl Cluster {
             return;
         };
         // A blind write carries an empty context, as if its client had seen no version.
-        let Arrival { client, kind, key: key_number, blind } =
+        let Arrival { client, kind, key_number, blind } =
             workload.arrival(ordinal, &self.inserted_keys);
         let key = workload.key(key_number);
         let ttl = workload.workload().ttl;
@@ -354,7 +354,7 @@ impl Cluster {
     }
 
     /// Builds the request for an operation, writes the invocation to the journal, and sends the request.
-    fn start_operation(&mut self, operation: ClientOperation) {
+    fn start_operation(&mut self, client_operation: ClientOperation) {
         let ClientOperation {
             id,
             operation,
@@ -364,7 +364,7 @@ impl Cluster {
             replaced_versions,
             modification,
             through,
-        } = operation;
+        } = client_operation;
         let context = || match &replaced_versions {
             Some(versions) => versions.context(),
             None => self.clients.context(ClientId::of(id), &key),
@@ -451,8 +451,8 @@ impl Cluster {
         if !candidates.is_empty() {
             // Start at a random candidate. `below` scales the random number instead of taking a remainder, so the
             // chosen index changes only a little when a node is added.
-            let first = seed.draws().below(candidates.len() as u64) as usize;
-            candidates.rotate_left(first);
+            let first_index = seed.draws().below(candidates.len() as u64) as usize;
+            candidates.rotate_left(first_index);
         }
         // Move to the front the replica that was fastest to answer this client's last read.
         if self.coordinator_choice == CoordinatorChoice::Fastest
@@ -481,7 +481,7 @@ impl Cluster {
     /// Ends a client's operation, unless the client has given up already. After the get of a read-modify-write, the
     /// client begins its put.
     pub(super) fn finish_operation(&mut self, id: RequestId, outcome: Outcome) {
-        let Some(pending) = self.clients.remove(id) else { return };
+        let Some(pending) = self.clients.remove_pending(id) else { return };
         self.inserted_keys.end(id);
         let put = match (pending.modification, &outcome) {
             (Some(modification), Outcome::Answered(Response::Found { siblings, .. })) => {
@@ -511,7 +511,7 @@ impl Cluster {
 
     /// Ends the operations that have exceeded their clients' timeout.
     pub(super) fn end_overdue_operations(&mut self) {
-        self.client_wake = None;
+        self.client_wake_at = None;
         while let Some(id) = self.clients.pop_due(self.now) {
             self.finish_operation(id, Outcome::Silence);
         }
@@ -520,9 +520,9 @@ impl Cluster {
 
     /// Queues a wake-up for the earliest client deadline, unless a wake-up is already queued.
     fn schedule_client_deadline(&mut self) {
-        if self.client_wake.is_none() {
-            self.client_wake = self.clients.next_deadline();
-            if let Some(at) = self.client_wake {
+        if self.client_wake_at.is_none() {
+            self.client_wake_at = self.clients.next_deadline();
+            if let Some(at) = self.client_wake_at {
                 self.queue.push(at, QueuedEvent::ClientDeadline);
             }
         }
@@ -532,16 +532,16 @@ impl Cluster {
 /// Returns the put of a read-modify-write whose get has returned `siblings`. The put replaces exactly these versions,
 /// even if its client has seen others.
 fn modifying_put(
-    read: RequestId,
+    read_id: RequestId,
     key: &Key,
     siblings: &Siblings,
     Modification { ttl }: Modification,
 ) -> ClientOperation {
     ClientOperation {
-        id: ClientId::modification_of(read),
+        id: ClientId::modification_of(read_id),
         operation: Operation::Put,
         key: key.clone(),
-        value: Some(Workload::modified_value(ClientId::ordinal(read), siblings)),
+        value: Some(Workload::modified_value(ClientId::ordinal(read_id), siblings)),
         ttl,
         replaced_versions: Some(siblings.clone()),
         modification: None,

@@ -60,7 +60,7 @@ pub struct DifferingKey {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct WatchedDetector {
     /// The node that runs the failure detector, and the peer that it monitors.
-    pair: (NodeId, NodeId),
+    node_and_peer: (NodeId, NodeId),
     /// The heartbeat statistics last observed.
     last_stats: Option<HeartbeatStats>,
 }
@@ -68,9 +68,11 @@ pub(super) struct WatchedDetector {
 impl Cluster {
     /// Starts to observe the heartbeat statistics that one node keeps about one peer, in place of any earlier
     /// node and peer. `None` stops observing. Does nothing before [`Cluster::watch`] has been called.
-    pub fn watch_detector(&mut self, pair: Option<(NodeId, NodeId)>) {
-        let detector =
-            pair.map(|pair| WatchedDetector { pair, last_stats: self.heartbeat_stats(pair) });
+    pub fn watch_detector(&mut self, node_and_peer: Option<(NodeId, NodeId)>) {
+        let detector = node_and_peer.map(|node_and_peer| WatchedDetector {
+            node_and_peer,
+            last_stats: self.heartbeat_stats(node_and_peer),
+        });
         if let Some(observations) = &mut self.observations {
             observations.detector = detector;
         }
@@ -89,7 +91,7 @@ impl Cluster {
         else {
             return;
         };
-        let stats = self.heartbeat_stats(detector.pair);
+        let stats = self.heartbeat_stats(detector.node_and_peer);
         if stats != detector.last_stats {
             self.observe(ObservationKind::Detector(stats));
             if let Some(observations) = &mut self.observations {
@@ -101,7 +103,7 @@ impl Cluster {
     /// Whether the failure detector of a node is watched.
     pub(super) fn is_detector_watched(&self, node: NodeId) -> bool {
         let detector = self.observations.as_ref().and_then(|observations| observations.detector);
-        detector.is_some_and(|watched| watched.pair.0 == node)
+        detector.is_some_and(|watched| watched.node_and_peer.0 == node)
     }
 
     /// Records the size of a message that is being sent, if it belongs to an exchange. Only such messages have a
@@ -152,8 +154,8 @@ impl Cluster {
     /// [`KEY_BUDGET_BASE`]) has enough left for all keys of both ends. A measurement uses up one visit per key.
     fn measure_exchange(&mut self, exchange: RequestId, ends: [NodeId; 2]) -> ExchangeBegun {
         let depth = self.config.settings.anti_entropy.depth;
-        let node = self.hosts[ends[0]].node();
-        let ranges = node.map(|node| node.shared_ranges(ends[1]).to_vec()).unwrap_or_default();
+        let initiator = self.hosts[ends[0]].node();
+        let ranges = initiator.map(|node| node.shared_ranges(ends[1]).to_vec()).unwrap_or_default();
         let disks = ends.map(|end| self.hosts[end].disk());
         let key_counts =
             disks.map(|disk| u64::from(disk.live_keys()) + u64::from(disk.tombstones()));
@@ -163,7 +165,7 @@ impl Cluster {
                 + key_counts[0]
                 + key_counts[1];
         let bucket_sizes = (keys_visited <= key_budget).then(|| {
-            disks.map(|disk| ranges.iter().map(|&r| disk.bucket_sizes(r, depth)).collect())
+            disks.map(|disk| ranges.iter().map(|&range| disk.bucket_sizes(range, depth)).collect())
         });
         if let (true, Some(observations)) = (bucket_sizes.is_some(), &mut self.observations) {
             observations.keys_visited = keys_visited;

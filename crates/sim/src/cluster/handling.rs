@@ -92,7 +92,7 @@ impl Cluster {
     }
 
     /// Returns the delay of a message whose channel has drawn the delay `drawn`.
-    pub(super) fn handled_delay(
+    pub(super) fn scripted_delay(
         &self,
         handling: &Handling,
         message: &Identity,

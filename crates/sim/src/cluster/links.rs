@@ -72,7 +72,7 @@ impl Cluster {
 
     /// Restores every link: heals all cuts, unclogs all clogged links, and resets slowed and lossy links.
     pub fn heal(&mut self) {
-        self.network.heal();
+        self.network.heal_all();
         self.record_intervention(Intervention::Heal);
         let clogs: Vec<Link> = self.clogs().iter().copied().collect();
         for (from, to) in clogs {

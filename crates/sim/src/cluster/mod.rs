@@ -128,7 +128,7 @@ pub struct Cluster {
     coordinator_choice: CoordinatorChoice,
     client_timeout: Duration,
     /// The time of the queued `ClientDeadline` event, if there is one.
-    client_wake: Option<Instant>,
+    client_wake_at: Option<Instant>,
     /// The generator of the workload's operations, or `None` if the workload is off.
     workload: Option<Arrivals>,
     /// The number of times that the workload was set. An arrival from an earlier epoch is skipped.
@@ -196,7 +196,7 @@ impl Cluster {
             clients: Clients::default(),
             coordinator_choice: config.coordinator,
             client_timeout: config.client_timeout,
-            client_wake: None,
+            client_wake_at: None,
             workload: None,
             workload_epoch: 0,
             arrival_count: 0,
@@ -371,7 +371,7 @@ impl Cluster {
                 let host = &mut self.hosts[node];
                 host.next_wake = None;
                 // A paused node handles its timeouts when it resumes.
-                if host.is_live() {
+                if host.is_working() {
                     self.call_node(node, Node::handle_timeout);
                 }
             }
@@ -383,7 +383,7 @@ impl Cluster {
             QueuedEvent::Served { node, turn } => self.finish_service(node, turn),
             QueuedEvent::Swizzle(id) => self.step_swizzle(id),
             QueuedEvent::FaultStart { epoch } => self.start_fault(epoch),
-            QueuedEvent::FaultEnd(ordinal) => self.end_fault(ordinal),
+            QueuedEvent::FaultEnd(number) => self.end_fault(number),
         }
     }
 
@@ -406,7 +406,7 @@ impl Cluster {
             match output {
                 Output::Send { to, message } => self.send_between(id, to, message),
                 Output::Reply { id: request, response } => self.reply(id, request, response),
-                Output::Event(event) => self.record_event(id, event),
+                Output::Event(event) => self.record_node_event(id, event),
             }
         }
         self.schedule_wake(id);
@@ -430,7 +430,7 @@ impl Cluster {
         }
     }
 
-    fn record_event(&mut self, node: NodeId, event: Event) {
+    fn record_node_event(&mut self, node: NodeId, event: Event) {
         self.observe_event(node, &event);
         self.journal.write(self.now, EntryKind::Node { node, event });
     }

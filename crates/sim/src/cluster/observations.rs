@@ -210,7 +210,12 @@ impl Cluster {
             observations.push(next_entry_number, at, kind);
         }
         let ring = node.ring();
-        if host.last_observed.ring.as_ref().is_none_or(|seen| !Arc::ptr_eq(seen, ring)) {
+        if host
+            .last_observed
+            .ring
+            .as_ref()
+            .is_none_or(|observed_ring| !Arc::ptr_eq(observed_ring, ring))
+        {
             host.last_observed.ring = Some(Arc::clone(ring));
             self.observe_ring();
         }

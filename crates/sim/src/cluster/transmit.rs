@@ -68,10 +68,10 @@ impl Packet {
         self.arrives = self.arrives + by;
         if remaining > Duration::ZERO {
             let new_remaining = u128::from(self.arrives.since(reference_time).as_us());
-            let elapsed =
+            let scaled_elapsed_us =
                 u128::from(elapsed.as_us()) * new_remaining / u128::from(remaining.as_us());
-            let elapsed = u64::try_from(elapsed).unwrap_or(u64::MAX);
-            self.sent = Instant::from_us(reference_time.as_us().saturating_sub(elapsed));
+            let scaled_elapsed_us = u64::try_from(scaled_elapsed_us).unwrap_or(u64::MAX);
+            self.sent = Instant::from_us(reference_time.as_us().saturating_sub(scaled_elapsed_us));
         }
     }
 
@@ -175,7 +175,7 @@ impl Cluster {
             } else if handling.is_preload {
                 planned_loss = None;
             }
-            delay = self.handled_delay(handling, &identity, delay);
+            delay = self.scripted_delay(handling, &identity, delay);
             is_held = handling.holds(from, to);
         }
         let sent = self.now;
@@ -275,7 +275,7 @@ impl Cluster {
     pub(super) fn deliver(&mut self, packet: Packet) {
         let Packet { envelope, payload, .. } = packet;
         debug_assert!(
-            !matches!(envelope.to, Endpoint::Node(node) if !self.hosts[node].is_live()),
+            !matches!(envelope.to, Endpoint::Node(node) if !self.hosts[node].is_working()),
             "a stopped or paused node must not handle messages, but {envelope:?} is delivered"
         );
         self.journal.write(self.now, EntryKind::Delivered { message: envelope });

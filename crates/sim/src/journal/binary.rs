@@ -66,30 +66,49 @@ impl Buffer {
 /// a faster path that writes their numbers directly; a test checks that both paths agree. The literals 2, 3 and 5 below
 /// are the indices of the variants in [`EntryKind`].
 #[inline]
-pub(super) fn write_entry(number: u64, at: Instant, kind: &EntryKind, buffer: &mut Buffer) {
+pub(super) fn write_entry(entry_number: u64, at: Instant, kind: &EntryKind, buffer: &mut Buffer) {
     let at = at.as_us();
     match kind {
         EntryKind::Sent { message, arrives } => {
-            let [id, kind, request, from_kind, sender, to_kind, receiver] =
+            let [id, message_kind, request, from_kind, sender, to_kind, receiver] =
                 envelope_numbers(message);
             let arrives = arrives.as_us();
             buffer.write_numbers([
-                number, at, 2, id, kind, request, from_kind, sender, to_kind, receiver, arrives,
+                entry_number,
+                at,
+                2,
+                id,
+                message_kind,
+                request,
+                from_kind,
+                sender,
+                to_kind,
+                receiver,
+                arrives,
             ]);
         }
         EntryKind::Delivered { message } => {
-            let [id, kind, request, from_kind, sender, to_kind, receiver] =
+            let [id, message_kind, request, from_kind, sender, to_kind, receiver] =
                 envelope_numbers(message);
             buffer.write_numbers([
-                number, at, 3, id, kind, request, from_kind, sender, to_kind, receiver,
+                entry_number,
+                at,
+                3,
+                id,
+                message_kind,
+                request,
+                from_kind,
+                sender,
+                to_kind,
+                receiver,
             ]);
         }
         EntryKind::Node { node, event } => {
-            buffer.write_numbers([number, at, 5, node.0.into()]);
+            buffer.write_numbers([entry_number, at, 5, node.0.into()]);
             write_event(event, buffer);
         }
         _ => {
-            buffer.write_numbers([number, at]);
+            buffer.write_numbers([entry_number, at]);
             write_with_serde(kind, buffer);
         }
     }

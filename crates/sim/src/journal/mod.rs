@@ -214,7 +214,7 @@ pub struct Journal {
     filter: Option<fn(&EntryKind) -> bool>,
     /// The number of entries ever written.
     written: u64,
-    messages: MessageCounts,
+    message_counts: MessageCounts,
     /// The binary form of the entries that are not hashed into `chain_hash` yet.
     unhashed_bytes: binary::Buffer,
     /// The hash of all complete blocks so far.
@@ -231,11 +231,11 @@ impl Journal {
         let number = self.written;
         self.written += 1;
         match &kind {
-            EntryKind::Sent { message, .. } => self.messages.sent[message.kind as usize] += 1,
+            EntryKind::Sent { message, .. } => self.message_counts.sent[message.kind as usize] += 1,
             EntryKind::Delivered { message } => {
-                self.messages.delivered[message.kind as usize] += 1;
+                self.message_counts.delivered[message.kind as usize] += 1;
             }
-            EntryKind::Lost { message, .. } => self.messages.lost[message.kind as usize] += 1,
+            EntryKind::Lost { message, .. } => self.message_counts.lost[message.kind as usize] += 1,
             _ => {}
         }
         binary::write_entry(number, at, &kind, &mut self.unhashed_bytes);
@@ -255,7 +255,7 @@ impl Journal {
 
     /// The message counts of the whole run, including entries that were dropped.
     pub const fn messages(&self) -> &MessageCounts {
-        &self.messages
+        &self.message_counts
     }
 
     /// The number of entries ever written, which is the number of the next one.

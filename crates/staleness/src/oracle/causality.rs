@@ -59,7 +59,7 @@ struct Vertex {
 #[derive(Debug)]
 pub(super) struct Past {
     /// The ID of the oldest vertex that the search covered.
-    first_id: u64,
+    oldest_searched_id: u64,
     /// For each vertex from `oldest_searched_id` on, whether it is in the causal past.
     is_in_past: Vec<bool>,
 }
@@ -67,7 +67,7 @@ pub(super) struct Past {
 impl Past {
     /// Whether the write with this vertex ID is in the causal past, or `None` if the search did not cover the write.
     pub(super) fn has(&self, id: u64) -> Option<bool> {
-        self.is_in_past.get(id.checked_sub(self.first_id)? as usize).copied()
+        self.is_in_past.get(id.checked_sub(self.oldest_searched_id)? as usize).copied()
     }
 }
 
@@ -140,7 +140,7 @@ impl<S: StoreModel> Causality<S> {
     }
 
     /// Closes an acknowledged write that the oracle no longer needs to query.
-    pub(super) fn close(&mut self, write: S::Write) {
+    pub(super) fn allow_forgetting(&mut self, write: S::Write) {
         if let Some(id) = self.vertex_id(write) {
             self.vertices[(id - self.first_id) as usize].is_open = false;
             self.forget_old_vertices();
@@ -154,10 +154,10 @@ impl<S: StoreModel> Causality<S> {
 
     /// Returns the causal past of `versions`, searching back as far as the vertex `oldest_searched_id`. That vertex must
     /// still be in the graph. The cost is linear in the number of writes since that vertex.
-    pub(super) fn past(&self, versions: &S::Copy, first_id: u64) -> Past {
-        let skipped = (first_id - self.first_id) as usize;
+    pub(super) fn past(&self, versions: &S::Copy, oldest_searched_id: u64) -> Past {
+        let skipped = (oldest_searched_id - self.first_id) as usize;
         let mut is_in_past = vec![false; self.vertices.len() - skipped];
-        let offset_of = |id: u64| id.checked_sub(first_id).map(|offset| offset as usize);
+        let offset_of = |id: u64| id.checked_sub(oldest_searched_id).map(|offset| offset as usize);
         for index in self.vertex_ids(versions).filter_map(offset_of) {
             is_in_past[index] = true;
         }
@@ -170,7 +170,7 @@ impl<S: StoreModel> Causality<S> {
                 }
             }
         }
-        Past { first_id, is_in_past }
+        Past { oldest_searched_id, is_in_past }
     }
 
     /// Lists the vertex IDs of the writes in `versions`, except forgotten writes.

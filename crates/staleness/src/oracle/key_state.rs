@@ -37,7 +37,7 @@ pub(super) struct KeyState<S: StoreModel> {
     /// The acknowledged writes, numbered from 1 in the order of their acknowledgement.
     pub(super) history: WriteHistory<S>,
     /// The intended replicas in ring order, followed by all other nodes that hold versions of the key.
-    nodes: SmallVec<[Holder<S>; 4]>,
+    holders: SmallVec<[Holder<S>; 4]>,
     /// The number of intended replicas.
     n: usize,
     /// The versions that nodes keep as hints.
@@ -76,7 +76,7 @@ impl<S: StoreModel> KeyState<S> {
         Self {
             index,
             history: WriteHistory::new(),
-            nodes: replicas.iter().map(new_holder).collect(),
+            holders: replicas.iter().map(new_holder).collect(),
             n: replicas.len(),
             hints: Vec::new(),
             updates: None,
@@ -92,7 +92,7 @@ impl<S: StoreModel> KeyState<S> {
     /// Lists the intended replicas in ring order. Each comes with its versions and with the time at which it began to
     /// diverge, or `None` if it does not diverge.
     pub(super) fn replicas(&self) -> impl Iterator<Item = (S::Node, &S::Copy, Option<u64>)> {
-        self.nodes[..self.n]
+        self.holders[..self.n]
             .iter()
             .map(|holder| (holder.node, &holder.versions, holder.diverged_since))
     }
@@ -106,19 +106,19 @@ impl<S: StoreModel> KeyState<S> {
         ledger: &mut Ledger,
     ) {
         let sibling_count = S::branches(versions);
-        let slot = match self.nodes.iter().position(|holder| holder.node == node) {
+        let slot = match self.holders.iter().position(|holder| holder.node == node) {
             Some(slot) => slot,
             None if sibling_count == 0 => return,
             None => {
-                self.nodes.push(Holder {
+                self.holders.push(Holder {
                     node,
                     versions: S::Copy::default(),
                     diverged_since: None,
                 });
-                self.nodes.len() - 1
+                self.holders.len() - 1
             }
         };
-        let old_versions = std::mem::replace(&mut self.nodes[slot].versions, versions.clone());
+        let old_versions = std::mem::replace(&mut self.holders[slot].versions, versions.clone());
         let old_sibling_count = S::branches(&old_versions);
         // A merge has increased the number of siblings, which counts as a conflict.
         if sibling_count >= 2 && sibling_count > old_sibling_count {
@@ -129,7 +129,7 @@ impl<S: StoreModel> KeyState<S> {
         if has_collected_tombstones {
             // The node has garbage-collected its tombstones. This shows that the delete took effect, even if the
             // deleting client never got an answer, so the deleted writes vanish now.
-            self.chains.iter_mut().for_each(|chain| chain.vanish(&old_versions, at));
+            self.chains.iter_mut().for_each(|chain| chain.schedule_vanishing(&old_versions, at));
             self.frontier.vanish(&old_versions, at);
         }
         let changed_slot = (slot < self.n).then_some(slot);
@@ -145,7 +145,7 @@ impl<S: StoreModel> KeyState<S> {
         if changed_slot.is_some() {
             self.compare_chains(slot, at, old_sibling_count > 0 && sibling_count > 0);
         } else if sibling_count == 0 {
-            self.nodes.remove(slot);
+            self.holders.remove(slot);
         }
         if has_collected_tombstones {
             self.reexamine_all(at, ledger);
@@ -180,7 +180,7 @@ impl<S: StoreModel> KeyState<S> {
     pub(super) fn wipe(&mut self, at: u64, node: S::Node, ledger: &mut Ledger) -> bool {
         let no_versions = S::Copy::default();
         let had_hints = self.hints.iter().any(|(hint_holder, _)| *hint_holder == node);
-        let holder = self.nodes.iter_mut().find(|holder| holder.node == node);
+        let holder = self.holders.iter_mut().find(|holder| holder.node == node);
         let had_versions =
             holder.is_some_and(|holder| !is_empty::<S>(&std::mem::take(&mut holder.versions)));
         if had_versions {
@@ -204,29 +204,32 @@ impl<S: StoreModel> KeyState<S> {
     ) {
         let number = self.history.append(write, committed_at);
         // This is the earliest time at which the write, or a write that replaces it, vanishes.
-        let vanishes_at =
+        let earliest_vanishing =
             self.frontier.add(request.into(), write.write, versions, write.vanishes_at);
         self.is_lost = false;
-        let AcknowledgedWrite { at, vanishes_at: vanishes, .. } = write;
+        let AcknowledgedWrite { acknowledged_at: at, vanishes_at: own_vanishing, .. } = write;
         let request = request.into();
-        let guarded = GuardedWrite { write: write.write, number, request, vanishes_at: vanishes };
+        let guarded =
+            GuardedWrite { write: write.write, number, request, vanishes_at: own_vanishing };
         self.overwrites.acknowledge(guarded, versions);
         // Fast path: the write has already converged, so it never becomes pending.
-        if vanishes_at == NEVER && self.is_settled() && self.is_everywhere(write.write, at) {
+        if earliest_vanishing == NEVER && self.is_settled() && self.is_everywhere(write.write, at) {
             self.overwrites.leave_pending(write.write);
             ledger.converged_at_once();
             return;
         }
-        let chain = self.find_or_start_chain(versions, ledger);
+        let chain_index = self.find_or_start_chain(versions, ledger);
         let list_slot = ledger.track_pending(PendingEntry { key: self.index, number, at, request });
-        self.chains[chain].push(PendingWrite {
+        self.chains[chain_index].push(PendingWrite {
             number,
             write: write.write,
             list_slot,
             dropped: false,
         });
-        if vanishes_at != NEVER {
-            self.chains.iter_mut().for_each(|chain| chain.vanish(versions, vanishes_at));
+        if earliest_vanishing != NEVER {
+            self.chains
+                .iter_mut()
+                .for_each(|chain| chain.schedule_vanishing(versions, earliest_vanishing));
         }
         self.remove_overwritten(at, ledger);
         self.reexamine_all(at, ledger);
@@ -239,7 +242,7 @@ impl<S: StoreModel> KeyState<S> {
             [chain] => chain.is_idle(),
             _ => false,
         };
-        is_idle && self.nodes[..self.n].iter().all(|holder| holder.diverged_since.is_none())
+        is_idle && self.holders[..self.n].iter().all(|holder| holder.diverged_since.is_none())
     }
 
     /// Whether all intended replicas contain a write that was just acknowledged, and have every other write of the
@@ -249,7 +252,7 @@ impl<S: StoreModel> KeyState<S> {
             contains::<S>(&holder.versions, write)
                 && !self.frontier.is_lacked_by(&holder.versions, at)
         };
-        self.n > 0 && self.nodes[..self.n].iter().all(has_everything)
+        self.n > 0 && self.holders[..self.n].iter().all(has_everything)
     }
 
     /// Returns the index of the chain to which a new write is appended. `versions` contains only that write's version.
@@ -265,13 +268,14 @@ impl<S: StoreModel> KeyState<S> {
             return index;
         }
         if self.chains.len() == CHAINS_MAX {
-            let oldest_chain = (0..CHAINS_MAX)
+            let oldest_index = (0..CHAINS_MAX)
                 .min_by_key(|index| self.chains[*index].newest_number())
                 .unwrap_or(0);
-            let mut chain = self.chains.remove(oldest_chain);
-            while let Some(write) = chain.oldest_number().and_then(|number| chain.remove(number)) {
-                self.overwrites.leave_pending(write.write);
-                ledger.give_up(&write);
+            let mut chain = self.chains.remove(oldest_index);
+            while let Some(pending) = chain.oldest_number().and_then(|number| chain.remove(number))
+            {
+                self.overwrites.leave_pending(pending.write);
+                ledger.give_up(&pending);
             }
         }
         self.chains.push(WriteChain::new(self.n));
@@ -280,23 +284,23 @@ impl<S: StoreModel> KeyState<S> {
 
     /// Records the new intended replicas.
     pub(super) fn set_replicas(&mut self, at: u64, replicas: &[S::Node], ledger: &mut Ledger) {
-        if self.nodes[..self.n].iter().map(|holder| holder.node).eq(replicas.iter().copied()) {
+        if self.holders[..self.n].iter().map(|holder| holder.node).eq(replicas.iter().copied()) {
             self.reexamine_changed(at, None, ledger);
             return;
         }
-        let mut old_nodes = std::mem::take(&mut self.nodes);
+        let mut old_holders = std::mem::take(&mut self.holders);
         for &node in replicas {
-            let old_index = old_nodes.iter().position(|holder| holder.node == node);
+            let old_index = old_holders.iter().position(|holder| holder.node == node);
             let new_holder = || Holder { node, versions: S::Copy::default(), diverged_since: None };
-            self.nodes.push(old_index.map_or_else(new_holder, |index| old_nodes.remove(index)));
+            self.holders.push(old_index.map_or_else(new_holder, |index| old_holders.remove(index)));
         }
-        for mut holder in old_nodes {
+        for mut holder in old_holders {
             // A node that is no longer an intended replica leaves the backlog without a repair.
             if holder.diverged_since.take().is_some() {
                 ledger.leave_backlog_unrepaired();
             }
             if !is_empty::<S>(&holder.versions) {
-                self.nodes.push(holder);
+                self.holders.push(holder);
             }
         }
         self.n = replicas.len();
@@ -308,7 +312,7 @@ impl<S: StoreModel> KeyState<S> {
     /// replica may now count as having the write of that value.
     pub(super) fn advance_to(&mut self, at: u64, ledger: &mut Ledger) {
         for slot in 0..self.n {
-            if is_empty::<S>(&self.nodes[slot].versions) {
+            if is_empty::<S>(&self.holders[slot].versions) {
                 self.compare_chains(slot, at, false);
                 self.compare_frontier(slot, at, ledger, false);
             }
@@ -318,18 +322,18 @@ impl<S: StoreModel> KeyState<S> {
 
     /// Returns the next time at which a vanishing value can change the key's state, or `NEVER`.
     pub(super) fn next_wake(&self, at: u64) -> u64 {
-        if !self.nodes[..self.n].iter().any(|holder| is_empty::<S>(&holder.versions)) {
+        if !self.holders[..self.n].iter().any(|holder| is_empty::<S>(&holder.versions)) {
             return NEVER;
         }
-        let chains = self.chains.iter().map(WriteChain::next_vanishing);
-        chains.fold(self.frontier.next_vanishing(at), u64::min)
+        let vanishing_times = self.chains.iter().map(WriteChain::next_vanishing);
+        vanishing_times.fold(self.frontier.next_vanishing(at), u64::min)
     }
 
     /// Stops tracking the pending write with this number, because the oracle has too many pending writes.
     pub(super) fn give_up(&mut self, number: u64, ledger: &mut Ledger) {
-        if let Some(write) = self.chains.iter_mut().find_map(|chain| chain.remove(number)) {
-            self.overwrites.leave_pending(write.write);
-            ledger.give_up(&write);
+        if let Some(pending) = self.chains.iter_mut().find_map(|chain| chain.remove(number)) {
+            self.overwrites.leave_pending(pending.write);
+            ledger.give_up(&pending);
         }
         self.drop_empty_chains();
     }
@@ -338,7 +342,7 @@ impl<S: StoreModel> KeyState<S> {
     /// replica's versions have just changed from one nonempty set to another. In that case, any write that the replica
     /// no longer has was dropped by the merge, and not lost with a disk.
     fn compare_chains(&mut self, slot: usize, at: u64, is_merge: bool) {
-        let versions = &self.nodes[slot].versions;
+        let versions = &self.holders[slot].versions;
         self.chains.iter_mut().for_each(|chain| chain.update_replica(slot, versions, at, is_merge));
     }
 
@@ -350,7 +354,7 @@ impl<S: StoreModel> KeyState<S> {
         ledger: &mut Ledger,
         has_new_versions: bool,
     ) {
-        let holder = &mut self.nodes[slot];
+        let holder = &mut self.holders[slot];
         let diverges = self.frontier.is_lacked_by(&holder.versions, at);
         if diverges == holder.diverged_since.is_some() {
             return;
@@ -368,7 +372,7 @@ impl<S: StoreModel> KeyState<S> {
     fn reexamine_all(&mut self, at: u64, ledger: &mut Ledger) {
         (0..self.n).for_each(|slot| self.compare_chains(slot, at, false));
         self.remove_converged_and_lost(at, ledger);
-        if self.nodes[..self.n]
+        if self.holders[..self.n]
             .iter()
             .any(|holder| self.frontier.is_lacked_by(&holder.versions, at))
         {
@@ -382,7 +386,7 @@ impl<S: StoreModel> KeyState<S> {
     /// was elsewhere. The other replicas are compared with the frontier only if the frontier has shrunk.
     fn reexamine_changed(&mut self, at: u64, changed_slot: Option<usize>, ledger: &mut Ledger) {
         let has_lost_writes = self.remove_converged_and_lost(at, ledger);
-        let mut replicas = self.nodes[..self.n].iter().enumerate();
+        let mut replicas = self.holders[..self.n].iter().enumerate();
         let diverges = replicas.any(|(slot, holder)| {
             let is_unchanged = !has_lost_writes && changed_slot != Some(slot);
             if is_unchanged {
@@ -414,7 +418,7 @@ impl<S: StoreModel> KeyState<S> {
 
     /// Whether all intended replicas hold the same versions.
     fn replicas_agree(&self) -> bool {
-        let mut version_sets = self.nodes[..self.n].iter().map(|holder| &holder.versions);
+        let mut version_sets = self.holders[..self.n].iter().map(|holder| &holder.versions);
         version_sets
             .next()
             .is_none_or(|first| version_sets.all(|versions| S::same_versions(first, versions)))
@@ -424,21 +428,21 @@ impl<S: StoreModel> KeyState<S> {
     /// that was not allowed to replace it, the write counts as lost instead of converged.
     /// [`WriteOrder`](super::WriteOrder) defines which versions may replace a write.
     fn remove_converged(&mut self, at: u64, ledger: &mut Ledger) {
-        let Self { nodes, n, chains, overwrites, history, .. } = self;
+        let Self { holders: nodes, n, chains, overwrites, history, .. } = self;
         let version_sets = nodes[..*n]
             .iter()
             .map(|holder| &holder.versions)
             .filter(|versions| !is_empty::<S>(versions));
-        let mut pasts = Vec::new();
+        let mut causal_past_cache = Vec::new();
         for chain in chains {
             while let Some(pending) = chain.pop_converged() {
-                let began = history.began(pending.number);
+                let began = history.invoked_at_by_number(pending.number);
                 if overwrites.is_wrongly_replaced(
                     pending.write,
                     began,
                     history,
                     version_sets.clone(),
-                    &mut pasts,
+                    &mut causal_past_cache,
                 ) {
                     ledger.lost(&pending);
                 } else {
@@ -455,7 +459,7 @@ impl<S: StoreModel> KeyState<S> {
     /// siblings.
     fn remove_overwritten(&mut self, at: u64, ledger: &mut Ledger) -> bool {
         let hints = self.hints.iter().map(|(_, versions)| versions);
-        let version_sets = self.nodes.iter().map(|holder| &holder.versions).chain(hints);
+        let version_sets = self.holders.iter().map(|holder| &holder.versions).chain(hints);
         let mut found_any = false;
         while let Some(lost) = self.overwrites.pop_overwritten(at, &version_sets) {
             match self.chains.iter_mut().find_map(|chain| chain.remove(lost.number)) {
@@ -472,19 +476,20 @@ impl<S: StoreModel> KeyState<S> {
     /// Removes the pending writes that are lost, and returns whether there were any. A write that no node has is lost
     /// in two cases: an intended replica dropped it in a merge, or no hint has it either.
     fn remove_lost(&mut self, ledger: &mut Ledger) -> bool {
-        let others = &self.nodes[self.n..];
-        let is_lost = |write: &PendingWrite<S::Write>| {
+        let non_replicas = &self.holders[self.n..];
+        let is_lost = |pending: &PendingWrite<S::Write>| {
             let no_other_node_has_it =
-                || !others.iter().any(|other| S::has(&other.versions, write.write));
-            (write.dropped || !is_hinted::<S>(&self.hints, write.write)) && no_other_node_has_it()
+                || !non_replicas.iter().any(|other| S::has(&other.versions, pending.write));
+            (pending.dropped || !is_hinted::<S>(&self.hints, pending.write))
+                && no_other_node_has_it()
         };
         let mut found_any = false;
         for chain in &mut self.chains {
-            while let Some(write) = chain.pop_unheld(is_lost) {
-                ledger.lost(&write);
-                self.frontier.remove(write.write);
-                self.overwrites.release(write.write);
-                self.is_lost |= !write.dropped;
+            while let Some(pending) = chain.pop_unheld(is_lost) {
+                ledger.lost(&pending);
+                self.frontier.remove(pending.write);
+                self.overwrites.release(pending.write);
+                self.is_lost |= !pending.dropped;
                 found_any = true;
             }
         }
@@ -496,7 +501,7 @@ impl<S: StoreModel> KeyState<S> {
     /// that write back. The write is reported as lost, unless its value has vanished anyway. Returns whether any write
     /// was removed.
     fn forget_unrecoverable(&mut self, at: u64, ledger: &mut Ledger) -> bool {
-        let Self { nodes, hints, frontier, is_lost, .. } = self;
+        let Self { holders: nodes, hints, frontier, is_lost, .. } = self;
         let is_gone = |write, has_vanished| {
             (has_vanished || !is_hinted::<S>(hints, write))
                 && !nodes.iter().any(|holder| S::has(&holder.versions, write))

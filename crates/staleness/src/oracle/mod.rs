@@ -104,7 +104,7 @@ const CHUNK_LEN: usize = 256;
 pub struct Oracle<S: StoreModel> {
     ring: S::Ring,
     limits: OracleLimits,
-    key_index: KeyIndex<S>,
+    key_indices: KeyIndex<S>,
     keys: Vec<KeyState<S>>,
     /// The operations that clients have invoked and that have not ended yet.
     operations: OpenOperations<S>,
@@ -125,7 +125,7 @@ impl<S: StoreModel> Oracle<S> {
         Self {
             ring,
             limits,
-            key_index: KeyIndex::new(),
+            key_indices: KeyIndex::new(),
             keys: Vec::new(),
             operations: OpenOperations::new(),
             sessions: SessionTable::new(limits.sessions),
@@ -157,7 +157,7 @@ impl<S: StoreModel> Oracle<S> {
     pub fn assigned(&mut self, at: u64, ring: S::Ring) {
         self.process_wakes(at);
         self.ring = ring;
-        for ((key_index, state), key) in (0..).zip(&mut self.keys).zip(self.key_index.keys()) {
+        for ((key_index, state), key) in (0..).zip(&mut self.keys).zip(self.key_indices.keys()) {
             let replicas = S::replicas(&self.ring, key);
             state.set_replicas(at, &replicas, &mut self.ledger);
             schedule_wake(state, key_index, at, &mut self.wakes);
@@ -209,28 +209,28 @@ impl<S: StoreModel> Oracle<S> {
         vanishes: bool,
     ) {
         self.process_wakes(at);
-        let key = self.intern_key(key);
+        let key_index = self.intern_key(key);
         if vanishes {
             // Until this operation ends, an answer without a value may be correct.
-            self.keys[key as usize].history.vanishing_writes.begin();
+            self.keys[key_index as usize].history.vanishing_writes.begin();
         }
-        let operation_count = &mut self.keys[key as usize].operation_count;
+        let operation_count = &mut self.keys[key_index as usize].operation_count;
         *operation_count = operation_count.saturating_add(1);
-        let session = self.sessions.find_or_create(key, client);
+        let session_slot = self.sessions.find_or_create(key_index, client);
         let (newest, session_at_start) = match kind {
             OperationKind::Read => {
-                let newest = self.keys[key as usize].history.newest();
-                (newest, self.sessions.get_mut(session).state.clone())
+                let newest = self.keys[key_index as usize].history.newest();
+                (newest, self.sessions.get_mut(session_slot).state.clone())
             }
             OperationKind::Write => {
-                self.keys[key as usize].overwrites.causality.begin(request.into(), client);
+                self.keys[key_index as usize].overwrites.causality.begin(request.into(), client);
                 (None, SessionState::default())
             }
         };
         let operation = OpenOperation {
-            key,
+            key_index,
             client,
-            session,
+            session_slot,
             kind,
             start: at,
             sequence: self.operations.next_sequence(),
@@ -248,7 +248,7 @@ impl<S: StoreModel> Oracle<S> {
     /// received. A read-modify-write is based on the answer to its read, and a blind write on no versions.
     pub fn based_on(&mut self, request: S::Request, versions: &S::Copy) {
         if let Some(operation) = self.operations.get_mut(request) {
-            self.keys[operation.key as usize]
+            self.keys[operation.key_index as usize]
                 .overwrites
                 .causality
                 .set_parents(request.into(), versions);
@@ -262,15 +262,15 @@ impl<S: StoreModel> Oracle<S> {
         key: &S::Key,
         is_learned: &dyn Fn(S::Announced) -> bool,
     ) {
-        let key = self.intern_key(key);
-        self.keys[key as usize].overwrites.causality.receive_without_read(client, is_learned);
+        let key_index = self.intern_key(key);
+        self.keys[key_index as usize].overwrites.causality.receive_without_read(client, is_learned);
     }
 
     /// Records the name that a coordinator has given to the write of a request. The request may already have ended for
     /// its client. This must be called before any node holds the write.
     pub fn named(&mut self, request: S::Request, key: &S::Key, write: S::Announced) {
-        let key = self.intern_key(key);
-        self.keys[key as usize].overwrites.causality.set_name(request.into(), write);
+        let key_index = self.intern_key(key);
+        self.keys[key_index as usize].overwrites.causality.set_name(request.into(), write);
     }
 
     /// Records that a coordinator has accepted an operation. For a write, `write` is the name that the coordinator gave
@@ -280,7 +280,7 @@ impl<S: StoreModel> Oracle<S> {
         if let Some(operation) = self.operations.get_mut(request) {
             operation.coordinated = Some(at);
             if let Some(write) = write {
-                let history = &mut self.keys[operation.key as usize].history;
+                let history = &mut self.keys[operation.key_index as usize].history;
                 history.announced.add(write, operation.start);
             }
         }
@@ -306,15 +306,15 @@ impl<S: StoreModel> Oracle<S> {
         request: S::Request,
         write: S::Write,
         versions: &S::Copy,
-        vanishes: Option<u64>,
+        vanishes_at: Option<u64>,
     ) {
         self.process_wakes(at);
         if let Some(operation) = self.operations.remove(request) {
-            let OpenOperation { key, client, session, start, sequence, .. } = operation;
+            let OpenOperation { key_index, client, session_slot, start, sequence, .. } = operation;
             let (committed_at, replica_lag) = operation.committed.unwrap_or((at, 0));
             let latency_us = at.saturating_sub(start);
             self.ledger.findings.push(Finding::Write(Write { latency_us, replica_lag }));
-            let state = &mut self.keys[key as usize];
+            let state = &mut self.keys[key_index as usize];
             if let (Some(updates), Some(update)) = (&mut state.updates, S::update(write)) {
                 updates.acknowledge(client.into(), update, at, self.operations.next_sequence());
             }
@@ -322,25 +322,30 @@ impl<S: StoreModel> Oracle<S> {
             state.overwrites.causality.receive(client, versions);
             // Record from when an answer without a value may be correct: at any time for a value that expires, and from
             // now on for a delete. If the write was expected to vanish but does not, undo the `begin` in `invoked`.
-            match vanishes {
+            match vanishes_at {
                 Some(_) if S::has_value(versions) => {
-                    state.history.vanishing_writes.may_vanish_at_any_time()
+                    state.history.vanishing_writes.may_vanish_at_any_time();
                 }
                 Some(_) => state.history.vanishing_writes.delete(at),
                 None if operation.vanishes => state.history.vanishing_writes.undo(),
                 None => {}
             }
-            let vanishes = vanishes.unwrap_or(NEVER);
-            let acknowledged =
-                AcknowledgedWrite { write, at, began: start, known_at: at, vanishes_at: vanishes };
+            let vanishes_at = vanishes_at.unwrap_or(NEVER);
+            let acknowledged = AcknowledgedWrite {
+                write,
+                acknowledged_at: at,
+                invoked_at: start,
+                known_at: at,
+                vanishes_at,
+            };
             let ledger = &mut self.ledger;
             state.acknowledge(request, acknowledged, committed_at, versions, ledger);
-            schedule_wake(state, key, at, &mut self.wakes);
-            let session = self.sessions.find_again(session, key, client);
-            let session = self.sessions.get_mut(session);
+            schedule_wake(state, key_index, at, &mut self.wakes);
+            let session_slot = self.sessions.find_again(session_slot, key_index, client);
+            let session = self.sessions.get_mut(session_slot);
             session.state.last_write_began = session.state.last_write_began.max(Some(start));
             session.own_writes.add(write, sequence, self.operations.next_sequence());
-            self.remember_write(key);
+            self.remember_write(key_index);
         }
         self.finish_call();
     }
@@ -360,7 +365,7 @@ impl<S: StoreModel> Oracle<S> {
     pub fn ended(&mut self, at: u64, request: S::Request, has_no_effect: bool) {
         self.process_wakes(at);
         if let Some(operation) = self.operations.remove(request) {
-            let state = &mut self.keys[operation.key as usize];
+            let state = &mut self.keys[operation.key_index as usize];
             if operation.kind == OperationKind::Write {
                 state.overwrites.causality.fail(request.into());
             }
@@ -417,7 +422,7 @@ impl<S: StoreModel> Oracle<S> {
 
     /// Lists the status of every key ever used, in the order of first use. Visiting all of them takes linear time.
     pub fn key_statuses(&self) -> impl Iterator<Item = KeyStatus<'_, S>> {
-        self.key_index.keys().zip(&self.keys).map(|(key, state)| KeyStatus { key, state })
+        self.key_indices.keys().zip(&self.keys).map(|(key, state)| KeyStatus { key, state })
     }
 
     /// Returns the numbers of pending writes, grouped by the time of their acknowledgement in whole seconds.
@@ -437,25 +442,25 @@ impl<S: StoreModel> Oracle<S> {
 
     /// Measures how stale a read is, and updates its client's session.
     fn check_read(&mut self, at: u64, operation: &OpenOperation<S>, answer: &S::Copy) -> Read {
-        let OpenOperation { key, client, start, sequence, newest, .. } = operation;
+        let OpenOperation { key_index, client, start, sequence, newest, .. } = operation;
         // `went_back` is a violation of monotonic reads, and `missed_own` is a violation of read-your-writes. Only
         // counters and sets have `updates`.
-        let Lacking { missed, went_back, missed_own } = match &mut self.keys[*key as usize].updates
-        {
-            Some(updates) => updates.read(
-                (*client).into(),
-                &S::updates(answer),
-                *sequence,
-                self.operations.next_sequence(),
-            ),
-            None => self.check_ordinary_read(at, operation, answer),
-        };
+        let Lacking { missed, went_back, missed_own } =
+            match &mut self.keys[*key_index as usize].updates {
+                Some(updates) => updates.read(
+                    (*client).into(),
+                    &S::updates(answer),
+                    *sequence,
+                    self.operations.next_sequence(),
+                ),
+                None => self.check_ordinary_read(at, operation, answer),
+            };
         self.sessions.count_violations(*client, went_back, missed_own);
         let coordinated_at = operation.coordinated.unwrap_or(*start);
         Read {
             latency_us: at.saturating_sub(*start),
             age_us: missed.map_or(0, |missed| start.saturating_sub(missed.since)),
-            lag: missed.map_or(0, |missed| missed.writes),
+            lag: missed.map_or(0, |missed| missed.version_lag),
             branches: S::branches(answer),
             since_commit_us: newest.map(|write| coordinated_at.saturating_sub(write.committed_at)),
             went_back,
@@ -472,14 +477,21 @@ impl<S: StoreModel> Oracle<S> {
         answer: &S::Copy,
     ) -> Lacking {
         let OpenOperation {
-            key, client, session, start, sequence, newest, session_at_start, ..
+            key_index,
+            client,
+            session_slot,
+            start,
+            sequence,
+            newest,
+            session_at_start,
+            ..
         } = operation;
-        let KeyState { history, overwrites, .. } = &mut self.keys[*key as usize];
+        let KeyState { history, overwrites, .. } = &mut self.keys[*key_index as usize];
         overwrites.causality.receive(*client, answer);
         let Comparison { known_at, missed } = history.compare(answer, newest.as_ref(), *start, at);
         let read_answer = ReadAnswer::new(answer, history, newest.as_ref(), *start, known_at);
-        let session = self.sessions.find_again(*session, *key, *client);
-        let session = self.sessions.get_mut(session);
+        let session_slot = self.sessions.find_again(*session_slot, *key_index, *client);
+        let session = self.sessions.get_mut(session_slot);
         let mut writes = S::writes(answer);
         // This is `Some` only if the answer contains exactly one version.
         let only_write = writes.next().filter(|_| writes.next().is_none());
@@ -494,7 +506,7 @@ impl<S: StoreModel> Oracle<S> {
 
     /// Returns the index of a key, and creates its state if the key is new.
     fn intern_key(&mut self, key: &S::Key) -> u32 {
-        let key_index = self.key_index.number(key);
+        let key_index = self.key_indices.number(key);
         if key_index as usize == self.keys.len() {
             let mut state = KeyState::new(key_index, &S::replicas(&self.ring, key));
             state.updates = S::merges(key).then(Box::default);
@@ -506,23 +518,23 @@ impl<S: StoreModel> Oracle<S> {
     /// Processes the wake-ups that are due by `at`. When a write vanishes, the empty replicas begin to count as having
     /// that write, so it may converge.
     fn process_wakes(&mut self, at: u64) {
-        while let Some(&(wake, key_index)) = self.wakes.first()
-            && wake <= at
+        while let Some(&(wake_at, key_index)) = self.wakes.first()
+            && wake_at <= at
         {
             let state = &mut self.keys[key_index as usize];
-            state.advance_to(wake, &mut self.ledger);
-            schedule_wake(state, key_index, wake, &mut self.wakes);
+            state.advance_to(wake_at, &mut self.ledger);
+            schedule_wake(state, key_index, wake_at, &mut self.wakes);
         }
     }
 
     /// Records that a key remembers one more acknowledged write. If all keys together then remember more than
     /// `limits.writes`, the key with the oldest write forgets that write.
-    fn remember_write(&mut self, key: u32) {
-        self.remembered_keys.push_back(key);
+    fn remember_write(&mut self, key_index: u32) {
+        self.remembered_keys.push_back(key_index);
         if self.remembered_keys.len() > self.limits.writes
-            && let Some(oldest) = self.remembered_keys.pop_front()
+            && let Some(oldest_key_index) = self.remembered_keys.pop_front()
         {
-            self.keys[oldest as usize].history.shrink();
+            self.keys[oldest_key_index as usize].history.shrink();
         }
     }
 
@@ -546,12 +558,12 @@ fn schedule_wake<S: StoreModel>(
     wakes: &mut BTreeSet<(u64, u32)>,
 ) {
     // Time never goes back, so a wake-up that is already overdue is scheduled for now.
-    let wake = state.next_wake(at).max(at);
-    if wake != state.wake_at {
+    let wake_at = state.next_wake(at).max(at);
+    if wake_at != state.wake_at {
         wakes.remove(&(state.wake_at, key_index));
-        if wake != NEVER {
-            wakes.insert((wake, key_index));
+        if wake_at != NEVER {
+            wakes.insert((wake_at, key_index));
         }
-        state.wake_at = wake;
+        state.wake_at = wake_at;
     }
 }

@@ -10,10 +10,10 @@ use crate::OperationKind;
 /// An operation in progress, with the state that a read's answer will be checked against.
 #[derive(Clone, Debug)]
 pub(super) struct OpenOperation<S: StoreModel> {
-    pub(super) key: u32,
+    pub(super) key_index: u32,
     pub(super) client: S::Client,
     /// The slot of the session of `client` and `key` when the operation began.
-    pub(super) session: u32,
+    pub(super) session_slot: u32,
     pub(super) kind: OperationKind,
     /// The instant at which its client invoked it.
     pub(super) start: u64,

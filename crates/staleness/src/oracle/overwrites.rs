@@ -56,7 +56,7 @@ impl<S: StoreModel> Overwrites<S> {
 
     /// Records an acknowledged write, and stops guarding the writes that it rightly replaces. `versions` contains only
     /// the new write's version.
-    pub(super) fn acknowledge(&mut self, new: GuardedWrite<S::Write>, versions: &S::Copy) {
+    pub(super) fn acknowledge(&mut self, new_write: GuardedWrite<S::Write>, versions: &S::Copy) {
         let Self { causality, guarded } = self;
         guarded.retain(|old| {
             // Call `S::has` first, because it is cheap. If it is false, the store keeps both writes, and the graph
@@ -64,15 +64,15 @@ impl<S: StoreModel> Overwrites<S> {
             let is_replaced =
                 S::has(versions, old.write) && has_seen(causality, versions, old.write);
             if is_replaced {
-                causality.close(old.write);
+                causality.allow_forgetting(old.write);
             }
             !is_replaced
         });
-        if S::order(new.write) == WriteOrder::Causal {
+        if S::order(new_write.write) == WriteOrder::Causal {
             if guarded.len() == GUARDED_MAX {
-                causality.close(guarded.remove(0).write);
+                causality.allow_forgetting(guarded.remove(0).write);
             }
-            guarded.push(new);
+            guarded.push(new_write);
         }
     }
 
@@ -80,14 +80,14 @@ impl<S: StoreModel> Overwrites<S> {
     /// then forget the write, unless its order is `Causal`, in which case the write stays guarded.
     pub(super) fn leave_pending(&mut self, write: S::Write) {
         if S::order(write) != WriteOrder::Causal {
-            self.causality.close(write);
+            self.causality.allow_forgetting(write);
         }
     }
 
     /// Stops checking a write, for example because it was counted as lost.
     pub(super) fn release(&mut self, write: S::Write) {
         self.guarded.retain(|guarded| guarded.write != write);
-        self.causality.close(write);
+        self.causality.allow_forgetting(write);
     }
 
     /// Removes and returns a guarded write that was overwritten. That means that some node's clock claims to replace
@@ -129,13 +129,14 @@ impl<S: StoreModel> Overwrites<S> {
         if version_sets.clone().any(|versions| contains::<S>(versions, write)) {
             return Fate::Kept;
         }
-        let is_causal =
+        let uses_vector_clocks =
             |versions| S::writes(versions).all(|other| S::order(other) == WriteOrder::Causal);
         // Only a version set with vector clocks can claim to replace the write. The store's order may have changed
         // during the run, so some sets may use timestamps instead.
-        let is_claimed =
-            version_sets.clone().any(|versions| S::has(versions, write) && is_causal(versions));
-        if !is_claimed || guarded.vanishes_at <= at {
+        let is_claimed_replaced = version_sets
+            .clone()
+            .any(|versions| S::has(versions, write) && uses_vector_clocks(versions));
+        if !is_claimed_replaced || guarded.vanishes_at <= at {
             return Fate::Released;
         }
         let mut unseen_count = 0;
@@ -165,7 +166,7 @@ impl<S: StoreModel> Overwrites<S> {
     pub(super) fn is_wrongly_replaced<'a>(
         &self,
         write: S::Write,
-        began: Option<u64>,
+        invoked_at: Option<u64>,
         history: &WriteHistory<S>,
         mut version_sets: impl Iterator<Item = &'a S::Copy> + Clone,
         pasts: &mut Vec<Past>,
@@ -181,7 +182,8 @@ impl<S: StoreModel> Overwrites<S> {
             WriteOrder::Linearized => {
                 // The replacement is wrong if some replica holds only older versions: versions that clients already
                 // knew before this write began.
-                let is_earlier = |other| history.known_at(other).is_some_and(|at| Some(at) < began);
+                let is_earlier =
+                    |other| history.known_at(other).is_some_and(|at| Some(at) < invoked_at);
                 version_sets.any(|versions| S::writes(versions).all(is_earlier))
             }
             WriteOrder::LastWriteWins => {

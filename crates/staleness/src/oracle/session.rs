@@ -107,7 +107,7 @@ struct OrderedWrite<W> {
     /// The number of reads that returned this write without a violation.
     accepted_reads: u32,
     /// The number of reads that returned this write and were counted as violations.
-    refuted_reads: u32,
+    violating_reads: u32,
 }
 
 impl<W: Copy + PartialEq> OwnWrites<W> {
@@ -122,7 +122,7 @@ impl<W: Copy + PartialEq> OwnWrites<W> {
             acknowledged_sequence,
             last_read_sequence: 0,
             accepted_reads: 0,
-            refuted_reads: 0,
+            violating_reads: 0,
         });
     }
 
@@ -148,13 +148,13 @@ impl<W: Copy + PartialEq> OwnWrites<W> {
                 && other.last_read_sequence > returned.acknowledged_sequence
         };
         let mut newer = self.0.iter().filter(|other| is_newer(other));
-        let is_refuted =
-            has_value && newer.any(|other| other.accepted_reads > returned.refuted_reads);
+        let is_violation =
+            has_value && newer.any(|other| other.accepted_reads > returned.violating_reads);
         let returned = &mut self.0[index];
         returned.last_read_sequence = returned.last_read_sequence.max(read_sequence);
-        returned.accepted_reads = returned.accepted_reads.saturating_add(u32::from(!is_refuted));
-        returned.refuted_reads = returned.refuted_reads.saturating_add(u32::from(is_refuted));
-        is_refuted
+        returned.accepted_reads = returned.accepted_reads.saturating_add(u32::from(!is_violation));
+        returned.violating_reads = returned.violating_reads.saturating_add(u32::from(is_violation));
+        is_violation
     }
 }
 
@@ -180,7 +180,7 @@ pub(super) struct ReadAnswer<'a, S: StoreModel> {
     /// The highest number that a forgotten write may have, or `u64::MAX` if no write is forgotten.
     forgotten_up_to: u64,
     /// The time at which the read began.
-    start: u64,
+    began: u64,
     /// The earliest time by which every version in the answer had reached some client. A write that began before this
     /// time may have taken effect before these versions, so the answer may lack that write without a violation.
     known_at: u64,
@@ -192,10 +192,10 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
         versions: &'a S::Copy,
         history: &'a WriteHistory<S>,
         newest: Option<&NewestWrite<S::Write>>,
-        start: u64,
+        began: u64,
         known_at: u64,
     ) -> Self {
-        let vanished_up_to = || newest.map_or(0, |newest| history.highest_vanished(newest, start));
+        let vanished_up_to = || newest.map_or(0, |newest| history.highest_vanished(newest, began));
         // The number of a forgotten write is unknown. `includes` caps its estimate at this bound, so that forgetting a
         // write does not make a correct answer look like a violation.
         let forgotten_up_to = match (history.forgotten_count(), newest) {
@@ -205,7 +205,7 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
             }
         };
         let vanished_up_to = is_empty::<S>(versions).then(vanished_up_to);
-        Self { versions, history, vanished_up_to, forgotten_up_to, start, known_at }
+        Self { versions, history, vanished_up_to, forgotten_up_to, began, known_at }
     }
 
     /// Whether the answer contains a version that the client read earlier, or replaces that version.
@@ -214,10 +214,11 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
             // If no write has vanished, an empty answer includes no write.
             Some(0) => false,
             Some(vanished_up_to) => {
-                let number = self.history.number(seen.write);
+                let number = self.history.number_of(seen.write);
                 let number = number.unwrap_or(seen.acknowledged_count.min(self.forgotten_up_to));
                 // An unacknowledged write that was invoked after `known_at` is newer than the empty answer.
-                number <= vanished_up_to && !self.history.announced_after(seen.write, self.known_at)
+                number <= vanished_up_to
+                    && !self.history.is_unacknowledged_and_invoked_after(seen.write, self.known_at)
             }
             None if S::writes(self.versions).any(|write| write == seen.write) => true,
             // `S::has` asks the store whether the answer replaces the version, and the store may rely on skewed
@@ -284,7 +285,7 @@ impl<S: StoreModel> SessionState<S> {
         went_back: bool,
     ) {
         let acknowledged_count = answer.history.len();
-        let began = answer.start;
+        let began = answer.began;
         let has_value = S::has_value(answer.versions);
         let new_version = |write, value| SeenVersion {
             write,
@@ -342,7 +343,7 @@ impl<S: StoreModel> SessionState<S> {
 pub(super) struct SessionTable<S: StoreModel> {
     sessions: Vec<Session<S>>,
     /// For each key, a map from a client to its session's *slot*, which is an index into `sessions`.
-    slots: Vec<BTreeMap<S::Client, u32>>,
+    slots_by_key: Vec<BTreeMap<S::Client, u32>>,
     limit: usize,
     /// The slot that is considered next for eviction.
     next_candidate: usize,
@@ -353,10 +354,10 @@ pub(super) struct SessionTable<S: StoreModel> {
 impl<S: StoreModel> SessionTable<S> {
     pub(super) fn new(limit: usize) -> Self {
         let sessions = Vec::new();
-        let slots = Vec::new();
+        let slots_by_key = Vec::new();
         Self {
             sessions,
-            slots,
+            slots_by_key,
             limit: limit.max(1),
             next_candidate: 0,
             violations: BTreeMap::new(),
@@ -365,10 +366,10 @@ impl<S: StoreModel> SessionTable<S> {
 
     /// Returns the slot of a client's session for a key, and creates the session if necessary.
     pub(super) fn find_or_create(&mut self, key: u32, client: S::Client) -> u32 {
-        if self.slots.len() <= key as usize {
-            self.slots.resize_with(key as usize + 1, BTreeMap::new);
+        if self.slots_by_key.len() <= key as usize {
+            self.slots_by_key.resize_with(key as usize + 1, BTreeMap::new);
         }
-        if let Some(slot) = self.slots[key as usize].get(&client) {
+        if let Some(slot) = self.slots_by_key[key as usize].get(&client) {
             self.sessions[*slot as usize].used = true;
             return *slot;
         }
@@ -381,10 +382,10 @@ impl<S: StoreModel> SessionTable<S> {
         } else {
             let slot = self.choose_slot_to_evict();
             let evicted = std::mem::replace(&mut self.sessions[slot], session);
-            self.slots[evicted.key as usize].remove(&evicted.client);
+            self.slots_by_key[evicted.key as usize].remove(&evicted.client);
             slot
         };
-        self.slots[key as usize].insert(client, slot as u32);
+        self.slots_by_key[key as usize].insert(client, slot as u32);
         slot as u32
     }
 

@@ -91,8 +91,8 @@ impl Updates {
             let end = updates.partition_point(|update| update.sequence < began);
             if first < end {
                 let missed =
-                    lacking.missed.get_or_insert(MissedWrites { writes: 0, since: u64::MAX });
-                missed.writes += (end - first) as u64;
+                    lacking.missed.get_or_insert(MissedWrites { version_lag: 0, since: u64::MAX });
+                missed.version_lag += (end - first) as u64;
                 missed.since = missed.since.min(updates[first].at);
             }
         }
@@ -133,11 +133,11 @@ mod tests {
         updates.acknowledge(2, update(8, 2), 300, 4);
 
         let overlapping = updates.read(2, &[update(8, 1)], 3, 5);
-        assert_eq!(overlapping.missed, Some(MissedWrites { writes: 1, since: 100 }));
+        assert_eq!(overlapping.missed, Some(MissedWrites { version_lag: 1, since: 100 }));
         assert!(!overlapping.missed_own && !overlapping.went_back);
 
         let later = updates.read(2, &[update(7, 1)], 6, 7);
-        assert_eq!(later.missed, Some(MissedWrites { writes: 2, since: 200 }));
+        assert_eq!(later.missed, Some(MissedWrites { version_lag: 2, since: 200 }));
         assert!(later.missed_own && later.went_back);
 
         let fresh = updates.read(2, &[update(7, 1), update(8, 2)], 8, 9);

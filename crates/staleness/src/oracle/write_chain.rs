@@ -91,7 +91,7 @@ impl<S: StoreModel> WriteChain<S> {
 
     /// Records that writes vanish at `at`. From then on, an empty replica counts as having the same writes of the chain
     /// as `versions` has.
-    pub(super) fn vanish(&mut self, versions: &S::Copy, at: u64) {
+    pub(super) fn schedule_vanishing(&mut self, versions: &S::Copy, at: u64) {
         let prefix_len = self.writes.partition_point(|pending| S::has(versions, pending.write));
         let Some(last) = prefix_len.checked_sub(1) else { return };
         let number = self.writes[last].number;
@@ -131,12 +131,12 @@ impl<S: StoreModel> WriteChain<S> {
     /// as `dropped`.
     pub(super) fn update_replica(
         &mut self,
-        slot: usize,
+        replica_index: usize,
         versions: &S::Copy,
         at: u64,
         is_merge: bool,
     ) {
-        let old_len = self.prefix_lengths[slot] as usize;
+        let old_len = self.prefix_lengths[replica_index] as usize;
         let new_len = if is_empty::<S>(versions) {
             self.advance_to(at);
             self.writes.partition_point(|pending| pending.number <= self.vanished_up_to)
@@ -148,7 +148,7 @@ impl<S: StoreModel> WriteChain<S> {
                 .range_mut(new_len.min(old_len)..old_len)
                 .for_each(|pending| pending.dropped = true);
         }
-        self.prefix_lengths[slot] = new_len as u32;
+        self.prefix_lengths[replica_index] = new_len as u32;
     }
 
     /// Counts the writes that `versions` has, starting the search from `guess`.

@@ -31,9 +31,9 @@ const CACHED_COMPARISONS_MAX: usize = 4;
 pub(super) struct AcknowledgedWrite<W> {
     pub(super) write: W,
     /// The time at which the client received the acknowledgement.
-    pub(super) at: u64,
+    pub(super) acknowledged_at: u64,
     /// The time at which the client invoked the write.
-    pub(super) began: u64,
+    pub(super) invoked_at: u64,
     /// The time at which any client first learned of the write, from its acknowledgement or from an earlier read.
     pub(super) known_at: u64,
     /// The time at which the value is deleted or expires, or [`NEVER`].
@@ -54,7 +54,7 @@ pub(super) struct NewestWrite<W> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct MissedWrites {
     /// The version lag: the number of writes from the first missed write to the newest write, inclusive.
-    pub(super) writes: u64,
+    pub(super) version_lag: u64,
     /// The time at which the oldest missed write was acknowledged.
     pub(super) since: u64,
 }
@@ -79,7 +79,7 @@ pub(super) struct WriteHistory<S: StoreModel> {
     /// The time at which the very first write was acknowledged.
     first_acknowledged_at: u64,
     /// The latest invocation time among the acknowledged writes.
-    latest_began: u64,
+    latest_invoked_at: u64,
     /// The versions that clients read before their writes were acknowledged, each with the time of the first such read.
     read_early: VersionTimes<S::Write>,
     /// The *announced* writes: a coordinator has accepted them, but they are not acknowledged yet. Each has the time of
@@ -117,7 +117,7 @@ impl<S: StoreModel> WriteHistory<S> {
             newest_number: 0,
             newest_committed_at: 0,
             first_acknowledged_at: 0,
-            latest_began: 0,
+            latest_invoked_at: 0,
             read_early: VersionTimes::new(),
             announced: VersionTimes::new(),
             vanishing_writes: VanishingWrites::default(),
@@ -150,12 +150,12 @@ impl<S: StoreModel> WriteHistory<S> {
     ) -> u64 {
         self.newest_number += 1;
         self.newest_committed_at = committed_at;
-        self.latest_began = self.latest_began.max(write.began);
+        self.latest_invoked_at = self.latest_invoked_at.max(write.invoked_at);
         write.known_at =
             self.read_early.take(write.write).map_or(write.known_at, |at| at.min(write.known_at));
         self.announced.take(S::announced(write.write));
         if self.newest_number == 1 {
-            self.first_acknowledged_at = write.at;
+            self.first_acknowledged_at = write.acknowledged_at;
         }
         self.vanishing_count += usize::from(write.vanishes_at != NEVER);
         self.writes.push_back(write);
@@ -192,7 +192,7 @@ impl<S: StoreModel> WriteHistory<S> {
     }
 
     /// Returns the number of a write, or `None` if it is not remembered.
-    pub(super) fn number(&self, write: S::Write) -> Option<u64> {
+    pub(super) fn number_of(&self, write: S::Write) -> Option<u64> {
         let distance = self.writes.newest_first().position(|entry| entry.write == write)?;
         Some(self.newest_number - distance as u64)
     }
@@ -201,13 +201,13 @@ impl<S: StoreModel> WriteHistory<S> {
     /// acknowledged.
     pub(super) fn invoked_at(&self, write: S::Write) -> Option<u64> {
         let acknowledged =
-            || Some(self.writes.newest_first().find(|entry| entry.write == write)?.began);
+            || Some(self.writes.newest_first().find(|entry| entry.write == write)?.invoked_at);
         self.announced.get(S::announced(write)).or_else(acknowledged)
     }
 
     /// Returns the time at which the acknowledged write with this number was invoked, or `None` if it is forgotten.
-    pub(super) fn began(&self, number: u64) -> Option<u64> {
-        self.get(number).map(|write| write.began)
+    pub(super) fn invoked_at_by_number(&self, number: u64) -> Option<u64> {
+        self.get(number).map(|write| write.invoked_at)
     }
 
     /// Returns the time at which a client first learned of a recent write, or `None` if no client knows of it.
@@ -216,8 +216,8 @@ impl<S: StoreModel> WriteHistory<S> {
     }
 
     /// Whether `write` is unacknowledged and was invoked after `time`.
-    pub(super) fn announced_after(&self, write: S::Write, known_at: u64) -> bool {
-        self.announced.get(S::announced(write)).is_some_and(|began| began > known_at)
+    pub(super) fn is_unacknowledged_and_invoked_after(&self, write: S::Write, time: u64) -> bool {
+        self.announced.get(S::announced(write)).is_some_and(|invoked_at| invoked_at > time)
     }
 
     /// Compares the answer to a read with the writes that were acknowledged before the read began. `newest` is the last
@@ -226,42 +226,42 @@ impl<S: StoreModel> WriteHistory<S> {
         &mut self,
         answer: &S::Copy,
         newest: Option<&NewestWrite<S::Write>>,
-        start: u64,
-        at: u64,
+        read_began_at: u64,
+        read_returned_at: u64,
     ) -> Comparison {
         let Some(newest) = newest else {
             return Comparison {
-                known_at: self.record_answer_known_at(answer, 0, at),
+                known_at: self.record_answer_known_at(answer, 0, read_returned_at),
                 missed: None,
             };
         };
         let highest_included = if is_empty::<S>(answer) {
-            self.highest_vanished(newest, start)
+            self.highest_vanished(newest, read_began_at)
         } else if S::has(answer, newest.acknowledged.write) {
             newest.number
         } else {
             self.highest_included_write(answer, newest.number - 1)
         };
-        let known_at = self.record_answer_known_at(answer, highest_included, at);
+        let known_at = self.record_answer_known_at(answer, highest_included, read_returned_at);
         // A write counts as missed only if it was invoked after `known_at`. A write that was invoked earlier may have
         // taken effect before the versions in the answer, so the answer need not have it.
         //
         // `adjusted_start` changes an invocation time only for an answer without a value, and only from 0 to 1. This
         // puts the key's initial empty state before a write that was invoked at time 0.
         let missed = if highest_included == newest.number
-            || known_at >= adjusted_start::<S>(answer, self.latest_began)
+            || known_at >= adjusted_start::<S>(answer, self.latest_invoked_at)
         {
             None
         } else {
-            let began_after_answer = |number: &u64| {
-                let newest = (*number == newest.number).then_some(&newest.acknowledged);
+            let is_invoked_after_answer = |number: &u64| {
+                let newest_entry = (*number == newest.number).then_some(&newest.acknowledged);
                 // A forgotten write's invocation time is unknown. The write counts as later only if `known_at` is 0,
                 // which means that the answer is the key's initial state.
-                newest.or_else(|| self.get(*number)).map_or(known_at == 0, |entry| {
-                    adjusted_start::<S>(answer, entry.began) > known_at
+                newest_entry.or_else(|| self.get(*number)).map_or(known_at == 0, |entry| {
+                    adjusted_start::<S>(answer, entry.invoked_at) > known_at
                 })
             };
-            (highest_included + 1..=newest.number).find(began_after_answer)
+            (highest_included + 1..=newest.number).find(is_invoked_after_answer)
         };
         Comparison { known_at, missed: missed.map(|first| self.missed_from(first, newest)) }
     }
@@ -269,7 +269,12 @@ impl<S: StoreModel> WriteHistory<S> {
     /// Returns the earliest time by which every version in an answer had reached some client. Versions that no client
     /// knew before are recorded in `read_early` with the time `read_returned_at`.
     /// `highest_included` is the highest number of a write that the answer has, or 0.
-    fn record_answer_known_at(&mut self, answer: &S::Copy, highest_included: u64, at: u64) -> u64 {
+    fn record_answer_known_at(
+        &mut self,
+        answer: &S::Copy,
+        highest_included: u64,
+        read_returned_at: u64,
+    ) -> u64 {
         let mut known_at = 0;
         for write in S::writes(answer) {
             let write_known_at =
@@ -277,9 +282,9 @@ impl<S: StoreModel> WriteHistory<S> {
             known_at = known_at.max(write_known_at.unwrap_or_else(|| {
                 // The write is not acknowledged yet, or is forgotten. Treat this read as the first to learn of it.
                 if S::has_value(answer) {
-                    self.read_early.add(write, at);
+                    self.read_early.add(write, read_returned_at);
                 }
-                at
+                read_returned_at
             }));
         }
         // A client that gets no value cannot tell which delete it has found. So use the time of the latest acknowledged
@@ -289,24 +294,30 @@ impl<S: StoreModel> WriteHistory<S> {
 
     /// Returns the time at which a client first learned of an acknowledged write, or `None` if the write is not found.
     /// The search covers only the write with `guessed_number`, the writes shortly before it, and the newest writes.
-    fn find_known_at(&self, write: S::Write, number: u64) -> Option<u64> {
+    fn find_known_at(&self, write: S::Write, guessed_number: u64) -> Option<u64> {
         // The guess is nearly always right.
-        if let Some(acknowledged) = self.get(number).filter(|entry| entry.write == write) {
+        if let Some(acknowledged) = self.get(guessed_number).filter(|entry| entry.write == write) {
             return Some(acknowledged.known_at);
         }
-        let newest_numbers = (number.max(self.newest_number.saturating_sub(SEARCH_DISTANCE)) + 1
-            ..=self.newest_number)
-            .rev();
-        let earlier_numbers = (number.saturating_sub(SEARCH_DISTANCE)..number).rev();
-        let numbers = std::iter::once(number).chain(newest_numbers).chain(earlier_numbers);
+        let newest_numbers =
+            (guessed_number.max(self.newest_number.saturating_sub(SEARCH_DISTANCE)) + 1
+                ..=self.newest_number)
+                .rev();
+        let earlier_numbers =
+            (guessed_number.saturating_sub(SEARCH_DISTANCE)..guessed_number).rev();
+        let numbers = std::iter::once(guessed_number).chain(newest_numbers).chain(earlier_numbers);
         let mut candidates = numbers.filter_map(|number| self.get(number));
         candidates.find(|entry| entry.write == write).map(|entry| entry.known_at)
     }
 
     /// Finds the writes up to `newest` that had vanished when a read began. Returns the highest of their
     /// numbers, or 0 if there are none. An empty answer counts as having all writes up to that number.
-    pub(super) fn highest_vanished(&self, newest: &NewestWrite<S::Write>, start: u64) -> u64 {
-        if newest.acknowledged.vanishes_at <= start {
+    pub(super) fn highest_vanished(
+        &self,
+        newest: &NewestWrite<S::Write>,
+        read_began_at: u64,
+    ) -> u64 {
+        if newest.acknowledged.vanishes_at <= read_began_at {
             return newest.number;
         }
         let forgotten_count = self.forgotten_count();
@@ -322,7 +333,7 @@ impl<S: StoreModel> WriteHistory<S> {
                         .newest_first()
                         .skip((self.newest_number - newest.number + 1) as usize),
                 )
-                .find_map(|(number, entry)| (entry.vanishes_at <= start).then_some(number))
+                .find_map(|(number, entry)| (entry.vanishes_at <= read_began_at).then_some(number))
         };
         // If no remembered write has vanished but a forgotten write may have, assume that all forgotten writes have.
         // The empty answer then does not count as missing them.
@@ -394,10 +405,10 @@ impl<S: StoreModel> WriteHistory<S> {
     /// except for write 1. The acknowledgement time of `newest` is then used instead, which understates the staleness.
     fn missed_from(&self, first: u64, newest: &NewestWrite<S::Write>) -> MissedWrites {
         let since = match self.get(first) {
-            Some(write) => write.at,
+            Some(write) => write.acknowledged_at,
             None if first == 1 => self.first_acknowledged_at,
-            None => newest.acknowledged.at,
+            None => newest.acknowledged.acknowledged_at,
         };
-        MissedWrites { writes: newest.number + 1 - first, since }
+        MissedWrites { version_lag: newest.number + 1 - first, since }
     }
 }

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 /// Without a limit, a draw could be infinite, and the difference of two infinite delays is NaN. The limit does not
 /// affect the statistics: even in the paper's heavy-tailed fit for spinning disks (LNKD-DISK), only one write in 10^16
 /// would take longer.
-pub(super) const LONGEST_MS: f64 = 86_400e6;
+pub(super) const MAX_DELAY_MS: f64 = 86_400e6;
 
 /// The maximum depth of nested mixtures, which is the same as for a [`Latency`].
 const MAX_MIXTURE_DEPTH: u32 = 4;
@@ -217,7 +217,7 @@ fn check_positive(field: &'static str, value: f64) -> Result<(), DelayError> {
 }
 
 fn check_delay(field: &'static str, value: f64) -> Result<(), DelayError> {
-    if (0.0..=LONGEST_MS).contains(&value) {
+    if (0.0..=MAX_DELAY_MS).contains(&value) {
         Ok(())
     } else {
         Err(DelayError::NotADelay { field, value })

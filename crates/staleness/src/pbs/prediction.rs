@@ -8,7 +8,7 @@
 use std::ops::Range;
 
 use super::closed_form::k_staleness;
-use super::delay::LONGEST_MS;
+use super::delay::MAX_DELAY_MS;
 use super::delay_histogram::{DelayHistogram, bucket};
 use super::report::{KStaleness, Point, PredictionReport, Quantile, Share};
 use super::trial::Trials;
@@ -29,7 +29,7 @@ pub(super) fn check_times(times_ms: &[f64]) -> Result<(), TimesError> {
     if times_ms.len() > Prediction::MAX_TIMES {
         return Err(TimesError::TooMany);
     }
-    let invalid = times_ms.iter().find(|ms| !(0.0..=LONGEST_MS).contains(*ms));
+    let invalid = times_ms.iter().find(|ms| !(0.0..=MAX_DELAY_MS).contains(*ms));
     invalid.map_or(Ok(()), |&ms| Err(TimesError::NotATime(ms)))
 }
 
@@ -97,14 +97,15 @@ impl Times {
         for &threshold_ms in thresholds_ms {
             let bucket_index = bucket(threshold_ms);
             if self.bucket_has_time[bucket_index as usize] {
-                let first = self.ascending_ms.partition_point(|&ms| ms < threshold_ms);
-                let times =
-                    self.ascending_ms[first..].iter().zip(&mut self.counts_in_bucket[first..]);
+                let first_index = self.ascending_ms.partition_point(|&ms| ms < threshold_ms);
+                let times = self.ascending_ms[first_index..]
+                    .iter()
+                    .zip(&mut self.counts_in_bucket[first_index..]);
                 let in_bucket = times.take_while(|(ms, _)| bucket(**ms) == bucket_index);
                 // The histogram counts thresholds of zero separately, so they must not count here. The code adds 0 for
                 // such a threshold instead of skipping it, to avoid an unpredictable branch.
-                let count = u32::from(threshold_ms > 0.0);
-                in_bucket.for_each(|(_, total)| *total += count);
+                let increment = u32::from(threshold_ms > 0.0);
+                in_bucket.for_each(|(_, total)| *total += increment);
             }
         }
     }
@@ -166,7 +167,7 @@ impl Prediction {
             return Err(MergeError::Different);
         }
         // If the predictions share a trial, `add_if_disjoint` changes nothing and returns `false`.
-        if !self.completed_trials.join(&other.completed_trials) {
+        if !self.completed_trials.add_if_disjoint(&other.completed_trials) {
             return Err(MergeError::Overlapping);
         }
         self.thresholds.add(&other.thresholds);
@@ -199,8 +200,8 @@ impl Prediction {
             self.thresholds.counts_before(ascending_ms.iter().map(|&ms| bucket(ms)));
         let counts =
             counts_before.iter().zip(counts_in_bucket).map(|(before, within)| before + within);
-        let point = |(&t_ms, count)| Point { t_ms, share: Share::of(count, trials) };
-        ascending_ms.iter().zip(counts).map(point).collect()
+        let to_point = |(&t_ms, count)| Point { t_ms, share: Share::of(count, trials) };
+        ascending_ms.iter().zip(counts).map(to_point).collect()
     }
 
     /// Returns the probability that a read is fresh when it starts at the moment of the write's acknowledgement, or
@@ -236,7 +237,7 @@ impl Prediction {
         let n = self.wars.n();
         let r = self.wars.r();
         let w = self.wars.w();
-        let quantiles = |histogram, quantiles: &[f64]| {
+        let quantiles_of = |histogram, quantiles: &[f64]| {
             quantiles.iter().filter_map(|&quantile| self.quantile(histogram, quantile)).collect()
         };
         // For each k, report the probability that a read returns one of the last k versions. The formula assumes plain
@@ -246,9 +247,9 @@ impl Prediction {
         PredictionReport {
             trials: self.trials(),
             p_consistent: self.p_consistent(),
-            t_visibility_ms: quantiles(&self.thresholds, &[0.99, 0.999]),
-            read_ms: quantiles(&self.read_latencies, &[0.5, 0.99, 0.999]),
-            write_ms: quantiles(&self.write_latencies, &[0.5, 0.99, 0.999]),
+            t_visibility_ms: quantiles_of(&self.thresholds, &[0.99, 0.999]),
+            read_ms: quantiles_of(&self.read_latencies, &[0.5, 0.99, 0.999]),
+            write_ms: quantiles_of(&self.write_latencies, &[0.5, 0.99, 0.999]),
             k_staleness: k_values.iter().map(|&k| staleness_for(k)).collect(),
         }
     }

@@ -16,7 +16,7 @@
 //! for a Pareto tail of shape 0.25, which is less than the width of a histogram's bucket. The points are computed
 //! with `libm`, the rest is `+` and `*`: the same bits on every target.
 
-use super::delay::{Delay, LONGEST_MS};
+use super::delay::{Delay, MAX_DELAY_MS};
 
 /// The number of lines in an octave: a power of two, so that the index of a line is some bits of the
 /// distance.
@@ -30,7 +30,7 @@ const MANTISSA_BITS: u32 = 52;
 /// The factor of distances in the second part.
 const SECOND: f64 = 1.0 / (1_u64 << OCTAVES) as f64;
 /// The greatest power of a Pareto tail, for greater ones leave the range of a float. With this one, more than
-/// nine tenths of the delays are [`LONGEST_MS`] already.
+/// nine tenths of the delays are [`MAX_DELAY_MS`] already.
 const POWER_MAX: f64 = 900.0;
 
 /// A line: the delay at a distance of zero, and the slope.
@@ -99,7 +99,7 @@ fn fill(delay: &Delay, width: f64, factor: f64, lines: &mut [Line]) {
             // Neither is a smooth function, and the sampler puts none here.
             Delay::Mixture(_) | Delay::Table(_) => (0.0, 0.0),
         };
-        let point_ms = |cell: usize| (start_ms + factor_ms * shapes[cell]).min(LONGEST_MS);
+        let point_ms = |cell: usize| (start_ms + factor_ms * shapes[cell]).min(MAX_DELAY_MS);
         let step = edge / CELLS as f64;
         let first = index_of(edge * factor);
         for (cell, line) in lines[first..first + CELLS].iter_mut().enumerate() {
@@ -159,7 +159,7 @@ mod tests {
                 let exact = libm::pow(distance, -1.0 / shape);
                 // The line that reaches the longest delay ends there, and not where the tail goes on.
                 let is_precise = (second / exact - 1.0).abs() < 2e-4;
-                let is_cut = exact > 0.9 * LONGEST_MS && second > 0.9 * LONGEST_MS;
+                let is_cut = exact > 0.9 * MAX_DELAY_MS && second > 0.9 * MAX_DELAY_MS;
                 prop_assert!(is_precise || is_cut, "{second} {exact}");
             }
         }

@@ -39,9 +39,9 @@ pub struct QuorumGrid {
     trial_runner: Trials,
     completed_trials: TrialSet,
     /// The read latencies for each R from 1 to `up_count`.
-    reads: Vec<CoarseHistogram>,
+    read_latencies: Vec<CoarseHistogram>,
     /// The write latencies for each W from 1 to `up_count`.
-    writes: Vec<CoarseHistogram>,
+    write_latencies: Vec<CoarseHistogram>,
     /// The pairs with R + W <= `up_count`, whose quorums need not overlap. With any other pair, reads are always fresh.
     pairs: Vec<QuorumPair>,
 }
@@ -61,9 +61,15 @@ impl QuorumPair {
     /// Records the results of `count` trials. `fresh_from_ms` and `write_ms` hold one value for each trial, and only
     /// their first `count` values are valid. `fresh_from_ms` is the time after the write's start from which a read is
     /// fresh, and `write_ms` is the write's latency.
-    fn record(&mut self, gap_ms: &Column, write_ms: &Column, count: usize, times_ms: &[f64]) {
+    fn record(
+        &mut self,
+        fresh_from_ms: &Column,
+        write_ms: &Column,
+        count: usize,
+        times_ms: &[f64],
+    ) {
         let threshold_ms: Column =
-            std::array::from_fn(|index| threshold_ms(gap_ms[index], write_ms[index]));
+            std::array::from_fn(|index| threshold_ms(fresh_from_ms[index], write_ms[index]));
         let threshold_ms = &threshold_ms[..count];
         self.thresholds.record(threshold_ms);
         for (fresh, time_ms) in self.fresh_counts.iter_mut().zip(times_ms) {
@@ -97,8 +103,8 @@ impl QuorumGrid {
             seed,
             times_ms: times_ms.to_vec(),
             completed_trials: TrialSet::default(),
-            reads: histograms(),
-            writes: histograms(),
+            read_latencies: histograms(),
+            write_latencies: histograms(),
             pairs: (1..up_count)
                 .flat_map(|r| (1..=up_count - r).map(move |w| new_pair(r, w)))
                 .collect(),
@@ -116,16 +122,18 @@ impl QuorumGrid {
             // `outcomes.writes[w - 1]` has the write latencies for W = w.
             self.trial_runner.run_ranked(range.clone(), usize::from(self.up_count), |outcomes| {
                 let count = outcomes.count;
-                for (histogram, [read_ms, _]) in self.reads.iter_mut().zip(outcomes.reads) {
+                for (histogram, [read_ms, _]) in self.read_latencies.iter_mut().zip(outcomes.reads)
+                {
                     histogram.record(&read_ms[..count]);
                 }
-                for (histogram, [write_ms]) in self.writes.iter_mut().zip(outcomes.writes) {
+                for (histogram, [write_ms]) in self.write_latencies.iter_mut().zip(outcomes.writes)
+                {
                     histogram.record(&write_ms[..count]);
                 }
                 for pair in &mut self.pairs {
-                    let [_, gap_ms] = &outcomes.reads[usize::from(pair.r) - 1];
+                    let [_, fresh_from_ms] = &outcomes.reads[usize::from(pair.r) - 1];
                     let [write_ms] = &outcomes.writes[usize::from(pair.w) - 1];
-                    pair.record(gap_ms, write_ms, count, &self.times_ms);
+                    pair.record(fresh_from_ms, write_ms, count, &self.times_ms);
                 }
             });
             self.completed_trials.insert(range);
@@ -144,12 +152,12 @@ impl QuorumGrid {
         if !is_same {
             return Err(MergeError::Different);
         }
-        if !self.completed_trials.join(&other.completed_trials) {
+        if !self.completed_trials.add_if_disjoint(&other.completed_trials) {
             return Err(MergeError::Overlapping);
         }
-        let latencies = self.reads.iter_mut().chain(&mut self.writes);
-        let others = other.reads.iter().chain(&other.writes);
-        latencies.zip(others).for_each(|(histogram, other)| histogram.add(other));
+        let latencies = self.read_latencies.iter_mut().chain(&mut self.write_latencies);
+        let other_latencies = other.read_latencies.iter().chain(&other.write_latencies);
+        latencies.zip(other_latencies).for_each(|(histogram, other)| histogram.add(other));
         for (pair, other) in self.pairs.iter_mut().zip(&other.pairs) {
             pair.thresholds.add(&other.thresholds);
             pair.fresh_counts
@@ -198,13 +206,13 @@ impl QuorumGrid {
     /// Returns a quantile, from 0 to 1, of the latency of reads with R answers, in milliseconds.
     pub fn read_ms(&self, r: u16, quantile: f64) -> Option<f64> {
         let trials = self.trial_count_if_reachable(r)?;
-        Some(quantile_ms(self.reads.get(usize::from(r) - 1)?, trials, quantile))
+        Some(quantile_ms(self.read_latencies.get(usize::from(r) - 1)?, trials, quantile))
     }
 
     /// Returns a quantile, from 0 to 1, of the latency of writes with W acknowledgements, in milliseconds.
     pub fn write_ms(&self, w: u16, quantile: f64) -> Option<f64> {
         let trials = self.trial_count_if_reachable(w)?;
-        Some(quantile_ms(self.writes.get(usize::from(w) - 1)?, trials, quantile))
+        Some(quantile_ms(self.write_latencies.get(usize::from(w) - 1)?, trials, quantile))
     }
 
     /// Returns the number of trials, or `None` if no trial has run or `quorum_size` is not between 1 and `up_count`.

@@ -114,7 +114,7 @@ mod tests {
     use ringside_random::Seed;
 
     use super::*;
-    use crate::pbs::delay::LONGEST_MS;
+    use crate::pbs::delay::MAX_DELAY_MS;
     use crate::pbs::stream::Stream;
 
     fn share_above(delay: &Delay, bound_ms: f64) -> f64 {
@@ -181,7 +181,7 @@ mod tests {
             prop_assert_eq!(delay.check(), Ok(()));
             let mut sample_ms = [(f64::from(draw) + 0.5) / DRAWS];
             Sampler::new(&delay).sample(&mut sample_ms);
-            prop_assert!((0.0..=LONGEST_MS).contains(&sample_ms[0]), "{}", sample_ms[0]);
+            prop_assert!((0.0..=MAX_DELAY_MS).contains(&sample_ms[0]), "{}", sample_ms[0]);
         }
     }
 }

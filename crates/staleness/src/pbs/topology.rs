@@ -96,7 +96,7 @@ impl KeyLayout {
             replica_regions
                 .iter()
                 .rev()
-                .fold(0, |near, replica_region| near << 1 | u64::from(replica_region == region))
+                .fold(0, |mask, replica_region| mask << 1 | u64::from(replica_region == region))
         };
         let candidates = match wars.coordinator() {
             // `Apart` means that the coordinator is never a replica.
@@ -117,7 +117,10 @@ impl KeyLayout {
             // A local consistency level needs a coordinator in a region with a replica. If no candidate is in such a
             // region, assume an extra node without data in each replica's region.
             if !sites.iter().any(has_local_replica) {
-                sites = region_masks.iter().map(|&near| CoordinatorSite::new(None, near)).collect();
+                sites = region_masks
+                    .iter()
+                    .map(|&near_mask| CoordinatorSite::new(None, near_mask))
+                    .collect();
             }
             ringside_sorted::sort_by_key(&mut sites, |site| !has_local_replica(site));
         } else if sites.is_empty() {
@@ -143,10 +146,10 @@ impl Topology {
         let legs = wars.legs();
         let n = wars.n();
         let clients = wars.clients();
-        let total: f64 = legs.layouts.iter().map(|layout| layout.weight).sum();
+        let total_weight: f64 = legs.layouts.iter().map(|layout| layout.weight).sum();
         let mut cumulative_share = 0.0;
         let layouts = legs.layouts.iter().map(|layout| {
-            cumulative_share += layout.weight / total;
+            cumulative_share += layout.weight / total_weight;
             KeyLayout::new(&layout.regions, cumulative_share, wars)
         });
         let layouts = layouts.collect();
@@ -189,25 +192,29 @@ impl Topology {
     /// Draws the sites of the write's and of the read's coordinator in a trial.
     pub(super) fn draw(&self, ordinal: u64) -> [CoordinatorSite; 2] {
         let mut region_draws = self.region_seed.child(ordinal).draws();
-        let mut draws = self.coordinator_seed.child(ordinal).draws();
+        let mut coordinator_draws = self.coordinator_seed.child(ordinal).draws();
         if self.layouts.is_empty() {
-            return self.draw_without_layout(&mut region_draws, &mut draws);
+            return self.draw_without_layout(&mut region_draws, &mut coordinator_draws);
         }
         let layout = self.choose_layout(region_draws.unit());
-        let [writers, readers] = self.need_local.map(|need_local| layout.sites(need_local));
-        let writer = writers[draws.below(writers.len() as u64) as usize];
-        let reader = match self.clients {
-            Clients::Anywhere => readers[draws.below(readers.len() as u64) as usize],
+        let [write_candidates, read_candidates] =
+            self.need_local.map(|need_local| layout.sites(need_local));
+        let write_site =
+            write_candidates[coordinator_draws.below(write_candidates.len() as u64) as usize];
+        let read_site = match self.clients {
+            Clients::Anywhere => {
+                read_candidates[coordinator_draws.below(read_candidates.len() as u64) as usize]
+            }
             Clients::SameRegion => {
                 // Equal masks mean the same region. All regions without replicas have the mask 0, and can be treated as
                 // one region, because they are equally far from every replica.
                 let mut same_region =
-                    readers.iter().filter(|site| site.near_mask == writer.near_mask);
+                    read_candidates.iter().filter(|site| site.near_mask == write_site.near_mask);
                 let count = same_region.clone().count() as u64;
-                *same_region.nth(draws.below(count) as usize).unwrap_or(&writer)
+                *same_region.nth(coordinator_draws.below(count) as usize).unwrap_or(&write_site)
             }
         };
-        [writer, reader]
+        [write_site, read_site]
     }
 
     /// Returns the mask of the replicas in each region that has replicas, for the trial with this ordinal.
@@ -227,13 +234,18 @@ impl Topology {
 
     /// Draws the index of the node that coordinates an operation. `write_coordinator` is the index that was drawn
     /// for the write, or `None` if this call draws for the write.
-    fn draw_coordinator(&self, node_count: u16, writer: Option<u64>, draws: &mut Draws) -> u64 {
+    fn draw_coordinator(
+        &self,
+        node_count: u16,
+        write_coordinator: Option<u64>,
+        draws: &mut Draws,
+    ) -> u64 {
         let node_count = u64::from(node_count);
-        match (writer, self.through) {
-            (Some(writer), Through::Same) => writer,
-            (Some(writer), Through::Another) if node_count > 1 => {
+        match (write_coordinator, self.through) {
+            (Some(write_coordinator), Through::Same) => write_coordinator,
+            (Some(write_coordinator), Through::Another) if node_count > 1 => {
                 // Draw uniformly from all nodes except the write's coordinator.
-                (writer + 1 + draws.below(node_count - 1)) % node_count
+                (write_coordinator + 1 + draws.below(node_count - 1)) % node_count
             }
             _ => draws.below(node_count),
         }
@@ -248,15 +260,15 @@ impl Topology {
     ) -> [CoordinatorSite; 2] {
         let n = u64::from(self.n);
         let mut shared_region = None;
-        let mut writer = None;
+        let mut write_coordinator = None;
         // The closure runs first for the write, and then for the read.
         [(); 2].map(|()| {
             let random_region = region_draws.below(n) as usize;
-            let drawn = self
-                .candidate_count
-                .map(|nodes| self.draw_coordinator(nodes, writer, coordinator_draws));
-            writer = writer.or(drawn);
-            let own_replica = drawn.filter(|&node| node < n).map(|node| node as usize);
+            let coordinator = self.candidate_count.map(|node_count| {
+                self.draw_coordinator(node_count, write_coordinator, coordinator_draws)
+            });
+            write_coordinator = write_coordinator.or(coordinator);
+            let own_replica = coordinator.filter(|&node| node < n).map(|node| node as usize);
             if let [all_replicas] = self.region_masks[..] {
                 return CoordinatorSite::new(own_replica, all_replicas);
             }

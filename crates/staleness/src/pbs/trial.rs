@@ -71,7 +71,7 @@ pub(super) struct Trials {
     /// trials.
     asked_count: usize,
     /// The answers that the read and the write wait for, if a consistency level counts answers by region.
-    by_region: Option<[Needed; 2]>,
+    needed_by_region: Option<[Needed; 2]>,
     /// The distinct distributions of the legs.
     samplers: Vec<Sampler>,
     /// The index in `samplers` for each of the legs W, A, R and S.
@@ -90,11 +90,11 @@ impl Trials {
         let seed = Seed::new(seed);
         let legs = wars.legs();
         let delays = [&legs.w, &legs.a, &legs.r, &legs.s];
-        let mut distinct = Vec::new();
+        let mut distinct_delays = Vec::new();
         let sampler_indices = delays.map(|delay| {
-            distinct.iter().position(|other| *other == delay).unwrap_or_else(|| {
-                distinct.push(delay);
-                distinct.len() - 1
+            distinct_delays.iter().position(|other| *other == delay).unwrap_or_else(|| {
+                distinct_delays.push(delay);
+                distinct_delays.len() - 1
             })
         });
         Self {
@@ -106,8 +106,8 @@ impl Trials {
                 ReadsTo::Quorum if !wars.counts_by_data_centre() => wars.r(),
                 ReadsTo::All | ReadsTo::Quorum => wars.n(),
             }),
-            by_region: wars.counts_by_data_centre().then(|| wars.needed()),
-            samplers: distinct.into_iter().map(Sampler::new).collect(),
+            needed_by_region: wars.counts_by_data_centre().then(|| wars.needed()),
+            samplers: distinct_delays.into_iter().map(Sampler::new).collect(),
             sampler_indices,
             remote_ms: legs.remote_ms,
             leg_seed: seed.child(LEG_STREAM),
@@ -119,7 +119,7 @@ impl Trials {
 
     /// Runs the trials in a range of ordinals, and passes each block's results to `visit` in order.
     pub(super) fn run(&self, ordinals: Range<u32>, mut visit: impl FnMut(TrialOutcomes<'_>)) {
-        if let Some(needed) = self.by_region {
+        if let Some(needed) = self.needed_by_region {
             return self.run_by_region(needed, ordinals, visit);
         }
         // For each replica, `acks` has one column: the round-trip time of the write. `answers` has two columns: the
@@ -139,10 +139,10 @@ impl Trials {
             let [read_ms, _] = *sort_smallest(asked_answers, self.r);
             // The read is fresh if any of its R answers is fresh, so take the smallest gap among them.
             let [_, mut gap_ms] = asked_answers[0];
-            for [_, other_ms] in &asked_answers[1..self.r] {
+            for [_, other_gap_ms] in &asked_answers[1..self.r] {
                 gap_ms
                     .iter_mut()
-                    .zip(other_ms)
+                    .zip(other_gap_ms)
                     .for_each(|(least, other)| *least = least.min(*other));
             }
             let threshold_ms: Column =
@@ -192,13 +192,13 @@ impl Trials {
             // running maximum of the latencies and the running minimum of the gaps. `reads[r - 1]` then has the result
             // for R = r.
             for rank in 1..up_count {
-                let [longest_ms, least_ms] = reads[rank - 1];
+                let [longest_read_ms, least_gap_ms] = reads[rank - 1];
                 let [read_ms, gap_ms] = &mut reads[rank];
                 read_ms
                     .iter_mut()
-                    .zip(longest_ms)
+                    .zip(longest_read_ms)
                     .for_each(|(read, longest)| *read = read.max(longest));
-                gap_ms.iter_mut().zip(least_ms).for_each(|(gap, least)| *gap = gap.min(least));
+                gap_ms.iter_mut().zip(least_gap_ms).for_each(|(gap, least)| *gap = gap.min(least));
             }
             let count = BLOCK_LEN.min((ordinals.end - start) as usize);
             visit(RankedOutcomes { reads, writes, count });
@@ -222,14 +222,19 @@ impl Trials {
             let coordinator_indices =
                 sites.map_or([None; 2], |sites| sites[index].map(CoordinatorSite::own_replica));
             // Bit i is set if replica i coordinates the write or the read.
-            let mut coordinator_mask: u64 =
-                coordinator_indices.into_iter().flatten().fold(0, |all, own| all | 1 << own);
+            let mut coordinator_mask: u64 = coordinator_indices
+                .into_iter()
+                .flatten()
+                .fold(0, |mask, replica| mask | 1 << replica);
             for last in (up_count..self.n).rev() {
-                let others = (0..=last).filter(|replica| coordinator_mask >> replica & 1 == 0);
-                let count = others.clone().count() as u64;
-                let chosen = match count {
+                let candidates = (0..=last).filter(|replica| coordinator_mask >> replica & 1 == 0);
+                let candidate_count = candidates.clone().count() as u64;
+                let chosen = match candidate_count {
                     0 => last,
-                    count => others.clone().nth(draws.below(count) as usize).unwrap_or(last),
+                    candidate_count => candidates
+                        .clone()
+                        .nth(draws.below(candidate_count) as usize)
+                        .unwrap_or(last),
                 };
                 // The chosen replica swaps places with replica `last`, so move the bit of `last` to `chosen`.
                 let last_bit = coordinator_mask >> last & 1;
@@ -238,10 +243,11 @@ impl Trials {
                 if chosen < last {
                     swap_replicas(acks, [chosen, last], index);
                     swap_replicas(answers, [chosen, last], index);
-                    if let Some(reader) =
-                        read_coordinators.get_mut(index).filter(|reader| **reader == Some(last))
+                    if let Some(read_coordinator) = read_coordinators
+                        .get_mut(index)
+                        .filter(|read_coordinator| **read_coordinator == Some(last))
                     {
-                        *reader = Some(chosen);
+                        *read_coordinator = Some(chosen);
                     }
                 }
             }
@@ -313,7 +319,7 @@ impl Trials {
 
 /// Returns, for each trial, the replica that coordinates the read, or `None` if the coordinator is not a replica.
 fn read_coordinator_indices(sites: &[[CoordinatorSite; 2]]) -> Vec<Option<usize>> {
-    sites.iter().map(|[_, reader]| reader.own_replica()).collect()
+    sites.iter().map(|[_, read_site]| read_site.own_replica()).collect()
 }
 
 /// Moves the answer of the replica that coordinates a read to the front, because a coordinator always asks itself.
@@ -342,8 +348,8 @@ fn sort_smallest<const COLUMNS: usize>(
     count: usize,
 ) -> &[Column; COLUMNS] {
     for rank in 0..count {
-        let [first, others @ ..] = &mut replicas[rank..] else { break };
-        others.iter_mut().for_each(|second| put_in_order(first, second));
+        let [smallest, others @ ..] = &mut replicas[rank..] else { break };
+        others.iter_mut().for_each(|other| put_in_order(smallest, other));
     }
     &replicas[count - 1]
 }
@@ -355,27 +361,27 @@ fn swap_replicas<const COLUMNS: usize>(
     index: usize,
 ) {
     let (before, from_higher) = replicas.split_at_mut(higher);
-    for (first, second) in before[lower].iter_mut().zip(&mut from_higher[0]) {
-        std::mem::swap(&mut first[index], &mut second[index]);
+    for (lower_column, higher_column) in before[lower].iter_mut().zip(&mut from_higher[0]) {
+        std::mem::swap(&mut lower_column[index], &mut higher_column[index]);
     }
 }
 
 /// Swaps two replicas in every trial in which `later` has a smaller value than `earlier` in the first column.
 fn put_in_order<const COLUMNS: usize>(
-    first: &mut [Column; COLUMNS],
-    second: &mut [Column; COLUMNS],
+    earlier: &mut [Column; COLUMNS],
+    later: &mut [Column; COLUMNS],
 ) {
     // The first column is the sort key, so it must change last.
     for column in (0..COLUMNS).rev() {
         for index in 0..BLOCK_LEN {
             // Swap by XOR, because the compiler would turn a conditional swap of floats into an unpredictable branch.
             // `swap_mask` is all ones if the values must be swapped, and otherwise zero.
-            let swap_mask = u64::from(second[0][index] < first[0][index]).wrapping_neg();
-            let one = first[column][index].to_bits();
-            let other = second[column][index].to_bits();
-            let change = (one ^ other) & swap_mask;
-            first[column][index] = f64::from_bits(one ^ change);
-            second[column][index] = f64::from_bits(other ^ change);
+            let swap_mask = u64::from(later[0][index] < earlier[0][index]).wrapping_neg();
+            let earlier_bits = earlier[column][index].to_bits();
+            let later_bits = later[column][index].to_bits();
+            let differing_bits = (earlier_bits ^ later_bits) & swap_mask;
+            earlier[column][index] = f64::from_bits(earlier_bits ^ differing_bits);
+            later[column][index] = f64::from_bits(later_bits ^ differing_bits);
         }
     }
 }

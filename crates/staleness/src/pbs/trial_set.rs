@@ -43,7 +43,7 @@ impl TrialSet {
     }
 
     /// Adds all trials of another set, or returns `false` and changes nothing if it has one of them already.
-    pub(super) fn join(&mut self, other: &Self) -> bool {
+    pub(super) fn add_if_disjoint(&mut self, other: &Self) -> bool {
         let is_new = |range: &Range<u32>| self.missing(range) == [range.clone()];
         let is_apart = other.ranges.iter().all(is_new);
         if is_apart {
@@ -88,7 +88,7 @@ mod tests {
             let before = trials.clone();
             other.insert(start..start + length);
             let is_apart = (start..start + length).all(|ordinal| !naive.contains(&ordinal));
-            prop_assert_eq!(trials.join(&other), is_apart);
+            prop_assert_eq!(trials.add_if_disjoint(&other), is_apart);
             prop_assert_eq!(trials == before, !is_apart || length == 0);
         }
     }

@@ -147,8 +147,10 @@ impl Wars {
         }
         legs.check().map_err(|(field, error)| WarsError::Leg { field, error })?;
         let node_counts = legs.layouts.iter().map(|layout| layout.regions.len());
-        if let Some(nodes) = node_counts.min().filter(|&nodes| nodes < usize::from(n)) {
-            return Err(WarsError::Layout { nodes: nodes as u16, n });
+        if let Some(node_count) =
+            node_counts.min().filter(|&node_count| node_count < usize::from(n))
+        {
+            return Err(WarsError::Layout { nodes: node_count as u16, n });
         }
         let coordinator = Coordinator::Apart;
         let clients = Clients::Anywhere;

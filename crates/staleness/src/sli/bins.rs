@@ -32,7 +32,7 @@ pub(super) struct PackedBins {
     zero_count: u64,
     max_us: u64,
     /// The indices of the nonempty bins, in ascending order. `counts` has the count of each.
-    bins: Box<[u16]>,
+    bin_indices: Box<[u16]>,
     counts: Box<[u32]>,
 }
 
@@ -40,10 +40,10 @@ impl PackedBins {
     /// Restores the bins.
     pub(super) fn unpack(&self) -> Bins {
         let mut bins = Bins { zero_count: self.zero_count, max_us: self.max_us, ..Bins::default() };
-        if let (Some(first), Some(last)) = (self.bins.first(), self.bins.last()) {
+        if let (Some(first), Some(last)) = (self.bin_indices.first(), self.bin_indices.last()) {
             bins.grow_to_cover(usize::from(*first), usize::from(*last));
         }
-        for (bin, count) in self.bins.iter().zip(&self.counts) {
+        for (bin, count) in self.bin_indices.iter().zip(&self.counts) {
             bins.counts[usize::from(*bin) - bins.first_bin] = *count;
             bins.positive_count += u64::from(*count);
         }
@@ -59,7 +59,7 @@ pub(crate) fn rank(quantile: f64, count: u64) -> u64 {
 }
 
 /// Returns the bin of a delay above zero.
-const fn bin(us: u64) -> usize {
+const fn bin_of(us: u64) -> usize {
     // Keep the seven leading bits of the delay. If any bits are shifted out, `us >> shift` is between 64 and 127, and
     // so selects one of the 64 bins of an octave. `shift` selects the octave.
     let shift = us.ilog2().saturating_sub(6) as usize;
@@ -85,7 +85,7 @@ impl Bins {
         }
         self.positive_count += 1;
         self.max_us = self.max_us.max(us);
-        let bin = bin(us);
+        let bin = bin_of(us);
         self.grow_to_cover(bin, bin);
         self.counts[bin - self.first_bin] += 1;
     }
@@ -147,7 +147,7 @@ impl Bins {
         PackedBins {
             zero_count: self.zero_count,
             max_us: self.max_us,
-            bins: nonempty().map(|(_, bin)| bin as u16).collect(),
+            bin_indices: nonempty().map(|(_, bin)| bin as u16).collect(),
             counts: nonempty().map(|(count, _)| *count).collect(),
         }
     }
@@ -170,25 +170,27 @@ impl Bins {
     pub(crate) fn nth_longest_us(&self, n: u64, others: impl Iterator<Item = (u64, u64)>) -> u64 {
         let mut remaining = n;
         let mut others = others.peekable();
-        let bins = self.counts.iter().enumerate().rev().filter(|(_, count)| **count > 0);
-        for (index, count) in bins {
+        let nonempty_bins = self.counts.iter().enumerate().rev().filter(|(_, count)| **count > 0);
+        for (index, count) in nonempty_bins {
             let us = self.value_us(self.first_bin + index);
-            while let Some((other_us, count)) = others.next_if(|(other_us, _)| *other_us >= us) {
-                if remaining <= count {
+            while let Some((other_us, other_count)) =
+                others.next_if(|(other_us, _)| *other_us >= us)
+            {
+                if remaining <= other_count {
                     return other_us;
                 }
-                remaining -= count;
+                remaining -= other_count;
             }
             if remaining <= u64::from(*count) {
                 return us;
             }
             remaining -= u64::from(*count);
         }
-        for (other_us, count) in others {
-            if remaining <= count {
+        for (other_us, other_count) in others {
+            if remaining <= other_count {
                 return other_us;
             }
-            remaining -= count;
+            remaining -= other_count;
         }
         0
     }
@@ -235,14 +237,14 @@ mod tests {
     fn bins_are_contiguous() {
         for power in 7..37 {
             let us = 1_u64 << power;
-            assert_eq!(bin(us), bin(us - 1) + 1);
-            assert!(middle_us(bin(us - 1)) < us && us <= middle_us(bin(us)));
+            assert_eq!(bin_of(us), bin_of(us - 1) + 1);
+            assert!(middle_us(bin_of(us - 1)) < us && us <= middle_us(bin_of(us)));
         }
         assert_eq!(
-            (bin((1 << 37) - 1), bin(1 << 37), bin(u64::MAX)),
+            (bin_of((1 << 37) - 1), bin_of(1 << 37), bin_of(u64::MAX)),
             (LAST_BIN, LAST_BIN, LAST_BIN)
         );
-        assert!((1..128).all(|us| middle_us(bin(us)) == us));
+        assert!((1..128).all(|us| middle_us(bin_of(us)) == us));
     }
 
     proptest! {

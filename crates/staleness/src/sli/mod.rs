@@ -117,7 +117,7 @@ impl Meters {
         self.tally.record(finding);
         // `full_watch` and `compressed_watch` have the same targets, so the finding is counted once, and
         // `target_counts` serves both.
-        self.full_watch.count(finding, &mut self.target_counts);
+        self.full_watch.count_finding(finding, &mut self.target_counts);
         if let Finding::Read(read) = finding
             && let Some(since_commit_us) = read.since_commit_us
         {

@@ -32,11 +32,11 @@ pub(super) struct Totals {
     /// `version_lags` and `convergence` below count those zeros.
     tallies: Tallies,
     ages: ZerosAndMax,
-    lags: ZerosAndMax,
+    version_lags: ZerosAndMax,
     convergence: ZerosAndMax,
     /// The sum of the reads' version lags: how many acknowledged writes each answer was behind.
-    lag_sum: u128,
-    replica_lags: [u64; REPLICA_LAG_BUCKETS],
+    version_lag_sum: u128,
+    writes_by_replica_lag: [u64; REPLICA_LAG_BUCKETS],
     replica_lag_sum: u64,
     /// The number of pairs that have entered the backlog.
     backlog_entered: u64,
@@ -114,8 +114,8 @@ impl Totals {
                 tallies.reads.latency_us.record(read.latency_us);
                 tallies.stale += u64::from(read.is_stale());
                 self.ages.record(&mut tallies.age_us, read.age_us);
-                self.lags.record(&mut tallies.lag, read.lag);
-                self.lag_sum += u128::from(read.lag);
+                self.version_lags.record(&mut tallies.lag, read.lag);
+                self.version_lag_sum += u128::from(read.lag);
                 // `branches` is the number of siblings that the read returned.
                 if read.branches >= 2 {
                     tallies.conflicts += 1;
@@ -125,7 +125,8 @@ impl Totals {
             Finding::Write(write) => {
                 tallies.writes.ok += 1;
                 tallies.writes.latency_us.record(write.latency_us);
-                self.replica_lags[usize::from(write.replica_lag).min(REPLICA_LAG_BUCKETS - 1)] += 1;
+                self.writes_by_replica_lag
+                    [usize::from(write.replica_lag).min(REPLICA_LAG_BUCKETS - 1)] += 1;
                 self.replica_lag_sum += u64::from(write.replica_lag);
             }
             Finding::Failed(OperationKind::Read) => tallies.reads.failed += 1,
@@ -159,9 +160,9 @@ impl Totals {
 
     /// Records the backlog changes in `tally`, which covers one finished second of virtual time. `idle_s` is the number
     /// of seconds without findings that followed.
-    pub(super) fn close_second(&mut self, second: &Tally, idle_s: u64, gauges: Gauges) {
+    pub(super) fn close_second(&mut self, tally: &Tally, idle_s: u64, gauges: Gauges) {
         self.update_peaks(gauges.debt, gauges.hints);
-        self.recent_backlog_changes.push_back((second.accrued, second.paid));
+        self.recent_backlog_changes.push_back((tally.accrued, tally.paid));
         self.recent_backlog_changes.extend((0..idle_s.min(RATE_WINDOW_S)).map(|_| (0, 0)));
         let excess = self.recent_backlog_changes.len().saturating_sub(RATE_WINDOW_S as usize);
         self.recent_backlog_changes.drain(..excess);
@@ -178,7 +179,7 @@ impl Totals {
             monotonic_reads: sessions.monotonic_reads,
             read_your_writes: sessions.read_your_writes,
             age_us: self.ages.with_zeros(&self.tallies.age_us),
-            lag: self.lags.with_zeros(&self.tallies.lag),
+            lag: self.version_lags.with_zeros(&self.tallies.lag),
             convergence_us: self.convergence.with_zeros(&self.tallies.convergence_us),
             ..self.tallies.clone()
         }
@@ -222,8 +223,8 @@ impl Totals {
 
     fn convergence(&self, now_us: u64, gauges: Gauges, given_up: u64) -> Convergence {
         let histogram = &self.tallies.convergence_us;
-        let quantile_ms = |share| self.convergence.quantile(histogram, share).map(ms);
-        let oldest = gauges.oldest_pending.map(|at_us| ms(now_us.saturating_sub(at_us)));
+        let quantile_ms = |quantile| self.convergence.quantile(histogram, quantile).map(ms);
+        let oldest_pending_ms = gauges.oldest_pending.map(|at_us| ms(now_us.saturating_sub(at_us)));
         Convergence {
             writes: self.convergence.count(histogram),
             p50: quantile_ms(0.5),
@@ -231,7 +232,7 @@ impl Totals {
             p99_9: quantile_ms(0.999),
             max: self.convergence.max(histogram).map(ms),
             pending: gauges.pending,
-            oldest_pending: oldest,
+            oldest_pending: oldest_pending_ms,
             lost: self.tallies.lost,
             lost_later: self.lost_later,
             given_up,
@@ -242,7 +243,7 @@ impl Totals {
         let Tallies { reads, stale, age_us, lag, .. } = &self.tallies;
         let reads = reads.ok;
         let per_read = |sum: f64| (reads > 0).then(|| sum / reads as f64);
-        let age = |share| self.ages.quantile(age_us, share).map(ms);
+        let age = |quantile| self.ages.quantile(age_us, quantile).map(ms);
         Staleness {
             reads,
             stale: *stale,
@@ -254,31 +255,34 @@ impl Totals {
                 max: self.ages.max(age_us).map(ms),
             },
             version_lag: Lags {
-                mean: per_read(self.lag_sum as f64),
-                p99: self.lags.quantile(lag, 0.99),
-                max: self.lags.max(lag),
+                mean: per_read(self.version_lag_sum as f64),
+                p99: self.version_lags.quantile(lag, 0.99),
+                max: self.version_lags.max(lag),
             },
         }
     }
 
     fn replica_lag(&self) -> ReplicaLag {
-        let writes: u64 = self.replica_lags.iter().sum();
-        let used_buckets =
-            self.replica_lags.iter().rposition(|count| *count > 0).map_or(0, |last| last + 1);
+        let writes: u64 = self.writes_by_replica_lag.iter().sum();
+        let used_buckets = self
+            .writes_by_replica_lag
+            .iter()
+            .rposition(|count| *count > 0)
+            .map_or(0, |last| last + 1);
         ReplicaLag {
             mean: (writes > 0).then(|| self.replica_lag_sum as f64 / writes as f64),
-            writes: self.replica_lags[..used_buckets].to_vec(),
+            writes: self.writes_by_replica_lag[..used_buckets].to_vec(),
         }
     }
 
     fn backlog(&self, gauges: Gauges) -> Backlog {
         let seconds = self.recent_backlog_changes.len().max(1) as f64;
-        let (accrued, paid) = self.recent_backlog_changes.iter().fold(
-            (0, 0),
-            |(accrued, paid), (second_accrued, second_paid)| {
-                (accrued + second_accrued, paid + second_paid)
-            },
-        );
+        let (accrued, paid) = self
+            .recent_backlog_changes
+            .iter()
+            .fold((0, 0), |(accrued, paid), (more_accrued, more_paid)| {
+                (accrued + more_accrued, paid + more_paid)
+            });
         Backlog {
             pairs: gauges.debt,
             most: self.peak_backlog.max(gauges.debt),

@@ -33,12 +33,12 @@ pub(super) struct RuleReading {
 
 impl Alerts {
     /// Whether the alert with this severity is active for an SLO target.
-    pub(super) fn is_open(&self, target_index: usize, severity: Severity) -> bool {
+    pub(super) fn is_active(&self, target_index: usize, severity: Severity) -> bool {
         self.position(target_index, severity).is_some()
     }
 
     /// Begins an alert, or continues it.
-    pub(super) fn hold(&mut self, reading: RuleReading) {
+    pub(super) fn begin_or_continue(&mut self, reading: RuleReading) {
         let RuleReading { target_index, severity, limit, at_ms, value, is_above } = reading;
         let Some(index) = self.position(target_index, severity) else {
             let value = value.unwrap_or(limit);

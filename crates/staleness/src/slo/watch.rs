@@ -32,7 +32,7 @@ pub(crate) struct SloWatch {
     /// The closed parts. They never change, so clones of the watch share them.
     parts: VecDeque<Arc<WindowPart>>,
     /// The sum of the closed parts.
-    window: WindowPart,
+    window_totals: WindowPart,
     tracks: Vec<TargetTrack>,
     alerts: Alerts,
 }
@@ -112,7 +112,7 @@ impl SloWatch {
             open_part_end_s: timing.part_s,
             open_part: WindowPart::new(target_count),
             parts: VecDeque::new(),
-            window: WindowPart::new(target_count),
+            window_totals: WindowPart::new(target_count),
             tracks: slo.objectives.iter().map(TargetTrack::new).collect(),
             alerts: Alerts::default(),
         }
@@ -120,7 +120,7 @@ impl SloWatch {
 
     /// Adds a finding to `counts`, which has an entry for each target of the SLO. The watch itself does not change
     /// until the caller passes these counts to [`add`](Self::add).
-    pub(crate) fn count(&self, finding: &Finding, counts: &mut [TargetCounts]) {
+    pub(crate) fn count_finding(&self, finding: &Finding, counts: &mut [TargetCounts]) {
         let tracks = self.tracks.iter().zip(counts);
         tracks.for_each(|(track, counts)| track.meter.count(finding, counts));
     }
@@ -147,26 +147,26 @@ impl SloWatch {
         let mut part = std::mem::replace(&mut self.open_part, WindowPart::new(self.tracks.len()));
         part.ages.shrink();
         part.convergence.shrink();
-        self.window.add(&part.counts, &part.ages, &part.convergence);
+        self.window_totals.add(&part.counts, &part.ages, &part.convergence);
         self.parts.push_back(Arc::new(part));
         if self.parts.len() as u64 > self.timing.count
             && let Some(expired) = self.parts.pop_front()
         {
-            self.window.subtract(&expired);
+            self.window_totals.subtract(&expired);
             // Subtracting from a histogram cannot update its maximum, so recompute the maximum from the remaining
             // parts.
             let max_delay_us = |bins: fn(&WindowPart) -> &Bins| {
                 self.parts.iter().map(|part| bins(part).max_us()).max().unwrap_or(0)
             };
-            self.window.ages.set_max(max_delay_us(|part| &part.ages));
-            self.window.convergence.set_max(max_delay_us(|part| &part.convergence));
+            self.window_totals.ages.set_max(max_delay_us(|part| &part.ages));
+            self.window_totals.convergence.set_max(max_delay_us(|part| &part.convergence));
         }
         let Some(latest_part) = self.parts.back() else { return };
         let at_ms = self.open_part_end_s as f64 * 1_000.0;
         for (target_index, track) in self.tracks.iter_mut().enumerate() {
             let meter = track.meter;
             let latest_span = latest_part.span(target_index, &meter, pending);
-            let window_span = self.window.span(target_index, &meter, pending);
+            let window_span = self.window_totals.span(target_index, &meter, pending);
             track.evaluate(
                 target_index,
                 at_ms,
@@ -186,13 +186,13 @@ impl SloWatch {
         let part_count = self.timing.count;
         let is_full = self.parts.len() as u64 == part_count;
         is_full
-            && self.tracks.iter().zip(&self.window.counts).all(|(track, counts)| {
+            && self.tracks.iter().zip(&self.window_totals.counts).all(|(track, counts)| {
                 let is_quiet =
                     track.total_parts_above == [0; RULE_COUNT] && track.counts.events == 0;
                 // All pending writes exceed every limit, and have done so for long enough to break any rule.
                 // `over_limit` has one count for the target's own limit, followed by one for each rule's limit.
                 let is_stuck = track.counts.over_limit == [pending_count; 1 + RULE_COUNT]
-                    && track.consecutive_parts_above.iter().all(|parts| *parts > part_count);
+                    && track.consecutive_parts_above.iter().all(|streak| *streak > part_count);
                 *counts == TargetCounts::default()
                     && (is_quiet || (track.meter.includes_pending_writes() && is_stuck))
             })
@@ -220,7 +220,7 @@ impl SloWatch {
             .counts
             .iter()
             .zip(current_second)
-            .map(|(part, second)| part.events + second.events);
+            .map(|(open_counts, current_counts)| open_counts.events + current_counts.events);
         SloStatus {
             window_ms: self.timing.ms(self.timing.count),
             compression: self.timing.compression,
@@ -273,20 +273,20 @@ impl TargetTrack {
         let mut state = Severity::Fine;
         let rules =
             [(self.slo_target.warning, Severity::Warning), (self.slo_target.page, Severity::Page)];
-        for (index, (rule, severity)) in rules.into_iter().enumerate() {
+        for (rule_index, (rule, severity)) in rules.into_iter().enumerate() {
             // `are_enough` returns whether the given number of parts covers the duration that the rule requires.
             let is_broken = match rule.lasting {
-                Lasting::AtOnce => has_enough_events && window_span.exceeds_rule_limit(index),
+                Lasting::AtOnce => has_enough_events && window_span.exceeds_rule_limit(rule_index),
                 Lasting::Within { .. } => {
-                    timing.are_enough(self.total_parts_above[index], rule.lasting)
+                    timing.are_enough(self.total_parts_above[rule_index], rule.lasting)
                 }
                 Lasting::Running { .. } => {
-                    timing.are_enough(self.consecutive_parts_above[index], rule.lasting)
+                    timing.are_enough(self.consecutive_parts_above[rule_index], rule.lasting)
                 }
             };
             if is_broken {
                 state = severity;
-            } else if !alerts.is_open(target_index, severity) {
+            } else if !alerts.is_active(target_index, severity) {
                 continue;
             }
             let span = if rule.lasting == Lasting::AtOnce { window_span } else { latest_span };
@@ -296,17 +296,17 @@ impl TargetTrack {
                 limit: rule.above,
                 at_ms,
                 value: span.value(),
-                is_above: span.exceeds_rule_limit(index),
+                is_above: span.exceeds_rule_limit(rule_index),
             };
             if is_broken {
-                alerts.hold(reading);
+                alerts.begin_or_continue(reading);
             } else {
                 let end = AlertEnd {
                     indicator: self.meter.indicator,
                     rule,
                     value: reading.value,
                     has_events: span.counts().events > 0,
-                    above_ms: timing.ms(self.total_parts_above[index]),
+                    above_ms: timing.ms(self.total_parts_above[rule_index]),
                     compression: timing.compression,
                 };
                 alerts.end(reading, end);
@@ -322,11 +322,12 @@ impl TargetTrack {
         self.above.push_back(above);
         let expired =
             if self.above.len() as u64 > parts_max { self.above.pop_front() } else { None };
-        for (rule, is_above) in above.into_iter().enumerate() {
-            self.total_parts_above[rule] += u64::from(is_above);
-            self.total_parts_above[rule] -= u64::from(expired.is_some_and(|expired| expired[rule]));
-            self.consecutive_parts_above[rule] =
-                if is_above { self.consecutive_parts_above[rule] + 1 } else { 0 };
+        for (rule_index, is_above) in above.into_iter().enumerate() {
+            self.total_parts_above[rule_index] += u64::from(is_above);
+            self.total_parts_above[rule_index] -=
+                u64::from(expired.is_some_and(|expired| expired[rule_index]));
+            self.consecutive_parts_above[rule_index] =
+                if is_above { self.consecutive_parts_above[rule_index] + 1 } else { 0 };
         }
     }
 

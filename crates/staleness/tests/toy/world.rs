@@ -206,8 +206,8 @@ impl World {
             Step::Hinted { operation, node, keeps } => {
                 let Operation { client_key: (_, key), write, .. } =
                     &self.operations[self.pick(operation)?];
-                let copy = if keeps { write.clone()? } else { Versions::default() };
-                Some(Call::Hinted { node: node % NODES, key: *key, versions: copy })
+                let versions = if keeps { write.clone()? } else { Versions::default() };
+                Some(Call::Hinted { node: node % NODES, key: *key, versions })
             }
             Step::Hints { node, held } => {
                 let bytes = u64::from(held) * 10;
@@ -239,9 +239,9 @@ impl World {
         self.stored.get(&(node, key)).cloned().unwrap_or_default()
     }
 
-    fn hold(&mut self, node: u8, key: u8, copy: Versions) -> Call {
-        self.stored.insert((node, key), copy.clone());
-        Call::Holds { node, key, versions: copy }
+    fn hold(&mut self, node: u8, key: u8, versions: Versions) -> Call {
+        self.stored.insert((node, key), versions.clone());
+        Call::Holds { node, key, versions }
     }
 
     fn merge(&mut self, node: u8, key: u8, other: &Versions) -> Call {
@@ -303,14 +303,14 @@ impl World {
             });
             Call::Read { request, answer }
         } else {
-            let copy = write?;
-            let write = *copy.0.keys().next()?;
+            let versions = write?;
+            let write = *versions.0.keys().next()?;
             let vanishes = match kind {
                 Kind::Read | Kind::Write => None,
                 Kind::Delete => Some(at),
                 Kind::Expiring(after) => Some(at + u64::from(after)),
             };
-            Call::Wrote { request, write, versions: copy, vanishes }
+            Call::Wrote { request, write, versions, vanishes }
         };
         self.operations[index].over = true;
         Some(call)

@@ -42,14 +42,14 @@ impl Node {
         let core = Core::Get(GetCore::default());
         let mut operation = Coordination::new(now, request, key.clone(), options, needed, core);
         operation.spare = spare;
-        self.open_read(now, &mut operation, &asked);
+        self.begin_reading(now, &mut operation, &asked);
         if !operation.is_over {
             // Schedule a speculative retry for the time at which this read becomes unusually slow.
             if may_speculate
                 && let Some(quantile) = self.config.settings.quorum.speculation
                 && let Some(usual_latency) = self.latencies.quantile(quantile)
             {
-                self.speculations.push(now + usual_latency, request);
+                self.speculation_deadlines.push(now + usual_latency, request);
             }
             // With digest reads, only one replica is asked for its versions, and the others for a digest.
             let own_replica = asked.contains(&self.replica.id).then_some(self.replica.id);
@@ -150,7 +150,7 @@ impl Node {
         let request = operation.request;
         let order = self.replica.order;
         let replica = &mut self.replica;
-        let counts = operation.tally.would_count(from);
+        let is_counted = operation.tally.would_count(from);
         // Record the answer in the tally, or ignore it if it is late or repeated. A put in register mode can still
         // receive answers to its read after it has begun to write.
         if operation.is_over || !operation.is_reading() || !operation.tally.answer(from) {
@@ -175,16 +175,36 @@ impl Node {
                     get.note_first_responder(from);
                 }
                 get.add_answer(from, siblings.clone(), order);
-                replica.emit(Event::Answered { request, from, siblings, have, needed, counts });
+                replica.emit(Event::Answered {
+                    request,
+                    from,
+                    siblings,
+                    have,
+                    needed,
+                    counts: is_counted,
+                });
             }
             (Core::Get(get), ReadAnswer::Digest(digest)) => {
                 get.note_first_responder(from);
                 get.add_digest(from, digest);
-                replica.emit(Event::DigestAnswered { request, from, have, needed, counts });
+                replica.emit(Event::DigestAnswered {
+                    request,
+                    from,
+                    have,
+                    needed,
+                    counts: is_counted,
+                });
             }
             (Core::Put(put), ReadAnswer::Versions(siblings)) => {
                 put.add_found(&siblings, order);
-                replica.emit(Event::Answered { request, from, siblings, have, needed, counts });
+                replica.emit(Event::Answered {
+                    request,
+                    from,
+                    siblings,
+                    have,
+                    needed,
+                    counts: is_counted,
+                });
             }
             (Core::Put(_), ReadAnswer::Digest(_)) => {
                 debug_assert!(false, "a put asks for versions only");
@@ -237,10 +257,10 @@ impl Node {
         if operation.replied {
             return;
         }
-        let is_written_back = get.holders().map(|holders| holders.state() == QuorumState::Met);
+        let is_write_back_done = get.holders().map(|holders| holders.state() == QuorumState::Met);
         // `None` means that no write-back has started. `start_write_back` then starts one if the settings require it,
         // and returns whether the get may reply now.
-        if is_written_back.unwrap_or_else(|| self.start_write_back(now, operation)) {
+        if is_write_back_done.unwrap_or_else(|| self.start_write_back(now, operation)) {
             self.reply_to_get(operation);
         }
     }

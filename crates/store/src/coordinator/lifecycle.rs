@@ -32,7 +32,11 @@ impl Node {
 
     /// Starts the timeout of a new operation. If the request has the option `postpones_timeout`, the caller must call
     /// [`Node::start_timeout`] later instead.
-    pub(super) fn open_operation(&mut self, now: Instant, operation: &Coordination) {
+    pub(super) fn start_timeout_unless_postponed(
+        &mut self,
+        now: Instant,
+        operation: &Coordination,
+    ) {
         let request = operation.request;
         assert!(
             !self.coordinations.contains_key(&request),
@@ -57,7 +61,7 @@ impl Node {
     /// Starts an operation that will read from the replicas in `asked`. The caller sends the reads. If `asked` has too
     /// few replicas for the quorum, the operation fails at once and `is_over` is set. The caller must then send
     /// nothing.
-    pub(super) fn open_read(
+    pub(super) fn begin_reading(
         &mut self,
         now: Instant,
         operation: &mut Coordination,
@@ -65,7 +69,7 @@ impl Node {
     ) {
         operation.tally.ask(asked);
         self.emit_coordinating(operation, asked, self.config.levels.read);
-        self.open_operation(now, operation);
+        self.start_timeout_unless_postponed(now, operation);
         if operation.tally.state() == QuorumState::Unreachable {
             self.advance_operation(now, operation);
         }
@@ -163,7 +167,7 @@ impl Node {
     /// Sends the speculative retries that are due (a slow read asks one more replica), and ends the operations that
     /// have timed out.
     pub(crate) fn handle_deadlines(&mut self, now: Instant) {
-        while let Some(request) = self.speculations.pop_due(now) {
+        while let Some(request) = self.speculation_deadlines.pop_due(now) {
             if let Some(mut operation) = self.coordinations.swap_remove(&request) {
                 self.speculate(now, &mut operation);
                 self.keep_if_unfinished(operation);
@@ -181,8 +185,8 @@ impl Node {
     /// Drops the deadlines of finished operations from the front of the queues.
     fn drop_finished_deadlines(&mut self) {
         let coordinations = &self.coordinations;
-        self.deadlines.retain_front(|request| coordinations.contains_key(&request));
-        self.speculations.retain_front(|request| coordinations.contains_key(&request));
+        self.deadlines.drop_front_until(|request| coordinations.contains_key(&request));
+        self.speculation_deadlines.drop_front_until(|request| coordinations.contains_key(&request));
     }
 }
 

@@ -20,7 +20,7 @@ use crate::{
 
 /// The nodes that a write goes to.
 #[derive(Debug)]
-struct Targets {
+struct Recipients {
     /// The nodes that are sent the write.
     asked: PreferenceList,
     /// The fallbacks for the replicas that are believed to be down.
@@ -83,7 +83,7 @@ impl Node {
             self.cluster_view.ring().preference_list(key.position(), self.config.quorum.n());
         asked.retain(|node| needed.counts(*node));
         let mut operation = Coordination::new(now, request, key, options, needed, Core::Put(put));
-        self.open_read(now, &mut operation, &asked);
+        self.begin_reading(now, &mut operation, &asked);
         if !operation.is_over {
             for to in asked {
                 self.read_replica(now, &mut operation, to, false);
@@ -94,28 +94,28 @@ impl Node {
 
     /// Begins a write that needs no read first.
     pub(super) fn begin_write(&mut self, now: Instant, mut operation: Coordination) {
-        self.open_operation(now, &operation);
+        self.start_timeout_unless_postponed(now, &operation);
         self.send_write(now, &mut operation);
         self.keep_if_unfinished(Box::new(operation));
     }
 
     /// Creates the version of a put and sends it to the replicas. In register mode, the put's read must be complete.
     pub(super) fn send_write(&mut self, now: Instant, operation: &mut Coordination) {
-        let Targets { asked, fallbacks, needed } = self.write_targets(now, operation);
+        let Recipients { asked, fallbacks, needed } = self.write_recipients(now, operation);
         let write = self.make_version(now, operation);
         let hints_count_towards_quorum =
             self.config.settings.quorum.sloppy && self.config.settings.hints.count;
         operation.tally = Tally::new(needed);
         operation.tally.ask(&asked);
         // A fallback in another data centre does not count, because reads do not ask it.
-        let counts_towards_quorum = |hint: &Fallback| {
-            hints_count_towards_quorum && self.config.share_centre(hint.target, hint.holder)
+        let counts_towards_quorum = |fallback: &Fallback| {
+            hints_count_towards_quorum && self.config.share_centre(fallback.target, fallback.holder)
         };
-        for hint in fallbacks.iter().filter(|hint| counts_towards_quorum(hint)) {
-            operation.tally.ask(&[hint.holder]);
+        for fallback in fallbacks.iter().filter(|fallback| counts_towards_quorum(fallback)) {
+            operation.tally.ask(&[fallback.holder]);
         }
         if let Core::Put(put) = &mut operation.core {
-            put.hinted.extend(fallbacks.iter().map(|hint| hint.target));
+            put.hinted.extend(fallbacks.iter().map(|fallback| fallback.target));
         }
         self.emit_coordinating(operation, &asked, self.config.levels.write);
         if operation.tally.state() == QuorumState::Unreachable {
@@ -139,17 +139,17 @@ impl Node {
                     .send(to, Message::Write { request, key, dot, siblings: siblings.clone() });
             }
         }
-        for hint in fallbacks {
-            let counts_towards_quorum =
-                hints_count_towards_quorum && self.config.share_centre(hint.target, hint.holder);
+        for fallback in fallbacks {
+            let counts_towards_quorum = hints_count_towards_quorum
+                && self.config.share_centre(fallback.target, fallback.holder);
             let is_kept_here =
-                self.send_hint(now, &write, hint, HintCause::Suspected, counts_towards_quorum);
+                self.send_hint(now, &write, fallback, HintCause::Suspected, counts_towards_quorum);
             // If this node keeps the hint itself, count its acknowledgement now, unless the tally has counted it
             // already. A node counts only once, even if it is also a primary or keeps two hints.
             if is_kept_here
                 && counts_towards_quorum
                 && !operation.is_over
-                && operation.tally.waiting().contains(&hint.holder)
+                && operation.tally.waiting().contains(&fallback.holder)
             {
                 self.count_own_write(now, operation);
             }
@@ -184,7 +184,7 @@ impl Node {
     /// Creates the version of a put. Returns the write that is sent to replicas.
     fn make_version(&mut self, now: Instant, operation: &mut Coordination) -> Write {
         let order = self.replica.order;
-        let wall_time = self.replica.wall(now);
+        let wall_time = self.replica.wall_time(now);
         let Coordination { request, key, core: Core::Put(put), .. } = operation else {
             unreachable!("only a put makes a version")
         };
@@ -216,7 +216,7 @@ impl Node {
     }
 
     /// Returns the nodes that a write is sent to, and the fallbacks for replicas that are believed to be down.
-    fn write_targets(&mut self, now: Instant, operation: &Coordination) -> Targets {
+    fn write_recipients(&mut self, now: Instant, operation: &Coordination) -> Recipients {
         let Coordination { request, key, .. } = operation;
         let n = self.config.quorum.n();
         let sloppy = self.config.settings.quorum.sloppy;
@@ -225,19 +225,20 @@ impl Node {
         // While ranges move, a write also goes to the key's future replicas. It also goes to the former replicas, until
         // all nodes have heard of the change. Each extra node raises the quorum by one, so that a read finds the write
         // on W replicas whether it uses the old ring or the new ring.
-        let extra_targets = self.cluster_view.extra_write_targets(key.position(), &primaries, n);
+        let extra_recipients =
+            self.cluster_view.extra_write_recipients(key.position(), &primaries, n);
         let mut needed = self.needed(Operation::Put, operation.options);
-        extra_targets.iter().for_each(|node| needed.require_one_more(*node));
-        let mut targets =
-            Targets { asked: PreferenceList::new(), fallbacks: SmallVec::new(), needed };
+        extra_recipients.iter().for_each(|node| needed.require_one_more(*node));
+        let mut recipients =
+            Recipients { asked: PreferenceList::new(), fallbacks: SmallVec::new(), needed };
         let mut used_nodes = PreferenceList::from_slice(&primaries);
-        used_nodes.extend_from_slice(&extra_targets);
+        used_nodes.extend_from_slice(&extra_recipients);
         // A strict quorum sends the write even to a primary that is believed to be down, and a sloppy quorum does not.
         // Such a primary gets a fallback if the quorum is sloppy or hints are on.
         for &primary in &primaries {
             let is_up = self.cluster_view.believes_up(primary);
             if is_up || !sloppy {
-                targets.asked.push(primary);
+                recipients.asked.push(primary);
             }
             if is_up || !(sloppy || hint_settings.on) {
                 continue;
@@ -254,16 +255,16 @@ impl Node {
             let holder = self.hint_holder(key, primary, &used_nodes);
             if let Some(holder) = holder {
                 used_nodes.push(holder);
-                targets.fallbacks.push(Fallback { target: primary, holder });
+                recipients.fallbacks.push(Fallback { target: primary, holder });
             }
         }
-        targets.asked.extend_from_slice(&extra_targets);
+        recipients.asked.extend_from_slice(&extra_recipients);
         debug_assert!(
-            are_distinct(&targets.asked),
+            are_distinct(&recipients.asked),
             "a write must go to each node once, but {request:?} goes to {:?}",
-            targets.asked
+            recipients.asked
         );
-        targets
+        recipients
     }
 
     /// Chooses the node that keeps a hint for the replica `target`. If the settings say so, this is the coordinator.

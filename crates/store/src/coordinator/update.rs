@@ -33,7 +33,7 @@ impl Node {
         let disk = &self.replica.disk;
         let held = disk.storage.state_to_update(&key);
         let held = held.with_state().map(Arc::as_ref);
-        let version = Version::updated(held, disk.actor, &update, self.replica.wall(now));
+        let version = Version::updated(held, disk.actor, &update, self.replica.wall_time(now));
         let core = Core::Put(PutCore::from_state(update.operation(), version));
         self.begin_write(now, Coordination::new(now, request, key, options, Needed::Any(0), core));
     }

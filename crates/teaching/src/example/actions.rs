@@ -23,12 +23,12 @@ pub(super) struct ActionRunner<'script> {
     cast: &'script Cast,
     sizes: QuorumSizes,
     /// The coordinator of each person's last request, or `None` if the person has made no request yet.
-    coordinators: [Option<NodeId>; NodeId::MAX_PEOPLE],
+    last_coordinators: [Option<NodeId>; NodeId::MAX_PEOPLE],
 }
 
 impl<'script> ActionRunner<'script> {
     pub(super) const fn new(cast: &'script Cast, sizes: QuorumSizes) -> Self {
-        Self { cast, sizes, coordinators: [None; NodeId::MAX_PEOPLE] }
+        Self { cast, sizes, last_coordinators: [None; NodeId::MAX_PEOPLE] }
     }
 
     /// Waits until the failure detectors are up to date on the nodes that `group` will use. These nodes are the
@@ -45,7 +45,9 @@ impl<'script> ActionRunner<'script> {
                     nodes.push(self.resolve_coordinator(&scheduler.lab, line, request)?);
                 }
                 Statement::Retry(name) => {
-                    nodes.extend(self.coordinators[person_index(self.cast.person(line, name)?)]);
+                    nodes.extend(
+                        self.last_coordinators[person_index(self.cast.person(line, name)?)],
+                    );
                 }
                 Statement::DeliverHints => nodes.extend(nodes_and_people(&scheduler.lab)),
                 _ => {}
@@ -69,7 +71,7 @@ impl<'script> ActionRunner<'script> {
             }
             Statement::Retry(name) => {
                 let person = cast.person(line, name)?;
-                if self.coordinators[person_index(person)].is_none() {
+                if self.last_coordinators[person_index(person)].is_none() {
                     return Err(line.error(
                         name,
                         text!("This person has made no request yet."),
@@ -78,8 +80,10 @@ impl<'script> ActionRunner<'script> {
                 }
                 (Command::Retry(person), String::new())
             }
-            Statement::Show(key) => (Command::Show(cast.key(key)), String::new()),
-            Statement::ShowClocks(key) => (Command::ShowClocks(cast.key(key)), String::new()),
+            Statement::Show(key) => (Command::Show(cast.key_spelling(key)), String::new()),
+            Statement::ShowClocks(key) => {
+                (Command::ShowClocks(cast.key_spelling(key)), String::new())
+            }
             Statement::QuorumSizes(new_sizes) => {
                 self.sizes.set(line, new_sizes, scheduler.lab.members().len() as u16)?;
                 self.sizes.check(parsed)?;
@@ -217,8 +221,8 @@ impl<'script> ActionRunner<'script> {
     ) -> Result<Command, ExampleError> {
         let person = self.cast.person(line, &request.person)?;
         let coordinator = self.resolve_coordinator(lab, line, request)?;
-        self.coordinators[person_index(person)] = Some(coordinator);
-        let key = self.cast.key(&request.key);
+        self.last_coordinators[person_index(person)] = Some(coordinator);
+        let key = self.cast.key_spelling(&request.key);
         let recipients = request_recipients(lab, &key, coordinator);
         let mut listed_nodes = Vec::new();
         // Resolves the names in one clause, such as `lost to A B`. Each node must be a recipient of the request, and

@@ -27,7 +27,7 @@ pub(super) struct Cast {
     /// The number of nodes at the beginning.
     pub(super) initial_node_count: u16,
     /// The first spelling of each key, indexed by the lowercase key.
-    keys: BTreeMap<String, String>,
+    key_spellings: BTreeMap<String, String>,
     /// The ID of each node and person, indexed by the lowercase name. A person has a `NodeId` too, because each person has
     /// a hidden node that coordinates their requests.
     ids_by_name: BTreeMap<String, NodeId>,
@@ -178,13 +178,13 @@ impl Cast {
                 "v1",
             ));
         }
-        self.keys.entry(key.text.to_lowercase()).or_insert_with(|| key.text.clone());
+        self.key_spellings.entry(key.text.to_lowercase()).or_insert_with(|| key.text.clone());
         Ok(())
     }
 
     /// Returns a key with the spelling of its first mention.
-    pub(super) fn key(&self, key: &Token) -> String {
-        self.keys[&key.text.to_lowercase()].clone()
+    pub(super) fn key_spelling(&self, key: &Token) -> String {
+        self.key_spellings[&key.text.to_lowercase()].clone()
     }
 
     /// Looks up a node by name. `node_count` is the number of nodes that exist when `line` runs, so a node that joins
@@ -248,12 +248,12 @@ impl Cast {
 
 fn validate_name(line: &Line, name: &Token, max_length: usize) -> Result<(), ExampleError> {
     check_name(&name.text, max_length).map_err(|_| {
-        let shorter: String =
+        let corrected_name: String =
             name.text.chars().filter(|letter| letter.is_alphanumeric()).take(max_length).collect();
         line.error_with_fix(
             name,
             text!("A name is one word of up to {longest} characters.", longest = max_length),
-            &shorter,
+            &corrected_name,
         )
     })
 }

@@ -25,12 +25,12 @@ pub(super) struct TokenCursor<'line> {
     pub(super) line: &'line Line,
     tokens: &'line [Token],
     /// A valid line of the kind that is being parsed. Error messages show this line to illustrate the syntax.
-    pub(super) sample: &'static str,
+    pub(super) sample_line: &'static str,
 }
 
 impl<'line> TokenCursor<'line> {
     pub(super) const fn new(line: &'line Line, tokens: &'line [Token]) -> Self {
-        Self { line, tokens, sample: "Ann writes x = v1" }
+        Self { line, tokens, sample_line: "Ann writes x = v1" }
     }
 
     /// Looks ahead by `offset` tokens without consuming any. An argument of 0 returns the next token.
@@ -77,7 +77,7 @@ impl<'line> TokenCursor<'line> {
         let Some(token) = self.peek(0).or(self.line.tokens.last()) else {
             unreachable!("lines without tokens are rejected before parsing");
         };
-        self.line.error(token, reason, self.sample)
+        self.line.error(token, reason, self.sample_line)
     }
 
     /// Reads a name, a key or a value. If the next token is none of these, fails with the message `missing_reason`.
@@ -151,12 +151,12 @@ impl<'line> TokenCursor<'line> {
     /// Reads a time with an optional sign, such as `-1min` or `10 seconds`. The time extends to the next comma or
     /// "and". The result has the type `Skew`, which is used here simply as a signed number of microseconds.
     pub(super) fn take_time(&mut self) -> Result<Skew, ExampleError> {
-        let length = self
+        let token_count = self
             .tokens
             .iter()
             .take_while(|token| token.kind != TokenKind::Comma && !token.is_any_keyword("and"))
             .count();
-        let (time_tokens, rest) = self.tokens.split_at(length);
+        let (time_tokens, rest) = self.tokens.split_at(token_count);
         let joined: String = time_tokens.iter().map(|token| token.text.to_lowercase()).collect();
         // Word processors turn a hyphen into an en dash, an em dash or a minus sign.
         let joined = joined.replace(['\u{2013}', '\u{2014}', '\u{2212}'], "-");
@@ -212,8 +212,8 @@ impl<'line> TokenCursor<'line> {
     /// Returns an error if the rest of the line names a feature that the store lacks, such as transactions.
     pub(super) fn unsupported_feature_error(&self) -> Option<ExampleError> {
         self.tokens.iter().filter(|token| token.kind == TokenKind::Word).find_map(|token| {
-            let (reason, sample) = unsupported_feature(&token.text)?;
-            Some(self.line.error(token, reason, sample))
+            let (reason, sample_line) = unsupported_feature(&token.text)?;
+            Some(self.line.error(token, reason, sample_line))
         })
     }
 
@@ -245,13 +245,13 @@ impl<'line> TokenCursor<'line> {
             return self.unexpected_word_error("");
         }
         // The error names the first surplus word, but its fix replaces the whole value, from `value.start` to `end`.
-        let whole_value = Token {
+        let surplus_word = Token {
             end,
             ..self.peek(0).filter(|token| token.is_text()).or(self.peek(1)).unwrap_or(value).clone()
         };
         let quoted = format!("\"{}\"", &self.line.text[value.start..end]);
         self.line.error_with_fix(
-            &Token { start: value.start, ..whole_value },
+            &Token { start: value.start, ..surplus_word },
             text!("A value of several words needs quotes."),
             &quoted,
         )

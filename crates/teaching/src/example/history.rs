@@ -50,9 +50,9 @@ impl TextbookHistory {
             .take(super::MAX_LINES)
             .map(strip_decoration)
             .filter(|line| !line.is_empty());
-        let first =
+        let first_line =
             lines.find(|line| strip_keyword(line, "title").or(initial_assignments(line)).is_none());
-        first.and_then(|line| line.split_once(':')).is_some_and(|(name, rest)| {
+        first_line.and_then(|line| line.split_once(':')).is_some_and(|(name, rest)| {
             !name.trim().contains([' ', '{', '"'])
                 && parse_operation_start(rest.trim_start()).is_some()
         })
@@ -192,13 +192,13 @@ fn keys_appear_to_start_at_zero(history: &History<Datum, Datum>) -> bool {
     let zero = Some(&Datum::Int(0));
     let keys_written_zero: Vec<&Datum> = operations
         .iter()
-        .filter(|write| write.call.written() == zero)
-        .map(|write| &write.key)
+        .filter(|operation| operation.call.written() == zero)
+        .map(|operation| &operation.key)
         .collect();
-    operations.iter().all(|read| read.call.observed() != Some(&Datum::Nil))
-        && operations
-            .iter()
-            .any(|read| read.call.observed() == zero && !keys_written_zero.contains(&&read.key))
+    operations.iter().all(|operation| operation.call.observed() != Some(&Datum::Nil))
+        && operations.iter().any(|operation| {
+            operation.call.observed() == zero && !keys_written_zero.contains(&&operation.key)
+        })
 }
 
 /// An operation parsed from the start of a string.
@@ -279,24 +279,24 @@ fn strip_decoration(line: &str) -> &str {
 
 /// If `line` begins with `keyword`, returns the rest of the line.
 fn strip_keyword<'line>(line: &'line str, keyword: &str) -> Option<&'line str> {
-    let (first, rest) = line.split_once(char::is_whitespace)?;
-    first.eq_ignore_ascii_case(keyword).then(|| rest.trim())
+    let (first_word, rest) = line.split_once(char::is_whitespace)?;
+    first_word.eq_ignore_ascii_case(keyword).then(|| rest.trim())
 }
 
 /// Builds the error for a history with more than [`MAX_OPERATIONS`]. `rest` starts with the first surplus operation.
-fn too_many_operations(line: u32, rest: &str) -> ExampleError {
+fn too_many_operations(line_number: u32, rest: &str) -> ExampleError {
     let reason = text!(
         "A typed history can have up to {MOST_OPERATIONS} operations.",
         MOST_OPERATIONS = MAX_OPERATIONS
     );
-    ExampleError { suggestion: Suggestion::Nothing, ..error(line, rest, &reason, "") }
+    ExampleError { suggestion: Suggestion::Nothing, ..error(line_number, rest, &reason, "") }
 }
 
 /// Builds an error at the first word of `rest`. `sample` is a valid line, which the user sees as an example.
-fn error(line: u32, rest: &str, reason: &str, sample: &str) -> ExampleError {
+fn error(line_number: u32, rest: &str, reason: &str, sample: &str) -> ExampleError {
     let word = rest.split_whitespace().next().unwrap_or_default().to_owned();
     ExampleError {
-        line,
+        line: line_number,
         word,
         reason: reason.to_owned(),
         suggestion: Suggestion::Sample(sample.to_owned()),

@@ -78,7 +78,7 @@ pub(super) struct Line {
 
 /// Converts all line endings to `\n`, and removes invisible characters.
 pub fn normalized(text: &str) -> String {
-    let normalize_char = |letter: char| match letter {
+    let normalize_char = |character: char| match character {
         // Other line breaks: vertical tab, form feed, next line, and the Unicode line and paragraph separators.
         '\r' | '\u{b}' | '\u{c}' | '\u{85}' | '\u{2028}' | '\u{2029}' => Some('\n'),
         // Byte order mark, zero-width space, word joiner and soft hyphen.
@@ -90,19 +90,19 @@ pub fn normalized(text: &str) -> String {
 
 /// Checks that the text is within the size limits and has no control characters.
 pub(super) fn check_size_and_characters(text: &str) -> Result<(), ExampleError> {
-    let mut bytes = 0;
+    let mut total_bytes = 0;
     for (line, number) in text.lines().zip(1..) {
-        bytes += line.len() + 1;
+        total_bytes += line.len() + 1;
         let reason = if number as usize > MAX_LINES {
             text!("An example can have up to {MOST_LINES} lines.", MOST_LINES = MAX_LINES)
         } else if line.len() > MAX_LINE_BYTES {
             text!("A line can have up to {LONGEST_LINE} bytes.", LONGEST_LINE = MAX_LINE_BYTES)
-        } else if bytes > MAX_EXAMPLE_BYTES {
+        } else if total_bytes > MAX_EXAMPLE_BYTES {
             text!(
                 "An example can have up to {LONGEST_EXAMPLE} bytes.",
                 LONGEST_EXAMPLE = MAX_EXAMPLE_BYTES
             )
-        } else if line.contains(|letter: char| letter.is_control() && letter != '\t') {
+        } else if line.contains(|character: char| character.is_control() && character != '\t') {
             text!("This line has a control character. Type it again.").to_owned()
         } else {
             continue;
@@ -132,7 +132,7 @@ pub(super) fn tokenize_lines(text: &str) -> Result<Vec<Line>, ExampleError> {
 pub(super) fn strip_bullets(mut line: &str) -> &str {
     loop {
         line = line.trim_start();
-        let after_number = line.trim_start_matches(|letter: char| letter.is_ascii_digit());
+        let after_number = line.trim_start_matches(|character: char| character.is_ascii_digit());
         // A list number is one or more digits, then `.` or `)`, and then a space, as in `1. ` or `12) `.
         let after_list_number = after_number.strip_prefix(['.', ')']).filter(|rest| {
             after_number.len() < line.len() && rest.starts_with(char::is_whitespace)
@@ -153,9 +153,14 @@ impl Line {
             // After the keyword `title`, the rest of the line is one token. But `title = v1` sets a key called "title".
             let is_title = matches!(&line.tokens[..], [first] if first.is_any_keyword("title title:"))
                 && !rest.starts_with('=');
-            let (kind, inner, length) =
+            let (kind, token_text, length) =
                 if is_title { scan_title(rest) } else { line.scan_token(start, rest)? };
-            line.tokens.push(Token { kind, text: inner.to_owned(), start, end: start + length });
+            line.tokens.push(Token {
+                kind,
+                text: token_text.to_owned(),
+                start,
+                end: start + length,
+            });
             rest = rest[length..].trim_start();
         }
         // A line from a slide may end with a full stop or a semicolon, which is not part of the last word.
@@ -189,18 +194,18 @@ impl Line {
             _ if DOUBLE_QUOTES.contains(&first) => &DOUBLE_QUOTES,
             _ if SINGLE_QUOTES.contains(&first) => &SINGLE_QUOTES,
             _ => {
-                let ends_word = |(at, letter): &(usize, char)| {
-                    letter.is_whitespace()
-                        || *letter == '#'
-                        || DOUBLE_QUOTES.contains(letter)
+                let ends_word = |(at, character): &(usize, char)| {
+                    character.is_whitespace()
+                        || *character == '#'
+                        || DOUBLE_QUOTES.contains(character)
                         || scan_punctuation(&rest[*at..]).is_some()
                 };
                 let length = rest.char_indices().find(ends_word).map_or(rest.len(), |(at, _)| at);
                 return Ok((TokenKind::Word, &rest[..length], length));
             }
         };
-        let Some((at, closer)) =
-            rest.char_indices().skip(1).find(|(_, letter)| closers.contains(letter))
+        let Some((closer_offset, closer)) =
+            rest.char_indices().skip(1).find(|(_, character)| closers.contains(character))
         else {
             let token = Token {
                 kind: TokenKind::Word,
@@ -215,11 +220,15 @@ impl Line {
                 &closed,
             ));
         };
-        let length = at + closer.len_utf8();
+        let length = closer_offset + closer.len_utf8();
         // Brackets are part of the value, but quotes are not. `closers` has one element for a bracket, and several for
         // a quote.
-        let inner = if closers.len() == 1 { &rest[..length] } else { &rest[first.len_utf8()..at] };
-        Ok((TokenKind::Quoted, inner, length))
+        let token_text = if closers.len() == 1 {
+            &rest[..length]
+        } else {
+            &rest[first.len_utf8()..closer_offset]
+        };
+        Ok((TokenKind::Quoted, token_text, length))
     }
 
     /// Returns the text from the first token to the last.

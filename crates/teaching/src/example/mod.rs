@@ -56,7 +56,7 @@ pub struct Example {
     /// The lines after the setup.
     pub steps: Vec<ExampleStep>,
     /// The time at which the starting values are stored and no action has begun.
-    pub begins: Instant,
+    pub actions_begin_at: Instant,
 }
 
 /// An action line of an example, with its start and end times.

@@ -10,11 +10,11 @@ use super::cursor::{Number, TokenCursor};
 use super::error::{ExampleError, closest_match};
 use super::line::{Token, TokenKind};
 
-const WRITES: &str = "writes write puts put sets set";
-const READS: &str = "reads read gets get";
-const DELETES: &str = "deletes delete";
+const WRITE_VERBS: &str = "writes write puts put sets set";
+const READ_VERBS: &str = "reads read gets get";
+const DELETE_VERBS: &str = "deletes delete";
 /// The words that begin a clause.
-const CLAUSES: &str = "via only from lost late reply";
+const CLAUSE_KEYWORDS: &str = "via only from lost late reply";
 
 /// A parsed request. Its person, key and nodes are still words, which have not been checked against the cluster.
 #[derive(Debug)]
@@ -43,9 +43,9 @@ pub(super) struct Request {
 /// Returns the operation that `verb` names, or `None` if it is not a known verb.
 pub(super) fn operation_for_verb(verb: &Token) -> Option<Operation> {
     let verbs = [
-        (WRITES, Operation::Put),
-        (READS, Operation::Get),
-        (DELETES, Operation::Delete),
+        (WRITE_VERBS, Operation::Put),
+        (READ_VERBS, Operation::Get),
+        (DELETE_VERBS, Operation::Delete),
         ("adds add", Operation::Add),
         ("subtracts subtract", Operation::Subtract),
         ("removes remove", Operation::Remove),
@@ -63,7 +63,7 @@ pub(super) fn parse(
     operation: Operation,
 ) -> Result<Request, ExampleError> {
     // Error messages show `sample` to the user as an example of a valid line.
-    cursor.sample = match operation {
+    cursor.sample_line = match operation {
         Operation::Put => "Ann writes x = v1 via A, lost to B",
         Operation::Get => "Ann reads x from A B",
         Operation::Delete => "Ann deletes x, lost to B",
@@ -92,17 +92,18 @@ pub(super) fn parse(
     let mut is_first_clause = true;
     loop {
         cursor.skip_separators();
-        let Some(next) = cursor.peek(0) else { return Ok(request) };
+        let Some(next_word) = cursor.peek(0) else { return Ok(request) };
         if !parse_clause(cursor, &mut request)? {
             // If an unknown word directly follows the value of a write, as in `x = hello world`, the user has probably
             // left out the quotes. But if the word resembles a clause keyword, treat it as a typing mistake.
             let is_misspelt =
-                closest_match(&next.text, &CLAUSES.split(' ').collect::<Vec<_>>()).is_some();
+                closest_match(&next_word.text, &CLAUSE_KEYWORDS.split(' ').collect::<Vec<_>>())
+                    .is_some();
             return Err(match &request.value {
                 Some(value) if is_first_clause && !is_misspelt && !operation.is_update() => cursor
                     .unsupported_feature_error()
                     .unwrap_or_else(|| cursor.missing_quotes_error(value)),
-                _ => cursor.unexpected_word_error(CLAUSES),
+                _ => cursor.unexpected_word_error(CLAUSE_KEYWORDS),
             });
         }
         is_first_clause = false;
@@ -157,7 +158,7 @@ fn parse_clause(cursor: &mut TokenCursor<'_>, request: &mut Request) -> Result<b
             return Err(line.error(
                 word,
                 text!("Only a read can choose which replicas answer first."),
-                cursor.sample,
+                cursor.sample_line,
             ));
         }
         // Accept `only from A`, `from only A` and `from A only`.
@@ -180,7 +181,7 @@ fn parse_clause(cursor: &mut TokenCursor<'_>, request: &mut Request) -> Result<b
             if word.is_any_keyword("lost") { &mut request.lost_to } else { &mut request.late_to };
         listed_replicas.extend(cursor.take_names()?);
     } else if cursor.take_any_keyword("reply").is_some() {
-        cursor.sample = "Ann writes x = v1, reply lost";
+        cursor.sample_line = "Ann writes x = v1, reply lost";
         // The word "is" is optional: `reply is lost`.
         cursor.take_any_keyword("is");
         cursor.take_any_keyword("lost").ok_or_else(|| cursor.unexpected_word_error("lost"))?;

@@ -57,7 +57,7 @@ pub(super) fn schedule(
         current_line: lines.first(),
         open_requests: Vec::new(),
     };
-    let mut actions = ActionRunner::new(cast, QuorumSizes::at_start(lines, cast)?);
+    let mut action_runner = ActionRunner::new(cast, QuorumSizes::at_start(lines, cast)?);
     let (setup_lines, action_lines) = lines.split_at(first_action_index(lines));
     if setup.store.hints.on {
         // In an example, hints are delivered only when a `deliver hints` line says so.
@@ -66,8 +66,10 @@ pub(super) fn schedule(
     for parsed in setup_lines {
         scheduler.current_line = Some(parsed);
         for (key, value) in parsed.statement.starting_values() {
-            scheduler
-                .command(Command::Preload { key: cast.key(key), value: value.text.clone() })?;
+            scheduler.command(Command::Preload {
+                key: cast.key_spelling(key),
+                value: value.text.clone(),
+            })?;
         }
     }
     // Under last write wins, a write whose coordinator's clock is behind could lose against a starting value. So wait
@@ -80,7 +82,7 @@ pub(super) fn schedule(
     });
     scheduler.wait(LINE_GAP)?;
     scheduler.wait(Duration::from_us(clock_lags_us.max().unwrap_or_default()))?;
-    let begins = scheduler.lab.now();
+    let actions_begin_at = scheduler.lab.now();
 
     let mut steps: Vec<ExampleStep> = Vec::new();
     // A `clock` line may be part of the setup, but it needs a command, so it runs like an action.
@@ -98,12 +100,12 @@ pub(super) fn schedule(
         }
         scheduler.current_line = Some(group[0]);
         scheduler.wait(LINE_GAP)?;
-        actions.wait_for_detectors(&mut scheduler, group)?;
+        action_runner.wait_for_detectors(&mut scheduler, group)?;
         let first_step = steps.len();
         let start = scheduler.lab.now();
         for parsed in group {
             scheduler.current_line = Some(parsed);
-            let sentence = actions.start(&mut scheduler, parsed)?;
+            let sentence = action_runner.start(&mut scheduler, parsed)?;
             steps.push(ExampleStep {
                 line: parsed.line.number,
                 start,
@@ -120,7 +122,7 @@ pub(super) fn schedule(
     let example = Some(ExampleText { text: text.to_owned(), lines: event_lines });
     let scenario = Scenario { events, example, duration: lab.now().since_start(), ..setup };
     scenario.check().map_err(|error| run_error(current_line, &error.to_string()))?;
-    Ok(Example { scenario, steps, begins })
+    Ok(Example { scenario, steps, actions_begin_at })
 }
 
 /// Builds the error for a line that the cluster cannot run. `reason` is given in lower case and without a full stop,
@@ -159,8 +161,8 @@ impl Scheduler<'_> {
         Ok(())
     }
 
-    pub(super) fn wait(&mut self, time: Duration) -> Result<(), ExampleError> {
-        self.run_to(self.lab.now() + time)
+    pub(super) fn wait(&mut self, duration: Duration) -> Result<(), ExampleError> {
+        self.run_to(self.lab.now() + duration)
     }
 
     fn run_to(&mut self, until: Instant) -> Result<(), ExampleError> {
@@ -198,7 +200,7 @@ impl Scheduler<'_> {
         });
         // A coordinator creates hints for silent replicas only when the request times out, which may be after the client
         // has its answer. So with hints, a request is in progress for as long as any node still coordinates it.
-        let may_hint = |request: RequestId| {
+        let may_create_hints = |request: RequestId| {
             cluster.settings().hints.on
                 && cluster
                     .nodes_and_people()
@@ -206,7 +208,7 @@ impl Scheduler<'_> {
         };
         let is_open = |request: &RequestId| {
             !cluster.is_waiting_for_delivery(*request)
-                && (cluster.deadline(*request).is_some() || may_hint(*request))
+                && (cluster.deadline(*request).is_some() || may_create_hints(*request))
         };
         has_messages_in_flight || self.open_requests.iter().any(is_open)
     }
@@ -250,9 +252,9 @@ fn is_detector_accurate(lab: &Lab, id: NodeId) -> bool {
         cluster.node(id).filter(|view| id.person().is_some() || !view.disk.status().is_gone());
     running.and_then(|view| view.node).is_none_or(|node| {
         node.ring().nodes().iter().all(|peer| {
-            let is_heard = cluster.node(*peer).is_some_and(|view| view.up)
+            let is_reachable = cluster.node(*peer).is_some_and(|view| view.up)
                 && !cluster.cuts().contains(&(*peer, id));
-            node.believes_up(*peer) == is_heard
+            node.believes_up(*peer) == is_reachable
         })
     })
 }

@@ -108,7 +108,7 @@ pub(super) fn scenario(
     cast: &Cast,
     title: &str,
 ) -> Result<Scenario, ExampleError> {
-    check_order(lines)?;
+    check_setup_lines(lines)?;
     let mut scenario =
         Scenario { title: shortened(title, 200), names: cast.names.clone(), ..Scenario::default() };
     scenario.network.latency = LatencyModel::Constant(LATENCY);
@@ -159,7 +159,7 @@ fn declare_types(
 ) -> Result<(), ExampleError> {
     for parsed in lines {
         if let Statement::KeyType { key, data_type, .. } = &parsed.statement {
-            let key = cast.key(key);
+            let key = cast.key_spelling(key);
             let data_type = Some(*data_type);
             match scenario.keys.iter_mut().find(|declared| declared.key == key) {
                 Some(declared_key) => declared_key.data_type = data_type,
@@ -177,13 +177,13 @@ fn declare_types(
             // A starting value of a counter or a set is checked as if it were added to the key.
             Statement::KeyType { key, values, .. } => (key, Operation::Add, values.as_slice()),
             Statement::StartingValue { key, value }
-                if scenario.data_type(&cast.key(key)).is_some() =>
+                if scenario.data_type(&cast.key_spelling(key)).is_some() =>
             {
                 (key, Operation::Add, std::slice::from_ref(value))
             }
             _ => continue,
         };
-        let data_type = scenario.data_type(&cast.key(key));
+        let data_type = scenario.data_type(&cast.key_spelling(key));
         // A read, a delete or a bare `likes is a counter` has no value. Use "0", which is a valid amount and member.
         let value = values.first().map_or("0", |value| &value.text);
         // `Update::of` is called only for its check that the operation and the value suit the key's type.
@@ -197,9 +197,9 @@ fn declare_types(
                 }
                 None => format!("{name} is a set"),
             };
-            let word = if error == TypeError::Amount { &values[0] } else { key };
+            let wrong_token = if error == TypeError::Amount { &values[0] } else { key };
             return Err(line.error(
-                word,
+                wrong_token,
                 format!("{}.", capitalised(&error.reason())),
                 example_line,
             ));
@@ -209,7 +209,7 @@ fn declare_types(
 }
 
 /// Checks that the setup comes before the actions, and that no setup line repeats an earlier line.
-fn check_order(lines: &[ParsedLine]) -> Result<(), ExampleError> {
+fn check_setup_lines(lines: &[ParsedLine]) -> Result<(), ExampleError> {
     if let Some(misplaced) =
         lines[first_action_index(lines)..].iter().find(|parsed| parsed.statement.is_setup())
     {
@@ -303,11 +303,11 @@ impl RingLayout {
             }
         }
         let Some((ring_line, ring_size)) = declared_size else {
-            if let Some((line, at)) =
+            if let Some((line, position)) =
                 nodes.iter().find_map(|(line, node)| Some((line, node.position.as_ref()?)))
             {
                 return Err(line.error(
-                    &at.token,
+                    &position.token,
                     text!("Positions need a line that gives the size of the ring."),
                     "ring 64",
                 ));
@@ -377,8 +377,8 @@ impl RingLayout {
         n: u16,
     ) -> Result<DeclaredKey, ExampleError> {
         let line = &parsed.line;
-        let key = cast.key(key);
-        let names = match &parsed.statement {
+        let key = cast.key_spelling(key);
+        let replica_names = match &parsed.statement {
             Statement::KeyOnNodes { nodes, .. } => nodes,
             Statement::KeyAtPosition { position, .. } if self.has_explicit_positions => {
                 check_position(line, position, self.ring_tokens.ring)?;
@@ -393,7 +393,7 @@ impl RingLayout {
         };
         let initial_node_count = usize::from(cast.initial_node_count);
         let mut replicas = Vec::new();
-        for name in names {
+        for name in replica_names {
             let node = cast.node(line, name, initial_node_count)?;
             if replicas.contains(&node) {
                 return Err(line.error_with_fix(
@@ -428,7 +428,10 @@ impl RingLayout {
         if self.has_explicit_positions {
             let neighbours: Vec<String> =
                 clockwise[..replicas.len()].iter().map(|node| cast.names.of(*node)).collect();
-            let all_names = Token { end: names[names.len() - 1].end, ..names[0].clone() };
+            let all_names = Token {
+                end: replica_names[replica_names.len() - 1].end,
+                ..replica_names[0].clone()
+            };
             return Err(line.error_with_fix(&all_names, text!("With one token for each node, the replicas of a key are neighbours on the ring."), &neighbours.join(" ")));
         }
         // No position gives the key these replicas, so list them in the field `on`. The scenario then gives each

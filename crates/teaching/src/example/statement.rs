@@ -273,7 +273,7 @@ fn parse_statement(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleErr
         first.kind == TokenKind::Word && spelling.eq_ignore_ascii_case(keyword)
     });
     if let Some((keyword, sample)) = keyword {
-        cursor.sample = sample;
+        cursor.sample_line = sample;
         cursor.skip();
         return parse_keyword_statement(cursor, keyword);
     }
@@ -287,11 +287,11 @@ fn parse_statement(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleErr
     if second.is_some_and(|token| token.is_any_keyword("is"))
         && cursor.line.tokens.iter().skip(2).any(|token| token.is_any_keyword("a counter set"))
     {
-        return parse_declaration(cursor);
+        return parse_key_type(cursor);
     }
     // The remaining statements are `x on A B C`, `x at 14` and `Ann retries`.
     if second.is_some_and(|token| token.is_any_keyword("retries retry on at")) {
-        cursor.sample = "x on A B C";
+        cursor.sample_line = "x on A B C";
         let subject = if second.is_some_and(|token| token.is_any_keyword("on at")) {
             cursor.take_key()?
         } else {
@@ -300,7 +300,7 @@ fn parse_statement(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleErr
         return Ok(if cursor.take_any_keyword("on").is_some() {
             Statement::KeyOnNodes { key: subject, nodes: cursor.take_names()? }
         } else if cursor.take_any_keyword("at").is_some() {
-            cursor.sample = "x at 14";
+            cursor.sample_line = "x at 14";
             Statement::KeyAtPosition { key: subject, position: cursor.take_number()? }
         } else {
             // Skip the word "retries".
@@ -318,11 +318,11 @@ fn unknown_statement_error(cursor: &mut TokenCursor<'_>, first: &Token) -> Examp
     let mut keywords: Vec<&str> = KEYWORDS.iter().map(|(keyword, _)| *keyword).collect();
     if request::operation_for_verb(first).is_some() {
         // Suggest a person and the verb's third-person form: "write" becomes "Ann writes".
-        let verb = format!("Ann {}s", first.text.to_lowercase().trim_end_matches('s'));
+        let correction = format!("Ann {}s", first.text.to_lowercase().trim_end_matches('s'));
         return line.error_with_fix(
             first,
             text!("A request begins with the person who makes it."),
-            &verb,
+            &correction,
         );
     }
     if let Some(second) = cursor.peek(1) {
@@ -376,7 +376,7 @@ fn parse_keyword_statement(
             let format = cursor.take_number()?;
             if format.value != FORMAT {
                 let reason = text!("This version of Ringside reads examples of format {FORMAT}.");
-                return Err(cursor.line.error(&format.token, reason, cursor.sample));
+                return Err(cursor.line.error(&format.token, reason, cursor.sample_line));
             }
             Statement::Format
         }
@@ -427,18 +427,18 @@ fn parse_keyword_statement(
 }
 
 /// Parses `likes is a counter` or `cart is a set with milk, eggs`.
-fn parse_declaration(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
-    cursor.sample = "cart is a set with milk, eggs";
+fn parse_key_type(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
+    cursor.sample_line = "cart is a set with milk, eggs";
     let key = cursor.take_key()?;
     // Skip the word "is". The "a" after it is optional.
     cursor.skip();
     cursor.take_any_keyword("a");
-    let Some(kind) = cursor.take_any_keyword("counter set") else {
+    let Some(type_word) = cursor.take_any_keyword("counter set") else {
         return Err(cursor
             .unsupported_feature_error()
             .unwrap_or_else(|| cursor.error(text!("A key can be a counter or a set."))));
     };
-    let data_type = if kind.is_any_keyword("set") { DataType::Set } else { DataType::Counter };
+    let data_type = if type_word.is_any_keyword("set") { DataType::Set } else { DataType::Counter };
     let mut values = Vec::new();
     if cursor.take_any_keyword("with").is_some() {
         // A counter has exactly one starting value, and a set has one or more.
@@ -463,7 +463,7 @@ fn parse_show(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
     if cursor.take_any_keyword("with").is_none() {
         return Ok(Statement::Show(key));
     }
-    cursor.sample = "show x with clocks";
+    cursor.sample_line = "show x with clocks";
     cursor.take_any_keyword(CLOCKS).ok_or_else(|| cursor.unexpected_word_error(CLOCKS))?;
     Ok(Statement::ShowClocks(key))
 }
@@ -475,7 +475,7 @@ fn parse_new_node(cursor: &mut TokenCursor<'_>) -> Result<NewNode, ExampleError>
 }
 
 fn parse_quorum_sizes(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
-    cursor.sample = "N=3 R=2 W=2";
+    cursor.sample_line = "N=3 R=2 W=2";
     let mut sizes = [None, None, None];
     while cursor.is_assignment()
         && let Some(letter) = cursor.take_any_keyword("n r w")
@@ -488,7 +488,7 @@ fn parse_quorum_sizes(cursor: &mut TokenCursor<'_>) -> Result<Statement, Example
             return Err(cursor.line.error(
                 letter,
                 text!("This clause appears twice in the line."),
-                cursor.sample,
+                cursor.sample_line,
             ));
         }
         cursor.skip_separators();
@@ -497,7 +497,7 @@ fn parse_quorum_sizes(cursor: &mut TokenCursor<'_>) -> Result<Statement, Example
 }
 
 fn parse_starting_value(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
-    cursor.sample = "x = v0";
+    cursor.sample_line = "x = v0";
     let key = cursor.take_key()?;
     let value = cursor.take_value()?;
     // Words after the value usually mean that quotes are missing, as in `x = hello world`. The exception is a line with
@@ -546,13 +546,13 @@ fn parse_mechanisms(cursor: &mut TokenCursor<'_>) -> Result<Vec<Mechanism>, Exam
             return Err(unsupported_error.unwrap_or_else(|| {
                 match closest_match(&phrase.text, &MECHANISMS.map(|(name, _)| name)) {
                     Some(name) => cursor.line.error_with_fix(&phrase, reason, name),
-                    None => cursor.line.error(&phrase, reason, cursor.sample),
+                    None => cursor.line.error(&phrase, reason, cursor.sample_line),
                 }
             }));
         };
         mechanisms.push(match mechanism {
             Mechanism::TombstoneGrace(_) => {
-                cursor.sample = "with tombstones kept for 10 days";
+                cursor.sample_line = "with tombstones kept for 10 days";
                 cursor.take_any_keyword("of");
                 Mechanism::TombstoneGrace(cursor.take_duration()?)
             }

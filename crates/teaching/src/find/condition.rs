@@ -5,7 +5,7 @@ use serde_json::{Map, Value, json};
 use strum::VariantNames;
 use thiserror::Error;
 
-use ringside_lab::story::{EmptyFilter, Moment, NodeFilter, OperationFilter};
+use ringside_lab::story::{EmptyFilter, NodeFilter, OperationFilter, Trigger};
 
 /// An error in the text of a condition.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
@@ -34,7 +34,7 @@ pub enum ConditionError {
 
 /// Lists the names of the conditions, as a user types them.
 pub fn condition_names() -> Vec<String> {
-    let names = Moment::VARIANTS.iter().filter(|name| **name != "at");
+    let names = Trigger::VARIANTS.iter().filter(|name| **name != "at");
     // Files call a lost write `lost_update`. Users see `lost-write`, because a lost update is a different anomaly.
     names.map(|name| name.replace("lost_update", "lost_write").replace('_', "-")).collect()
 }
@@ -52,7 +52,7 @@ pub fn condition_names() -> Vec<String> {
 /// # Errors
 ///
 /// Returns an error for an invalid name or filter. If a name or field is unknown, the error lists the valid choices.
-pub fn parse<T: AsRef<str>>(texts: &[T]) -> Result<Moment, ConditionError> {
+pub fn parse<T: AsRef<str>>(texts: &[T]) -> Result<Trigger, ConditionError> {
     let texts: Vec<&str> = texts.iter().map(AsRef::as_ref).collect();
     let moment = match texts[..] {
         [json] if json.trim_start().starts_with('{') => parse_json(json)?,
@@ -60,38 +60,38 @@ pub fn parse<T: AsRef<str>>(texts: &[T]) -> Result<Moment, ConditionError> {
         [text] => parse_name_and_filters(&text.split_whitespace().collect::<Vec<_>>())?,
         _ => parse_name_and_filters(&texts)?,
     };
-    if matches!(moment, Moment::At(_)) { Err(ConditionError::Time) } else { Ok(moment) }
+    if matches!(moment, Trigger::At(_)) { Err(ConditionError::Time) } else { Ok(moment) }
 }
 
 /// Serializes a condition as JSON that [`parse`] accepts.
-pub fn to_json(condition: &Moment) -> String {
+pub fn to_json(condition: &Trigger) -> String {
     serde_json::to_string(condition).unwrap_or_default()
 }
 
 /// Lists the conditions that the app offers, most instructive first. Conditions that a run meets at once are left out.
-pub fn suggested_conditions() -> Vec<Moment> {
+pub fn suggested_conditions() -> Vec<Trigger> {
     let any_operation = OperationFilter::default;
     let any_node = NodeFilter::default;
     vec![
-        Moment::BackwardRead(any_operation()),
-        Moment::MissedWrite(any_operation()),
-        Moment::StaleRead(any_operation()),
-        Moment::LostWrite(any_operation()),
-        Moment::Conflict(any_operation()),
-        Moment::NotFound(any_operation()),
-        Moment::Fails(OperationFilter { operation: Some(Operation::Get), ..any_operation() }),
-        Moment::Fails(OperationFilter { operation: Some(Operation::Put), ..any_operation() }),
-        Moment::Alert(EmptyFilter::default()),
-        Moment::ReadRepair(any_node()),
-        Moment::HintKept(any_node()),
-        Moment::HintsExpired(any_node()),
-        Moment::Suspects(any_node()),
-        Moment::Exchanged(any_node()),
-        Moment::MailboxFull(any_node()),
+        Trigger::BackwardRead(any_operation()),
+        Trigger::MissedOwnWrite(any_operation()),
+        Trigger::StaleRead(any_operation()),
+        Trigger::LostWrite(any_operation()),
+        Trigger::Conflict(any_operation()),
+        Trigger::NotFound(any_operation()),
+        Trigger::Fails(OperationFilter { operation: Some(Operation::Get), ..any_operation() }),
+        Trigger::Fails(OperationFilter { operation: Some(Operation::Put), ..any_operation() }),
+        Trigger::Alert(EmptyFilter::default()),
+        Trigger::ReadRepair(any_node()),
+        Trigger::HintKept(any_node()),
+        Trigger::HintsExpired(any_node()),
+        Trigger::Suspects(any_node()),
+        Trigger::Exchanged(any_node()),
+        Trigger::MailboxFull(any_node()),
     ]
 }
 
-fn parse_json(json: &str) -> Result<Moment, ConditionError> {
+fn parse_json(json: &str) -> Result<Trigger, ConditionError> {
     let invalid = |error: serde_json::Error| ConditionError::Invalid {
         name: "the condition".to_owned(),
         reason: error.to_string(),
@@ -104,7 +104,7 @@ fn parse_json(json: &str) -> Result<Moment, ConditionError> {
     serde_json::from_value(value).map_err(invalid)
 }
 
-fn parse_name_and_filters(arguments: &[&str]) -> Result<Moment, ConditionError> {
+fn parse_name_and_filters(arguments: &[&str]) -> Result<Trigger, ConditionError> {
     let [name, filters @ ..] = arguments else { return Err(ConditionError::Empty) };
     let field = canonical_name(name)?;
     let value = match (field, filters) {
@@ -141,7 +141,7 @@ fn canonical_name(name: &str) -> Result<&'static str, ConditionError> {
         "siblings" => "conflict",
         other => other,
     };
-    let found = Moment::VARIANTS.iter().find(|variant| **variant == normalized);
+    let found = Trigger::VARIANTS.iter().find(|variant| **variant == normalized);
     found.copied().ok_or_else(|| ConditionError::Unknown(name.trim().to_owned()))
 }
 

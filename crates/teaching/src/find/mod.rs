@@ -5,7 +5,7 @@
 //! worker stays responsive.
 //!
 //! The search reuses the machinery of stories. A story is a list of steps, each of which waits for an event that is
-//! described by a `Moment`. So a condition is a `Moment`, and searching for it means running a story with one step.
+//! described by a `Trigger`. So a condition is a `Trigger`, and searching for it means running a story with one step.
 
 mod condition;
 
@@ -21,7 +21,7 @@ use ringside_lab::Scenario;
 use ringside_lab::ScenarioError;
 use ringside_lab::format::capitalised;
 use ringside_lab::frame::LogLine;
-use ringside_lab::story::{Look, Moment, Step, StepSearch, Story, TimedStep};
+use ringside_lab::story::{Look, Step, StepSearch, Story, TimedStep, Trigger};
 
 /// The default number of seeds to try.
 pub const DEFAULT_SEED_COUNT: u32 = 1_000;
@@ -34,14 +34,14 @@ pub struct Query {
     /// The scenario's own duration, before the `until` argument of [`Query::new`] replaced it. The link in a result
     /// opens a run of this duration.
     original_duration: Duration,
-    condition: Moment,
+    condition: Trigger,
 }
 
 /// The search of the run with one particular seed.
 #[derive(Debug)]
 pub struct SeedSearch {
     seed: u64,
-    search: StepSearch,
+    step_search: StepSearch,
 }
 
 /// The state of a search after a call of `advance`.
@@ -80,14 +80,14 @@ impl Query {
     /// Returns an error that names the invalid field of the scenario.
     pub fn new(
         scenario: &Scenario,
-        condition: Moment,
+        condition: Trigger,
         until: Option<Duration>,
     ) -> Result<Self, ScenarioError> {
         let step = Step {
             when: condition.clone(),
             caption: condition.describe(),
             look: Look::default(),
-            over: None,
+            playback_time: None,
             stop: false,
         };
         let story = Story { steps: vec![step], rules: Vec::new(), suggestion: String::new() };
@@ -104,12 +104,12 @@ impl Query {
     /// # Errors
     ///
     /// Returns an error that names the invalid field of the scenario.
-    pub fn from_lab(lab: &Lab, condition: Moment) -> Result<Self, ScenarioError> {
+    pub fn from_lab(lab: &Lab, condition: Trigger) -> Result<Self, ScenarioError> {
         Self::new(&scenario_of(lab), condition, None)
     }
 
     /// Returns the condition that is searched for.
-    pub const fn condition(&self) -> &Moment {
+    pub const fn condition(&self) -> &Trigger {
         &self.condition
     }
 
@@ -121,8 +121,8 @@ impl Query {
     pub fn begin(&self, seed: u64) -> Result<SeedSearch, ScenarioError> {
         let scenario = Scenario { seed, ..self.search_scenario.clone() };
         let no_condition_error = || ScenarioError::new("story", "there is no condition");
-        let search = StepSearch::begin(&scenario)?.ok_or_else(no_condition_error)?;
-        Ok(SeedSearch { seed, search })
+        let step_search = StepSearch::begin(&scenario)?.ok_or_else(no_condition_error)?;
+        Ok(SeedSearch { seed, step_search })
     }
 
     /// Continues the search of a run for about `max_entries` journal entries.
@@ -135,10 +135,12 @@ impl Query {
         seed_search: &mut SeedSearch,
         max_entries: u64,
     ) -> Result<Progress, ScenarioError> {
-        if !seed_search.search.advance(max_entries) {
+        if !seed_search.step_search.advance(max_entries) {
             return Ok(Progress::Searching);
         }
-        let Some(step) = seed_search.search.steps().first() else { return Ok(Progress::NotFound) };
+        let Some(step) = seed_search.step_search.steps().first() else {
+            return Ok(Progress::NotFound);
+        };
         self.build_result(seed_search.seed, step).map(Progress::Found)
     }
 
@@ -181,7 +183,7 @@ impl Found {
 pub struct Scan {
     query: Query,
     /// The seed that is being searched, or that will be searched next.
-    next_seed: u64,
+    current_seed: u64,
     seeds_searched: u32,
     /// The number of seeds to try.
     seed_count: u32,
@@ -192,7 +194,7 @@ pub struct Scan {
 impl Scan {
     /// Creates a search through `seed_count` consecutive seeds, starting at `first_seed`.
     pub const fn new(query: Query, first_seed: u64, seed_count: u32) -> Self {
-        Self { query, next_seed: first_seed, seeds_searched: 0, seed_count, seed_search: None }
+        Self { query, current_seed: first_seed, seeds_searched: 0, seed_count, seed_search: None }
     }
 
     /// Returns the number of seeds that have been searched without a match.
@@ -212,14 +214,14 @@ impl Scan {
         }
         let mut seed_search = match self.seed_search.take() {
             Some(seed_search) => seed_search,
-            None => self.query.begin(self.next_seed)?,
+            None => self.query.begin(self.current_seed)?,
         };
         match self.query.advance(&mut seed_search, max_entries)? {
             Progress::Searching => self.seed_search = Some(seed_search),
             Progress::NotFound => {
                 self.seeds_searched += 1;
                 // Seeds wrap around, so that a scan can start at any seed.
-                self.next_seed = self.next_seed.wrapping_add(1);
+                self.current_seed = self.current_seed.wrapping_add(1);
             }
             found @ Progress::Found(_) => return Ok(found),
         }

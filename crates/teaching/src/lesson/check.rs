@@ -46,8 +46,8 @@ impl Lesson {
     /// # Errors
     ///
     /// Returns an error with the line and column of invalid JSON, or with the path of the invalid field.
-    pub fn parse(text: &str) -> Result<Self, ScenarioError> {
-        let lesson: Self = ringside_lab::scenario::deserialize(&read_json(text)?)?;
+    pub fn parse(json: &str) -> Result<Self, ScenarioError> {
+        let lesson: Self = ringside_lab::scenario::deserialize(&read_json(json)?)?;
         lesson.check()?;
         Ok(lesson)
     }
@@ -58,30 +58,35 @@ impl Lesson {
     }
 
     fn check(&self) -> Result<(), ScenarioError> {
-        let error = |path: &str, reason: String| Err(ScenarioError::new(path, reason));
+        let fail = |path: &str, reason: String| Err(ScenarioError::new(path, reason));
         if self.format != FORMAT {
             let reason = text!(
                 "{found} is unknown: this program reads format {known}",
                 found = self.format,
                 known = FORMAT
             );
-            return error("format", reason);
+            return fail("format", reason);
         }
         check_length("name", &self.name, MAX_NAME_BYTES)?;
-        let is_allowed =
-            |letter: char| letter.is_ascii_lowercase() || letter.is_ascii_digit() || letter == '-';
+        let is_allowed = |character: char| {
+            character.is_ascii_lowercase() || character.is_ascii_digit() || character == '-'
+        };
         if self.name.is_empty() || !self.name.chars().all(is_allowed) {
-            return error(
+            return fail(
                 "name",
                 text!("may contain only lowercase letters, digits and hyphens").to_owned(),
             );
         }
         check_range("minutes", self.minutes, 1..=60)?;
         if self.runs.is_empty() || self.runs.len() > MAX_LIST_LENGTH {
-            let number = self.runs.len();
-            return error(
+            let run_count = self.runs.len();
+            return fail(
                 "runs",
-                text!("{number} entries, but it needs 1 to {most}", most = MAX_LIST_LENGTH),
+                text!(
+                    "{number} entries, but it needs 1 to {most}",
+                    most = MAX_LIST_LENGTH,
+                    number = run_count
+                ),
             );
         }
         for (index, run) in self.runs.iter().enumerate() {
@@ -90,7 +95,7 @@ impl Lesson {
             run.scenario(&self.text).map_err(within_run)?;
         }
         // `free` is the scenario that the student can explore after the lesson.
-        self.free.scenario().map_err(|error| error.within("free"))?;
+        self.free_scenario.scenario().map_err(|error| error.within("free"))?;
         self.challenge
             .as_ref()
             .map_or(Ok(()), Challenge::check)
@@ -169,7 +174,7 @@ impl Lesson {
             let refused = |error| ScenarioError::new(format!("solution[{index}]"), error);
             lab.command(command.clone()).map_err(refused)?;
         }
-        lab.advance_to(Instant::ZERO + challenge.lasts);
+        lab.advance_to(Instant::ZERO + challenge.ends_at);
         Ok(format!("{}?lesson={}", lab.link(), super::challenge_parameter_value(&self.name)))
     }
 
@@ -206,7 +211,7 @@ impl Lesson {
             ["title", "goal", "rule.1", "try", "note.1"].map(str::to_owned).into_iter().collect();
         for run in &self.runs {
             // `says` is the key of the step's caption.
-            required_keys.extend(run.steps.iter().map(|step| step.says.clone()));
+            required_keys.extend(run.steps.iter().map(|step| step.caption_key.clone()));
             for question in &run.questions {
                 required_keys.insert(question.id.clone());
                 for choice in &question.choices {
@@ -216,7 +221,7 @@ impl Lesson {
         }
         if let Some(challenge) = &self.challenge {
             required_keys.insert("challenge".to_owned());
-            required_keys.extend(challenge.goals.iter().map(|goal| goal.id.clone()));
+            required_keys.extend(challenge.goals.iter().map(|goal| goal.description_key.clone()));
         }
         let flaw = |key: &str, reason: &str| Flaw::new(format!("text.{key}"), reason);
         let missing = required_keys.iter().filter(|key| self.text.find(key).is_none());
@@ -242,23 +247,26 @@ impl Text {
     /// # Errors
     ///
     /// Returns an error if the JSON is invalid or is not an object.
-    pub fn parse(text: &str) -> Result<Self, ScenarioError> {
-        ringside_lab::scenario::deserialize(&read_json(text)?)
+    pub fn parse(json: &str) -> Result<Self, ScenarioError> {
+        ringside_lab::scenario::deserialize(&read_json(json)?)
     }
 }
 
 impl super::LessonRun {
     fn check(&self) -> Result<(), ScenarioError> {
         if self.questions.len() > MAX_LIST_LENGTH {
-            let number = self.questions.len();
-            let reason =
-                text!("{number} entries, but the maximum is {most}", most = MAX_LIST_LENGTH);
+            let question_count = self.questions.len();
+            let reason = text!(
+                "{number} entries, but the maximum is {most}",
+                most = MAX_LIST_LENGTH,
+                number = question_count
+            );
             return Err(ScenarioError::new("questions", reason));
         }
         for (index, question) in self.questions.iter().enumerate() {
             let within_question =
                 |error: ScenarioError| error.within(format!("questions[{index}]"));
-            let error =
+            let fail =
                 |path: &str, reason: &str| Err(within_question(ScenarioError::new(path, reason)));
             // `after` is the number of the story step after which a question is asked.
             let previous_step = index.checked_sub(1).map(|previous| self.questions[previous].after);
@@ -268,21 +276,21 @@ impl super::LessonRun {
                 let reason = text!(
                     "steps count from 1, and each question needs a later step than the one before"
                 );
-                return error("after", reason);
+                return fail("after", reason);
             }
             let next_step = self.questions.get(index + 1).map_or(u16::MAX, |next| next.after);
             // `shown_by` is the number of the story step that shows the answer.
             if question.shown_by.is_some_and(|step| step < question.after || step > next_step) {
                 let reason =
                     text!("must be between this question's step and the next question's step");
-                return error("shown_by", reason);
+                return fail("shown_by", reason);
             }
             if question.choices.len() < 2 || question.choices.len() > 6 {
-                return error("choices", text!("a question needs 2 to 6 choices"));
+                return fail("choices", text!("a question needs 2 to 6 choices"));
             }
             // `explains` is the ID of the choice that the lesson's text presents as correct.
             if !question.choices.iter().any(|choice| choice.id == question.explains) {
-                return error("explains", text!("is not one of the choices"));
+                return fail("explains", text!("is not one of the choices"));
             }
             for (choice_index, choice) in question.choices.iter().enumerate() {
                 let within_choice = |error: ScenarioError| {
@@ -306,7 +314,7 @@ impl super::LessonRun {
 impl Challenge {
     fn check(&self) -> Result<(), ScenarioError> {
         self.scenario()?;
-        if self.begins > Duration::ZERO && self.begins >= self.lasts {
+        if self.begins_at > Duration::ZERO && self.begins_at >= self.ends_at {
             return Err(ScenarioError::new(
                 "begins",
                 text!("must be before the end of the challenge"),
@@ -319,7 +327,7 @@ impl Challenge {
             ));
         }
         for (index, goal) in self.goals.iter().enumerate() {
-            goal.when.check().map_err(|error| error.within(format!("goals[{index}].when")))?;
+            goal.condition.check().map_err(|error| error.within(format!("goals[{index}].when")))?;
         }
         Ok(())
     }

@@ -11,16 +11,16 @@ use ringside_lab::ScenarioError;
 use ringside_lab::format::{joined, list, rounded};
 use ringside_lab::guarantees::Invariant;
 use ringside_lab::guarantees::QuorumFacts;
-use ringside_lab::story::Moment;
+use ringside_lab::story::Trigger;
 
 /// A condition on a time interval of a run. "At the end" refers to the end of that interval.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Condition {
-    /// An event that matches the `Moment` happens during the interval.
-    Happens(Moment),
-    /// No event that matches the `Moment` happens during the interval.
-    Never(Moment),
+    /// An event that matches the `Trigger` happens during the interval.
+    Happens(Trigger),
+    /// No event that matches the `Trigger` happens during the interval.
+    Never(Trigger),
     /// The last successful read returns exactly these values.
     Returns(ExpectedRead),
     /// At the end, a node holds exactly these values of a key.
@@ -53,7 +53,8 @@ pub enum Condition {
         /// The second clock.
         second: String,
         /// The expected relation of the first clock to the second.
-        are: Relation,
+        #[serde(rename = "are")]
+        relation: Relation,
     },
     /// A combination of N, R and W has the given properties. This does not depend on the run.
     Quorum(QuorumClaim),
@@ -96,7 +97,8 @@ pub struct ExpectedValues {
 #[serde(deny_unknown_fields)]
 pub struct Bounds {
     /// The figure to check.
-    pub of: Figure,
+    #[serde(rename = "of")]
+    pub figure: Figure,
     /// The minimum value, or `None` for no limit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub min: Option<f64>,
@@ -126,7 +128,8 @@ pub struct QuorumClaim {
     pub miss_max: Option<f64>,
     /// The exact number of replicas that may fail while both reads and writes still succeed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub survives: Option<u16>,
+    #[serde(rename = "survives")]
+    pub tolerated_failures: Option<u16>,
 }
 
 impl Bounds {
@@ -146,7 +149,7 @@ impl QuorumClaim {
         Ok(self.overlaps.is_none_or(|expected| expected == (facts.overlap > 0))
             && self.miss_min.is_none_or(|min| facts.p_miss >= min)
             && self.miss_max.is_none_or(|max| facts.p_miss <= max)
-            && self.survives.is_none_or(|expected| expected == tolerated_failures))
+            && self.tolerated_failures.is_none_or(|expected| expected == tolerated_failures))
     }
 }
 
@@ -210,7 +213,7 @@ impl Condition {
                 text!("\u{201c}{invariant}\u{201d} holds for {key}", invariant = invariant.name())
             }
             Self::Figure(bounds) => bounds.describe(),
-            Self::Clocks { first, second, are } => match are {
+            Self::Clocks { first, second, relation } => match relation {
                 Relation::Before => text!("{first} is before {second}"),
                 Relation::After => text!("{first} is after {second}"),
                 Relation::Equal => text!("{first} is equal to {second}"),
@@ -251,9 +254,9 @@ impl ExpectedRead {
 impl Bounds {
     fn describe(&self) -> String {
         let format_number = |value: f64| rounded(value, 3);
-        let figure = match self.of.unit() {
-            "" => self.of.describe().to_owned(),
-            _ => text!("{figure}, in ms,", figure = self.of.describe()),
+        let figure = match self.figure.unit() {
+            "" => self.figure.describe().to_owned(),
+            _ => text!("{figure}, in ms,", figure = self.figure.describe()),
         };
         match (self.min.map(format_number), self.max.map(format_number)) {
             (Some(min), Some(max)) => text!("{figure} is from {min} to {max}"),

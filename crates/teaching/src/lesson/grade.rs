@@ -165,8 +165,8 @@ impl Grader {
         let lab = lab
             .restart_with_scenario(challenge_scenario)
             .map_err(|error| GradeError::Challenge(error.to_string()))?;
-        let end = Instant::ZERO + challenge.lasts;
-        let conditions = challenge.goals.iter().map(|goal| goal.when.clone()).collect();
+        let end = Instant::ZERO + challenge.ends_at;
+        let conditions = challenge.goals.iter().map(|goal| goal.condition.clone()).collect();
         let trial = Trial::from_lab(lab, Instant::ZERO, link_time.min(end), conditions);
         Ok(Self { lesson, link_time, trial })
     }
@@ -185,7 +185,7 @@ impl Grader {
         let Some(challenge) = &lesson.challenge else {
             unreachable!("`Grader::new` rejects a lesson without a challenge")
         };
-        let end = Instant::ZERO + challenge.lasts;
+        let end = Instant::ZERO + challenge.ends_at;
         let mut verdicts: Vec<CriterionVerdict> = Vec::new();
         if !challenge.allowed.is_empty() {
             let commands = trial.lab().commands();
@@ -200,7 +200,7 @@ impl Grader {
             let at = disallowed.map_or(trial.until(), |timed_command| timed_command.0);
             verdicts.push(CriterionVerdict { description, met: disallowed.is_none(), at });
         }
-        let description = text!("The run lasts {length}", length = challenge.lasts);
+        let description = text!("The run lasts {length}", length = challenge.ends_at);
         verdicts.push(CriterionVerdict {
             description,
             met: *link_time >= end,
@@ -208,9 +208,9 @@ impl Grader {
         });
         let goals = challenge.goals.iter().zip(trial.findings());
         verdicts.extend(goals.map(|(goal, finding)| CriterionVerdict {
-            description: match lesson.text.find(&goal.id) {
+            description: match lesson.text.find(&goal.description_key) {
                 Some(description) => translated(description).to_owned(),
-                None => capitalised(&goal.when.describe()),
+                None => capitalised(&goal.condition.describe()),
             },
             met: finding.holds,
             at: finding.at,

@@ -48,7 +48,7 @@ use ringside_lab::Command;
 use ringside_lab::Scenario;
 use ringside_lab::ScenarioError;
 use ringside_lab::scenario::Event;
-use ringside_lab::story::{Look, Moment, Step, Story};
+use ringside_lab::story::{Look, Step, Story, Trigger};
 
 /// The version of the lesson format that this program reads.
 pub const FORMAT: u32 = 1;
@@ -65,11 +65,13 @@ pub struct Lesson {
     pub minutes: u16,
     /// The names of the lessons that this lesson builds on.
     #[serde(default)]
-    pub after: Vec<String>,
+    #[serde(rename = "after")]
+    pub prerequisites: Vec<String>,
     /// The runs, in order.
     pub runs: Vec<LessonRun>,
     /// A scenario that the student can explore freely after the lesson.
-    pub free: Source,
+    #[serde(rename = "free")]
+    pub free_scenario: Source,
     /// The challenge at the end, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub challenge: Option<Challenge>,
@@ -86,7 +88,8 @@ pub struct LessonRun {
     pub scenario: Value,
     /// Overrides for the scenario's fields, by path, such as `cluster.r`.
     #[serde(default, skip_serializing_if = "Map::is_empty")]
-    pub set: Map<String, Value>,
+    #[serde(rename = "set")]
+    pub overrides: Map<String, Value>,
     /// The steps of the story. If the list is empty, the scenario's own story is used.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub steps: Vec<LessonStep>,
@@ -100,15 +103,17 @@ pub struct LessonRun {
 #[serde(deny_unknown_fields)]
 pub struct LessonStep {
     /// The event that triggers the step.
-    pub when: Moment,
+    pub when: Trigger,
     /// The key under which [`Lesson::text`] holds the step's caption.
-    pub says: String,
+    #[serde(rename = "says")]
+    pub caption_key: String,
     /// What the app shows from this step on: the view, the selected key of the store, and the highlighted nodes.
     #[serde(default)]
     pub look: Look,
     /// The real time that playback takes from the previous step to this step, or `None` for the default speed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub over: Option<Duration>,
+    #[serde(rename = "over")]
+    pub playback_time: Option<Duration>,
 }
 
 /// A challenge: a run in which the student gives commands to meet a set of goals.
@@ -119,12 +124,15 @@ pub struct Challenge {
     pub scenario: Value,
     /// Overrides for the scenario's fields, by path, such as `cluster.r`.
     #[serde(default, skip_serializing_if = "Map::is_empty")]
-    pub set: Map<String, Value>,
+    #[serde(rename = "set")]
+    pub overrides: Map<String, Value>,
     /// The virtual time at which the challenge ends. The student's run must last until then.
-    pub lasts: Duration,
+    #[serde(rename = "lasts")]
+    pub ends_at: Duration,
     /// The virtual time at which the student takes over. It is above zero if the scenario must set something up first.
     #[serde(default, skip_serializing_if = "is_default")]
-    pub begins: Duration,
+    #[serde(rename = "begins")]
+    pub begins_at: Duration,
     /// The names of the allowed commands. An empty list allows all commands.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub allowed: Vec<String>,
@@ -143,9 +151,11 @@ pub struct Challenge {
 #[serde(deny_unknown_fields)]
 pub struct Goal {
     /// The key under which [`Lesson::text`] holds the goal's description.
-    pub id: String,
+    #[serde(rename = "id")]
+    pub description_key: String,
     /// The condition that the run must meet.
-    pub when: Condition,
+    #[serde(rename = "when")]
+    pub condition: Condition,
 }
 
 impl LessonRun {
@@ -155,7 +165,7 @@ impl LessonRun {
     ///
     /// Returns an error that names the invalid field.
     pub fn scenario(&self, text: &Text) -> Result<Scenario, ScenarioError> {
-        let mut scenario = source::read(&self.scenario, &self.set)?;
+        let mut scenario = source::read(&self.scenario, &self.overrides)?;
         let mut story = if self.steps.is_empty() {
             let story = scenario.story.as_deref().cloned();
             story.ok_or_else(|| {
@@ -193,9 +203,9 @@ impl LessonStep {
     fn to_story_step(&self, text: &Text) -> Step {
         Step {
             when: self.when.clone(),
-            caption: text.get(&self.says).to_owned(),
+            caption: text.get(&self.caption_key).to_owned(),
             look: self.look.clone(),
-            over: self.over,
+            playback_time: self.playback_time,
             stop: false,
         }
     }
@@ -208,11 +218,11 @@ impl Challenge {
     ///
     /// Returns an error that names the invalid field.
     pub fn scenario(&self) -> Result<Scenario, ScenarioError> {
-        let mut scenario = source::read(&self.scenario, &self.set)?;
+        let mut scenario = source::read(&self.scenario, &self.overrides)?;
         scenario.story = None;
         // The description would give away the solution.
         scenario.description = String::new();
-        scenario.duration = scenario.duration.max(self.lasts);
+        scenario.duration = scenario.duration.max(self.ends_at);
         Ok(scenario)
     }
 

@@ -18,7 +18,7 @@ use ringside_lab::ScenarioError;
 use ringside_lab::frame::KeyFrame;
 use ringside_lab::guarantees;
 use ringside_lab::guarantees::Invariant;
-use ringside_lab::story::{Moment, WatchedOperation, WatchedOperations};
+use ringside_lab::story::{Trigger, WatchedOperation, WatchedOperations};
 
 /// The approximate number of journal entries that are collected before they are examined.
 const ENTRIES_PER_SLICE: u64 = 2_000;
@@ -50,7 +50,7 @@ struct Leaf {
     /// The time that the finding will report, or `None` while there is no evidence. For `Happens` and `Never`, it is
     /// the time of the first matching event. For `Returns`, it is the time of the latest matching read. For `Figure`,
     /// it is the time since which the metric has been out of bounds.
-    decided_at: Option<Instant>,
+    evidence_at: Option<Instant>,
     /// The values of the latest matching read, for a `Condition::Returns`.
     last_read_values: Option<Vec<String>>,
 }
@@ -79,15 +79,15 @@ impl Trial {
     ) -> Self {
         let mut leaf_conditions = Vec::new();
         conditions.iter().for_each(|condition| condition.collect_leaves(&mut leaf_conditions));
-        let has_figures =
+        let uses_metrics =
             leaf_conditions.iter().any(|condition| matches!(condition, Condition::Figure(_)));
         let new_leaf = |condition: &&Condition| Leaf {
             condition: (**condition).clone(),
-            decided_at: None,
+            evidence_at: None,
             last_read_values: None,
         };
         let leaves = leaf_conditions.iter().map(new_leaf).collect();
-        let next_sample_at = has_figures.then_some(from + SAMPLE_INTERVAL);
+        let next_sample_at = uses_metrics.then_some(from + SAMPLE_INTERVAL);
         let watched_operations = WatchedOperations::default();
         Self {
             lab,
@@ -170,16 +170,16 @@ impl Trial {
             if entry.at <= self.from && self.from > Instant::ZERO {
                 continue;
             }
-            let request_info = self.watched_operations.get(request);
+            let operation = self.watched_operations.get(request);
             for leaf in &mut self.leaves {
-                leaf.examine(entry, request, request_info);
+                leaf.examine(entry, request, operation);
             }
         }
         for mark in marks.iter().filter(|mark| mark.at > self.from) {
-            let request_info = self.watched_operations.get(mark.request);
-            for leaf in self.leaves.iter_mut().filter(|leaf| leaf.decided_at.is_none()) {
-                if leaf.moment().is_some_and(|moment| moment.matches_mark(mark, request_info)) {
-                    leaf.decided_at = Some(mark.at);
+            let operation = self.watched_operations.get(mark.request);
+            for leaf in self.leaves.iter_mut().filter(|leaf| leaf.evidence_at.is_none()) {
+                if leaf.moment().is_some_and(|moment| moment.matches_mark(mark, operation)) {
+                    leaf.evidence_at = Some(mark.at);
                 }
             }
         }
@@ -191,24 +191,24 @@ impl Trial {
         let (lab, Some(initial_placement)) = (&self.lab, &self.initial_placement) else { return };
         for leaf in &mut self.leaves {
             let Condition::Figure(bounds) = &leaf.condition else { continue };
-            let is_out_of_bounds = !bounds.contains(bounds.of.value(lab, initial_placement));
-            leaf.decided_at = is_out_of_bounds.then(|| leaf.decided_at.unwrap_or(now));
+            let is_out_of_bounds = !bounds.contains(bounds.figure.value(lab, initial_placement));
+            leaf.evidence_at = is_out_of_bounds.then(|| leaf.evidence_at.unwrap_or(now));
         }
     }
 
     /// Decides whether a leaf holds, once the trial has reached its end.
     fn evaluate(&self, leaf: &Leaf) -> Finding {
         let end = self.until;
-        let at = leaf.decided_at.unwrap_or(end);
+        let at = leaf.evidence_at.unwrap_or(end);
         let has_same_values = |one: &[String], other: &[String]| sorted(one) == sorted(other);
         let holds = match &leaf.condition {
             // "The run reaches this time" needs no event. It holds if the time lies within the interval.
-            Condition::Happens(Moment::At(time)) => {
+            Condition::Happens(Trigger::At(time)) => {
                 let at = Instant::ZERO + *time;
                 return Finding::new(at > self.from && at <= end, at.min(end));
             }
-            Condition::Happens(_) => leaf.decided_at.is_some(),
-            Condition::Never(_) | Condition::Figure(_) => leaf.decided_at.is_none(),
+            Condition::Happens(_) => leaf.evidence_at.is_some(),
+            Condition::Never(_) | Condition::Figure(_) => leaf.evidence_at.is_none(),
             Condition::Returns(ExpectedRead { values, .. }) => leaf
                 .last_read_values
                 .as_ref()
@@ -225,7 +225,7 @@ impl Trial {
                 return Finding::new(violated_at.is_none(), violated_at.unwrap_or(end));
             }
             Condition::Agreed { key } => self.key_frame(key).is_some_and(|frame| frame.agreed),
-            Condition::Clocks { first, second, are } => {
+            Condition::Clocks { first, second, relation: are } => {
                 let clocks = crate::clocks::Clocks::parse(first, second);
                 clocks.is_ok_and(|clocks| clocks.relation() == *are)
             }
@@ -256,7 +256,7 @@ impl Trial {
 
 impl Leaf {
     /// Returns the description of the event that the condition waits for, if it is a `Happens` or a `Never`.
-    const fn moment(&self) -> Option<&Moment> {
+    const fn moment(&self) -> Option<&Trigger> {
         match &self.condition {
             Condition::Happens(moment) | Condition::Never(moment) => Some(moment),
             _ => None,
@@ -268,22 +268,22 @@ impl Leaf {
         &mut self,
         entry: &Entry,
         request: Option<RequestId>,
-        request_info: Option<&WatchedOperation>,
+        operation: Option<&WatchedOperation>,
     ) {
-        if self.decided_at.is_none()
-            && self.moment().is_some_and(|moment| moment.matches_entry(entry, request_info))
+        if self.evidence_at.is_none()
+            && self.moment().is_some_and(|moment| moment.matches_entry(entry, operation))
         {
-            self.decided_at = Some(entry.at);
+            self.evidence_at = Some(entry.at);
         }
         if let (Condition::Returns(expected_read), EntryKind::Returned { outcome, .. }) =
             (&self.condition, &entry.kind)
-            && let (Some(request), Some(request_info)) = (request, request_info)
-            && request_info.is_get_of(request, expected_read.key.as_deref(), expected_read.through)
+            && let (Some(request), Some(operation)) = (request, operation)
+            && operation.is_get_of(request, expected_read.key.as_deref(), expected_read.through)
             && let Outcome::Answered(Response::Found { siblings, .. }) = outcome
         {
             let values = siblings.iter().filter_map(|version| version.value.as_ref());
             self.last_read_values = Some(values.map(|value| value.as_str().to_owned()).collect());
-            self.decided_at = Some(entry.at);
+            self.evidence_at = Some(entry.at);
         }
     }
 }

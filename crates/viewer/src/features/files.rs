@@ -109,6 +109,6 @@ fn open_workload(session: &mut Session, name: &str, text: &str) {
     let run_workload = workload.apply_to(session.lab().workload());
     if session.act(Command::Workload(run_workload)).is_ok() {
         let notes = workload.notes.join(" ");
-        session.notify(Notice::done(text!("{name} is now the workload. {notes}")));
+        session.notify(Notice::info(text!("{name} is now the workload. {notes}")));
     }
 }

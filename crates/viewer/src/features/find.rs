@@ -5,7 +5,7 @@
 
 use ringside_lab::Lab;
 use ringside_lab::guarantees::Invariant;
-use ringside_lab::story::Moment;
+use ringside_lab::story::Trigger;
 use ringside_language::text;
 use ringside_teaching::find::{DEFAULT_SEED_COUNT, Found, suggested_conditions, to_json};
 
@@ -24,11 +24,11 @@ pub const MAX_SEEDS: u32 = DEFAULT_SEED_COUNT;
 #[derive(Clone, Debug, PartialEq)]
 pub struct FindState {
     /// The conditions to choose from.
-    pub conditions: Vec<Moment>,
+    pub conditions: Vec<Trigger>,
     /// The index of the chosen condition.
     pub chosen_index: usize,
     /// Whether the search is limited to the selected key.
-    pub only_key: bool,
+    pub is_limited_to_key: bool,
     /// The state of the search.
     pub phase: FindPhase,
 }
@@ -54,7 +54,7 @@ pub enum FindMessage {
     /// Chooses a condition by its index.
     Choose(usize),
     /// Sets whether the search is limited to the selected key.
-    OnlyKey(bool),
+    LimitToKey(bool),
     /// Starts the search.
     Start,
     /// Cancels the search.
@@ -62,21 +62,21 @@ pub enum FindMessage {
 }
 
 impl FindState {
-    fn new(condition: Option<&Moment>) -> Self {
+    fn new(condition: Option<&Trigger>) -> Self {
         let conditions = suggested_conditions();
         let chosen_index =
             conditions.iter().position(|other| Some(other) == condition).unwrap_or_default();
-        Self { conditions, chosen_index, only_key: false, phase: FindPhase::Idle }
+        Self { conditions, chosen_index, is_limited_to_key: false, phase: FindPhase::Idle }
     }
 
     /// Returns the condition to search for, and whether the condition can be limited to the selected `key`. That is
     /// possible if `key` is not empty and the condition is about operations. The returned condition has this limit only
     /// if `is_limited_to_key` is set.
-    pub fn condition(&self, key: &str) -> (Moment, bool) {
+    pub fn condition_and_can_limit(&self, key: &str) -> (Trigger, bool) {
         let chosen = &self.conditions[self.chosen_index];
         match chosen.restricted_to_key(key) {
             Some(_) if key.is_empty() => (chosen.clone(), false),
-            Some(key_condition) if self.only_key => (key_condition, true),
+            Some(key_condition) if self.is_limited_to_key => (key_condition, true),
             key_condition => (chosen.clone(), key_condition.is_some()),
         }
     }
@@ -103,8 +103,8 @@ impl Find {
         session.complete_seek();
         self.state.phase = match session.run.timeline.link() {
             Ok(link) => {
-                let (condition, _) = self.state.condition(&session.selection.key);
-                let job = FindJob { link, condition: to_json(&condition), seeds: MAX_SEEDS };
+                let (condition, _) = self.state.condition_and_can_limit(&session.selection.key);
+                let job = FindJob { link, condition: to_json(&condition), seed_count: MAX_SEEDS };
                 self.search_number += 1;
                 session.emit(Effect::SendToWorker(
                     WorkerKind::Finder,
@@ -132,18 +132,20 @@ impl Find {
         if number != self.search_number || !self.is_searching() {
             return;
         }
-        if !matches!(answer, FindAnswer::Searched(_)) {
+        if !matches!(answer, FindAnswer::Progress(_)) {
             self.stop(session);
         }
         match answer {
-            FindAnswer::Searched(seeds) => self.state.phase = FindPhase::Searching(seeds),
-            FindAnswer::Nothing => self.state.phase = FindPhase::NotFound,
+            FindAnswer::Progress(tried_count) => {
+                self.state.phase = FindPhase::Searching(tried_count);
+            }
+            FindAnswer::NotFound => self.state.phase = FindPhase::NotFound,
             FindAnswer::Impossible(reason) => self.state.phase = FindPhase::Impossible(reason),
             // The worker has model-checked a small cluster with the same settings. `run` is that cluster's shortest run
             // that meets the condition.
             FindAnswer::Shortest(question, run) => {
                 session.layout.dialog = None;
-                session.show_shortest(question, &run);
+                session.show_shortest_run(question, &run);
             }
             FindAnswer::Found(found) => {
                 session.layout.dialog = None;
@@ -175,7 +177,7 @@ impl Feature for Find {
             FindMessage::Choose(index) => {
                 self.state.chosen_index = index.min(self.state.conditions.len() - 1);
             }
-            FindMessage::OnlyKey(only) => self.state.only_key = only,
+            FindMessage::LimitToKey(is_limited) => self.state.is_limited_to_key = is_limited,
             FindMessage::Start => self.start(session),
             FindMessage::Cancel => {}
         }
@@ -222,9 +224,9 @@ mod tests {
     #[test]
     fn the_condition_of_each_invariant_can_be_chosen() {
         for breach in Invariant::ALL.into_iter().filter_map(Invariant::violation_trigger) {
-            let state = FindState { only_key: true, ..FindState::new(Some(&breach)) };
+            let state = FindState { is_limited_to_key: true, ..FindState::new(Some(&breach)) };
             assert_eq!(
-                state.condition("cart"),
+                state.condition_and_can_limit("cart"),
                 (breach.restricted_to_key("cart").expect("of a key"), true)
             );
         }
@@ -233,11 +235,14 @@ mod tests {
     #[test]
     fn only_conditions_on_operations_can_be_limited_to_a_key() {
         let mut state = FindState::new(None);
-        state.only_key = true;
-        assert_eq!(state.condition("cart").0.describe(), "a read of cart goes back in time");
-        assert!(!state.condition("").1);
+        state.is_limited_to_key = true;
+        assert_eq!(
+            state.condition_and_can_limit("cart").0.describe(),
+            "a read of cart goes back in time"
+        );
+        assert!(!state.condition_and_can_limit("").1);
         let alert = state.conditions.iter().position(|condition| condition.name() == "alert");
         state.chosen_index = alert.expect("it can be chosen");
-        assert!(!state.condition("cart").1);
+        assert!(!state.condition_and_can_limit("cart").1);
     }
 }

@@ -103,25 +103,25 @@ impl GossipFrame {
             .max_by_key(|opinion| self.nodes_with_opinion(*opinion).len())
     }
 
-    fn nodes_with_opinion(&self, target: Opinion) -> Vec<NodeId> {
+    fn nodes_with_opinion(&self, wanted_opinion: Opinion) -> Vec<NodeId> {
         self.opinions
             .iter()
-            .filter(|(_, opinion)| *opinion == target)
+            .filter(|(_, opinion)| *opinion == wanted_opinion)
             .map(|(node, _)| *node)
             .collect()
     }
 
     /// Whether the subject really answers other nodes, which means that it is neither crashed nor paused.
     pub(crate) fn is_subject_responsive(&self) -> bool {
-        self.peer_views.truths[self.subject.index()].is_responsive()
+        self.peer_views.true_states[self.subject.index()].is_responsive()
     }
 
     /// Returns the true state of the subject as one word.
     pub(crate) fn true_state_label(&self) -> &'static str {
-        let truth = self.peer_views.truths[self.subject.index()];
-        if !truth.up {
+        let true_state = self.peer_views.true_states[self.subject.index()];
+        if !true_state.up {
             text!("crashed")
-        } else if truth.paused {
+        } else if true_state.paused {
             text!("paused")
         } else {
             text!("running")
@@ -174,7 +174,7 @@ impl Gossip {
                 is_cut_off || (sides.is_empty() && opinions.any(|opinion| opinion != Opinion::Up));
             let is_middle = *node == members[members.len() / 2];
             (
-                !peer_views.truths[node.index()].is_responsive(),
+                !peer_views.true_states[node.index()].is_responsive(),
                 is_doubted,
                 Some(*node) == self.shown_subject,
                 is_middle,
@@ -279,11 +279,11 @@ fn recent_gossip(lab: &Lab) -> Vec<(NodeId, NodeId)> {
 /// Returns the action that the caption offers as a button, if any. The offers lead the user through crashing and
 /// restarting the subject. Each of these two is offered only once all nodes have noticed the subject's current state.
 fn offer(frame: &GossipFrame, lab: &Lab) -> Option<Offer> {
-    let truth = frame.peer_views.truths[frame.subject.index()];
+    let true_state = frame.peer_views.true_states[frame.subject.index()];
     let is_unanimous = |opinion| frame.nodes_with_opinion(opinion).len() == frame.opinions.len();
-    if !frame.peer_views.on {
+    if !frame.peer_views.is_gossip_on {
         Some(Offer::SwitchOn(Mechanism::Gossip))
-    } else if !truth.up {
+    } else if !true_state.up {
         is_unanimous(Opinion::Down).then_some(Offer::Restart(frame.subject))
     } else if !lab.cluster().cuts().is_empty() {
         Some(Offer::Heal)
@@ -294,7 +294,7 @@ fn offer(frame: &GossipFrame, lab: &Lab) -> Option<Offer> {
 
 fn caption(frame: &GossipFrame) -> Caption {
     let subject = frame.subject;
-    if !frame.peer_views.on {
+    if !frame.peer_views.is_gossip_on {
         return Caption::new(
             text!("Gossip is off, so no node notices a failure."),
             text!("No node suspects any other node."),

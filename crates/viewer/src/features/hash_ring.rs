@@ -146,17 +146,17 @@ impl Feature for HashRing {
             single_tokens.extend(ranges.iter().map(|range| (range.owner, range.end)));
             // A node that is still joining owns no range yet. Take its token from the range that it is taking over.
             let transfers = join_handover.iter().flat_map(|handover| &handover.transfers);
-            let new_ranges =
-                transfers.filter(|range| ranges.iter().all(|existing| existing.owner != range.to));
-            single_tokens.extend(new_ranges.map(|range| (range.to, range.end)));
+            let transfers_to_new_node = transfers
+                .filter(|transfer| ranges.iter().all(|existing| existing.owner != transfer.to));
+            single_tokens.extend(transfers_to_new_node.map(|transfer| (transfer.to, transfer.end)));
         }
         let cluster = &lab.scenario().cluster;
-        let frame = HashRingFrame {
+        let ring_frame = HashRingFrame {
             ring: lab.hash_ring_data(MAX_KEYS),
             walk: key.map(|key| walk(&ranges, key)).unwrap_or_default(),
             ranges,
             last_change,
-            join: join_handover.and_then(|handover| lab.join(handover.change.node)),
+            join: join_handover.and_then(|handover| lab.join_progress(handover.change.node)),
             handover,
             single_tokens,
             position_count: match &cluster.tokens {
@@ -165,19 +165,19 @@ impl Feature for HashRing {
             },
         };
         snapshot.view_caption =
-            frame.handover.as_deref().map(handover_caption).or_else(|| key.map(walk_caption));
-        snapshot.view_frame = ViewFrame::HashRing(Rc::new(frame));
+            ring_frame.handover.as_deref().map(handover_caption).or_else(|| key.map(walk_caption));
+        snapshot.view_frame = ViewFrame::HashRing(Rc::new(ring_frame));
     }
 }
 
 /// Returns the range that ends at each token. `tokens` must be sorted by position.
 fn ranges(tokens: &[Token]) -> Vec<Range> {
-    let turn = |token: &Token| token.position as f64 / u64::MAX as f64;
+    let turn_of = |token: &Token| token.position as f64 / u64::MAX as f64;
     let previous_tokens = tokens.last().into_iter().chain(tokens);
     let range = |(index, (previous_token, token)): (usize, (&Token, &Token))| Range {
-        start: turn(previous_token),
+        start: turn_of(previous_token),
         // The first range wraps around the top of the ring.
-        end: turn(token) + if index == 0 { 1.0 } else { 0.0 },
+        end: turn_of(token) + if index == 0 { 1.0 } else { 0.0 },
         owner: token.node,
     };
     previous_tokens.zip(tokens).enumerate().map(range).collect()
@@ -186,11 +186,12 @@ fn ranges(tokens: &[Token]) -> Vec<Range> {
 /// Walks clockwise from a key until all its replicas are found. Returns the ranges that it passes, each with a flag
 /// that is true if the range adds a replica.
 fn walk(ranges: &[Range], key: &KeyFrame) -> Vec<(Range, bool)> {
-    let first = ranges.iter().position(|range| range.contains(key.position)).unwrap_or_default();
+    let key_range_index =
+        ranges.iter().position(|range| range.contains(key.position)).unwrap_or_default();
     let mut missing_replicas: Vec<NodeId> =
         key.replicas.iter().map(|replica| replica.node).collect();
     let mut walk = Vec::new();
-    for range in ranges[first..].iter().chain(&ranges[..first]) {
+    for range in ranges[key_range_index..].iter().chain(&ranges[..key_range_index]) {
         if missing_replicas.is_empty() {
             break;
         }
@@ -219,9 +220,11 @@ fn walk_caption(key: &KeyFrame) -> Caption {
 fn handover_caption(handover: &Handover) -> Caption {
     let node = handover.change.node;
     let share = format::whole_percent(handover.share());
-    let range_count =
-        handover.transfers.iter().filter(|range| range.to == node || range.from == node).count()
-            as u64;
+    let range_count = handover
+        .transfers
+        .iter()
+        .filter(|transfer| transfer.to == node || transfer.from == node)
+        .count() as u64;
     let headline = if handover.change.joins {
         count!(
             range_count,

@@ -122,9 +122,11 @@ impl Feature for Messages {
             .as_ref()
             .map(|operation| self.sequence(session, operation))
             .unwrap_or_default();
-        let key = snapshot.frame.key.clone();
+        let key_frame = snapshot.frame.key.clone();
         // Colours and shapes are assigned only to values of the selected key, so skip an operation on another key.
-        if operation.as_ref().map(|operation| &operation.key) == key.as_ref().map(|key| &key.key) {
+        if operation.as_ref().map(|operation| &operation.key)
+            == key_frame.as_ref().map(|key_frame| &key_frame.key)
+        {
             session.assign_value_marks(snapshot, &carried_values(&sequence));
         }
         // Use this view's caption only if the ring's caption does not describe an operation. Such a description
@@ -132,7 +134,7 @@ impl Feature for Messages {
         if snapshot.ring.answer.is_none() {
             snapshot.view_caption = Some(caption(operation.as_ref()));
         }
-        if operation.is_none() && key.is_some() {
+        if operation.is_none() && key_frame.is_some() {
             session.add_offers(snapshot, vec![Offer::Write, Offer::Read]);
         }
         snapshot.view_frame = ViewFrame::Messages(Rc::new(MessagesFrame {
@@ -143,9 +145,9 @@ impl Feature for Messages {
                 .as_ref()
                 .map(|operation| operation.neighbours)
                 .unwrap_or_default(),
-            replicas: key
+            replicas: key_frame
                 .iter()
-                .flat_map(|key| &key.replicas)
+                .flat_map(|key_frame| &key_frame.replicas)
                 .map(|replica| replica.node)
                 .collect(),
             example_state: None,
@@ -162,8 +164,8 @@ fn is_stale(operation: Option<&OperationFrame>) -> bool {
 /// Lists the values that the messages carry.
 fn carried_values(sequence: &MessagesData) -> Vec<&str> {
     let mut values = Vec::new();
-    for arrow in &sequence.messages {
-        match &arrow.contents {
+    for message in &sequence.messages {
+        match &message.contents {
             Contents::Value(value) => values.push(value.as_str()),
             Contents::Siblings(one, other) => values.extend([one.as_str(), other.as_str()]),
             _ => {}

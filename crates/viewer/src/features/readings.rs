@@ -73,7 +73,7 @@ struct VerdictCheck {
     /// The virtual time of the check.
     at: Instant,
     /// The real time of the check, in milliseconds.
-    at_ms: f64,
+    real_time_ms: f64,
     /// The verdict, or `None` if no client had used the key.
     verdict: Option<Rc<Verdict>>,
 }
@@ -97,22 +97,22 @@ impl Readings {
 
     /// Returns the milliseconds until the key's next check, or `None` if the latest verdict is still up to date. A
     /// result of zero or less means that the check is due.
-    fn verdict_due_ms(&self, lab: &Lab, key: &str, now_ms: f64) -> Option<f64> {
-        let Some(checked) = self.last_check.as_ref().filter(|checked| checked.key == key) else {
+    fn ms_until_check(&self, lab: &Lab, key: &str, now_ms: f64) -> Option<f64> {
+        let Some(check) = self.last_check.as_ref().filter(|check| check.key == key) else {
             return Some(0.0);
         };
-        let operations = checked.verdict.as_ref().map_or(0, |verdict| verdict.operations);
+        let operation_count = check.verdict.as_ref().map_or(0, |verdict| verdict.operations);
         let interval_ms =
-            (operations as f64 * VERDICT_MS_PER_OPERATION).min(MAX_VERDICT_INTERVAL_MS);
-        (checked.history_length != lab.history_length(key))
-            .then_some(checked.at_ms + interval_ms - now_ms)
+            (operation_count as f64 * VERDICT_MS_PER_OPERATION).min(MAX_VERDICT_INTERVAL_MS);
+        (check.history_length != lab.history_length(key))
+            .then_some(check.real_time_ms + interval_ms - now_ms)
     }
 
     /// Returns the stored verdict for a key, labelled with whether it is up to date. It runs no check.
     fn verdict(&self, lab: &Lab, key: &str) -> KeyVerdict {
         let length = lab.history_length(key);
-        match self.last_check.as_ref().filter(|checked| checked.key == key) {
-            Some(checked) if checked.history_length == length => checked
+        match self.last_check.as_ref().filter(|check| check.key == key) {
+            Some(check) if check.history_length == length => check
                 .verdict
                 .clone()
                 .map_or_else(|| KeyVerdict::Unused(key.to_owned()), KeyVerdict::Now),
@@ -142,22 +142,22 @@ impl Feature for Readings {
         if !Self::are_needed(session) {
             return;
         }
-        let at_ms = session.now_ms();
-        match self.verdict_due_ms(session.lab(), &key, at_ms) {
-            Some(due_ms) if due_ms <= 0.0 => {
+        let now_ms = session.now_ms();
+        match self.ms_until_check(session.lab(), &key, now_ms) {
+            Some(remaining_ms) if remaining_ms <= 0.0 => {
                 let verdict = session.run.timeline.verdict(&key).map(Rc::new);
-                let length = session.lab().history_length(&key);
+                let history_length = session.lab().history_length(&key);
                 self.last_check = Some(VerdictCheck {
                     key,
-                    history_length: length,
+                    history_length,
                     at: session.lab().now(),
-                    at_ms,
+                    real_time_ms: now_ms,
                     verdict,
                 });
             }
             // While the run is paused, no animation frame calls this method again. Set a timer for the check instead.
-            Some(due_ms) if session.playback.is_paused() => {
-                session.start_timer(Timer::Refresh, due_ms.ceil() as u32);
+            Some(remaining_ms) if session.playback.is_paused() => {
+                session.start_timer(Timer::Refresh, remaining_ms.ceil() as u32);
             }
             _ => {}
         }

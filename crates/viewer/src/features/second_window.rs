@@ -45,7 +45,7 @@ pub struct SecondWindow {
 struct Sent {
     /// A cheap fingerprint of the run: the number of its commands, and the last command with its time. The inner
     /// `Option` is `None` if the run has no commands.
-    commands: Option<(usize, Option<(Instant, Command)>)>,
+    run_fingerprint: Option<(usize, Option<(Instant, Command)>)>,
     position: Option<Position>,
     view: Option<(ViewParams, Slide)>,
 }
@@ -54,7 +54,7 @@ impl SecondWindow {
     /// Handles a message from the other window.
     fn receive(&mut self, session: &mut Session, texts: &[String]) {
         let Some((kind, texts)) = texts.split_first() else { return };
-        let is_second_window = session.embedding() == Some(Embedding::Screen);
+        let is_second_window = session.embedding() == Some(Embedding::SecondWindow);
         match (kind.as_str(), texts) {
             ("hello", _) if !is_second_window => self.sent = Some(Sent::default()),
             ("bye", _) if !is_second_window => self.sent = None,
@@ -80,12 +80,12 @@ impl SecondWindow {
     fn send_run(&mut self, session: &mut Session) {
         let Some(sent) = &mut self.sent else { return };
         let commands = session.lab().commands();
-        let commands = Some((commands.len(), commands.last().cloned()));
-        if sent.commands != commands {
+        let run_fingerprint = Some((commands.len(), commands.last().cloned()));
+        if sent.run_fingerprint != run_fingerprint {
             // `whole_link` encodes the run with all its commands, including those after the current moment.
             let Ok(link) = session.run.timeline.whole_link() else { return };
             post_to_window(session, "run", vec![link]);
-            *sent = Sent { commands, position: None, view: None };
+            *sent = Sent { run_fingerprint, position: None, view: None };
         }
         let position = session.run.position();
         if sent.position.replace(position) != Some(position) {
@@ -105,8 +105,11 @@ impl Feature for SecondWindow {
         };
         match message {
             WindowMessage::Open => {
-                let url =
-                    format!("{}{}", session.environment.page, Embedding::Screen.url_parameters());
+                let url = format!(
+                    "{}{}",
+                    session.environment.app_url,
+                    Embedding::SecondWindow.url_parameters()
+                );
                 session.emit(Effect::OpenSecondWindow(url));
                 self.sent = Some(Sent::default());
             }
@@ -124,7 +127,7 @@ impl Feature for SecondWindow {
         if let Some(sent) = &mut self.sent
             && change != Change::Seek
         {
-            sent.commands = None;
+            sent.run_fingerprint = None;
         }
     }
 
@@ -156,10 +159,10 @@ fn slide(session: &Session, snapshot: &Snapshot) -> Slide {
     if let Some(slide) = &session.slide {
         return slide.clone();
     }
-    let sentence = snapshot.override_caption.as_ref().unwrap_or(&snapshot.ring.caption);
+    let caption = snapshot.override_caption.as_ref().unwrap_or(&snapshot.ring.caption);
     Slide::new(match session.story.as_ref().and_then(|story| story.step()) {
         Some(step) => step.step.caption.clone(),
-        None => format!("{} {}", sentence.headline, sentence.detail),
+        None => format!("{} {}", caption.headline, caption.detail),
     })
 }
 

@@ -11,7 +11,7 @@ use ringside_lab::ring::{Caption, Narration, RingFrame};
 use ringside_lab::staleness::Measured;
 use ringside_lab::timeline::Timeline;
 use ringside_lab::twins::{
-    Answered, Companion, Difference, TwinSetting, Twins as TwinRuns, Unpaired,
+    AnswerMeasurements, Companion, Difference, TwinSetting, Twins as TwinRuns, Unpaired,
 };
 use ringside_lab::{Duration, Instant, NodeId, Quorum, ScenarioError};
 use ringside_language::{count, text};
@@ -68,13 +68,13 @@ pub enum TwinsMessage {
 
 /// One of the two runs at one moment.
 #[derive(Clone, Debug)]
-pub struct Side {
+pub struct RunSnapshot {
     /// The run's cluster and selected key.
     pub frame: Frame,
     /// The measurements of the run's nodes.
     pub measured: Measured,
     /// The measurements of the operations that both runs have answered.
-    pub answered: Answered,
+    pub answered_in_both: AnswerMeasurements,
     /// The replicas of the selected key, with the selected operation.
     pub ring: RingFrame,
     /// The members in clockwise order, each with the index of its group. A group is a side of the partition, or a
@@ -91,7 +91,7 @@ pub struct TwinsFrame {
     /// A serial number, which increases with each new `TwinsFrame`.
     pub number: u64,
     /// The run to compare with, or `None` until the comparison has begun.
-    pub versus: Option<CompareWith>,
+    pub compare_with: Option<CompareWith>,
     /// The shown run's value of the setting in which the twin differs. This is `None` if the other run is not a twin,
     /// or if a `TwinSetting` cannot express the value.
     pub shown_setting: Option<TwinSetting>,
@@ -100,9 +100,9 @@ pub struct TwinsFrame {
     /// The other run's progress in catching up, from 0 to 1, or `None` if it is not behind.
     pub catch_up_progress: Option<f64>,
     /// The possible twins. There is one inner list for each setting, with all values except the shown run's own.
-    pub settings: Vec<Vec<TwinSetting>>,
+    pub alternative_settings: Vec<Vec<TwinSetting>>,
     /// The shown run and the other run, as they were when the other run had last caught up.
-    pub sides: Option<[Side; 2]>,
+    pub runs: Option<[RunSnapshot; 2]>,
     /// The first operation, by start time, whose answer or latency differs between the runs.
     pub first_difference: Option<Difference>,
     /// The first operation, by start time, whose answer differs between the runs.
@@ -122,7 +122,7 @@ impl TwinsFrame {
         let setting_name = |setting: TwinSetting| {
             format!("{} {}", setting.display_name(), setting.display_value())
         };
-        match self.versus {
+        match self.compare_with {
             Some(CompareWith::Setting(setting)) => {
                 [self.shown_setting.map_or_else(this_run, setting_name), setting_name(setting)]
             }
@@ -162,11 +162,11 @@ struct Comparison {
     /// again.
     user_choice: Option<CompareWith>,
     /// The run to compare with: the user's choice, or a default.
-    versus: CompareWith,
+    compare_with: CompareWith,
     /// The other run, or the reason why it cannot be created.
     other_run: Result<Companion, TwinError>,
     /// Whether the other run has caught up with the shown run.
-    is_in_step: bool,
+    has_caught_up: bool,
 }
 
 /// The reason why there is no run to compare with.
@@ -184,7 +184,7 @@ enum TwinError {
 /// Returns the other run, if the Twins view is open and the other run has caught up with the shown run.
 pub fn other_run(viewer: &Viewer) -> Option<&Companion> {
     let comparison = viewer.feature::<Twins>()?.comparison.as_ref()?;
-    let is_shown = viewer.session().layout.view == ViewKind::Twins && comparison.is_in_step;
+    let is_shown = viewer.session().layout.view == ViewKind::Twins && comparison.has_caught_up;
     if is_shown { comparison.other_run.as_ref().ok() } else { None }
 }
 
@@ -194,11 +194,13 @@ impl Twins {
         let branches = &session.run.branches;
         // The user may have switched to the very branch that was chosen for the comparison. Ignore the choice then, so
         // that a run is not compared with itself.
-        let user_choice =
-            session.twin.filter(|twin| *twin != CompareWith::Run(branches.name().number));
-        let versus = user_choice.unwrap_or_else(|| CompareWith::Setting(default_setting(timeline)));
+        let user_choice = session
+            .compare_with
+            .filter(|choice| *choice != CompareWith::Run(branches.name().number));
+        let compare_with =
+            user_choice.unwrap_or_else(|| CompareWith::Setting(default_setting(timeline)));
         let companion_of = |other: &Timeline| Companion::from_run(other.clone(), timeline);
-        let other = match versus {
+        let other_run = match compare_with {
             CompareWith::Setting(setting) => {
                 Companion::twin(timeline, setting).map_err(TwinError::Setting)
             }
@@ -210,46 +212,54 @@ impl Twins {
                 other.ok_or(TwinError::AdvisedRunGone)
             }
         };
-        Comparison { user_choice: session.twin, versus, other_run: other, is_in_step: false }
+        Comparison {
+            user_choice: session.compare_with,
+            compare_with,
+            other_run,
+            has_caught_up: false,
+        }
     }
 
     fn build_frame(&self, session: &Session, comparison: &Comparison) -> TwinsFrame {
         let timeline = &session.run.timeline;
         let frame = TwinsFrame {
             number: self.frame.number + 1,
-            versus: Some(comparison.versus),
-            shown_setting: match comparison.versus {
+            compare_with: Some(comparison.compare_with),
+            shown_setting: match comparison.compare_with {
                 CompareWith::Setting(setting) => setting.current(timeline.lab()),
                 _ => None,
             },
-            settings: TwinSetting::alternatives(timeline.lab()),
+            alternative_settings: TwinSetting::alternatives(timeline.lab()),
             ..TwinsFrame::default()
         };
         let companion = match &comparison.other_run {
             Ok(companion) => companion,
             Err(error) => return TwinsFrame { problem: Some(error.to_string()), ..frame },
         };
-        let side = |timeline: &Timeline, answered| {
+        let snapshot_of = |timeline: &Timeline, answered| {
             let lab = timeline.lab();
             let frame = lab.frame(&session.selection.focus());
-            Side {
+            RunSnapshot {
                 ring: lab.ring_frame(&frame, Narration::WithoutRepairs),
                 grouped_nodes: grouped_nodes(lab, &frame),
                 is_partitioned: !lab.sides().is_empty(),
                 frame,
                 measured: lab.measured(),
-                answered,
+                answered_in_both: answered,
             }
         };
-        let sides = if comparison.is_in_step {
+        let runs = if comparison.has_caught_up {
             let [shown_answered, other_answered] = companion.paired_measurements();
-            Some([side(timeline, shown_answered), side(companion.timeline(), other_answered)])
+            Some([
+                snapshot_of(timeline, shown_answered),
+                snapshot_of(companion.timeline(), other_answered),
+            ])
         } else {
-            self.frame.sides.clone()
+            self.frame.runs.clone()
         };
         TwinsFrame {
-            catch_up_progress: (!comparison.is_in_step).then(|| companion.progress(timeline)),
-            sides,
+            catch_up_progress: (!comparison.has_caught_up).then(|| companion.progress(timeline)),
+            runs,
             first_difference: companion.first_difference().cloned(),
             first_answer_difference: companion.first_answer_difference().cloned(),
             compared_counts: companion.comparison_counts(),
@@ -308,9 +318,9 @@ impl Feature for Twins {
             unreachable!("the viewer routes each message to its feature");
         };
         match message {
-            TwinsMessage::Compare(versus) => session.twin = Some(versus),
+            TwinsMessage::Compare(compare_with) => session.compare_with = Some(compare_with),
             TwinsMessage::CompareAdvised(quorum, run) => {
-                session.twin = Some(CompareWith::Advised(quorum));
+                session.compare_with = Some(CompareWith::Advised(quorum));
                 self.advised_run = Some(run);
                 self.forget_comparison();
             }
@@ -332,22 +342,26 @@ impl Feature for Twins {
         if session.layout.view != ViewKind::Twins {
             return;
         }
-        if self.comparison.as_ref().is_some_and(|comparison| comparison.user_choice != session.twin)
+        if self
+            .comparison
+            .as_ref()
+            .is_some_and(|comparison| comparison.user_choice != session.compare_with)
         {
             self.forget_comparison();
         }
         let mut comparison =
             self.comparison.take().unwrap_or_else(|| self.begin_comparison(session));
-        comparison.is_in_step = match &mut comparison.other_run {
-            Ok(companion) => deadline.repeat(&mut || companion.follow(&session.run.timeline)),
+        comparison.has_caught_up = match &mut comparison.other_run {
+            Ok(companion) => deadline.repeat_until(&mut || companion.follow(&session.run.timeline)),
             Err(_) => true,
         };
         self.comparison = Some(comparison);
     }
 
     fn is_busy(&self, session: &Session) -> bool {
-        let is_in_step = self.comparison.as_ref().is_some_and(|comparison| comparison.is_in_step);
-        session.layout.view == ViewKind::Twins && !is_in_step
+        let has_caught_up =
+            self.comparison.as_ref().is_some_and(|comparison| comparison.has_caught_up);
+        session.layout.view == ViewKind::Twins && !has_caught_up
     }
 
     fn update(&mut self, session: &mut Session) {
@@ -389,25 +403,31 @@ fn caption(frame: &TwinsFrame) -> Caption {
             "So far, {different} of # answers have differed."
         ),
     };
-    let Some(CompareWith::Setting(twin_setting)) = frame.versus else {
+    let Some(CompareWith::Setting(twin_setting)) = frame.compare_with else {
         return Caption::new(text!("Two runs at the same time."), progress_text);
     };
-    let setting = twin_setting.display_name();
+    let setting_name = twin_setting.display_name();
     let same_inputs_text = text!("Both runs get the same requests and the same delays.");
     // Collect the values that the selected operation returned in each run. `outcome_text` is set once the client has
     // its answer.
-    let answers = frame.sides.iter().flatten().filter_map(|side| side.ring.answer.as_ref());
-    let answers: Vec<_> =
-        answers.filter(|answer| answer.verb.is_some()).map(|answer| &answer.values).collect();
+    let answers = frame.runs.iter().flatten().filter_map(|run| run.ring.answer.as_ref());
+    let answers: Vec<_> = answers
+        .filter(|answer| answer.outcome_text.is_some())
+        .map(|answer| &answer.values)
+        .collect();
     match answers[..] {
-        _ if frame.shown_setting == Some(twin_setting) => {
-            Caption::new(text!("Both runs now have the same {setting}."), progress_text)
-        }
+        _ if frame.shown_setting == Some(twin_setting) => Caption::new(
+            text!("Both runs now have the same {setting}.", setting = setting_name),
+            progress_text,
+        ),
         [one, other] if one != other => Caption::new(
-            text!("Only {setting} differs, and so does this answer."),
+            text!("Only {setting} differs, and so does this answer.", setting = setting_name),
             same_inputs_text,
         ),
-        _ => Caption::new(text!("Two runs that differ only in {setting}."), progress_text),
+        _ => Caption::new(
+            text!("Two runs that differ only in {setting}.", setting = setting_name),
+            progress_text,
+        ),
     }
 }
 

@@ -55,8 +55,8 @@ impl Session {
             Ok(fragment) => self.replace_url(fragment),
             Err(error) => {
                 self.mark_url_saved();
-                if !self.url_state.is_too_long {
-                    self.url_state.is_too_long = true;
+                if !self.url_state.has_warned_of_length {
+                    self.url_state.has_warned_of_length = true;
                     let text = text!("The address no longer describes this whole run: {error}.");
                     self.notify(Notice::refused(text));
                 }
@@ -113,7 +113,7 @@ impl Session {
                 Some(language) => language.written_into(&fragment),
                 None => fragment,
             };
-            self.store(StorageKey::Run, &format!("{} {fragment}", self.url_state.entry.run));
+            self.store(StorageKey::Run, &format!("{} {fragment}", self.url_state.entry.run_id));
         }
     }
 

@@ -4,7 +4,7 @@ use ringside_lab::{Lab, MessageKind, NodeId};
 use ringside_language::text;
 
 use super::Point;
-use super::ring::{Plan, Spot};
+use super::ring::{ArrangementInput, Spot};
 use super::scene::{InnerRing, Paint, Rect, Scene, Size, Text, TextStyle};
 use crate::Snapshot;
 use crate::features::gossip::{GossipFrame, Opinion};
@@ -19,7 +19,7 @@ pub(super) fn draw(frame: &GossipFrame, snapshot: &Snapshot, lab: &Lab, size: Si
     let mut scene = Scene::new(size);
     let members: Vec<NodeId> = snapshot.grouped_nodes.iter().map(|(node, _)| *node).collect();
     let is_partitioned = !snapshot.sides.is_empty();
-    let plan = Plan {
+    let plan = ArrangementInput {
         grouped_nodes: &snapshot.grouped_nodes,
         holders: if members.len() > MANY_NODES { &[] } else { &members },
         is_partitioned,
@@ -68,14 +68,14 @@ pub(super) fn draw(frame: &GossipFrame, snapshot: &Snapshot, lab: &Lab, size: Si
             scene.rect(Paint::Ink, Rect::square(at, 10.0), 5.0);
         }
     }
-    scene.is_animated = frame.peer_views.on;
+    scene.is_animated = frame.peer_views.is_gossip_on;
     scene
 }
 
 /// Draws a node: in ink if it suspects the subject, and dashed if it does not answer.
 fn draw_node(scene: &mut Scene, frame: &GossipFrame, node: NodeId, at: Point, radius: f64) {
     let suspects = frame.opinion(node) == Some(Opinion::Down);
-    let answers = frame.peer_views.truths[node.index()].is_responsive();
+    let answers = frame.peer_views.true_states[node.index()].is_responsive();
     let paint = match (answers, suspects) {
         (false, _) => Paint::Absent,
         (true, true) => Paint::Ink,

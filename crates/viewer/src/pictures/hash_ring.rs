@@ -14,7 +14,7 @@ use ringside_lab::{NodeId, Person};
 use ringside_language::{count, text};
 
 use super::Point;
-use super::ring::{HOLDER_RADIUS, Plan, RING_RADIUS, svg_point};
+use super::ring::{ArrangementInput, HOLDER_RADIUS, RING_RADIUS, svg_point};
 use super::scene::{Align, InnerRing, Paint, Rect, Scene, Size, Text, TextStyle};
 use crate::features::hash_ring::{HashRingFrame, Range};
 use crate::{Snapshot, format};
@@ -103,10 +103,10 @@ impl RangeBand {
     /// Draws the highlighted ranges, the gaps between ranges, a dot for each key, and the owners' names.
     fn draw_ranges(self, scene: &mut Scene, frame: &HashRingFrame, highlighted_ranges: &[Range]) {
         // A range that is too short to see is still drawn 2 units long.
-        let min_length = 2.0 / (TAU * self.radius);
+        let min_turns = 2.0 / (TAU * self.radius);
         let arcs = highlighted_ranges
             .iter()
-            .map(|range| self.arc(range.start, range.end.max(range.start + min_length), 0.0));
+            .map(|range| self.arc(range.start, range.end.max(range.start + min_turns), 0.0));
         scene.path(Paint::MarkedBand, arcs.collect());
         if frame.ranges.len() <= MAX_SEPARATED_RANGES {
             let mut gaps = String::new();
@@ -117,15 +117,15 @@ impl RangeBand {
             }
             scene.path(Paint::Gap, gaps);
         }
-        let mut keys = String::new();
+        let mut key_dots = String::new();
         for key in &frame.ring.keys {
             _ = write!(
-                keys,
+                key_dots,
                 "M{}h0.1",
                 svg_point(self.point(key.position, BAND_WIDTH / 2.0 + 5.0))
             );
         }
-        scene.path(Paint::Dots, keys);
+        scene.path(Paint::Dots, key_dots);
         let is_in_highlighted_range =
             |turn: f64| highlighted_ranges.iter().any(|range| range.contains(turn));
         let others = frame.ranges.iter().filter(|range| !is_in_highlighted_range(range.middle()));
@@ -143,15 +143,15 @@ impl RangeBand {
 
     /// Adds a label outside the band at the angle `turn`, if there is room. Returns whether the label was added.
     fn try_label(self, scene: &mut Scene, turn: f64, label: Text) -> bool {
-        let outwards = Point::polar(turn, 1.0);
+        let direction = Point::polar(turn, 1.0);
         let area = label.area();
         let edge = self.point(
             turn,
             BAND_WIDTH / 2.0 + if label.style == TextStyle::Word { 22.0 } else { 12.0 },
         );
         // At the left and right of the ring, shift the label by half its width, so that it stays clear of the band.
-        let x_shift = (2.0 * outwards.x).clamp(-1.0, 1.0) * (area.width / 2.0 + 6.0);
-        scene.try_text(Text { at: edge.moved(x_shift, outwards.y * 8.0), ..label })
+        let x_shift = (2.0 * direction.x).clamp(-1.0, 1.0) * (area.width / 2.0 + 6.0);
+        scene.try_text(Text { at: edge.moved(x_shift, direction.y * 8.0), ..label })
     }
 }
 
@@ -163,22 +163,22 @@ fn inner_ring(
     band: RangeBand,
     large_nodes: &[NodeId],
 ) -> InnerRing {
-    let plan = Plan {
+    let plan = ArrangementInput {
         grouped_nodes: &snapshot.grouped_nodes,
         holders: large_nodes,
         is_partitioned: !snapshot.sides.is_empty(),
         drawn_line: snapshot.drawn_line,
     };
     let mut ring = InnerRing::new(plan, band.centre, band.radius - BAND_WIDTH / 2.0 - 4.0);
-    let at_token = |node: NodeId| {
+    let token_position = |node: NodeId| {
         let (_, turn) = frame.single_tokens.iter().find(|(other, _)| *other == node)?;
         Some(Point::polar(*turn, RING_RADIUS))
     };
     let positions: Option<Vec<Point>> =
-        snapshot.grouped_nodes.iter().map(|(node, _)| at_token(*node)).collect();
+        snapshot.grouped_nodes.iter().map(|(node, _)| token_position(*node)).collect();
     let have_room = |positions: &Vec<Point>| {
-        let is_apart = |(index, one): (usize, &Point)| {
-            positions[..index].iter().all(|other| one.distance(*other) > 1.7 * HOLDER_RADIUS)
+        let is_apart = |(index, position): (usize, &Point)| {
+            positions[..index].iter().all(|other| position.distance(*other) > 1.7 * HOLDER_RADIUS)
         };
         !plan.is_partitioned && positions.iter().enumerate().all(is_apart)
     };
@@ -241,7 +241,7 @@ fn draw_nodes(
     }
     // Draw the clients. A seat is the position of one client. Normally there is one seat. During a partition there are
     // two, for Ann and Ben.
-    let seats = ring.arrangement.seats.iter().zip(Person::PLAYED);
+    let seats = ring.arrangement.seats.iter().zip(Person::ANN_AND_BEN);
     for (seat, person) in seats.filter(|_| frame.handover.is_none()) {
         let at = ring.to_scene(seat.centre);
         let name = if is_partitioned { person.name() } else { text!("client").to_owned() };
@@ -271,7 +271,7 @@ fn node_note(node: &NodeFrame, frame: &HashRingFrame, snapshot: &Snapshot) -> Op
         _ if !node.up => Some(text!("down" in "on the ring").to_owned()),
         Some(rack) => Some(text!("rack {number}", number = rack + 1)),
         None if snapshot.frame.quorum.n() == 1 => {
-            Some(format::whole_percent(frame.ring.nodes[node.id.index()].primary))
+            Some(format::whole_percent(frame.ring.nodes[node.id.index()].primary_share))
         }
         None => None,
     }
@@ -290,8 +290,8 @@ fn draw_walk(scene: &mut Scene, frame: &HashRingFrame, key: &KeyFrame, band: Ran
         place = format::whole_percent(key.position),
         nodes = format::first_few(&replicas, 7)
     ));
-    if let Some((last, _)) = frame.walk.last() {
-        let end = key.position + (last.end - key.position).rem_euclid(1.0);
+    if let Some((last_range, _)) = frame.walk.last() {
+        let end = key.position + (last_range.end - key.position).rem_euclid(1.0);
         scene.path(Paint::Strong, band.arc(key.position, end, OUTWARDS));
         scene.arrow_head(
             Paint::Strong,

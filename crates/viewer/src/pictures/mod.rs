@@ -28,7 +28,7 @@ use scene::{Scene, Size};
 pub fn scene_of(viewer: &Viewer, size: Size) -> Option<Scene> {
     let model = viewer.model();
     let snapshot = &model.snapshot;
-    let marks = &snapshot.marks;
+    let marks = &snapshot.value_marks;
     let lab = viewer.lab();
     Some(match &snapshot.view_frame {
         ViewFrame::Messages(frame) => messages::draw(frame, lab.now(), marks, size),

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use ringside_lab::{Endpoint, NodeId};
 
 use super::Point;
-use super::ring::{Arrangement, Plan};
+use super::ring::{Arrangement, ArrangementInput};
 use super::scene::{InnerRing, Paint, Scene};
 
 /// The distance from the centre of a ring to the outer edge of a replica in a partition, in the ring's units.
@@ -13,7 +13,7 @@ const REACH: f64 = 245.0;
 
 impl InnerRing {
     /// Lays out a ring that reaches so far from its centre.
-    pub(super) fn new(plan: Plan<'_>, centre: Point, reach: f64) -> Self {
+    pub(super) fn new(plan: ArrangementInput<'_>, centre: Point, reach: f64) -> Self {
         Self { arrangement: Rc::new(Arrangement::new(plan)), centre, scale: reach / REACH }
     }
 

@@ -64,7 +64,7 @@ pub struct Mark {
 }
 
 /// Returns the first moment that the chart shows now.
-pub(crate) fn first_moment(now: Instant) -> Instant {
+pub(crate) fn first_shown_instant(now: Instant) -> Instant {
     Instant::from_us(now.as_us().saturating_sub(SPAN.as_us()))
 }
 
@@ -75,7 +75,7 @@ pub(crate) fn ms(moment: Instant) -> f64 {
 
 /// Returns the time axis. It stands still for the first minute, and then ends at the present.
 pub(crate) fn time_axis(now: Instant) -> Axis {
-    let from = ms(first_moment(now));
+    let from = ms(first_shown_instant(now));
     let to = from + SPAN.as_ms();
     let first_s = (from / 1e3).ceil() as u64;
     let seconds = first_s.next_multiple_of(TICK_S)..=(to / 1e3) as u64;

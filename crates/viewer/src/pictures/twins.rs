@@ -1,4 +1,4 @@
-//! The picture of the Twins view, which compares two runs side by side. For each run (a `Side`), it draws the ring with
+//! The picture of the Twins view, which compares two runs side by side. For each run (a `RunSnapshot`), it draws the ring with
 //! the selected operation, and the number of stale reads.
 //!
 //! `ValueMarks` gives each value a colour and a shape, and `Scene::describe` adds a sentence for screen readers.
@@ -8,10 +8,10 @@ use ringside_lab::ring::{AnswerFrame, HolderFrame};
 use ringside_language::text;
 
 use super::Point;
-use super::ring::{Plan, svg_point};
+use super::ring::{ArrangementInput, svg_point};
 use super::scene::{InnerRing, Paint, Scene, Size, Text, TextStyle};
 use super::values::ValueMarks;
-use crate::features::twins::{Side, TwinsFrame};
+use crate::features::twins::{RunSnapshot, TwinsFrame};
 use crate::format;
 
 /// The height reserved above each ring, for the run's name.
@@ -23,7 +23,7 @@ const MIN_CLIENT_RADIUS: f64 = 33.0;
 
 pub(super) fn draw(frame: &TwinsFrame, marks: &ValueMarks, size: Size) -> Scene {
     let mut scene = Scene::new(size);
-    let Some(sides) = &frame.sides else {
+    let Some(sides) = &frame.runs else {
         // The other run is not ready yet, so draw two placeholders.
         for x_fraction in [0.25, 0.75] {
             scene.disc(
@@ -45,7 +45,7 @@ pub(super) fn draw(frame: &TwinsFrame, marks: &ValueMarks, size: Size) -> Scene 
         let name = name_style.fit(&name, size.width / 2.0 - 10.0);
         scene.text(Text::new(name_style, centre.moved(0.0, -outer_radius - 16.0), name));
         draw_ring(&mut scene, side, marks, centre, outer_radius);
-        let staleness = &side.answered.staleness;
+        let staleness = &side.answered_in_both.staleness;
         let [stale, reads] = [staleness.stale, staleness.reads].map(format::thousands);
         let figure = text!("{part} of {cases}", part = stale, cases = reads);
         scene.describe(&format!("{figure} {}.", text!("reads were stale")));
@@ -60,10 +60,16 @@ pub(super) fn draw(frame: &TwinsFrame, marks: &ValueMarks, size: Size) -> Scene 
 }
 
 /// Draws one run's ring, with its nodes and its client, within `outer_radius` of `centre`.
-fn draw_ring(scene: &mut Scene, side: &Side, marks: &ValueMarks, centre: Point, outer_radius: f64) {
+fn draw_ring(
+    scene: &mut Scene,
+    side: &RunSnapshot,
+    marks: &ValueMarks,
+    centre: Point,
+    outer_radius: f64,
+) {
     let holder_frames = &side.ring.holders;
     let holders: Vec<NodeId> = holder_frames.iter().map(|holder| holder.node).collect();
-    let plan = Plan {
+    let plan = ArrangementInput {
         grouped_nodes: &side.grouped_nodes,
         holders: &holders,
         is_partitioned: side.is_partitioned,
@@ -156,7 +162,7 @@ fn draw_answer(
     scene.disc(if is_warning { Paint::Warning } else { Paint::Card }, centre, radius);
     let fit_to_circle = |text: &str| TextStyle::StrongNote.fit(text, 1.75 * radius);
     match answer {
-        Some(AnswerFrame { values: Some(values), verb: Some(verb), .. }) => {
+        Some(AnswerFrame { values: Some(values), outcome_text: Some(verb), .. }) => {
             let values: Vec<Option<&str>> = values.iter().map(Option::as_deref).collect();
             scene.values(marks, &values, centre.moved(0.0, -12.0), 25.0);
             scene.text(
@@ -169,7 +175,7 @@ fn draw_answer(
                 describe_values(&values)
             ));
         }
-        Some(AnswerFrame { verb: Some(verb), .. }) => {
+        Some(AnswerFrame { outcome_text: Some(verb), .. }) => {
             scene.text(Text::note(centre, fit_to_circle(verb)).strong().bad_if(is_warning));
             scene.describe(&format!("{}.", format::capitalised(verb)));
         }

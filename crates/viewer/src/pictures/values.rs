@@ -5,7 +5,7 @@
 //! run. [`ValueMarks`] picks another mark if two values of one key would have the same shape. Shapes distinguish values
 //! for people who cannot tell the colours apart.
 
-use ringside_lab::story::opening::VALUES;
+use ringside_lab::story::opening::PROPOSED_VALUES;
 
 use Hue::{Blue, Green, Orange, Pink, Red, Teal, Violet, Yellow};
 
@@ -115,12 +115,12 @@ impl ValueMark {
     /// Returns the default mark of a value. A colour's name gets that colour, even with a number as in "blue2". Any
     /// other value gets its mark from a hash.
     pub fn default_for(value: &str) -> Self {
-        let lower = value.trim().to_lowercase();
-        let word = trim_trailing_digits(&lower);
+        let lowercase_value = value.trim().to_lowercase();
+        let word = trim_trailing_digits(&lowercase_value);
         if let Some((_, hue, outline)) = NAMED_COLOURS.into_iter().find(|named| named.0 == word) {
             return Self { hue, outline };
         }
-        let hash = hash_text(&lower);
+        let hash = hash_text(&lowercase_value);
         // Red signals a warning, so a value is red only if its text names that colour.
         let hues = [Blue, Green, Yellow, Orange, Violet, Pink, Teal];
         let hue = named_hue(word).unwrap_or(hues[hash % hues.len()]);
@@ -171,8 +171,8 @@ impl ValueMarks {
                     .assigned_marks
                     .iter()
                     .position(|(marked_value, _)| !shown_values.contains(&marked_value.as_str()));
-                let Some(oldest) = hidden_index else { return };
-                self.assigned_marks.remove(oldest);
+                let Some(oldest_index) = hidden_index else { return };
+                self.assigned_marks.remove(oldest_index);
             }
             let mark = self.unused_mark_for(value);
             self.assigned_marks.push(((*value).to_owned(), mark));
@@ -184,21 +184,23 @@ impl ValueMarks {
     fn unused_mark_for(&self, value: &str) -> ValueMark {
         let mut mark = ValueMark::default_for(value);
         let marks = || self.assigned_marks.iter().map(|(_, mark)| mark);
-        let word = value.trim().to_lowercase();
-        let is_colour = NAMED_COLOURS.iter().any(|named| named.0 == word);
+        let lowercase_value = value.trim().to_lowercase();
+        let is_colour_name = NAMED_COLOURS.iter().any(|named| named.0 == lowercase_value);
         // The request form proposes the values "blue", "yellow" and "green". The user may write one of them at any time,
         // and that value should then get its usual shape. So these three shapes are reserved: a value that is not a
         // colour's name gets a reserved shape only if no other shape is free.
         let is_reserved = |outline| {
-            !is_colour
-                && VALUES.iter().any(|value| ValueMark::default_for(value).outline == outline)
+            !is_colour_name
+                && PROPOSED_VALUES
+                    .iter()
+                    .any(|value| ValueMark::default_for(value).outline == outline)
         };
         let outlines = std::iter::once(mark.outline).chain(NAMED_COLOURS.map(|named| named.2));
         let free_outlines =
             outlines.filter(|outline| marks().all(|other| other.outline != *outline));
         mark.outline =
             free_outlines.min_by_key(|outline| is_reserved(*outline)).unwrap_or(mark.outline);
-        if named_hue(trim_trailing_digits(&word)).is_none() {
+        if named_hue(trim_trailing_digits(&lowercase_value)).is_none() {
             let hues = [mark.hue, Violet, Orange, Teal, Pink];
             let free_hue = hues.into_iter().find(|hue| marks().all(|other| other.hue != *hue));
             mark.hue = free_hue.unwrap_or(mark.hue);
@@ -215,13 +217,14 @@ fn named_hue(word: &str) -> Option<Hue> {
 
 /// Returns the value that the form proposes after `value`.
 pub fn proposed_after(value: &str) -> String {
-    let next = VALUES.iter().position(|other| *other == value).map_or(0, |index| index + 1);
-    VALUES[next % VALUES.len()].to_owned()
+    let next =
+        PROPOSED_VALUES.iter().position(|other| *other == value).map_or(0, |index| index + 1);
+    PROPOSED_VALUES[next % PROPOSED_VALUES.len()].to_owned()
 }
 
 /// Returns the value that the form proposes first.
 pub fn first_proposed() -> String {
-    VALUES[0].to_owned()
+    PROPOSED_VALUES[0].to_owned()
 }
 
 /// Removes the trailing digits from a text.
@@ -245,7 +248,7 @@ mod tests {
 
     #[test]
     fn the_three_values_are_proposed_in_turn() {
-        assert_eq!(VALUES.map(proposed_after), ["yellow", "green", "blue"]);
+        assert_eq!(PROPOSED_VALUES.map(proposed_after), ["yellow", "green", "blue"]);
         assert_eq!(proposed_after("milk"), first_proposed());
     }
 

@@ -12,7 +12,7 @@
 
 use ringside_lab::format::list;
 use ringside_lab::settings::Order;
-use ringside_lab::versions::{ClockCell, Lineage};
+use ringside_lab::versions::{ClockEntry, Lineage};
 use ringside_language::text;
 
 use super::Point;
@@ -64,7 +64,7 @@ pub(super) fn draw(frame: &VersionsFrame, marks: &ValueMarks, size: Size) -> Sce
     }
     scene.begin_group("notes".to_owned(), Point::default(), false);
     cards.draw_hidden_counts(&mut scene);
-    if frame.shows_relation {
+    if frame.compares_clocks {
         for pair in frame.newest().windows(2) {
             cards.draw_comparison(&mut scene, pair[0], pair[1]);
         }
@@ -103,17 +103,18 @@ impl<'frame> Cards<'frame> {
         // Each column is counted with one gap after it. The last column needs none, so add one gap to the available
         // width.
         let room = size.width - 16.0 - button_room + GAP;
-        let value_room = |columns: usize| room / columns as f64 - GAP - self.clock_width;
+        let value_room = |column_count: usize| room / column_count as f64 - GAP - self.clock_width;
         let mut generations = &self.frame.generations[..];
         while generations.len() > 1 && value_room(generations.len()) < self.value_width.min(150.0) {
             generations = &generations[1..];
         }
         self.value_width = self.value_width.min(value_room(generations.len()));
-        let columns = generations.len() as f64;
-        let spare = (room - columns * (self.width() + GAP)) / (columns + 1.0);
+        let column_count = generations.len() as f64;
+        let spare = (room - column_count * (self.width() + GAP)) / (column_count + 1.0);
         let gap = GAP + spare.min(50.0);
         let step = self.width() + gap;
-        let whole_width = columns * step + if self.frame.can_merge { BUTTON_WIDTH } else { -gap };
+        let whole_width =
+            column_count * step + if self.frame.can_merge { BUTTON_WIDTH } else { -gap };
         let left = (size.width - whole_width) / 2.0;
         let middle = size.height / 2.0;
         for (column, versions) in generations.iter().enumerate() {
@@ -128,7 +129,7 @@ impl<'frame> Cards<'frame> {
                 self.positions.push((*version, Point::new(x, y)));
             }
         }
-        let button = Point::new(left + columns * step + BUTTON_WIDTH / 2.0, middle);
+        let button = Point::new(left + column_count * step + BUTTON_WIDTH / 2.0, middle);
         self.button = self.frame.can_merge.then_some(button);
     }
 
@@ -138,10 +139,10 @@ impl<'frame> Cards<'frame> {
         let versions: Vec<usize> = self.frame.generations.concat();
         let max_cards = MAX_ROWS - usize::from(self.frame.can_merge);
         let versions = &versions[versions.len().saturating_sub(max_cards)..];
-        let rows = (versions.len() + usize::from(self.frame.can_merge)) as f64;
-        let step = ((size.height - 130.0) / (rows - 1.0).max(1.0)).min(150.0);
+        let row_count = (versions.len() + usize::from(self.frame.can_merge)) as f64;
+        let step = ((size.height - 130.0) / (row_count - 1.0).max(1.0)).min(150.0);
         let centre =
-            |row: usize| size.centre().moved(10.0, (row as f64 - (rows - 1.0) / 2.0) * step);
+            |row: usize| size.centre().moved(10.0, (row as f64 - (row_count - 1.0) / 2.0) * step);
         self.positions =
             versions.iter().enumerate().map(|(row, version)| (*version, centre(row))).collect();
         self.button = self.frame.can_merge.then(|| centre(versions.len()));
@@ -152,8 +153,8 @@ impl<'frame> Cards<'frame> {
     }
 
     /// Returns the horizontal distance from the centre of a card to the centre of the clock entry `entries[column]`.
-    fn entry_offset(&self, index: usize) -> f64 {
-        self.value_width - self.width() / 2.0 + (index as f64 + 0.5) * ENTRY_WIDTH
+    fn entry_offset(&self, column: usize) -> f64 {
+        self.value_width - self.width() / 2.0 + (column as f64 + 0.5) * ENTRY_WIDTH
     }
 
     /// Draws a curve from each version to the versions that replace it, and dashed curves from the newest versions to
@@ -189,26 +190,32 @@ impl<'frame> Cards<'frame> {
         }
     }
 
-    fn draw_card(&self, scene: &mut Scene, marks: &ValueMarks, index: usize, centre: Point) {
+    fn draw_card(
+        &self,
+        scene: &mut Scene,
+        marks: &ValueMarks,
+        version_index: usize,
+        centre: Point,
+    ) {
         let VersionsFrame { lineage, lost, .. } = self.frame;
-        let version = &lineage.versions[index];
-        let is_newest = self.frame.newest().contains(&index);
-        let is_lost = lost.contains(&index);
+        let version = &lineage.versions[version_index];
+        let is_newest = self.frame.newest().contains(&version_index);
+        let is_lost = lost.contains(&version_index);
         scene.begin_group(format!("{} {}", version.dot, lineage.key), centre, !is_newest);
         let origin = Point::default();
         let paint = if is_newest && !is_lost { Paint::Card } else { Paint::Plain };
         scene.rect(paint, Rect::new(origin, self.width(), CARD_HEIGHT), 14.0);
         let value_centre = origin.moved((self.value_width - self.width()) / 2.0, 0.0);
-        let name = value_name(lineage, index);
+        let name = value_name(lineage, version_index);
         scene.value(marks, version.value.as_deref(), value_centre.moved(0.0, -13.0), 27.0);
         scene.text(Text::word(
             value_centre.moved(0.0, 18.0),
             TextStyle::Word.fit(&name, self.value_width - 12.0),
         ));
-        let clock = if lineage.order == Order::LastWriteWins {
-            self.draw_timestamp(scene, index)
+        let clock_description = if lineage.order == Order::LastWriteWins {
+            self.draw_timestamp(scene, version_index)
         } else {
-            self.draw_clock(scene, index)
+            self.draw_clock(scene, version_index)
         };
         // Strike out a lost version.
         if is_lost {
@@ -217,7 +224,7 @@ impl<'frame> Cards<'frame> {
         }
         // Add a label that says which nodes hold the version. The label goes below the card if the card is in the lower
         // half of a wide picture, and otherwise above the card.
-        let holders = holders(lineage, index);
+        let holders = holders(lineage, version_index);
         let is_in_lower_half = !scene.size.is_narrow() && centre.y > scene.size.height / 2.0 + 1.0;
         let y = if is_in_lower_half { 1.0 } else { -1.0 } * (CARD_HEIGHT / 2.0 + 15.0);
         let location = match holders.len() {
@@ -232,26 +239,27 @@ impl<'frame> Cards<'frame> {
             true => text!("current"),
             false => text!("replaced"),
         };
-        let facts = [state, &clock, &location].into_iter().filter(|fact| !fact.is_empty());
+        let facts =
+            [state, &clock_description, &location].into_iter().filter(|fact| !fact.is_empty());
         scene.describe(&format!("{name}: {}.", facts.collect::<Vec<_>>().join("; ")));
     }
 
     /// Draws the entries of a version's clock, and returns their description for screen readers. If the version is a
     /// sibling, the entry of the actor that wrote it is highlighted.
-    fn draw_clock(&self, scene: &mut Scene, index: usize) -> String {
+    fn draw_clock(&self, scene: &mut Scene, version_index: usize) -> String {
         let lineage = &self.frame.lineage;
-        let version = &lineage.versions[index];
-        let is_sibling = lineage.current.len() > 1 && lineage.current.contains(&index);
+        let version = &lineage.versions[version_index];
+        let is_sibling = lineage.current.len() > 1 && lineage.current.contains(&version_index);
         let mut descriptions = Vec::new();
         for (column, entry) in self.entries.iter().enumerate() {
             let actor = &lineage.actors[*entry];
             let is_highlighted =
-                is_sibling && self.frame.shows_relation && *actor == version.dot.actor.to_string();
+                is_sibling && self.frame.compares_clocks && *actor == version.dot.actor.to_string();
             let centre = Point::new(self.entry_offset(column), 0.0);
             let paint = if is_highlighted { Paint::Ink } else { Paint::Shade };
             scene.rect(paint, Rect::new(centre, ENTRY_WIDTH - 6.0, 54.0), 8.0);
             scene.text(Text::note(centre.moved(0.0, -14.0), actor).inverse_if(is_highlighted));
-            let count = version.cells[*entry].to_string();
+            let count = version.clock_entries[*entry].to_string();
             // Use the largest text style in which the count fits.
             let styles = [TextStyle::Big, TextStyle::Word];
             let fitting_style =
@@ -266,8 +274,8 @@ impl<'frame> Cards<'frame> {
     }
 
     /// Draws the timestamp of a version, and returns its description for screen readers.
-    fn draw_timestamp(&self, scene: &mut Scene, index: usize) -> String {
-        let written = self.frame.lineage.versions[index].written;
+    fn draw_timestamp(&self, scene: &mut Scene, version_index: usize) -> String {
+        let written = self.frame.lineage.versions[version_index].wall_time;
         let at = written.map_or_else(|| "?".to_owned(), format::moment);
         let centre = Point::new(self.value_width - self.width() / 2.0 + TIMESTAMP_WIDTH / 2.0, 0.0);
         scene.rect(Paint::Shade, Rect::new(centre, TIMESTAMP_WIDTH, 54.0), 8.0);
@@ -279,7 +287,7 @@ impl<'frame> Cards<'frame> {
     /// Draws labels for the versions that did not fit into the picture: "+2 more" for newest versions, and "3 earlier"
     /// for their ancestors.
     fn draw_hidden_counts(&self, scene: &mut Scene) {
-        let VersionsFrame { lineage, hidden_newest, .. } = self.frame;
+        let VersionsFrame { lineage, hidden_newest_count: hidden_newest, .. } = self.frame;
         if let Some((_, last)) = self.positions.last().filter(|_| *hidden_newest > 0) {
             let more = text!("+{more} more", more = hidden_newest);
             let below = last.moved(self.width() / 2.0, CARD_HEIGHT / 2.0 + 15.0);
@@ -293,7 +301,7 @@ impl<'frame> Cards<'frame> {
         if earlier > 0 {
             // If `complete_since` is set, the lineage does not reach back to the start of the run, so the count is a
             // lower bound.
-            let label = if lineage.since.is_some() {
+            let label = if lineage.complete_since.is_some() {
                 text!("{earlier} or more earlier")
             } else {
                 text!("{earlier} earlier")
@@ -319,7 +327,7 @@ impl<'frame> Cards<'frame> {
         let mut comparisons = Vec::new();
         for (column, entry) in self.entries.iter().enumerate() {
             let [one, other] =
-                [upper, lower].map(|version| &lineage.versions[version].cells[*entry]);
+                [upper, lower].map(|version| &lineage.versions[version].clock_entries[*entry]);
             let sign = comparison_sign(one, other);
             let at = middle.moved(self.entry_offset(column), 0.0);
             let label = format!("{one} {sign} {other}");
@@ -353,7 +361,7 @@ fn choose_entries(frame: &VersionsFrame) -> Vec<usize> {
     let drawn_versions =
         || frame.generations.iter().flatten().map(|version| &lineage.versions[*version]);
     let is_used = |entry: &usize| {
-        drawn_versions().any(|version| version.cells[*entry] != ClockCell::default())
+        drawn_versions().any(|version| version.clock_entries[*entry] != ClockEntry::default())
     };
     let mut entries: Vec<usize> = (0..lineage.actors.len()).filter(is_used).collect();
     let priority = |entry: &usize| {
@@ -362,7 +370,7 @@ fn choose_entries(frame: &VersionsFrame) -> Vec<usize> {
             newest.any(|version| version.dot.actor.to_string() == lineage.actors[*entry]);
         let differs = drawn_versions()
             .zip(drawn_versions().skip(1))
-            .any(|(one, next)| one.cells[*entry] != next.cells[*entry]);
+            .any(|(one, next)| one.clock_entries[*entry] != next.clock_entries[*entry]);
         (wrote_newest_version, differs)
     };
     while entries.len() > MAX_ENTRIES {
@@ -375,11 +383,12 @@ fn choose_entries(frame: &VersionsFrame) -> Vec<usize> {
 
 /// Compares two clock entries as sets of writes: `>` means that `one` includes all writes of `other` and more, and `≠`
 /// means that neither includes the other.
-fn comparison_sign(one: &ClockCell, other: &ClockCell) -> &'static str {
+fn comparison_sign(one: &ClockEntry, other: &ClockEntry) -> &'static str {
     // An entry includes all of its actor's writes up to the counter `upto`, and the single later writes in `beyond`.
-    let covers = |high: &ClockCell, low: &ClockCell| {
-        let has_counter = |counter: &u64| *counter <= high.upto || high.beyond.contains(counter);
-        low.upto <= high.upto && low.beyond.iter().all(has_counter)
+    let covers = |superset: &ClockEntry, subset: &ClockEntry| {
+        let has_counter =
+            |counter: &u64| *counter <= superset.upto || superset.beyond.contains(counter);
+        subset.upto <= superset.upto && subset.beyond.iter().all(has_counter)
     };
     match (covers(one, other), covers(other, one)) {
         (true, true) => "=",

@@ -120,13 +120,16 @@ impl Session {
         }
         let elapsed_ms = self.pacing.automatic.begin_frame(now_ms);
         let elapsed_ms = if is_feature_busy { 0.0 } else { elapsed_ms };
-        let paced_ms = elapsed_ms * self.speed.tempo.factor();
+        let tempo_scaled_ms = elapsed_ms * self.speed.tempo.factor();
         self.pacing.is_fast_forwarding = false;
         // The opening is the scripted write and read that the app plays on a first visit.
         if self.opening_stage().is_some() {
-            self.play_opening(paced_ms, deadline);
+            self.play_opening(tempo_scaled_ms, deadline);
         } else if self.is_story_in_control() {
-            self.play_story(if self.speed.is_automatic { paced_ms } else { elapsed_ms }, deadline);
+            self.play_story(
+                if self.speed.is_automatic { tempo_scaled_ms } else { elapsed_ms },
+                deadline,
+            );
         } else if let Some(speed) = self.speed.fixed_speed() {
             let start = self.run.timeline.now();
             let due_us = self.pacing.fixed.due_us(now_ms, speed.ratio());
@@ -139,14 +142,14 @@ impl Session {
                 .record_progress(self.run.timeline.now().since(start).as_us(), speed.ratio());
             self.follow_latest(now_ms);
         } else if self.layout.view == ViewKind::Merkle {
-            self.watch_exchanges(paced_ms, deadline);
+            self.watch_exchanges(tempo_scaled_ms, deadline);
         } else if self.has_real_time_pace() {
-            let due = Duration::from_us((paced_ms * 1e3) as u64);
+            let due = Duration::from_us((tempo_scaled_ms * 1e3) as u64);
             self.run_until(self.run.timeline.now() + due, deadline);
         } else if self.can_skip_idle_time() {
-            self.watch_key(paced_ms, deadline);
+            self.watch_key(tempo_scaled_ms, deadline);
         } else {
-            self.play_automatically(paced_ms, deadline);
+            self.play_automatically(tempo_scaled_ms, deadline);
         }
     }
 
@@ -156,7 +159,7 @@ impl Session {
             Some(end) => until.min(end).max(self.run.timeline.now()),
             None => until,
         };
-        deadline.repeat(&mut || self.run.timeline.advance(until, SLICE_ENTRIES))
+        deadline.repeat_until(&mut || self.run.timeline.advance(until, SLICE_ENTRIES))
     }
 
     /// Plays a stretch for at most `remaining_ms` of real time, and subtracts the time used from `remaining_ms`.
@@ -212,9 +215,9 @@ impl Session {
             }
             let stretch = self.pacing.key_watcher.stretch(self.run.timeline.lab(), &key, request);
             self.pacing.is_fast_forwarding = stretch.is_too_fast_for_messages();
-            let before_ms = remaining_ms;
+            let remaining_before_ms = remaining_ms;
             has_time = self.run_stretch(stretch, &mut remaining_ms, deadline);
-            self.pacing.key_watcher.add_elapsed(before_ms - remaining_ms);
+            self.pacing.key_watcher.add_elapsed(remaining_before_ms - remaining_ms);
         }
     }
 
@@ -224,9 +227,9 @@ impl Session {
         let mut has_time = true;
         while has_time {
             let stretch = self.pacing.exchange_watcher.stretch(self.run.timeline.lab());
-            let before_ms = remaining_ms;
+            let remaining_before_ms = remaining_ms;
             has_time = self.run_stretch(stretch, &mut remaining_ms, deadline);
-            self.pacing.exchange_watcher.add_elapsed(before_ms - remaining_ms);
+            self.pacing.exchange_watcher.add_elapsed(remaining_before_ms - remaining_ms);
         }
     }
 
@@ -266,9 +269,9 @@ impl Session {
             };
             match self.pacing.follower.cue(self.run.timeline.lab(), selection) {
                 FollowerCue::Run(stretch) => {
-                    let before_ms = remaining_ms;
+                    let remaining_before_ms = remaining_ms;
                     has_time = self.run_stretch(stretch, &mut remaining_ms, deadline);
-                    self.pacing.follower.add_elapsed(before_ms - remaining_ms);
+                    self.pacing.follower.add_elapsed(remaining_before_ms - remaining_ms);
                 }
                 FollowerCue::Select(request, key) => self.follow(request, key),
                 FollowerCue::Search => has_time = self.search_ahead(deadline),
@@ -284,7 +287,7 @@ impl Session {
             Some(search) => search,
             None => Box::new(follower.preview(self.run.timeline.snapshot())),
         };
-        let is_done = deadline.repeat(&mut || search.advance(1));
+        let is_done = deadline.repeat_until(&mut || search.advance(1));
         if is_done {
             follower.accept_preview(*search);
         } else {
@@ -326,7 +329,7 @@ impl Session {
             unreachable!("this is called only during a replay");
         };
         let timeline = &mut self.run.timeline;
-        if deadline.repeat(&mut || timeline.advance(replay.until, SLICE_ENTRIES)) {
+        if deadline.repeat_until(&mut || timeline.advance(replay.until, SLICE_ENTRIES)) {
             if let Some(Position { at, entry_count }) = replay.position {
                 timeline.restore(at, entry_count);
             }
@@ -343,7 +346,7 @@ impl Session {
         // Pause, and suspend any story.
         self.pause_for_user();
         self.run.timeline.seek(self.run.timeline.furthest());
-        self.run.undo.push(self.undo_point());
+        self.run.undo_points.push(self.undo_point());
         // End the scripted write and read of a first visit.
         self.run.opening = None;
         self.tour = None;
@@ -378,7 +381,7 @@ impl Session {
         }
         let target_reads = measurement.target_reads;
         let timeline = &mut self.run.timeline;
-        let is_over = deadline.repeat(&mut || {
+        let is_over = deadline.repeat_until(&mut || {
             let remaining_reads = target_reads.saturating_sub(timeline.lab().reads_ended());
             if remaining_reads == 0 || !has_reads(timeline.lab().workload()) {
                 return true;
@@ -420,8 +423,8 @@ impl Session {
             (self.has_real_time_pace() && !self.is_story_in_control()).then_some(1.0);
         self.pacing.is_too_fast =
             match self.speed.fixed_speed().map(Speed::ratio).or(real_time_ratio) {
-                Some(speed) if self.run.opening.is_none() => {
-                    let real_ms = self.mean_flight_ms().map(|mean_ms| mean_ms / speed);
+                Some(speed_ratio) if self.run.opening.is_none() => {
+                    let real_ms = self.mean_flight_ms().map(|mean_ms| mean_ms / speed_ratio);
                     is_too_fast(self.pacing.is_too_fast, real_ms)
                 }
                 _ => false,

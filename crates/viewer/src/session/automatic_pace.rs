@@ -3,7 +3,7 @@
 use ringside_lab::pace::{Stretch, TimeConverter};
 use ringside_lab::{Duration, Instant};
 
-use crate::state::pace::Passed;
+use crate::state::pace::SkippedTime;
 
 /// The longest real time that one frame may stand for, in milliseconds. After a longer frame the run does not catch up.
 const LONGEST_FRAME_MS: f64 = 100.0;
@@ -23,7 +23,7 @@ pub(crate) struct AutomaticPace {
     /// The beginning of the time that is being skipped.
     skipping_from: Option<Instant>,
     /// The last skip that was long enough to be reported, with the real time since its end in milliseconds.
-    skipped: Option<(Passed, f64)>,
+    skipped: Option<(SkippedTime, f64)>,
 }
 
 impl AutomaticPace {
@@ -50,9 +50,9 @@ impl AutomaticPace {
     }
 
     /// Returns the time that is being skipped, or that was skipped a moment ago.
-    pub(crate) fn skipped(&self, now: Instant) -> Option<Passed> {
+    pub(crate) fn skipped(&self, now: Instant) -> Option<SkippedTime> {
         match self.skipping_from {
-            Some(from) if now.since(from) >= REPORTED_SKIP => Some(Passed { from, to: None }),
+            Some(from) if now.since(from) >= REPORTED_SKIP => Some(SkippedTime { from, to: None }),
             _ => self.skipped.map(|(skipped, _)| skipped),
         }
     }
@@ -64,12 +64,12 @@ impl AutomaticPace {
         stretch: Stretch,
         left_ms: &mut f64,
     ) -> Instant {
-        if stretch.skips {
+        if stretch.is_skipping {
             self.skipping_from.get_or_insert(now);
         } else if let Some(from) = self.skipping_from.take()
             && now.since(from) >= REPORTED_SKIP
         {
-            self.skipped = Some((Passed { from, to: Some(now) }, 0.0));
+            self.skipped = Some((SkippedTime { from, to: Some(now) }, 0.0));
         }
         self.stride.advance(now, stretch, left_ms)
     }

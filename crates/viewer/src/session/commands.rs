@@ -33,7 +33,7 @@ impl Form {
             FormMessage::SetValue(value) => self.value = ValueField::typed(value),
             FormMessage::ProposeValue(value) => self.value = ValueField::proposed(&value),
             FormMessage::SetPerson(person) => self.person = person,
-            FormMessage::SetThrough(through) => self.through = through,
+            FormMessage::SetCoordinator(through) => self.through = through,
             FormMessage::SetTtl(ttl) => self.ttl = ttl,
         }
     }
@@ -60,7 +60,7 @@ impl Session {
     pub(super) fn send_request(&mut self, verb: Verb, through: Option<NodeId>) {
         // `command` returns `None` if the form has no key. Such a request is refused, so it must not advance the run.
         if self.request_form().command(verb).is_some() {
-            self.complete_instant();
+            self.process_due_events();
         }
         let mut form = self.request_form();
         form.through = through.or(form.through);
@@ -76,14 +76,14 @@ impl Session {
     fn send_form(&mut self, form: &RequestForm, verb: Verb) {
         match form.command(verb) {
             Some(command) => _ = self.act(command),
-            None => self.notify_while(Notice::done(text!("Type a key first.")), Cause::NoKey),
+            None => self.notify_while(Notice::info(text!("Type a key first.")), Cause::NoKey),
         }
     }
 
     /// Processes all events that are due at the current instant, so that a new command comes after them. For example,
     /// the user may have stepped back to just before a partition that begins at this instant. A new request then still
     /// meets the partition.
-    pub(crate) fn complete_instant(&mut self) {
+    pub(crate) fn process_due_events(&mut self) {
         self.complete_seek();
         self.run.timeline.advance_to(self.run.timeline.now());
     }
@@ -102,7 +102,7 @@ impl Session {
     ///
     /// Returns the notice that tells the user why the command was refused. The run has not changed then.
     pub(crate) fn act(&mut self, mut command: Command) -> Result<Option<RequestId>, Notice> {
-        self.complete_instant();
+        self.process_due_events();
         // A command closes the menu of a node, and deselects the node.
         if self.selection.node_menu.is_some() {
             self.selection.clear_nodes();
@@ -121,7 +121,7 @@ impl Session {
         let undo_point = self.undo_point();
         self.dismiss_action_notice();
         self.prepare_for_command(&mut command);
-        let overlap = self.overlapping_write_warning(&command);
+        let warning_cause = self.overlap_warning_cause(&command);
         // Only a put makes the form propose a new value. After an add to a set, the value stays in the form, so that
         // the user can remove it again.
         let put = command.request().filter(|request| request.operation == Operation::Put);
@@ -139,7 +139,7 @@ impl Session {
             self.notify_while(refusal.clone(), Cause::Refusal);
             refusal
         })?;
-        self.run.undo.push(undo_point);
+        self.run.undo_points.push(undo_point);
         self.pacing.on_user_action();
         if let Some(tour) = &mut self.tour {
             tour.has_user_deviated = true;
@@ -154,14 +154,14 @@ impl Session {
         if let Some(value) = value {
             self.propose_value_after(&value);
         }
-        if let Some(overlap) = overlap {
+        if let Some(warning_cause) = warning_cause {
             let text =
                 text!("The last write is still on its way, so this one can\u{2019}t replace it.");
-            self.notify_while(Notice::done(text), overlap);
+            self.notify_while(Notice::info(text), warning_cause);
         }
         if restarts_challenge {
             let text = text!("The challenge restarts with the new N, R and W.");
-            self.notify_while(Notice::done(text), Cause::Action);
+            self.notify_while(Notice::info(text), Cause::Action);
         }
         if starts_time {
             self.set_playing(true);
@@ -232,7 +232,7 @@ impl Session {
     /// Returns why an embedded run or a challenge does not allow a command, or `None` if it is allowed.
     fn refusal_notice(&self, command: &Command, restarts_challenge: bool) -> Option<Notice> {
         if self.embedding() == Some(Embedding::ReadOnly) {
-            return Some(Notice::done(text!(
+            return Some(Notice::info(text!(
                 "This run is read-only. Open it in Ringside to change it."
             )));
         }
@@ -253,7 +253,7 @@ impl Session {
     /// Goes to the moment at which the student takes over in the open challenge.
     pub(crate) fn go_to_challenge_start(&mut self) {
         let Some(challenge) = &self.challenge else { return };
-        let start = Instant::ZERO + challenge.begins;
+        let start = Instant::ZERO + challenge.begins_at;
         self.set_playback(Playback::Paused);
         self.run.timeline.seek(start);
         self.dismiss_operation();
@@ -261,7 +261,7 @@ impl Session {
 
     /// Returns the moment at which the open challenge ends, or `None` if no challenge is open.
     pub(super) fn challenge_end(&self) -> Option<Instant> {
-        self.challenge.as_ref().map(|challenge| Instant::ZERO + challenge.lasts)
+        self.challenge.as_ref().map(|challenge| Instant::ZERO + challenge.ends_at)
     }
 
     pub(crate) fn is_challenge_over(&self) -> bool {
@@ -270,7 +270,7 @@ impl Session {
 
     /// Detects a command that writes a key while the same client's previous write of that key is still in progress. It
     /// returns the `Cause` of the warning, which keeps the warning visible until the writes have ended.
-    fn overlapping_write_warning(&self, command: &Command) -> Option<Cause> {
+    fn overlap_warning_cause(&self, command: &Command) -> Option<Cause> {
         let UserRequest { key, client, .. } =
             // Updates of a counter or a set are merged, so they may overlap.
             write_of(command).filter(|write| !write.operation.is_update())?;
@@ -278,7 +278,7 @@ impl Session {
         self.lab().is_writing(key, client).then(|| Cause::Write {
             key: key.to_owned(),
             client,
-            command: command_index,
+            command_index,
         })
     }
 
@@ -302,7 +302,7 @@ impl Session {
             text.push_str(&text!("{run} was dropped to make room.", run = dropped.short()));
         }
         self.run.branches.branch(old_timeline, self.run.timeline.now());
-        self.notify(Notice::done(text));
+        self.notify(Notice::info(text));
         Ok(request)
     }
 

@@ -30,12 +30,12 @@ impl Session {
                 self.layout.theme = theme;
                 self.store(StorageKey::Theme, theme.name());
             }
-            LayoutMessage::SetKeySettings(keys) => {
-                self.layout.key_settings = keys;
-                self.store(StorageKey::KeySettings, keys.encode());
+            LayoutMessage::SetKeySettings(key_settings) => {
+                self.layout.key_settings = key_settings;
+                self.store(StorageKey::KeySettings, key_settings.encode());
             }
             LayoutMessage::SetTimescale(timescale) => self.layout.timescale = timescale,
-            LayoutMessage::SetReadOut(read_out_ms) => self.layout.read_out_ms = read_out_ms,
+            LayoutMessage::SetCurveTime(time_ms) => self.layout.selected_curve_time_ms = time_ms,
             LayoutMessage::ShowChart(chart) => self.layout.staleness_chart = chart,
         }
     }
@@ -59,9 +59,9 @@ impl Session {
 
     /// Opens a view without storing it as the user's choice. Closes any panel that shows details of the previous view.
     pub(crate) fn set_view(&mut self, view: ViewKind) {
-        let has_details =
+        let is_about_view =
             matches!(self.layout.panel, Some(SidePanel::Details | SidePanel::Measurements));
-        if view != self.layout.view && has_details {
+        if view != self.layout.view && is_about_view {
             self.layout.panel = None;
             self.close_explanation();
         }
@@ -82,7 +82,7 @@ impl Session {
     /// Opens `panel` in place of the open panel, or closes the open panel if `panel` is `None`.
     pub(crate) fn show_panel(&mut self, panel: Option<SidePanel>) {
         // Only the Operation panel shows the explanation of an operation's outcome.
-        if panel != Some(SidePanel::Operation) && self.time.why.is_some() {
+        if panel != Some(SidePanel::Operation) && self.time.explanation.is_some() {
             self.close_explanation();
         }
         // The browser stores which disclosures are open, but not which panel. So record the state of the Mechanisms
@@ -102,7 +102,7 @@ impl Session {
 
     /// Closes the explanation of an operation's outcome, and clears the nodes that the explanation highlighted.
     pub(crate) fn close_explanation(&mut self) {
-        self.time.why = None;
+        self.time.explanation = None;
         self.selection.highlighted = Rc::default();
     }
 
@@ -124,20 +124,20 @@ impl Session {
     }
 
     /// Returns the kind of display to lay the app out for. Stage is the mode for projectors, which the second window
-    /// (`Embedding::Screen`) always uses.
+    /// (`Embedding::SecondWindow`) always uses.
     pub(crate) fn presentation(&self) -> Presentation {
         match self.embedding() {
             Some(Embedding::Acting | Embedding::ReadOnly) => Presentation::Embedded,
             None if !self.layout.is_stage_on => Presentation::Window,
-            None | Some(Embedding::Screen) => Presentation::Stage,
+            None | Some(Embedding::SecondWindow) => Presentation::Stage,
         }
     }
 
     /// Requests each required part that has never been requested. A failed download is retried only when the user asks
     /// for a retry.
     pub(crate) fn load_required_parts(&mut self) {
-        for part in self.required_parts() {
-            for part in part.needs().iter().chain([&part]) {
+        for required_part in self.required_parts() {
+            for part in required_part.dependencies().iter().chain([&required_part]) {
                 if self.parts.state(*part).is_none() {
                     self.load_part(*part);
                 }
@@ -160,7 +160,7 @@ impl Session {
             return parts;
         }
         // Once the user has moved the pointer or pressed a key, preload the parts that are likely to be needed soon.
-        if self.has_input {
+        if self.has_user_interacted {
             parts.extend([Part::Url, Part::Overlays, Part::Proofs]);
         }
         if self.lesson.is_some() {

@@ -83,7 +83,7 @@ pub struct Session {
     pub(crate) time: TimeState,
     /// The state of the cluster before the user moved to another time. The app compares it with the state after that
     /// move, to summarise what has changed.
-    jump_start: Option<Frame>,
+    frame_before_jump: Option<Frame>,
 
     pub(crate) selection: Selection,
     form: Form,
@@ -91,7 +91,7 @@ pub struct Session {
     drawn_line: Option<DrawnLine>,
     pub(crate) layout: Layout,
     /// The run that the Twins view compares with, or `None` for the view's default.
-    pub(crate) twin: Option<CompareWith>,
+    pub(crate) compare_with: Option<CompareWith>,
     pub(crate) story: Option<StoryState>,
     pub(crate) tour: Option<TourPosition>,
     pub(crate) lesson: Option<LessonPosition>,
@@ -112,7 +112,7 @@ pub struct Session {
     offered_by_view: Option<Offer>,
 
     /// Whether the user has moved the pointer or pressed a key. Until then, the app preloads no further code.
-    has_input: bool,
+    has_user_interacted: bool,
     pub(crate) parts: Parts,
     /// For each kind of `Timer`, whether it is running.
     running_timers: [bool; Timer::COUNT],
@@ -134,12 +134,12 @@ impl Session {
             speed: storage.get(StorageKey::Speed).and_then(SpeedChoice::parse).unwrap_or_default(),
             pacing: Pacing::default(),
             time: TimeState::default(),
-            jump_start: None,
+            frame_before_jump: None,
             selection: Selection::default(),
             form: Form::default(),
             drawn_line: None,
             layout: Layout::new(storage, environment.prefers_dark),
-            twin: None,
+            compare_with: None,
             story: None,
             tour: None,
             lesson: None,
@@ -151,7 +151,7 @@ impl Session {
             url_state: UrlState::new(&environment, Origin::Own),
             last_shown: LastShown::default(),
             offered_by_view: None,
-            has_input: false,
+            has_user_interacted: false,
             parts: Parts::default(),
             running_timers: [false; Timer::COUNT],
             is_model_outdated: false,
@@ -173,7 +173,7 @@ impl Session {
             session.tag_history_entry();
             session.report_startup_problems();
         }
-        if session.embedding() == Some(Embedding::Screen) {
+        if session.embedding() == Some(Embedding::SecondWindow) {
             session.post(WindowMessage::Follow);
         }
         // Initialise the state that is derived from the run, such as the checklist.
@@ -187,11 +187,13 @@ impl Session {
         match message {
             Message::Request(verb) => self.send_request(verb, None),
             Message::RequestThrough(verb, node) => self.send_request(verb, Some(node)),
-            Message::Command(command) | Message::Plan(command, None) => _ = self.act(command),
-            Message::Plan(command, Some(delay)) => self.plan(command, delay),
-            Message::RequestAcross(verb) => self.send_request_as_ben(verb),
+            Message::Command(command) | Message::ScheduleCommand(command, None) => {
+                _ = self.act(command);
+            }
+            Message::ScheduleCommand(command, Some(delay)) => self.plan(command, delay),
+            Message::RequestAcrossPartition(verb) => self.send_request_as_ben(verb),
             Message::DrawPartition(side, line) => self.draw_partition(side, line),
-            Message::Switch(mechanism, on) => self.switch(mechanism, on),
+            Message::SwitchMechanism(mechanism, on) => self.switch(mechanism, on),
             Message::AddNode => self.add_node(),
             Message::TakeOffer(offer) => self.take_offer(offer),
             Message::Undo => self.undo(),
@@ -210,7 +212,7 @@ impl Session {
 
     fn handle_browser(&mut self, message: BrowserMessage) {
         match message {
-            BrowserMessage::FirstInput => self.has_input = true,
+            BrowserMessage::FirstInput => self.has_user_interacted = true,
             BrowserMessage::Timer(timer) => {
                 self.running_timers[timer as usize] = false;
                 match timer {
@@ -222,7 +224,7 @@ impl Session {
                 }
             }
             BrowserMessage::PartMissing(part) => {
-                self.parts.set(part, Loading::Missing);
+                self.parts.set(part, Loading::Failed);
                 if part == Part::Url {
                     // The code that writes the URL could not be downloaded. Pretend that the URL is saved, so that the
                     // download is retried at the next change and not each time the timer expires.
@@ -284,10 +286,10 @@ impl Session {
     pub(crate) fn load_part(&mut self, part: Part) {
         let state = self.parts.state(part);
         // A failed download marked the URL as saved (see `handle_browser`). Undo that before retrying.
-        if part == Part::Url && state == Some(Loading::Missing) {
+        if part == Part::Url && state == Some(Loading::Failed) {
             self.url_state.mark_outdated();
         }
-        if matches!(state, None | Some(Loading::Missing)) {
+        if matches!(state, None | Some(Loading::Failed)) {
             self.parts.set(part, Loading::Requested);
             self.emit(Effect::LoadPart(part));
         }

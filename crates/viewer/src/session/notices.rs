@@ -32,7 +32,7 @@ pub(crate) enum Cause {
     /// The schedule had a command at this moment. This ends when the run goes back before it.
     Schedule(Instant),
     /// This client is writing this key again, with the command that has this index in the run.
-    Write { key: String, client: ClientId, command: usize },
+    Write { key: String, client: ClientId, command_index: usize },
     /// No link has a fault.
     HealthyLinks,
     /// The key field is empty.
@@ -57,11 +57,11 @@ impl Session {
         // While time runs, the position changes before anybody could read the notice.
         let cause =
             if self.is_playing() { Cause::Refusal } else { Cause::Position(self.run.position()) };
-        self.notify_while(Notice::done(text), cause);
+        self.notify_while(Notice::info(text), cause);
     }
 
     pub(crate) fn notify_while(&mut self, notice: Notice, cause: Cause) {
-        if notice.tone == NoticeTone::Done {
+        if notice.tone == NoticeTone::Info {
             let least_ms = if notice.can_undo { UNDO_STAYS_MS } else { STAYS_MS };
             let reading_ms = notice.text.chars().count() as u32 * MS_PER_LETTER;
             self.emit(Effect::SetTimer(Timer::Notice, least_ms.max(reading_ms)));
@@ -71,7 +71,7 @@ impl Session {
     }
 
     pub(super) fn expire_notice(&mut self) {
-        self.notice.take_if(|(notice, _)| notice.tone == NoticeTone::Done);
+        self.notice.take_if(|(notice, _)| notice.tone == NoticeTone::Info);
     }
 
     pub(super) fn drop_refusal(&mut self) {
@@ -100,7 +100,7 @@ impl Session {
             Cause::Event | Cause::Action | Cause::Refusal => true,
             Cause::Position(position) => *position == self.run.position(),
             Cause::Schedule(at) => self.lab().refusals().last().is_some_and(|last| last.at >= *at),
-            Cause::Write { key, client, command } => {
+            Cause::Write { key, client, command_index: command } => {
                 *command < self.lab().commands().len() && self.lab().is_writing(key, *client)
             }
             Cause::HealthyLinks => self.are_links_healthy(),

@@ -69,7 +69,7 @@ impl Session {
 
     /// Whether the run is embedded without controls, or is in the second window.
     pub(crate) fn is_read_only(&self) -> bool {
-        matches!(self.embedding(), Some(Embedding::ReadOnly | Embedding::Screen))
+        matches!(self.embedding(), Some(Embedding::ReadOnly | Embedding::SecondWindow))
     }
 
     /// Adds the open view's actions to the caption, unless the caption already offers an action, such as a step of the
@@ -117,11 +117,13 @@ impl Session {
         if !self.lab().sides().is_empty() {
             return match user_answer.and_then(|answer| answer.person) {
                 Some(Person::FIRST) if !is_read => vec![Offer::WriteAcross],
-                None if ring.stale.is_empty() => vec![Offer::Write],
+                None if ring.stale_replicas.is_empty() => vec![Offer::Write],
                 _ => vec![Offer::Heal],
             };
         }
-        if let Some(down_node) = ring.stale.iter().find(|node| !frame.nodes[node.index()].up) {
+        if let Some(down_node) =
+            ring.stale_replicas.iter().find(|node| !frame.nodes[node.index()].up)
+        {
             return vec![Offer::Restart(*down_node)];
         }
         // The replicas hold conflicting versions. Offer a read first. If that read did not return the siblings, offer
@@ -135,7 +137,7 @@ impl Session {
                 None => vec![Offer::Read],
             };
         }
-        match ring.stale.first() {
+        match ring.stale_replicas.first() {
             Some(stale_node) => vec![Offer::ReadFrom(*stale_node), Offer::CompareTrees],
             None => Vec::new(),
         }
@@ -240,13 +242,13 @@ impl Session {
 
 /// Joins the values of siblings into one value, without repeating a component: `a+b` and `b+c` give `a+b+c`.
 pub(crate) fn merge_values<'value>(values: impl Iterator<Item = &'value str>) -> String {
-    let mut parts: Vec<&str> = Vec::new();
-    for part in values.flat_map(|value| value.split(MERGE_SEPARATOR)) {
-        if !parts.contains(&part) {
-            parts.push(part);
+    let mut components: Vec<&str> = Vec::new();
+    for component in values.flat_map(|value| value.split(MERGE_SEPARATOR)) {
+        if !components.contains(&component) {
+            components.push(component);
         }
     }
-    parts.join(MERGE_SEPARATOR)
+    components.join(MERGE_SEPARATOR)
 }
 
 fn has_siblings(answer: &AnswerFrame) -> bool {

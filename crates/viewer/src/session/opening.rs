@@ -1,6 +1,8 @@
 //! The opening: the scripted write and read of a first visit.
 
-use ringside_lab::story::opening::{Opening, OpeningCue, OpeningStage, SHOWN_FROM, VALUES};
+use ringside_lab::story::opening::{
+    Opening, OpeningCue, OpeningStage, PROPOSED_VALUES, SHOWN_FROM,
+};
 use ringside_lab::{ClientId, Command, Instant, Operation};
 
 use super::commands::continues_opening;
@@ -10,18 +12,18 @@ use crate::Deadline;
 impl Session {
     /// Shows the run of a first visit once its first value is on all replicas. That value was written before anybody
     /// looked.
-    pub(crate) fn show_first_value(&mut self) {
+    pub(crate) fn advance_past_initial_write(&mut self) {
         self.run.timeline.advance_to(SHOWN_FROM);
         self.dismiss_operation();
-        self.form.value.reset(Some(VALUES[0]));
+        self.form.value.reset(Some(PROPOSED_VALUES[0]));
     }
 
     /// Begins the opening in the run of a first visit. With reduced motion, the run stands at the first answer.
     pub(crate) fn begin_opening(&mut self) {
-        self.show_first_value();
+        self.advance_past_initial_write();
         self.run.opening = Some(Opening::default());
         // The opening is about to write this value.
-        self.form.value.reset(Some(VALUES[1]));
+        self.form.value.reset(Some(PROPOSED_VALUES[1]));
         if self.environment.reduced_motion {
             self.skip_to_first_answer();
         } else {

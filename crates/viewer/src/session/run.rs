@@ -33,7 +33,7 @@ pub(crate) struct Run {
     /// user has taken over.
     pub(super) opening: Option<Opening>,
     /// The state before each action of the user on the shown branch, oldest first.
-    pub(super) undo: Vec<UndoPoint>,
+    pub(super) undo_points: Vec<UndoPoint>,
 }
 
 impl Run {
@@ -44,7 +44,7 @@ impl Run {
             branches: Branches::new(),
             origin,
             opening: None,
-            undo: Vec::new(),
+            undo_points: Vec::new(),
         }
     }
 
@@ -128,7 +128,7 @@ impl Session {
         let node_count = self.lab().cluster().nodes().count();
         self.selection.reset(node_count);
         self.form.through.take_if(|node| node.index() >= node_count);
-        self.twin.take_if(|twin| !twin.exists_in_every_run());
+        self.compare_with.take_if(|twin| !twin.exists_in_every_run());
         // The user has a checklist of things to try. Do not credit the user with tasks that the new run already
         // contains.
         self.checklist.exclude_tasks(self.run.timeline.lab().tasks_done());
@@ -143,8 +143,8 @@ impl Session {
             self.selection.is_following = true;
             self.select_first_key();
         }
-        let last_written = self.last_user_operation().and_then(|operation| operation.value);
-        self.form.value.reset(last_written.as_deref());
+        let last_written_value = self.last_user_operation().and_then(|operation| operation.value);
+        self.form.value.reset(last_written_value.as_deref());
     }
 
     /// Resets the person, the key and the value to the scenario's initial choices.
@@ -176,7 +176,7 @@ impl Session {
     pub(super) fn record_change(&mut self, change: Change) {
         if change != Change::Seek {
             // Forget the summary of the last jump in time, because it describes the run as it was before the change.
-            self.jump_start = None;
+            self.frame_before_jump = None;
             self.time.jump = None;
             self.close_explanation();
             self.pacing.forget_progress();

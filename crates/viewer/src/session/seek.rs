@@ -32,9 +32,9 @@ pub(crate) enum Goal {
     /// Just after the journal entry with this number, which was written at this time.
     Entry(u64, Instant),
     /// The last landmark before the entry with this number.
-    Behind(Landmark, u64),
+    LandmarkBefore(Landmark, u64),
     /// The next landmark, searching no further than this time.
-    Ahead(Landmark, Instant),
+    NextLandmark(Landmark, Instant),
 }
 
 /// The action to take when a seek reaches its goal.
@@ -93,32 +93,34 @@ impl Seek {
     fn step(&mut self, timeline: &mut Timeline) -> bool {
         let has_ended = match self.goal {
             Goal::Moment(to) => timeline.seek_slice(to),
-            Goal::Entry(number, at) => timeline.seek_entry_slice(number, at),
-            Goal::Behind(landmark, before_entry) => {
+            Goal::Entry(entry_number, at) => timeline.seek_entry_slice(entry_number, at),
+            Goal::LandmarkBefore(landmark, before_entry) => {
                 match timeline.search_back(landmark, before_entry) {
                     SearchBack::Found { at, number, request } => {
                         self.goal = Goal::Entry(number, at);
                         self.request = request;
                     }
                     SearchBack::ContinueBefore(number) => {
-                        self.goal = Goal::Behind(landmark, number);
+                        self.goal = Goal::LandmarkBefore(landmark, number);
                     }
                     SearchBack::Nothing => self.missed_landmark = Some(landmark),
                 }
                 self.missed_landmark.is_some()
             }
-            Goal::Ahead(landmark, until) => match timeline.search_forward(landmark, SLICE_EVENTS) {
-                SearchForward::Found { request, .. } => {
-                    self.request = request;
-                    self.saved_timeline = None;
-                    true
+            Goal::NextLandmark(landmark, until) => {
+                match timeline.search_forward(landmark, SLICE_EVENTS) {
+                    SearchForward::Found { request, .. } => {
+                        self.request = request;
+                        self.saved_timeline = None;
+                        true
+                    }
+                    SearchForward::NotYet if timeline.now() <= until => false,
+                    SearchForward::NotYet | SearchForward::Nothing => {
+                        self.missed_landmark = Some(landmark);
+                        true
+                    }
                 }
-                SearchForward::NotYet if timeline.now() <= until => false,
-                SearchForward::NotYet | SearchForward::Nothing => {
-                    self.missed_landmark = Some(landmark);
-                    true
-                }
-            },
+            }
         };
         self.progress_origin.get_or_insert(timeline.now());
         has_ended
@@ -146,9 +148,9 @@ impl Session {
             Arrival::Explain(mark) => (mark.request, false),
         };
         if !is_summarised {
-            self.jump_start = None;
-        } else if self.jump_start.is_none() {
-            self.jump_start = Some(self.lab().frame(&self.selection.focus()));
+            self.frame_before_jump = None;
+        } else if self.frame_before_jump.is_none() {
+            self.frame_before_jump = Some(self.lab().frame(&self.selection.focus()));
         }
         self.set_playback(Playback::Seeking(Box::new(Seek {
             goal,
@@ -156,7 +158,8 @@ impl Session {
             began_ms: self.now_ms(),
             progress_origin: None,
             request,
-            saved_timeline: matches!(goal, Goal::Ahead(..)).then(|| self.run.timeline.clone()),
+            saved_timeline: matches!(goal, Goal::NextLandmark(..))
+                .then(|| self.run.timeline.clone()),
             missed_landmark: None,
         })));
         self.continue_seek(&self.deadline(FIRST_BUDGET_MS));
@@ -169,7 +172,7 @@ impl Session {
 
     pub(super) fn continue_seek(&mut self, deadline: &Deadline) {
         let Playback::Seeking(seek) = &mut self.playback else { return };
-        if !deadline.repeat(&mut || seek.step(&mut self.run.timeline)) {
+        if !deadline.repeat_until(&mut || seek.step(&mut self.run.timeline)) {
             return;
         }
         let Seek { arrival, request, missed_landmark, .. } = **seek;
@@ -201,7 +204,7 @@ impl Session {
                 if let (Some(jump), Some(old_key), Some(new_key)) = (&mut jump, old_key, new_key)
                     && old_key != new_key
                 {
-                    jump.keys = Some([old_key, new_key]);
+                    jump.old_and_new_key = Some([old_key, new_key]);
                 }
             }
             (_, None) => {}
@@ -224,23 +227,27 @@ impl Session {
     /// Summarises the changes since the jump began. Returns `None` if the jump led neither to a mark nor to another
     /// time.
     fn summarise_jump(&mut self, mark: Option<Mark>) -> Option<JumpSummary> {
-        let from = self.jump_start.take()?;
-        let to = self.lab().frame(&self.selection.focus());
-        if mark.is_none() && from.now == to.now {
+        let start_frame = self.frame_before_jump.take()?;
+        let end_frame = self.lab().frame(&self.selection.focus());
+        if mark.is_none() && start_frame.now == end_frame.now {
             return None;
         }
-        let FrameDiff { is_backward, time_apart: apart, phrases: parts } = to.diff_since(&from);
+        let FrameDiff { is_backward, time_apart, changes } = end_frame.diff_from(&start_frame);
         let destination = mark.map(|mark| {
-            let what = format::capitalised(mark.kind.name());
-            text!("{what} at {at}", at = format::moment(mark.at))
+            let mark_name = format::capitalised(mark.kind.name());
+            text!("{what} at {at}", at = format::moment(mark.at), what = mark_name)
         });
-        let apart = format::measured_duration(apart);
+        let time_apart = format::measured_duration(time_apart);
         Some(JumpSummary {
             destination: destination.unwrap_or_default(),
-            apart: if is_backward { text!("{apart} earlier") } else { text!("{apart} later") },
-            parts,
+            time_apart: if is_backward {
+                text!("{apart} earlier", apart = time_apart)
+            } else {
+                text!("{apart} later", apart = time_apart)
+            },
+            changes,
             request: mark.and_then(|mark| mark.request),
-            keys: None,
+            old_and_new_key: None,
         })
     }
 
@@ -249,7 +256,7 @@ impl Session {
         let Playback::Seeking(seek) = &self.playback else { return None };
         let to = match seek.goal {
             Goal::Moment(at) | Goal::Entry(_, at) => Some(at),
-            Goal::Behind(..) | Goal::Ahead(..) => None,
+            Goal::LandmarkBefore(..) | Goal::NextLandmark(..) => None,
         };
         let progress = match (to, seek.progress_origin) {
             (Some(to), Some(origin)) if to > origin => {
@@ -258,8 +265,8 @@ impl Session {
             }
             _ => 0.0,
         };
-        let takes_long = self.now_ms() - seek.began_ms >= SHOW_PROGRESS_AFTER_MS;
-        Some(Seeking { to, progress: takes_long.then_some(progress) })
+        let is_slow = self.now_ms() - seek.began_ms >= SHOW_PROGRESS_AFTER_MS;
+        Some(Seeking { to, progress: is_slow.then_some(progress) })
     }
 }
 

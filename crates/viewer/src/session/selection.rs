@@ -31,7 +31,7 @@ impl Session {
             SelectionMessage::SetFollowing(follows) => self.set_following(follows),
             SelectionMessage::SelectMessage(message) => {
                 self.selection.message = Some(message);
-                self.layout.tab = Tab::Flights;
+                self.layout.tab = Tab::InFlight;
                 self.show_panel(Some(SidePanel::Log));
             }
             SelectionMessage::ToggleNode(node) => self.selection.toggle_node(node),
@@ -79,7 +79,7 @@ impl Session {
         self.selection.stop_following();
         self.selection.operation = None;
         self.selection.dismissed = None;
-        self.time.why = None;
+        self.time.explanation = None;
     }
 
     /// Whether the view follows the run, or `None` while a story leads the view.

@@ -39,7 +39,7 @@ impl Session {
             Shortcut::Step { forward } => self.step(Stride::Event, forward),
             Shortcut::RemoteKey { forward: true } => self.go_on(),
             Shortcut::RemoteKey { forward: false } => self.go_back(),
-            Shortcut::Mark { forward } => self.seek_next_mark(forward),
+            Shortcut::ToMark { forward } => self.seek_next_mark(forward),
             Shortcut::ToStart => self.post(TimeMessage::ToStart),
             Shortcut::ToEnd => self.post(TimeMessage::ToEnd),
             Shortcut::Faster => self.set_speed(self.speed.neighbour(true)),
@@ -50,7 +50,7 @@ impl Session {
             Shortcut::SendRequest(verb) => self.send_request(verb, None),
             Shortcut::Partition => self.partition_selected_or_default(),
             Shortcut::Heal => self.heal_by_key(),
-            Shortcut::Mechanisms => {
+            Shortcut::ToggleMechanisms => {
                 let is_open = self.layout.panel == Some(SidePanel::Mechanisms);
                 self.show_panel((!is_open).then_some(SidePanel::Mechanisms));
             }
@@ -59,9 +59,9 @@ impl Session {
                 self.show_panel(None);
             }
             Shortcut::Help => self.layout.dialog = Some(Dialog::Help),
-            Shortcut::Stage => self.post(LayoutMessage::ToggleStage),
+            Shortcut::ToggleStage => self.post(LayoutMessage::ToggleStage),
             Shortcut::TellStory if self.guide() == Some(Guide::Opening) => {
-                self.post(RunMessage::OpenFirstVisit);
+                self.post(RunMessage::ReplayOpening);
             }
             Shortcut::TellStory => self.post(StoryMessage::Tell),
         }
@@ -74,7 +74,7 @@ impl Session {
             Some(Guide::Story) => self.post(StoryMessage::Next),
             Some(Guide::Example) => self.post(ExampleMessage::Next),
             Some(Guide::Opening) if !self.is_opening_at_first_answer() => {
-                self.skip_to_first_answer()
+                self.skip_to_first_answer();
             }
             Some(Guide::Opening | Guide::Tour(_)) | None => {
                 if !self.take_first_offer() {
@@ -104,7 +104,7 @@ impl Session {
         self.complete_seek();
         if self.are_links_healthy() {
             let text = text!("No link is cut, clogged, slow or lossy.");
-            self.notify_while(Notice::done(text), Cause::HealthyLinks);
+            self.notify_while(Notice::info(text), Cause::HealthyLinks);
         } else {
             _ = self.act(Command::Heal);
         }

@@ -71,7 +71,7 @@ impl Session {
             _ = self.act(command);
         } else {
             let text = text!("Select some nodes on the ring, but not all, to cut them off.");
-            self.notify_while(Notice::done(text), Cause::Refusal);
+            self.notify_while(Notice::info(text), Cause::Refusal);
         }
     }
 
@@ -101,7 +101,7 @@ impl Session {
         if !self.lab().is_fault_unnoticed() {
             let time = format::measured_duration(self.run.timeline.now().since(from));
             let text = text!("Time skipped {time}, until the nodes suspected the fault.");
-            self.notify_while(Notice::done(text), Cause::Action);
+            self.notify_while(Notice::info(text), Cause::Action);
         }
     }
 }

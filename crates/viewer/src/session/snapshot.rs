@@ -62,7 +62,7 @@ impl Session {
             let mut all_values = shown_values(&snapshot.frame, &snapshot.ring);
             all_values.extend(values);
             Rc::make_mut(&mut self.last_shown.value_marks).assign(&key.key, &all_values);
-            snapshot.marks = self.last_shown.value_marks.clone();
+            snapshot.value_marks = self.last_shown.value_marks.clone();
         }
     }
 
@@ -108,17 +108,17 @@ impl Session {
         Snapshot {
             offers: self.offers(&frame, &ring),
             ring: Rc::new(ring),
-            marks: self.last_shown.value_marks.clone(),
+            value_marks: self.last_shown.value_marks.clone(),
             has_several_keys: lab.holds_several_keys(),
-            overdue_keys: lab.overdue_keys(),
+            overdue_key_counts: lab.overdue_keys(),
             members: lab.members(),
             grouped_nodes: grouped_nodes(lab, &frame),
             drawn_line: self.drawn_line(&sides),
             sides,
-            partition: self.partition_command(&frame),
+            partition_command: self.partition_command(&frame),
             frame,
             opening,
-            read_counts: lab.reads_in_force(),
+            read_counts: lab.current_quorum_read_counts(),
             client_reads,
             flights: self.listed_flights(),
             in_flight_count: lab.in_flight().count(),
@@ -224,8 +224,8 @@ impl Session {
     fn timeline_position(&mut self) -> TimelinePosition {
         let timeline = &self.run.timeline;
         let furthest = timeline.furthest();
-        let last_mark = timeline.marks().next_back().map(|mark| mark.number);
-        let ticks_inputs = Some((furthest, timeline.marks().len(), last_mark));
+        let last_mark_entry = timeline.marks().next_back().map(|mark| mark.entry_number);
+        let ticks_inputs = Some((furthest, timeline.marks().len(), last_mark_entry));
         // Only the Time panel shows the ticks, so recompute them only while it is open.
         if self.last_shown.ticks_inputs != ticks_inputs
             && self.layout.panel == Some(SidePanel::Time)
@@ -235,11 +235,14 @@ impl Session {
         }
         let columns = timeline.columns();
         // For each alert, find the index of the last column at or before it.
-        let alerts = timeline.marks().filter(|mark| mark.kind == MarkKind::Alert).map(|mark| {
-            columns.partition_point(|column| column.entry <= mark.number).saturating_sub(1)
-        });
+        let alert_columns =
+            timeline.marks().filter(|mark| mark.kind == MarkKind::Alert).map(|mark| {
+                columns
+                    .partition_point(|column| column.entry <= mark.entry_number)
+                    .saturating_sub(1)
+            });
         TimelinePosition {
-            alerts: alerts.collect(),
+            alert_columns: alert_columns.collect(),
             // The number of columns that lie before the current moment.
             past_column_count: columns
                 .partition_point(|column| column.entry < timeline.lab().entries_written()),

@@ -15,7 +15,7 @@ use crate::state::story::{Phase, PreparedStory, StoryState};
 use crate::state::view::ViewKind;
 
 /// While a workload runs, later steps stop showing a selected operation once it is this old, in virtual time.
-const MAX_ANSWER_AGE: Duration = Duration::from_ms(2_000);
+const MAX_SHOWN_OPERATION_AGE: Duration = Duration::from_ms(2_000);
 
 impl Session {
     pub(crate) fn is_story_in_control(&self) -> bool {
@@ -119,12 +119,12 @@ impl Session {
             };
             let stretch =
                 self.speed.fixed_speed().map_or(stretch, |speed| stretch.at_ratio(speed.ratio()));
-            let before_ms = remaining_ms;
-            let has_time = self.run_stretch(stretch, &mut remaining_ms, deadline);
+            let remaining_before_ms = remaining_ms;
+            let has_time_left = self.run_stretch(stretch, &mut remaining_ms, deadline);
             if let Some(story) = &mut self.story {
-                story.narrator.add_elapsed(before_ms - remaining_ms);
+                story.narrator.add_elapsed(remaining_before_ms - remaining_ms);
             }
-            if !has_time {
+            if !has_time_left {
                 return;
             }
         }
@@ -175,7 +175,7 @@ impl Session {
         self.selection.followed_key = None;
         self.selection.operation = request.or(self.selection.operation);
         // Close the explanation of an operation, and the summary of the last jump in time.
-        self.time.why = None;
+        self.time.explanation = None;
         self.time.jump = None;
         self.selection.highlighted = Rc::new(step.step.look.nodes.clone());
         self.is_model_outdated = true;
@@ -196,9 +196,9 @@ impl Session {
             let is_of_earlier_step =
                 earlier_steps.iter().any(|step| step.request == Some(selected.request));
             // Under a workload, a value that was read seconds ago has long been overwritten, so do not keep showing it.
-            let is_outdated =
-                self.lab().workload().on && step.at.since(selected.invoked) > MAX_ANSWER_AGE;
-            if (is_of_earlier_step || ClientId::of(selected.request).is_user()) && !is_outdated {
+            let is_too_old = self.lab().workload().on
+                && step.at.since(selected.invoked) > MAX_SHOWN_OPERATION_AGE;
+            if (is_of_earlier_step || ClientId::of(selected.request).is_user()) && !is_too_old {
                 return None;
             }
         }

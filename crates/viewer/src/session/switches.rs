@@ -44,7 +44,7 @@ impl Session {
 
     /// Lets the next node join. During a partition, it joins on Ann's side.
     pub(super) fn add_node(&mut self) {
-        self.complete_instant();
+        self.process_due_events();
         let join = Command::Join(NodeId(self.lab().cluster().nodes().count() as u16));
         let has_gossip = self.lab().cluster().settings().gossip.on;
         let lacks_keys = self.lab().key_count() < KEYS_FOR_A_JOIN / 2;

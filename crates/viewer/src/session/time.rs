@@ -40,8 +40,8 @@ impl Session {
             TimeMessage::ToNextMark => self.seek_next_mark(true),
             TimeMessage::ToPreviousMark => self.seek_next_mark(false),
             TimeMessage::ToMark(mark) => self.seek_mark(mark, Arrival::Mark(mark)),
-            TimeMessage::ToEntry(number, at) => {
-                self.seek_for_user(Goal::Entry(number, at), Arrival::Summary);
+            TimeMessage::ToEntry(entry_number, at) => {
+                self.seek_for_user(Goal::Entry(entry_number, at), Arrival::Summary);
             }
             TimeMessage::ToColumn(Some(Column { at, entry, request, .. })) => {
                 let arrival = request.map_or(Arrival::Silent, Arrival::Select);
@@ -58,10 +58,10 @@ impl Session {
             }
             TimeMessage::ExplainAt(mark) => self.seek_mark(mark, Arrival::Explain(mark)),
             TimeMessage::SwitchBranch(index) => self.switch_branch(index),
-            TimeMessage::Measure => self.start_measurement(),
-            TimeMessage::SetMarkKind(kind) => self.time.kind = kind,
+            TimeMessage::RunToMeasure => self.start_measurement(),
+            TimeMessage::SetMarkKind(kind) => self.time.mark_kind = kind,
             TimeMessage::SetStride(stride) => self.time.stride = stride,
-            TimeMessage::DismissJump => self.time.jump = None,
+            TimeMessage::DismissJumpSummary => self.time.jump = None,
         }
     }
 
@@ -101,11 +101,11 @@ impl Session {
         let timeline = &self.run.timeline;
         let search_limit = timeline.now() + STEP_SEARCH_TIME;
         let goal = match landmark {
-            _ if !forward => Goal::Behind(landmark, timeline.current_entry()),
-            Landmark::AnyEnd => Goal::Ahead(landmark, timeline.furthest().max(search_limit)),
+            _ if !forward => Goal::LandmarkBefore(landmark, timeline.first_present_entry()),
+            Landmark::AnyEnd => Goal::NextLandmark(landmark, timeline.furthest().max(search_limit)),
             // Even an operation that times out sends its last messages soon afterwards, so there is no need to search
             // beyond `search_limit`.
-            _ => Goal::Ahead(landmark, search_limit),
+            _ => Goal::NextLandmark(landmark, search_limit),
         };
         self.seek_for_user(goal, Arrival::Silent);
     }
@@ -125,7 +125,7 @@ impl Session {
     pub(super) fn seek_next_mark(&mut self, forward: bool) {
         self.complete_seek();
         let timeline = &self.run.timeline;
-        let kind = self.time.kind;
+        let kind = self.time.mark_kind;
         let mark = if forward { timeline.next_mark(kind) } else { timeline.previous_mark(kind) };
         match mark.copied() {
             Some(mark) => self.seek_mark(mark, Arrival::Mark(mark)),
@@ -139,7 +139,7 @@ impl Session {
         let goal = if mark.is_between_entries() {
             Goal::Moment(mark.at)
         } else {
-            Goal::Entry(mark.number, mark.at)
+            Goal::Entry(mark.entry_number, mark.at)
         };
         self.seek_for_user(goal, arrival);
     }
@@ -165,7 +165,7 @@ impl Session {
             self.show_view(ViewKind::Versions);
         }
         let mark =
-            Mark { at: evidence.at, number: evidence.entry, kind, request: evidence.request };
+            Mark { at: evidence.at, entry_number: evidence.entry, kind, request: evidence.request };
         self.seek_mark(mark, Arrival::Explain(mark));
     }
 
@@ -176,7 +176,7 @@ impl Session {
         if let Some(story) = &mut self.story {
             story.is_run_changed = true;
         }
-        self.run.undo.clear();
+        self.run.undo_points.clear();
         self.tour = None;
         self.record_change(Change::Branch);
         self.last_shown.forget_run(self.run.timeline.lab());

@@ -40,12 +40,12 @@ impl Session {
     /// Whether there is an action to take back, or a run to return to.
     pub(super) fn can_undo(&self) -> bool {
         let previous = self.url_state.previous.as_ref();
-        !self.run.undo.is_empty() || previous.is_some_and(|previous| previous.is_undoable)
+        !self.run.undo_points.is_empty() || previous.is_some_and(|previous| previous.is_undoable)
     }
 
     /// Takes back the last action, and stops time at the moment before it.
     pub(super) fn undo(&mut self) {
-        let Some(point) = self.run.undo.pop() else {
+        let Some(point) = self.run.undo_points.pop() else {
             return self.post(RunMessage::Undo);
         };
         self.complete_seek();

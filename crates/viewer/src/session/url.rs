@@ -35,7 +35,7 @@ pub(crate) struct UrlState {
     /// The run that was shown before this one.
     pub(crate) previous: Option<Box<PreviousRun>>,
     /// Whether the user has been told that the run is too long for a URL.
-    pub(crate) is_too_long: bool,
+    pub(crate) has_warned_of_length: bool,
     /// Whether the browser has moved to another history entry, but the code that opens that entry's run is still being
     /// downloaded.
     pub(crate) is_navigation_pending: bool,
@@ -60,7 +60,7 @@ pub(crate) struct PreviousRun {
 impl UrlState {
     pub(super) fn new(environment: &Environment, origin: Origin) -> Self {
         let entry =
-            environment.entry.unwrap_or(HistoryEntry { run: environment.started_ms, origin });
+            environment.entry.unwrap_or(HistoryEntry { run_id: environment.started_ms, origin });
         Self {
             entry,
             fragment: environment.fragment.clone(),
@@ -68,7 +68,7 @@ impl UrlState {
             saved: None,
             write_times_ms: Vec::new(),
             previous: None,
-            is_too_long: false,
+            has_warned_of_length: false,
             is_navigation_pending: false,
         }
     }
@@ -92,11 +92,11 @@ impl Session {
         let language = self.environment.language;
         ViewParams {
             scenario: None,
-            tour: None,
+            tour_part: None,
             view: Some(self.layout.view),
             key: self.selection.shown_key().map(str::to_owned),
             operation: self.selection.operation,
-            twin: match self.twin {
+            twin: match self.compare_with {
                 Some(CompareWith::Setting(setting)) => Some(setting),
                 // The other choices compare with a second run, which a URL cannot hold.
                 _ => None,
@@ -104,7 +104,7 @@ impl Session {
             speed: Some(self.speed),
             position: None,
             lesson: self.lesson.clone(),
-            example: self.example.as_ref().map(|position| position.line),
+            example_line: self.example.as_ref().map(|example| example.line),
             language: (language != Language::English).then_some(language),
         }
     }
@@ -121,7 +121,7 @@ impl Session {
             self.selection.key = key;
         }
         self.selection.operation = params.operation.or(self.selection.operation);
-        self.twin = params.twin.map(CompareWith::Setting).or(self.twin);
+        self.compare_with = params.twin.map(CompareWith::Setting).or(self.compare_with);
         if let Some(speed) = params.speed {
             // Switch to the URL's speed, but keep the user's value for the mode (fixed or automatic) that the URL does
             // not use.
@@ -130,7 +130,7 @@ impl Session {
         if self.lesson != params.lesson {
             self.set_lesson(params.lesson);
         }
-        if let Some(line) = params.example
+        if let Some(line) = params.example_line
             && self.embedding().is_none()
         {
             self.post(ExampleMessage::Resume(line));
@@ -147,7 +147,7 @@ impl Session {
     /// milliseconds, so the ID differs from all IDs that this tab used before a reload.
     pub(crate) fn next_history_entry(&self, origin: Origin) -> HistoryEntry {
         let date_ms = self.environment.started_ms + self.now_ms() as u64;
-        HistoryEntry { run: date_ms.max(self.url_state.entry.run + 1), origin }
+        HistoryEntry { run_id: date_ms.max(self.url_state.entry.run_id + 1), origin }
     }
 
     /// Notes that the URL holds the run and the view as they are now.
@@ -165,7 +165,7 @@ impl Session {
     /// so that the URL is not rewritten constantly during playback.
     pub(crate) fn is_url_outdated(&self) -> bool {
         // The second window only mirrors the first, so it saves nothing.
-        if self.matches_empty_url() || self.embedding() == Some(Embedding::Screen) {
+        if self.matches_empty_url() || self.embedding() == Some(Embedding::SecondWindow) {
             return false;
         }
         let Some((view_params, furthest)) = &self.url_state.saved else { return true };

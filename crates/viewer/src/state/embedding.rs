@@ -8,7 +8,7 @@ pub enum Embedding {
     /// The viewer can only watch, and move time.
     ReadOnly,
     /// The app runs in the second window, and mirrors the first window.
-    Screen,
+    SecondWindow,
 }
 
 impl Embedding {
@@ -21,7 +21,7 @@ impl Embedding {
             })
         };
         let way = if has("readonly") { Self::ReadOnly } else { Self::Acting };
-        let is_screen = has("screen").then_some(Self::Screen);
+        let is_screen = has("screen").then_some(Self::SecondWindow);
         is_screen.or_else(|| has("embed").then_some(way))
     }
 
@@ -30,7 +30,7 @@ impl Embedding {
         match self {
             Self::Acting => "?embed=1",
             Self::ReadOnly => "?embed=1&readonly=1",
-            Self::Screen => "?screen=1",
+            Self::SecondWindow => "?screen=1",
         }
     }
 }
@@ -41,7 +41,7 @@ mod tests {
 
     #[test]
     fn the_parameters_are_read_again() {
-        for way in [Embedding::Acting, Embedding::ReadOnly, Embedding::Screen] {
+        for way in [Embedding::Acting, Embedding::ReadOnly, Embedding::SecondWindow] {
             assert_eq!(Embedding::read(way.url_parameters()), Some(way));
         }
         assert_eq!(Embedding::read("?utm=1&embed"), Some(Embedding::Acting));

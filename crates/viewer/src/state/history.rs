@@ -18,7 +18,7 @@ pub enum Origin {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct HistoryEntry {
     /// The number of the run that the entry shows. It is unique within the tab.
-    pub(crate) run: u64,
+    pub(crate) run_id: u64,
     pub(crate) origin: Origin,
 }
 
@@ -34,7 +34,7 @@ impl HistoryEntry {
             OWN => Origin::Own,
             name => Origin::BuiltIn(BuiltIn::find(name)?.name),
         };
-        Some(Self { run: run.parse().ok()?, origin })
+        Some(Self { run_id: run.parse().ok()?, origin })
     }
 
     /// Returns the text that the browser keeps with the entry.
@@ -44,7 +44,7 @@ impl HistoryEntry {
             Origin::Own => OWN,
             Origin::BuiltIn(name) => name,
         };
-        format!("{} {origin}", self.run)
+        format!("{} {origin}", self.run_id)
     }
 }
 
@@ -55,9 +55,9 @@ mod tests {
     #[test]
     fn an_entry_names_its_run_and_the_origin() {
         let read = HistoryEntry::read;
-        assert_eq!(read("17 link"), Some(HistoryEntry { run: 17, origin: Origin::Link }));
+        assert_eq!(read("17 link"), Some(HistoryEntry { run_id: 17, origin: Origin::Link }));
         let partition = Origin::BuiltIn("partition");
-        assert_eq!(read("18 partition"), Some(HistoryEntry { run: 18, origin: partition }));
+        assert_eq!(read("18 partition"), Some(HistoryEntry { run_id: 18, origin: partition }));
         for odd in ["", "17", "x link", "17 no-such-scenario", "-1 own"] {
             assert_eq!(read(odd), None, "{odd}");
         }

@@ -11,7 +11,7 @@ use super::view::ViewKind;
 use crate::pictures::kinds::FamilySet;
 
 /// The default for `Layout::selected_curve_time_ms`.
-const DEFAULT_READ_OUT_MS: f64 = 5.0;
+const DEFAULT_CURVE_TIME_MS: f64 = 5.0;
 
 /// The parts of the app that are open, and the display preferences.
 #[derive(Clone, Copy, Debug)]
@@ -35,7 +35,7 @@ pub struct Layout {
     pub timescale: Timescale,
     /// The selected time on the staleness curve, in milliseconds after a write. The app shows the curve's exact value
     /// at this time.
-    pub read_out_ms: f64,
+    pub selected_curve_time_ms: f64,
     /// The chart that the Staleness view shows.
     pub staleness_chart: StalenessChart,
     /// Whether the Compare view shows the advisor.
@@ -64,7 +64,7 @@ impl Layout {
             disclosures,
             hidden_families: FamilySet::default(),
             timescale: Timescale::default(),
-            read_out_ms: DEFAULT_READ_OUT_MS,
+            selected_curve_time_ms: DEFAULT_CURVE_TIME_MS,
             staleness_chart: StalenessChart::OverTime,
             is_advisor_open: false,
             is_stage_on: false,
@@ -141,7 +141,7 @@ pub enum Tab {
     /// The event log.
     Log,
     /// The messages in flight.
-    Flights,
+    InFlight,
 }
 
 /// The contents of the panel beside the picture.

@@ -4,7 +4,7 @@
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NoticeTone {
     /// Something was done; the notice disappears by itself.
-    Done,
+    Info,
     /// Something was refused; it stays until it is dismissed.
     Refused,
     /// The app could not open the run in its URL. The notice stays, and is announced immediately.
@@ -24,13 +24,13 @@ pub struct Notice {
 
 impl Notice {
     /// Creates a notice that something was done.
-    pub fn done(text: impl Into<String>) -> Self {
-        Self { tone: NoticeTone::Done, text: text.into(), can_undo: false }
+    pub fn info(text: impl Into<String>) -> Self {
+        Self { tone: NoticeTone::Info, text: text.into(), can_undo: false }
     }
 
     /// Creates a notice that another run was opened, with a button that brings back the one that was left.
     pub fn undoable(text: impl Into<String>) -> Self {
-        Self { can_undo: true, ..Self::done(text) }
+        Self { can_undo: true, ..Self::info(text) }
     }
 
     /// Creates a notice that something was refused.

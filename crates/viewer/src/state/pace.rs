@@ -14,14 +14,14 @@ pub enum Pace {
 
 /// A time that the automatic pace passes over, because nothing moves or is worth following.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Passed {
+pub struct SkippedTime {
     /// Its beginning.
     pub from: Instant,
     /// Its end, or `None` while it is being passed over.
     pub to: Option<Instant>,
 }
 
-impl Passed {
+impl SkippedTime {
     /// Returns the length of the time that was passed over up to `now`.
     pub fn length(self, now: Instant) -> Duration {
         self.to.unwrap_or(now).since(self.from)

@@ -1,7 +1,7 @@
 //! The form for client requests, and the commands that it produces.
 
 use ringside_lab::crdt::DataType;
-use ringside_lab::story::opening::VALUES;
+use ringside_lab::story::opening::PROPOSED_VALUES;
 use ringside_lab::{Command, Duration, NodeId, Operation, Person};
 use ringside_language::text;
 
@@ -43,10 +43,14 @@ impl RequestForm {
     /// Lists the values that the user can choose with one click. A counter has none. For a set, the list begins with up
     /// to two of its members.
     pub fn suggested_values(&self) -> Vec<&str> {
-        let members =
-            self.members.iter().map(String::as_str).filter(|member| !VALUES.contains(member));
-        let count = if self.data_type == Some(DataType::Counter) { 0 } else { VALUES.len() };
-        members.take(2).chain(VALUES).take(count).collect()
+        let members = self
+            .members
+            .iter()
+            .map(String::as_str)
+            .filter(|member| !PROPOSED_VALUES.contains(member));
+        let count =
+            if self.data_type == Some(DataType::Counter) { 0 } else { PROPOSED_VALUES.len() };
+        members.take(2).chain(PROPOSED_VALUES).take(count).collect()
     }
 
     /// Returns the label of an operation's button.

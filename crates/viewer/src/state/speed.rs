@@ -242,16 +242,20 @@ impl SpeedChoice {
 
     /// Parses the output of [`SpeedChoice::encode`]. Returns `None` for any other text.
     pub fn parse(text: &str) -> Option<Self> {
-        let choice = Self::default();
-        let Some(factor) = text.strip_prefix(AUTOMATIC) else {
-            return Speed::parse(text).map(|fixed| Self { is_automatic: false, fixed, ..choice });
+        let default_choice = Self::default();
+        let Some(suffix) = text.strip_prefix(AUTOMATIC) else {
+            return Speed::parse(text).map(|fixed| Self {
+                is_automatic: false,
+                fixed,
+                ..default_choice
+            });
         };
-        if factor.is_empty() {
-            return Some(choice);
+        if suffix.is_empty() {
+            return Some(default_choice);
         }
-        let factor = factor.strip_prefix(FACTOR_SEPARATOR)?;
+        let factor = suffix.strip_prefix(FACTOR_SEPARATOR)?;
         let index = TEMPO_FACTORS.iter().position(|(_, encoded, _)| *encoded == factor)?;
-        Some(Self { tempo: Tempo(index as u8), ..choice })
+        Some(Self { tempo: Tempo(index as u8), ..default_choice })
     }
 
     /// Takes the mode of `other`, and its speed in that mode. The speed of the unused mode stays as it is in `self`.

@@ -77,6 +77,6 @@ impl Storage {
     /// Returns the fragment that the tab has stored for the run of an entry, or `None` if it has stored another run.
     pub(crate) fn fragment_of(&self, entry: HistoryEntry) -> Option<&str> {
         let (run, fragment) = self.get(StorageKey::Run)?.split_once(' ')?;
-        (run.parse() == Ok(entry.run)).then_some(fragment)
+        (run.parse() == Ok(entry.run_id)).then_some(fragment)
     }
 }

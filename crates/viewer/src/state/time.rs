@@ -57,13 +57,13 @@ pub struct JumpSummary {
     /// The mark that it led to, such as `Stale read at 12.345 s`; empty for a plain moment.
     pub destination: String,
     /// The distance, such as `14.2 s later`.
-    pub apart: String,
+    pub time_apart: String,
     /// The changes between the two moments.
-    pub parts: Vec<String>,
+    pub changes: Vec<String>,
     /// The operation that it led to.
     pub request: Option<RequestId>,
     /// The selected key before and after, if the jump selected another one.
-    pub keys: Option<[String; 2]>,
+    pub old_and_new_key: Option<[String; 2]>,
 }
 
 /// An explanation of an operation's outcome.
@@ -81,11 +81,11 @@ pub struct Why {
 #[derive(Clone, Debug, Default)]
 pub struct TimeState {
     /// The kind of mark to jump to, or `None` for any.
-    pub kind: Option<MarkKind>,
+    pub mark_kind: Option<MarkKind>,
     /// The unit of a step in time.
     pub stride: Stride,
     /// The summary of the last jump.
     pub jump: Option<Rc<JumpSummary>>,
     /// The explanation that is open.
-    pub why: Option<Rc<Why>>,
+    pub explanation: Option<Rc<Why>>,
 }

@@ -25,7 +25,7 @@ pub struct TimelinePosition {
     /// Its operations and changes.
     pub columns: Rc<Vec<Column>>,
     /// The indices of the columns at which an alert began or ended.
-    pub alerts: Vec<usize>,
+    pub alert_columns: Vec<usize>,
     /// The number of columns that lie behind the present moment.
     pub past_column_count: usize,
     /// The run and its forks, in the order in which they began.
@@ -125,7 +125,7 @@ mod tests {
     use super::*;
 
     fn mark(kind: MarkKind, ms: u64) -> Mark {
-        Mark { at: Instant::from_us(ms * 1_000), number: ms, kind, request: None }
+        Mark { at: Instant::from_us(ms * 1_000), entry_number: ms, kind, request: None }
     }
 
     #[test]

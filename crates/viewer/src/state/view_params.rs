@@ -28,7 +28,7 @@ pub struct ViewParams {
     /// The name of the built-in scenario, in a URL that has no run.
     pub scenario: Option<String>,
     /// The part of the guided tour to open, counting from 1, in a URL that has no run.
-    pub tour: Option<usize>,
+    pub tour_part: Option<usize>,
     /// The open view.
     pub view: Option<ViewKind>,
     /// The selected key.
@@ -44,7 +44,7 @@ pub struct ViewParams {
     /// The open lesson, if any.
     pub lesson: Option<LessonPosition>,
     /// The current line of the typed example, if its editor is open.
-    pub example: Option<u32>,
+    pub example_line: Option<u32>,
     /// The language of the app, or `None` for the user's own language.
     pub language: Option<Language>,
 }
@@ -66,7 +66,7 @@ impl ViewParams {
     /// Parses the parameters that follow the `?` in a URL's fragment.
     pub fn parse(fragment: &str) -> Self {
         let mut params = Self::default();
-        let Some((run, query)) = fragment.split_once('?') else { return params };
+        let Some((packed_run, query)) = fragment.split_once('?') else { return params };
         for (name, value) in query.split('&').filter_map(|parameter| parameter.split_once('=')) {
             let Some(mut value) = percent_decode(value) else { continue };
             if !matches!(name, "key" | "twin") {
@@ -82,9 +82,9 @@ impl ViewParams {
                     let parts = value.split_once(SEPARATOR);
                     params.twin = parts.and_then(|(name, value)| TwinSetting::find(name, value));
                 }
-                "scenario" if run.is_empty() => params.scenario = Some(value),
-                "tour" if run.is_empty() => params.tour = value.parse().ok(),
-                "example" => params.example = value.parse().ok(),
+                "scenario" if packed_run.is_empty() => params.scenario = Some(value),
+                "tour" if packed_run.is_empty() => params.tour_part = value.parse().ok(),
+                "example" => params.example_line = value.parse().ok(),
                 "speed" => params.speed = SpeedChoice::parse(&value),
                 "lesson" => params.lesson = Some(LessonPosition::parse(&value)),
                 Language::PARAMETER => params.language = Language::find(&value),
@@ -117,7 +117,7 @@ impl ViewParams {
     }
 
     /// Appends the parameters to `packed_run`, and returns the resulting fragment.
-    pub fn append_to(&self, run: &str) -> String {
+    pub fn append_to(&self, packed_run: &str) -> String {
         let scenario = self.scenario.clone().map(|name| ("scenario", name));
         let view = self.view.map(|view| ("lens", view.name().to_ascii_lowercase()));
         let key = self.key.clone().map(|key| ("key", key));
@@ -132,8 +132,8 @@ impl ViewParams {
         let lesson = self.lesson.as_ref().map(|position| ("lesson", position.encode()));
         let language =
             self.language.map(|language| (Language::PARAMETER, language.tag().to_owned()));
-        let tour = self.tour.map(|part| ("tour", part.to_string()));
-        let example = self.example.map(|line| ("example", line.to_string()));
+        let tour = self.tour_part.map(|part| ("tour", part.to_string()));
+        let example = self.example_line.map(|line| ("example", line.to_string()));
         let parts =
             [scenario, tour, view, key, operation, twin, speed, at, lesson, example, language];
         let parts = parts.into_iter().flatten();
@@ -149,7 +149,7 @@ impl ViewParams {
             // the whitespace belongs to a value, so append `&` to keep it.
             query.push('&');
         }
-        if query.is_empty() { run.to_owned() } else { format!("{run}?{query}") }
+        if query.is_empty() { packed_run.to_owned() } else { format!("{packed_run}?{query}") }
     }
 }
 
@@ -210,7 +210,7 @@ mod tests {
                     Some(Position { at: Instant::from_us(1_500_000), entry_count: 4_711 });
                 let params = ViewParams {
                     scenario: None,
-                    tour: None,
+                    tour_part: None,
                     view,
                     key,
                     operation,
@@ -218,7 +218,7 @@ mod tests {
                     speed,
                     position,
                     lesson,
-                    example: Some(7),
+                    example_line: Some(7),
                     language: Some(Language::German),
                 };
                 let fragment = params.append_to("AbC-_1");

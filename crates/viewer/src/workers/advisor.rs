@@ -29,7 +29,7 @@ const SEED: u64 = 1;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) enum AdvisorRequest {
     /// Reads a file.
-    Read(Box<FileJob>),
+    ReadFile(Box<FileJob>),
     /// Predicts all choices of N, R and W. It replaces any unfinished prediction.
     Advise(Box<AdviceJob>),
 }
@@ -61,16 +61,16 @@ pub struct AdviceJob {
     /// The SLO that a choice has to meet.
     pub slo: AdvisorSlo,
     /// The smallest and the largest N.
-    pub n: [u16; 2],
+    pub n_range: [u16; 2],
     /// The number of a key's replicas that may be down.
-    pub down: u16,
+    pub down_count: u16,
 }
 
 /// An answer of the worker.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) enum AdvisorAnswer {
     /// The content of a file, or the reason why it was refused.
-    Read(Result<FileContent, LatencyFileError>),
+    FileRead(Result<FileContent, LatencyFileError>),
     /// The advice from the trials so far, or the reason why the request is invalid.
     Advised(Result<Advice, WordedError>),
 }
@@ -159,7 +159,7 @@ pub struct AdvisorWorker {
 #[derive(Debug)]
 struct Prediction {
     /// The number of the request that started the prediction.
-    number: u32,
+    request_number: u32,
     advisor: Advisor,
     /// The number of trials that have been run so far.
     trials: u32,
@@ -176,7 +176,9 @@ impl Worker for AdvisorWorker {
 
     fn work(&mut self) -> Option<Vec<u8>> {
         let answer = match self.requests.pop_front() {
-            Some((number, request)) => (number, self.begin(number, request)?),
+            Some((request_number, request)) => {
+                (request_number, self.begin(request_number, request)?)
+            }
             None => self.run_next_slice()?,
         };
         Some(encode(&answer))
@@ -185,14 +187,16 @@ impl Worker for AdvisorWorker {
 
 impl AdvisorWorker {
     /// Starts a request, and returns its answer if the answer is available immediately.
-    fn begin(&mut self, number: u32, request: AdvisorRequest) -> Option<AdvisorAnswer> {
+    fn begin(&mut self, request_number: u32, request: AdvisorRequest) -> Option<AdvisorAnswer> {
         let job = match request {
-            AdvisorRequest::Read(job) => return Some(AdvisorAnswer::Read(job.read())),
+            AdvisorRequest::ReadFile(job) => return Some(AdvisorAnswer::FileRead(job.read())),
             AdvisorRequest::Advise(job) => job,
         };
         self.prediction = None;
         match job.advisor() {
-            Ok(advisor) => self.prediction = Some(Prediction { number, advisor, trials: 0 }),
+            Ok(advisor) => {
+                self.prediction = Some(Prediction { request_number, advisor, trials: 0 });
+            }
             Err(reason) => return Some(AdvisorAnswer::Advised(Err(reason))),
         }
         None
@@ -200,7 +204,7 @@ impl AdvisorWorker {
 
     /// Runs the next slice of trials, and returns an answer if one is due.
     fn run_next_slice(&mut self) -> Option<(u32, AdvisorAnswer)> {
-        let Prediction { number, advisor, trials } = self.prediction.as_mut()?;
+        let Prediction { request_number: number, advisor, trials } = self.prediction.as_mut()?;
         advisor.run(*trials..*trials + SLICE_TRIALS);
         *trials += SLICE_TRIALS;
         let answer = ANSWER_AFTER_TRIALS
@@ -216,7 +220,7 @@ impl AdvisorWorker {
 impl AdviceJob {
     /// Creates the advisor for this job, without running any trials.
     fn advisor(self) -> Result<Advisor, WordedError> {
-        let Self { deployment, slo, n: [min_n, max_n], down } = self;
+        let Self { deployment, slo, n_range: [min_n, max_n], down_count: down } = self;
         let advisor = Advisor::new(deployment, slo, min_n..=max_n, down, SEED);
         advisor.map_err(WordedError::new)
     }
@@ -237,8 +241,8 @@ mod tests {
         let job = AdviceJob {
             deployment: Deployment::new(Preset::LnkdSsd.legs()),
             slo: "99% fresh after 1ms, read p99 <= 2ms".parse().expect("an SLO"),
-            n: [2, 3],
-            down: 1,
+            n_range: [2, 3],
+            down_count: 1,
         };
         let request = AdvisorRequest::Advise(Box::new(job.clone()));
         let bytes = postcard::to_allocvec(&request).expect("bytes");

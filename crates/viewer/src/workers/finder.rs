@@ -23,20 +23,20 @@ pub(crate) struct FindJob {
     /// The condition, as JSON.
     pub(crate) condition: String,
     /// The number of seeds to try, starting with the scenario's own seed.
-    pub(crate) seeds: u32,
+    pub(crate) seed_count: u32,
 }
 
 /// An answer of the worker: the progress or the result of a search.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum FindAnswer {
     /// The search has tried this number of seeds, and continues.
-    Searched(u32),
+    Progress(u32),
     /// The first run that meets the condition.
     Found(Box<Found>),
     /// The shortest run that meets the condition in a small cluster with the same settings.
     Shortest(Question, Box<ShortestRun>),
     /// No run meets the condition.
-    Nothing,
+    NotFound,
     /// The search cannot run, for this reason.
     Impossible(String),
 }
@@ -62,7 +62,7 @@ impl Worker for Finder {
         let (number, search) = self.search.as_mut()?;
         let answer = search.run_slice()?;
         let bytes = encode(&(*number, &answer));
-        if !matches!(answer, FindAnswer::Searched(_)) {
+        if !matches!(answer, FindAnswer::Progress(_)) {
             self.search = None;
         }
         Some(bytes)
@@ -97,7 +97,7 @@ impl FindWork {
     }
 
     /// Runs the next slice, and returns an answer if there is something new to report. Every answer except
-    /// [`FindAnswer::Searched`] is final.
+    /// [`FindAnswer::Progress`] is final.
     fn run_slice(&mut self) -> Option<FindAnswer> {
         self.advance().unwrap_or_else(|error| Some(FindAnswer::Impossible(error.to_string())))
     }
@@ -125,9 +125,9 @@ impl FindWork {
         let progress = scan.advance(SLICE_ENTRIES)?;
         Ok(match progress {
             Progress::Searching => (scan.seeds_searched() > searched_before)
-                .then(|| FindAnswer::Searched(scan.seeds_searched())),
+                .then(|| FindAnswer::Progress(scan.seeds_searched())),
             Progress::Found(found) => Some(FindAnswer::Found(Box::new(found))),
-            Progress::NotFound => Some(FindAnswer::Nothing),
+            Progress::NotFound => Some(FindAnswer::NotFound),
         })
     }
 }
@@ -143,7 +143,7 @@ impl FindJob {
             .map(|(question, setup)| (question, Inquiry::new(&setup, question, LIMITS)));
         let scenario = scenario_of(&lab);
         let query = Query::new(&scenario, condition, None)?;
-        Ok((Scan::new(query, scenario.seed, self.seeds), model_check))
+        Ok((Scan::new(query, scenario.seed, self.seed_count), model_check))
     }
 }
 
@@ -156,7 +156,7 @@ mod tests {
     fn job(condition: &str, seeds: u32) -> FindJob {
         let scenario = BuiltIn::find("latency-alone").expect("built in").scenario();
         let mut lab = Lab::open(scenario.expect("a scenario")).expect("a run");
-        FindJob { link: lab.link(), condition: condition.to_owned(), seeds }
+        FindJob { link: lab.link(), condition: condition.to_owned(), seed_count: seeds }
     }
 
     /// Runs a job to its end, and returns the last answer with the progress before.
@@ -166,7 +166,7 @@ mod tests {
         loop {
             match work.run_slice() {
                 None => {}
-                Some(FindAnswer::Searched(seeds)) => progress.push(seeds),
+                Some(FindAnswer::Progress(seeds)) => progress.push(seeds),
                 Some(last) => return (last, progress),
             }
         }
@@ -175,7 +175,7 @@ mod tests {
     #[test]
     fn a_search_tells_its_progress_and_its_end() {
         let (last, progress) = answers(job(r#"{"changed":"wipe"}"#, 3));
-        assert_eq!((last, progress), (FindAnswer::Nothing, vec![1, 2]));
+        assert_eq!((last, progress), (FindAnswer::NotFound, vec![1, 2]));
         let (last, progress) = answers(job(r#"{"stale_read":{}}"#, 50));
         assert!(
             matches!(last, FindAnswer::Shortest(Question::StaleRead, _)) && progress.is_empty()

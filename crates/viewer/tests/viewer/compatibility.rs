@@ -235,7 +235,7 @@ fn the_parameters_before_the_fragment_embed_the_app() {
         ("?embed=1&readonly=1", Embedding::ReadOnly),
         ("?readonly=1&embed=1", Embedding::ReadOnly),
         ("?embed", Embedding::Acting),
-        ("?screen=1", Embedding::Screen),
+        ("?screen=1", Embedding::SecondWindow),
     ] {
         assert_eq!(Embedding::read(parameters), Some(embedding), "{parameters}");
     }

@@ -70,7 +70,7 @@ fn a_removed_member_stays_away_and_the_view_says_why() {
         "{frame:?}"
     );
     assert_says(tab.caption(), "blue was removed and does not come back");
-    click(&mut tab, Message::RequestAcross(Verb::Put));
+    click(&mut tab, Message::RequestAcrossPartition(Verb::Put));
     assert_eq!(value(&tab), "{blue}");
     assert_says(tab.caption(), "so the add wins");
 }

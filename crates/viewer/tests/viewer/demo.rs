@@ -97,7 +97,7 @@ fn write(tab: &mut Tab) -> Seen {
 }
 
 fn partition(tab: &mut Tab) -> Seen {
-    let command = tab.model().snapshot.partition.clone().expect("the button is enabled");
+    let command = tab.model().snapshot.partition_command.clone().expect("the button is enabled");
     click(tab, command)
 }
 
@@ -205,7 +205,7 @@ fn a_read_from_the_restarted_replica_is_stale_and_repairs_it() {
 #[test]
 fn a_hint_is_kept_for_a_crashed_replica_and_flies_home() {
     for mut tab in after_reset() {
-        click(&mut tab, Message::Switch(Mechanism::HintedHandoff, true))
+        click(&mut tab, Message::SwitchMechanism(Mechanism::HintedHandoff, true))
             .assert_read(&["Hinted handoff is on."]);
         let node = crash(&mut tab);
         write(&mut tab).assert_read(&[&format!("keeps a hint for {node}.")]);
@@ -220,14 +220,14 @@ fn a_hint_is_kept_for_a_crashed_replica_and_flies_home() {
 fn under_a_sloppy_quorum_a_fallback_votes_once_the_sides_suspect_each_other() {
     for mut tab in after_reset() {
         let strict = tab.cluster().guarantee.describe_simply();
-        click(&mut tab, Message::Switch(Mechanism::SloppyQuorum, true));
+        click(&mut tab, Message::SwitchMechanism(Mechanism::SloppyQuorum, true));
         assert_ne!(tab.cluster().guarantee.describe_simply(), strict);
         let seen = partition(&mut tab);
         seen.assert_read(&[
             "Time skips ahead until the nodes suspect each other.",
             "the sides suspect each other.",
         ]);
-        let seen = click(&mut tab, Message::RequestAcross(Verb::Put));
+        let seen = click(&mut tab, Message::RequestAcrossPartition(Verb::Put));
         seen.assert_read(&["Ben\u{2019}s write succeeds. Sloppy quorum: the fallback"]);
     }
 }
@@ -235,9 +235,9 @@ fn under_a_sloppy_quorum_a_fallback_votes_once_the_sides_suspect_each_other() {
 #[test]
 fn a_quick_write_under_a_sloppy_quorum_skips_to_the_suspicion_first() {
     for mut tab in after_reset() {
-        tab.send(Message::Switch(Mechanism::SloppyQuorum, true));
+        tab.send(Message::SwitchMechanism(Mechanism::SloppyQuorum, true));
         tab.click_partition();
-        tab.send(Message::RequestAcross(Verb::Put));
+        tab.send(Message::RequestAcrossPartition(Verb::Put));
         assert_says(tab.notice(), "until the nodes suspected");
         assert!(tab.outcome().ok);
         assert_eq!(tab.operation().client, Person::SECOND.client());
@@ -250,7 +250,7 @@ fn anti_entropy_repairs_the_key_on_the_ring_and_the_merkle_view_shows_that_excha
         let node = crash(&mut tab);
         write(&mut tab);
         take(&mut tab, Offer::Restart(node));
-        let seen = click(&mut tab, Message::Switch(Mechanism::AntiEntropy, true));
+        let seen = click(&mut tab, Message::SwitchMechanism(Mechanism::AntiEntropy, true));
         let repaired = format!("Anti-entropy has updated {node}, which now has yellow.");
         seen.assert_read(&["Anti-entropy is on.", "compare their Merkle trees.", &repaired]);
         seen.assert_flew("yellow", node);
@@ -272,7 +272,7 @@ fn the_merkle_view_stays_with_the_key_until_it_is_repaired() {
         take(&mut tab, Offer::Restart(node));
         tab.look(ViewKind::Merkle);
         assert_says(tab.caption(), "have different roots");
-        tab.send(Message::Switch(Mechanism::AntiEntropy, true));
+        tab.send(Message::SwitchMechanism(Mechanism::AntiEntropy, true));
         for _ in 0..1_200 {
             tab.frame();
             assert_says(
@@ -300,7 +300,8 @@ fn a_new_node_takes_over_some_of_forty_keys_and_a_link_repeats_that() {
         seen.assert_read(&["Streaming from", "Streaming is complete."]);
         assert!(seen.payloads.iter().any(|(contents, _)| matches!(contents, Contents::Keys(_))));
         assert!(
-            join.keys_to_fetch > 5 && join.keys_to_fetch == u64::from(tab.cluster().nodes[5].keys)
+            join.keys_to_fetch > 5
+                && join.keys_to_fetch == u64::from(tab.cluster().nodes[5].key_count)
         );
         tab.pause();
         assert_eq!(Browser::default().open(&tab.share()).moment(), tab.moment());
@@ -317,6 +318,6 @@ fn a_failed_write_is_announced_and_named_when_it_is_read() {
         click(&mut tab, Message::Request(Verb::Get))
             .assert_read(&["The read gets yellow, from the write that failed."]);
         tab.send(Message::Explain(tab.operation().request));
-        assert_says(format!("{:?}", tab.model().time.why), "is from a write that failed");
+        assert_says(format!("{:?}", tab.model().time.explanation), "is from a write that failed");
     }
 }

@@ -57,7 +57,7 @@ fn a_presentation_stops_before_a_question() {
     next(&mut tab);
     assert_eq!(answers(&tab), ["ok"]);
     next(&mut tab);
-    assert!(editor(&tab).is_asking && !tab.caption().contains("v1"), "{}", tab.caption());
+    assert!(editor(&tab).is_answer_hidden && !tab.caption().contains("v1"), "{}", tab.caption());
     next(&mut tab);
     assert_eq!(answers(&tab), ["ok", "v1"]);
     assert_says(tab.caption(), "Oslo answered v0, but Rome has a newer version.");
@@ -76,7 +76,7 @@ fn the_last_good_run_stays_while_a_line_is_broken_and_after_a_reload() {
     tab.reload();
     assert_eq!(*editor(&tab).text, broken);
     assert_eq!(editor(&tab).error.as_ref().map(|error| error.line), Some(5));
-    tab.send(ExampleMessage::Correct);
+    tab.send(ExampleMessage::ApplyCorrection);
     assert_eq!(answers(&tab), ["ok", "hidden", "v1"]);
 }
 

@@ -24,7 +24,7 @@ fn with_write_in_flight() -> (Tab, [InFlight; 2]) {
 fn a_crash_keeps_the_disk_and_a_wipe_does_not() {
     let mut tab = Tab::quiet();
     tab.write_at(C, "blue");
-    let state = |tab: &Tab| (tab.is_up(C), tab.cluster().nodes[C.index()].keys);
+    let state = |tab: &Tab| (tab.is_up(C), tab.cluster().nodes[C.index()].key_count);
     tab.send(Command::Crash(C));
     assert_eq!(state(&tab), (false, 1));
     tab.send(Command::Restart(C));
@@ -92,21 +92,21 @@ fn planned_faults_take_effect_in_time_also_after_a_reload_unless_they_are_cancel
     for (command, after_ms) in
         [(Command::Crash(A), 500), (Command::Restart(A), 10_000), (Command::Wipe(A), 11_000)]
     {
-        tab.send(Message::Plan(command, Some(Duration::from_ms(after_ms))));
+        tab.send(Message::ScheduleCommand(command, Some(Duration::from_ms(after_ms))));
     }
-    tab.send(Command::Cancel(tab.cluster().plans[2].number));
+    tab.send(Command::Cancel(tab.cluster().planned_commands[2].number));
     tab.reload();
-    assert_eq!((tab.cluster().plan_count, tab.is_up(A)), (2, true));
+    assert_eq!((tab.cluster().planned_command_count, tab.is_up(A)), (2, true));
     tab.play_to(at_ms(600));
-    assert_eq!((tab.cluster().plan_count, tab.is_up(A)), (1, false));
+    assert_eq!((tab.cluster().planned_command_count, tab.is_up(A)), (1, false));
     tab.play_to(at_ms(12_000));
-    assert_eq!((tab.cluster().plan_count, tab.is_up(A)), (0, true));
+    assert_eq!((tab.cluster().planned_command_count, tab.is_up(A)), (0, true));
 }
 
 #[test]
 fn an_event_of_the_scenario_can_be_cancelled() {
     let mut tab = Tab::scenario("partition");
-    tab.send(Command::Cancel(tab.cluster().plans[0].number));
+    tab.send(Command::Cancel(tab.cluster().planned_commands[0].number));
     tab.play_to(at_ms(3_000));
     assert!(tab.cluster().cuts.is_empty());
 }
@@ -114,7 +114,7 @@ fn an_event_of_the_scenario_can_be_cancelled() {
 #[test]
 fn a_refused_event_of_the_schedule_is_reported_until_the_run_goes_back() {
     let mut tab = Tab::quiet();
-    tab.send(Message::Plan(Command::Restart(A), Some(Duration::from_ms(500))));
+    tab.send(Message::ScheduleCommand(Command::Restart(A), Some(Duration::from_ms(500))));
     tab.play_to(at_ms(1_000));
     assert_says(tab.notice(), "The scheduled command \u{201c}restart A\u{201d} at 0.500");
     tab.scrub_to(at_ms(100));

@@ -47,7 +47,7 @@ fn with_reduced_motion_the_visit_opens_at_its_first_answer() {
 fn the_logo_plays_the_opening_again() {
     let mut tab = Tab::scenario("partition");
     tab.look(ViewKind::Versions);
-    tab.send(RunMessage::OpenFirstVisit);
+    tab.send(RunMessage::ReplayOpening);
     assert_eq!(
         (tab.model().layout.view, tab.model().guide),
         (ViewKind::Ring, Some(Guide::Opening))
@@ -70,7 +70,7 @@ fn the_timeline_leads_back_to_each_operation() {
 #[test]
 fn a_measurement_takes_a_thousand_reads_and_restores_the_workload() {
     let mut tab = at_first_answer();
-    tab.send(TimeMessage::Measure);
+    tab.send(TimeMessage::RunToMeasure);
     assert!(tab.cluster().workload.on);
     tab.wait_until(|model| !model.playing);
     let (stale, reads) = tab.model().snapshot.read_counts;

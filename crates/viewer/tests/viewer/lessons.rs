@@ -70,7 +70,7 @@ fn a_challenge_refuses_what_it_does_not_allow_and_ends_in_time() {
     assert_says(tab.notice(), "\u{201c}crash A\u{201d} is not allowed here");
     tab.send(Command::Join(D));
     assert_eq!(tab.cluster().nodes.len(), 4);
-    tab.send(TimeMessage::Measure);
+    tab.send(TimeMessage::RunToMeasure);
     tab.wait_until(|model| !model.playing);
     assert_eq!(tab.now(), at_ms(20_000));
     tab.click_read();
@@ -92,9 +92,9 @@ fn a_challenge_outlives_a_reset_and_a_reload_but_no_other_run() {
 #[test]
 fn a_challenge_is_graded_before_its_link_is_copied() {
     let mut tab = challenge("stale");
-    tab.send(TimeMessage::Measure);
+    tab.send(TimeMessage::RunToMeasure);
     tab.wait_until(|model| !model.playing);
-    tab.send(LessonMessage::CheckAndShare);
+    tab.send(LessonMessage::GradeAndShare);
     assert_eq!(tab.clipboard(), None);
     tab.wait_ms(100);
     assert!(grade(&tab).is_some_and(|grading| grading.first_failure().is_some()));

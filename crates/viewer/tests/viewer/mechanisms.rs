@@ -23,7 +23,7 @@ fn a_sloppy_quorum_withdraws_the_guarantee_once_gossip_is_on() {
     let mut tab = Tab::quiet();
     tab.change_settings(|settings| settings.quorum.sloppy = true);
     assert_eq!(tab.cluster().guarantee.strength(), Strength::Kept);
-    tab.send(Message::Switch(Mechanism::Gossip, true));
+    tab.send(Message::SwitchMechanism(Mechanism::Gossip, true));
     assert_says(
         tab.cluster().guarantee.describe_simply(),
         "With fallbacks, any read can be stale.",
@@ -63,7 +63,7 @@ fn a_node_joins_only_with_gossip_and_nodes_that_leave_are_off_the_ring() {
     let newcomer = NodeId(5);
     tab.send(Command::Join(newcomer));
     assert_says(tab.notice(), "gossip, which is off");
-    tab.send(Message::Switch(Mechanism::Gossip, true));
+    tab.send(Message::SwitchMechanism(Mechanism::Gossip, true));
     tab.send(Command::Join(newcomer));
     assert_eq!(tab.model().snapshot.members.len(), 6, "it is shown before it has tokens");
     tab.set_speed("10");
@@ -84,15 +84,15 @@ fn a_replica_that_missed_a_write_is_behind_until_it_is_repaired() {
     tab.write_at(C, "blue");
     tab.send(Command::Restart(A));
     assert_eq!(
-        tab.model().snapshot.overdue_keys[A.index()],
+        tab.model().snapshot.overdue_key_counts[A.index()],
         0,
         "the write could still be on its way"
     );
     tab.play_for_ms(1_500);
-    assert_eq!(tab.model().snapshot.overdue_keys, [1, 0, 0, 0, 0]);
+    assert_eq!(tab.model().snapshot.overdue_key_counts, [1, 0, 0, 0, 0]);
     tab.read_at(A);
     tab.play_for_ms(100);
-    assert_eq!(tab.model().snapshot.overdue_keys, [0; 5]);
+    assert_eq!(tab.model().snapshot.overdue_key_counts, [0; 5]);
     assert_eq!(tab.operation().repairs.len(), 1);
 }
 
@@ -107,7 +107,7 @@ fn the_settings_are_in_a_shared_link() {
 #[test]
 fn a_step_ends_although_the_timers_of_hinted_handoff_run_for_ever() {
     let mut tab = Tab::quiet();
-    tab.send(Message::Switch(Mechanism::HintedHandoff, true));
+    tab.send(Message::SwitchMechanism(Mechanism::HintedHandoff, true));
     tab.play_for_ms(2_000);
     tab.step();
     assert_says(tab.notice(), "Nothing is left to happen");

@@ -65,13 +65,13 @@ fn a_lost_write_is_found_one_level_a_second_and_only_its_key_is_sent() {
         assert!((800.0..1_300.0).contains(&took_ms), "{pair:?}: {took_ms}");
     }
     assert!(came_ms(&format!("Only the key {key} is different.")) < came_ms("from the leaf up"));
-    let shown = merkle(&tab).exchange.clone().expect("the exchange is shown");
-    assert!(shown.bytes.moved < shown.bytes.full / 2, "{:?}", shown.bytes);
+    let shown = merkle(&tab).exchange_frame.clone().expect("the exchange is shown");
+    assert!(shown.bytes.sent < shown.bytes.all_versions / 2, "{:?}", shown.bytes);
 
     tab.wait_ms(30_000);
     assert_eq!(
-        merkle(&tab).exchange.as_ref().map(|later| later.exchange.clone()),
-        Some(shown.exchange),
+        merkle(&tab).exchange_frame.as_ref().map(|later| later.summary.clone()),
+        Some(shown.summary),
         "the view stays"
     );
     tab.take(Offer::LoseWrite);
@@ -83,14 +83,15 @@ fn a_lost_write_is_found_one_level_a_second_and_only_its_key_is_sent() {
 fn the_buttons_step_through_an_exchange_and_play_it_again() {
     let mut tab = with_lost_write();
     watch_repair(&mut tab);
-    let line = merkle(&tab).exchange.clone().and_then(|shown| shown.exchange).expect("an exchange");
-    tab.send(MerkleMessage::WatchAgain(line.exchange, line.began));
+    let line =
+        merkle(&tab).exchange_frame.clone().and_then(|shown| shown.summary).expect("an exchange");
+    tab.send(MerkleMessage::WatchAgain(line.id, line.began));
     assert!(tab.model().playing && tab.now() == line.began);
     for expected in ["the roots: different", "to level 1"] {
-        tab.send(MerkleMessage::StepForward(line.exchange));
+        tab.send(MerkleMessage::StepForward(line.id));
         assert_says(tab.caption(), expected);
     }
-    tab.send(MerkleMessage::StepBack(line.exchange));
+    tab.send(MerkleMessage::StepBack(line.id));
     assert_says(tab.caption(), "the roots: different");
     tab.play();
     watch_repair(&mut tab);
@@ -130,8 +131,8 @@ fn forty_differing_keys_open_two_paths_at_most() {
     tab.play();
     tab.wait_until(|model| model.snapshot.frame.now > at_ms(9_000));
     watch_repair(&mut tab);
-    let shown = merkle(&tab).exchange.clone().expect("the exchange is shown");
-    assert!(shown.keys.len() >= 40, "{}", shown.keys.len());
+    let shown = merkle(&tab).exchange_frame.clone().expect("the exchange is shown");
+    assert!(shown.differing_keys.len() >= 40, "{}", shown.differing_keys.len());
     assert!((1..=2).contains(&tab.scene().description.matches("This leaf").count()));
 }
 
@@ -151,7 +152,7 @@ fn the_story_shows_its_own_exchange_from_the_roots_down() {
 #[test]
 fn an_exchange_that_is_chosen_in_the_details_is_shown_until_they_close() {
     let mut tab = Tab::quiet();
-    tab.send(Message::Switch(Mechanism::AntiEntropy, true));
+    tab.send(Message::SwitchMechanism(Mechanism::AntiEntropy, true));
     tab.play_for_ms(6_000);
     tab.look(ViewKind::Merkle);
     tab.open_panel(SidePanel::Details);
@@ -161,7 +162,7 @@ fn an_exchange_that_is_chosen_in_the_details_is_shown_until_they_close() {
         .rfind(|line| line.began > Instant::ZERO)
         .cloned()
         .expect("an exchange");
-    tab.send(MerkleMessage::Choose(Some(line.exchange)));
+    tab.send(MerkleMessage::Choose(Some(line.id)));
     assert_says(tab.caption(), "found no key that differs");
     tab.open_panel(SidePanel::Log);
     assert_says(tab.caption(), "The roots are equal");

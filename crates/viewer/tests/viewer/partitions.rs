@@ -22,14 +22,14 @@ fn on_a_first_visit_ann_writes_on_the_side_where_she_is_drawn() {
         assert_eq!(tab.operation().coordinator, Some(E));
     }
     assert_eq!(tab.values_at(C).len(), 1);
-    assert_eq!(tab.model().snapshot.ring.stale, [C]);
+    assert_eq!(tab.model().snapshot.ring.stale_replicas, [C]);
 }
 
 #[test]
 fn ben_reaches_only_the_other_side() {
     let mut tab = Tab::quiet();
     tab.click_partition();
-    tab.send(Message::RequestAcross(Verb::Put));
+    tab.send(Message::RequestAcrossPartition(Verb::Put));
     assert_says(
         tab.outcome().description,
         "failed: only 1 of 3 replicas answered in time, 2 needed",
@@ -70,11 +70,11 @@ fn a_crashed_replica_is_passed_over_but_not_for_one_on_the_other_side() {
 fn selected_nodes_are_partitioned_unless_they_are_all() {
     let mut tab = Tab::quiet();
     tab.send(SelectionMessage::ToggleNode(B));
-    assert_eq!(tab.model().snapshot.partition, Some(Command::Partition(vec![B])));
+    assert_eq!(tab.model().snapshot.partition_command, Some(Command::Partition(vec![B])));
     for node in [A, C, D, E] {
         tab.send(SelectionMessage::ToggleNode(node));
     }
-    assert_eq!(tab.model().snapshot.partition, None);
+    assert_eq!(tab.model().snapshot.partition_command, None);
 }
 
 #[test]

@@ -135,7 +135,7 @@ fn a_value_expires_and_a_delete_leaves_a_tombstone() {
     tab.type_key("fruit");
     tab.send(Message::Request(Verb::Delete));
     assert!(tab.outcome().ok);
-    assert!(tab.cluster().nodes.iter().map(|node| node.tombstones).sum::<u32>() >= 5);
+    assert!(tab.cluster().nodes.iter().map(|node| node.tombstone_key_count).sum::<u32>() >= 5);
 }
 
 #[test]

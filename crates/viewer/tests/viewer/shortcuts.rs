@@ -36,7 +36,7 @@ fn keys_move_time() {
     assert_eq!((tab.now(), tab.model().playing), (at_ms(3_000), false));
     tab.send(Shortcut::ToStart);
     assert_eq!(tab.now(), Instant::ZERO);
-    tab.send(Shortcut::Mark { forward: true });
+    tab.send(Shortcut::ToMark { forward: true });
     let mark = tab.moment();
     assert!(mark.0 > Instant::ZERO);
     for shortcut in
@@ -65,13 +65,13 @@ fn the_key_of_a_view_opens_it_and_leads_back_to_the_ring() {
 #[test]
 fn keys_open_and_close_panels_dialogs_and_stage() {
     let mut tab = Tab::quiet();
-    tab.send(Shortcut::Mechanisms);
+    tab.send(Shortcut::ToggleMechanisms);
     tab.reload();
     assert_eq!(tab.model().layout.panel, Some(SidePanel::Mechanisms), "it outlives the visit");
     tab.send(SelectionMessage::ToggleNode(A));
     tab.send(Shortcut::DeselectNodes);
     assert!(tab.model().layout.panel.is_none() && tab.model().selection.nodes.is_empty());
-    tab.send(Shortcut::Stage);
+    tab.send(Shortcut::ToggleStage);
     tab.send(Shortcut::Help);
     assert_eq!(
         (tab.model().presentation, tab.model().layout.dialog),

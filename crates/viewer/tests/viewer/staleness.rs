@@ -91,7 +91,7 @@ fn the_chart_runs_in_real_time_and_marks_a_switch() {
     tab.pause();
     let passed_ms = tab.now().since(before).as_ms();
     assert!((passed_ms - 3_000.0).abs() < 100.0, "{passed_ms}");
-    tab.send(Message::Switch(Mechanism::SloppyQuorum, true));
+    tab.send(Message::SwitchMechanism(Mechanism::SloppyQuorum, true));
     tab.wait_ms(200);
     assert_eq!(chart(&tab).marks.last().map(|mark| mark.label.as_str()), Some("Sloppy quorum on"));
 }

@@ -134,10 +134,10 @@ fn after_a_command_the_story_goes_on_in_the_run_without_it() {
 #[test]
 fn closing_a_story_cancels_what_it_had_planned() {
     let mut tab = open_story("partition");
-    assert!(tab.cluster().plan_count > 0);
+    assert!(tab.cluster().planned_command_count > 0);
     tab.send(StoryMessage::Close);
     assert_says(tab.notice(), "The story is closed.");
-    assert_eq!((tab.cluster().plan_count, tab.model().following), (0, Some(true)));
+    assert_eq!((tab.cluster().planned_command_count, tab.model().following), (0, Some(true)));
 }
 
 #[test]

@@ -20,7 +20,7 @@ fn played(name: &str, until_ms: u64) -> Tab {
 
 fn describe_jump(tab: &Tab) -> String {
     let jump = tab.model().time.jump.clone().expect("a summary");
-    format!("{}; {}; {}", jump.destination, jump.apart, jump.parts.join("; "))
+    format!("{}; {}; {}", jump.destination, jump.time_apart, jump.changes.join("; "))
 }
 
 #[test]
@@ -126,7 +126,7 @@ fn a_jump_to_an_operation_says_that_it_selected_another_key() {
     tab.send(TimeMessage::ToPreviousMark);
     assert!(!tab.outcome().ok);
     let model = tab.model();
-    let keys = model.time.jump.as_ref().and_then(|jump| jump.keys.clone());
+    let keys = model.time.jump.as_ref().and_then(|jump| jump.old_and_new_key.clone());
     assert_eq!(keys, Some(["own".to_owned(), tab.operation().key]));
     assert_eq!(model.selection.previous_key.as_deref(), Some("own"));
 }
@@ -222,7 +222,7 @@ fn a_stale_read_in_a_partition_is_explained_by_the_link_that_was_cut() {
     assert_eq!((model.playing, model.layout.panel), (false, Some(SidePanel::Operation)));
     let explanation = model
         .time
-        .why
+        .explanation
         .as_ref()
         .and_then(|why| why.explanation.clone().ok())
         .expect("an explanation");
@@ -231,7 +231,7 @@ fn a_stale_read_in_a_partition_is_explained_by_the_link_that_was_cut() {
     assert_says(&text, "from C to A");
     assert_says(&text, "cut");
     tab.open_panel(SidePanel::Log);
-    assert!(tab.model().time.why.is_none());
+    assert!(tab.model().time.explanation.is_none());
 }
 
 #[test]
@@ -251,7 +251,7 @@ fn a_broken_guarantee_leads_to_its_evidence() {
     };
     tab.send(TimeMessage::ToEvidence(Invariant::Linearizable, evidence.clone()));
     assert_eq!(tab.now(), evidence.at);
-    assert_eq!(tab.model().time.why.as_ref().map(|why| why.request), evidence.request);
+    assert_eq!(tab.model().time.explanation.as_ref().map(|why| why.request), evidence.request);
     assert_says(tab.log(), "not linearizable");
     tab.scrub_to(at_ms(1_000));
     tab.open_panel(SidePanel::Guarantees);

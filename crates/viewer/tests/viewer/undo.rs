@@ -21,9 +21,9 @@ fn undo_takes_back_one_whole_action_after_the_other() {
     assert!(!tab.model().can_undo);
     let actions: [Message; 5] = [
         Message::Request(Verb::Put),
-        Message::Switch(Mechanism::SloppyQuorum, true),
+        Message::SwitchMechanism(Mechanism::SloppyQuorum, true),
         Offer::Partition.into(),
-        Message::RequestAcross(Verb::Put),
+        Message::RequestAcrossPartition(Verb::Put),
         Message::AddNode,
     ];
     let mut before = Vec::new();
@@ -76,10 +76,10 @@ fn undo_returns_from_a_reset_once_and_never_leaves_the_app() {
 
 #[test]
 fn reset_and_the_logo_forget_the_person_the_key_and_the_value() {
-    for message in [RunMessage::Reset, RunMessage::OpenFirstVisit] {
+    for message in [RunMessage::Reset, RunMessage::ReplayOpening] {
         let mut tab = at_first_answer();
         tab.send(FormMessage::SetPerson(Person::SECOND));
-        tab.send(FormMessage::SetThrough(Some(D)));
+        tab.send(FormMessage::SetCoordinator(Some(D)));
         tab.send(FormMessage::SetValue("milk and eggs".to_owned()));
         tab.type_key("cart");
         tab.click_write();
@@ -130,7 +130,7 @@ fn only_a_change_of_the_quorum_lets_the_opening_go_on() {
 
 #[test]
 fn an_answer_ends_with_a_change_of_the_cluster_or_a_measurement() {
-    for message in [Message::from(Command::Crash(D)), TimeMessage::Measure.into()] {
+    for message in [Message::from(Command::Crash(D)), TimeMessage::RunToMeasure.into()] {
         let mut tab = at_first_answer();
         assert!(tab.model().snapshot.ring.answer.is_some());
         tab.send(message);
@@ -142,7 +142,7 @@ fn an_answer_ends_with_a_change_of_the_cluster_or_a_measurement() {
 #[test]
 fn skipped_time_is_reported_for_a_few_seconds() {
     let mut tab = at_first_answer();
-    tab.send(Message::Switch(Mechanism::SloppyQuorum, true));
+    tab.send(Message::SwitchMechanism(Mechanism::SloppyQuorum, true));
     tab.click_partition();
     tab.wait_until(|model| model.snapshot.skipped_time.is_some_and(|passed| passed.to.is_some()));
     tab.wait_ms(3_500);

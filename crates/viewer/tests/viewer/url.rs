@@ -190,7 +190,7 @@ fn a_shared_link_has_any_key_and_the_twin_and_survives_a_mail() {
         let ViewFrame::Twins(twins) = &other.model().snapshot.view_frame else {
             panic!("the lens is not open")
         };
-        assert_eq!(twins.versus, Some(CompareWith::Setting(TwinSetting::W(3))));
+        assert_eq!(twins.compare_with, Some(CompareWith::Setting(TwinSetting::W(3))));
     }
 }
 

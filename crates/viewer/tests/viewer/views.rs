@@ -35,12 +35,12 @@ fn gossip(tab: &Tab) -> Rc<GossipFrame> {
 fn the_twin_is_at_the_moment_of_the_run_and_gets_its_commands() {
     let mut tab = Tab::quiet();
     tab.look(ViewKind::Twins);
-    assert!(matches!(twins(&tab).versus, Some(CompareWith::Setting(TwinSetting::R(_)))));
+    assert!(matches!(twins(&tab).compare_with, Some(CompareWith::Setting(TwinSetting::R(_)))));
     tab.send(TwinsMessage::Compare(CompareWith::Setting(TwinSetting::W(3))));
     tab.write_at(C, "green");
     tab.play_for_ms(100);
     for _ in 0..2 {
-        let sides = twins(&tab).sides.clone().expect("both runs");
+        let sides = twins(&tab).runs.clone().expect("both runs");
         assert_eq!(
             sides.each_ref().map(|side| (side.frame.now, side.frame.quorum.w())),
             [(tab.now(), 2), (tab.now(), 3)]
@@ -87,7 +87,7 @@ fn a_branch_is_compared_with_the_run_that_it_left() {
     assert_eq!((tab.now(), tab.operation().request), (first.both_answered_at, first.request));
     tab.send(TimeMessage::SwitchBranch(0));
     assert!(
-        matches!(twins(&tab).versus, Some(CompareWith::Setting(_))),
+        matches!(twins(&tab).compare_with, Some(CompareWith::Setting(_))),
         "no run is compared with itself"
     );
     tab.send(TwinsMessage::Compare(CompareWith::Run(99)));
@@ -209,7 +209,7 @@ fn the_diagram_opens_at_the_selected_operation_and_steps_through_its_events() {
             .is_some_and(|event| event.at <= last.at && event.number != last.number)
     );
     tab.send(DiagramMessage::ExplainOperation);
-    assert_eq!(tab.model().time.why.as_ref().map(|why| why.request), Some(write.request));
+    assert_eq!(tab.model().time.explanation.as_ref().map(|why| why.request), Some(write.request));
     assert!(tab.model().snapshot.diagram.is_some(), "the diagram stays, to show the evidence");
     tab.send(RunMessage::Reset);
     assert!(diagram(&tab).chosen.is_none() && !diagram(&tab).chosen_is_gone);

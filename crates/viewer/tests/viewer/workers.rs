@@ -50,7 +50,7 @@ fn the_guarantee_is_proved_for_the_r_in_force_and_its_shortest_breach_can_be_wat
     );
     let answer = wait_for_proof(&mut tab, Question::StaleRead);
     let ModelCheckResult::Possible { run, .. } = &*answer else { panic!("{answer:?}") };
-    tab.send(RunMessage::OpenShortest(Question::StaleRead, Rc::new((**run).clone())));
+    tab.send(RunMessage::OpenShortestRun(Question::StaleRead, Rc::new((**run).clone())));
     tab.wait_until(|model| model.playing);
     tab.wait_until(|model| !model.playing);
     let story = tab.model().story.clone().expect("the run is told");
@@ -128,23 +128,23 @@ fn the_advisor_predicts_each_choice_and_runs_the_selected_one() {
     let mut tab = Tab::quiet();
     tab.look(ViewKind::Compare);
     tab.send(LayoutMessage::ShowAdvisor(true));
-    tab.send(AdvisorMessage::Set(Field::MaxN, "2".to_owned()));
-    tab.send(AdvisorMessage::Use(LatencySource::Preset(Preset::LnkdSsd)));
+    tab.send(AdvisorMessage::SetField(Field::MaxN, "2".to_owned()));
+    tab.send(AdvisorMessage::UseLatencies(LatencySource::Preset(Preset::LnkdSsd)));
     tab.run_worker_until(WorkerKind::Advisor, |model| {
         model.snapshot.advisor.as_ref().is_some_and(|state| state.advice.is_some())
     });
     let choice = Quorum::new(2, 1, 2).expect("a quorum");
-    tab.send(AdvisorMessage::Select(choice));
+    tab.send(AdvisorMessage::SelectRow(choice));
     tab.send(AdvisorMessage::RunSelected);
     assert_eq!(tab.cluster().quorum, choice);
     tab.wait_until(|model| {
         model.snapshot.advisor.as_ref().is_some_and(|state| state.measured(choice).is_some())
     });
     let other = Quorum::new(1, 1, 1).expect("a quorum");
-    tab.send(AdvisorMessage::Select(other));
+    tab.send(AdvisorMessage::SelectRow(other));
     tab.send(AdvisorMessage::CompareSelected);
     assert!(
-        matches!(&tab.model().snapshot.view_frame, ViewFrame::Twins(frame) if frame.versus == Some(CompareWith::Advised(other)) && frame.problem.is_none())
+        matches!(&tab.model().snapshot.view_frame, ViewFrame::Twins(frame) if frame.compare_with == Some(CompareWith::Advised(other)) && frame.problem.is_none())
     );
 }
 

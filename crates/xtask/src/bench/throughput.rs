@@ -24,7 +24,7 @@ use serde_json::Value;
 use crate::context::Context;
 use crate::invocation::Invocation;
 use crate::node;
-use crate::packages::WASM;
+use crate::packages::WASM_TARGET;
 use crate::project::Project;
 
 /// The package and its program that measures.
@@ -109,13 +109,13 @@ fn run_in_wasm(context: &Context) -> Result<String> {
     let tools = context.tools()?;
     let target = &context.packages()?.target;
     Invocation::cargo(project)
-        .args(["build", "--profile=page", "--target", WASM])
+        .args(["build", "--profile=page", "--target", WASM_TARGET])
         .args(PROGRAM)
         .run(ADVICE)?;
     let folder = target.join("throughput");
     tools
         .bind(project)
-        .arg(target.join(WASM).join("page/throughput.wasm"))
+        .arg(target.join(WASM_TARGET).join("page/throughput.wasm"))
         .args(["--target", "nodejs", "--out-dir"])
         .arg(&folder)
         .run(ADVICE)?;

@@ -36,7 +36,7 @@ impl Document {
     fn new(source: &str, folder: &str, read: &dyn Fn(&str) -> Result<String>) -> Result<Self> {
         let source = without("<!--", "-->", source);
         let mut text = String::new();
-        let mut copied = Vec::new();
+        let mut files_to_copy = Vec::new();
         let mut rest = source.as_str();
         while let Some((before, after)) = rest.split_once("<link") {
             let (element, after) =
@@ -62,9 +62,9 @@ impl Document {
                         kind,
                         r#"">"#,
                     ]);
-                    copied.push((path.to_owned(), name.to_owned()));
+                    files_to_copy.push((path.to_owned(), name.to_owned()));
                 }
-                "copy-file" | "copy-dir" => copied.push((path.to_owned(), name.to_owned())),
+                "copy-file" | "copy-dir" => files_to_copy.push((path.to_owned(), name.to_owned())),
                 "rust" => text.push_str(&program(folder)),
                 other => bail!(
                     "index.html has a <link data-trunk rel=\"{other}\">, which is not known here."
@@ -75,7 +75,7 @@ impl Document {
         let text = text.replace("</style><style>", "");
         let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
         let text = lines.collect::<Vec<_>>().join("\n").replace("</style>\n<style>", "");
-        Ok(Self { text, files_to_copy: copied })
+        Ok(Self { text, files_to_copy })
     }
 
     /// Adds a content security policy that permits only the site's own files. Call this last, because the policy

@@ -18,7 +18,7 @@ use ringside_version::version;
 
 use crate::context::Context;
 use crate::invocation::Invocation;
-use crate::packages::WASM;
+use crate::packages::WASM_TARGET;
 use crate::progress::Progress;
 use crate::project;
 use crate::tools;
@@ -77,31 +77,35 @@ pub(crate) fn build_single(context: &Context) -> Result<()> {
 
 /// Builds the site as one HTML file in a folder.
 pub(crate) fn build_single_in(context: &Context, profile: Profile, folder: &Path) -> Result<()> {
-    let program = compile_and_bundle(context, profile)?;
+    let program_folder = compile_and_bundle(context, profile)?;
     recreate_folder(folder)?;
-    write_file(&folder.join(SINGLE_FILE_NAME), &single::build_html(context, &program)?)
+    write_file(&folder.join(SINGLE_FILE_NAME), &single::build_html(context, &program_folder)?)
 }
 
 /// Builds the site with the settings of `profile`, and writes it to `folder`.
 pub(crate) fn build_in(context: &Context, profile: Profile, folder: &Path) -> Result<()> {
-    let program = compile_and_bundle(context, profile)?;
-    write_site(context, &program, folder)
+    let program_folder = compile_and_bundle(context, profile)?;
+    write_site(context, &program_folder, folder)
 }
 
 /// Compiles the app, runs the bundler on it, and returns the folder with the bundler's output.
 fn compile_and_bundle(context: &Context, profile: Profile) -> Result<PathBuf> {
     tools::ensure_wasm_target(&context.project)?;
     compile(context, profile)?;
-    let program = context.packages()?.target.join("site");
-    recreate_folder(&program)?;
-    let app_wasm =
-        context.packages()?.target.join(WASM).join(profile.folder()).join("ringside-web.wasm");
-    let bundler = context.packages()?.target.join("debug").join(BUNDLER);
-    Invocation::new(&context.project, bundler.with_extension(std::env::consts::EXE_EXTENSION))
-        .args([&app_wasm, &program])
+    let program_folder = context.packages()?.target.join("site");
+    recreate_folder(&program_folder)?;
+    let app_wasm = context
+        .packages()?
+        .target
+        .join(WASM_TARGET)
+        .join(profile.folder())
+        .join("ringside-web.wasm");
+    let bundler_path = context.packages()?.target.join("debug").join(BUNDLER);
+    Invocation::new(&context.project, bundler_path.with_extension(std::env::consts::EXE_EXTENSION))
+        .args([&app_wasm, &program_folder])
         .args((!profile.is_split).then_some("--whole"))
         .run("The app compiled, but could not be split: the message above says why.")?;
-    Ok(program)
+    Ok(program_folder)
 }
 
 /// Compiles the app and the bundler. The two builds run at the same time, because the app's last compilation step uses
@@ -109,43 +113,44 @@ fn compile_and_bundle(context: &Context, profile: Profile) -> Result<PathBuf> {
 fn compile(context: &Context, profile: Profile) -> Result<()> {
     let advice = "It did not compile, and cargo's message above says why. If cargo could not download, check \
                   the network and run the command again.";
-    let name = &context.packages()?.app()?.name;
+    let app_name = &context.packages()?.app()?.name;
     let app_build = Invocation::cargo(&context.project)
-        .args(["rustc", "--target", WASM, "-p", name, "--bin", name])
+        .args(["rustc", "--target", WASM_TARGET, "-p", app_name, "--bin", app_name])
         .args(["--profile", profile.name]);
     // To split the app, the bundler needs its symbol names and relocations. The bundler removes both afterwards.
     let split_arguments = ["--features=split", "--", "-Clink-arg=--emit-relocs", "-Cstrip=none"];
     let app_build = app_build.args(split_arguments.iter().filter(|_| profile.is_split));
-    let bundler = Invocation::cargo(&context.project).args(["build", "-p", BUNDLER]);
+    let bundler_build = Invocation::cargo(&context.project).args(["build", "-p", BUNDLER]);
     let progress = Progress::default();
     thread::scope(|scope| {
-        let bundler = scope.spawn(|| bundler.run_in_bar(advice, &progress));
+        let bundler_thread = scope.spawn(|| bundler_build.run_in_bar(advice, &progress));
         app_build.run_in_bar(advice, &progress)?;
-        bundler.join().unwrap_or_else(|_| Err(anyhow!("{BUNDLER} could not be compiled.")))
+        bundler_thread.join().unwrap_or_else(|_| Err(anyhow!("{BUNDLER} could not be compiled.")))
     })
 }
 
 /// Writes the site to `dist`: index.html, the files that index.html refers to, the service worker, and the program. The
 /// name of the program's folder contains a hash of the program, so browsers can cache that folder forever.
-fn write_site(context: &Context, program: &Path, dist: &Path) -> Result<()> {
+fn write_site(context: &Context, program_folder: &Path, dist: &Path) -> Result<()> {
     recreate_folder(dist)?;
     let mut hasher = DefaultHasher::new();
     let start_script = context.project.path("static").join(START_SCRIPT);
-    for file in files(program)?.iter().chain([&start_script]) {
+    for file in list_folder(program_folder)?.iter().chain([&start_script]) {
         read(file)?.hash(&mut hasher);
     }
-    let folder = format!("program-{:016x}", hasher.finish());
-    copy(program, &dist.join(&folder))?;
-    copy(&start_script, &dist.join(&folder).join(START_SCRIPT))?;
-    let mut document = Document::read(&context.project, &folder)?;
+    let hashed_folder_name = format!("program-{:016x}", hasher.finish());
+    copy(program_folder, &dist.join(&hashed_folder_name))?;
+    copy(&start_script, &dist.join(&hashed_folder_name).join(START_SCRIPT))?;
+    let mut document = Document::read(&context.project, &hashed_folder_name)?;
     for (from, name) in &document.files_to_copy {
         copy(&context.project.path(from), &dist.join(name))?;
     }
     document.add_security_policy(policy::of_site);
     let index_path = dist.join("index.html");
     write_file(&index_path, &document.text)?;
-    let worker_source = project::read(&context.project.path("static").join(offline::NAME))?;
-    write_file(&dist.join(offline::NAME), &offline::worker(dist, &worker_source)?)?;
+    let worker_source =
+        project::read(&context.project.path("static").join(offline::WORKER_FILE_NAME))?;
+    write_file(&dist.join(offline::WORKER_FILE_NAME), &offline::worker(dist, &worker_source)?)?;
     // Add the version only now, after `offline::worker` has put a hash of the site into the service worker. Otherwise
     // every commit would change that hash, and browsers would download an unchanged site again.
     document.add_version(&version(context.project.root()));
@@ -165,15 +170,15 @@ fn recreate_folder(folder: &Path) -> Result<()> {
 }
 
 /// Lists the files and subfolders of a folder, sorted by name.
-fn files(folder: &Path) -> Result<Vec<PathBuf>> {
+fn list_folder(folder: &Path) -> Result<Vec<PathBuf>> {
     let unreadable = |error| anyhow!("{} can't be read ({error}).", folder.display());
     let entries = fs::read_dir(folder).map_err(unreadable)?;
-    let mut files: Vec<PathBuf> = entries
+    let mut paths: Vec<PathBuf> = entries
         .map(|entry| entry.map(|entry| entry.path()))
         .collect::<Result<_, _>>()
         .map_err(unreadable)?;
-    files.sort();
-    Ok(files)
+    paths.sort();
+    Ok(paths)
 }
 
 fn read(file: &Path) -> Result<Vec<u8>> {
@@ -184,7 +189,7 @@ fn read(file: &Path) -> Result<Vec<u8>> {
 fn copy(from: &Path, to: &Path) -> Result<()> {
     if from.is_dir() {
         recreate_folder(to)?;
-        for file in files(from)? {
+        for file in list_folder(from)? {
             let name = file.file_name().unwrap_or_default();
             copy(&file, &to.join(name))?;
         }

@@ -5,10 +5,10 @@ use std::path::Path;
 
 use anyhow::Result;
 
-use super::{files, read};
+use super::{list_folder, read};
 
 /// The name of the service worker in the site.
-pub(super) const NAME: &str = "offline.js";
+pub(super) const WORKER_FILE_NAME: &str = "offline.js";
 
 /// Returns the text of the service worker for the files that are in the site's folder. `source` is its program.
 pub(super) fn worker(site: &Path, source: &str) -> Result<String> {
@@ -31,7 +31,7 @@ fn list(
     names: &mut Vec<String>,
     hasher: &mut impl Hasher,
 ) -> Result<()> {
-    for file in files(folder)? {
+    for file in list_folder(folder)? {
         let name = format!("{before}{}", file.file_name().unwrap_or_default().to_string_lossy());
         if file.is_dir() {
             list(&file, &format!("{name}/"), names, hasher)?;

@@ -9,7 +9,7 @@ use base64::engine::general_purpose::STANDARD;
 use ringside_version::version;
 
 use super::document::{Document, between};
-use super::{files, policy, read};
+use super::{list_folder, policy, read};
 use crate::context::Context;
 use crate::project;
 
@@ -24,7 +24,7 @@ pub(super) fn build_html(context: &Context, program: &Path) -> Result<String> {
     // A file has no link to preview.
     for (from, name) in document.files_to_copy.iter().filter(|(_, name)| name != "preview.png") {
         let from = context.project.path(from);
-        let found = if from.is_dir() { files(&from)? } else { vec![from.clone()] };
+        let found = if from.is_dir() { list_folder(&from)? } else { vec![from.clone()] };
         for file in found {
             let own = file.file_name().unwrap_or_default().to_string_lossy();
             let name = if from.is_dir() { format!("{name}/{own}") } else { name.clone() };

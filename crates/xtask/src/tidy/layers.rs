@@ -20,7 +20,7 @@ struct LayeredCrate {
     root: &'static str,
     /// The layers in rows, from the lowest row to the highest. A layer may use itself and the layers of lower rows.
     /// Layers in the same row may not use each other.
-    layers: &'static [&'static [&'static str]],
+    rows: &'static [&'static [&'static str]],
     /// Pairs `[from, to]` where the layer `from` may use the layer `to`, although the rows forbid it.
     exceptions: &'static [[&'static str; 2]],
 }
@@ -28,7 +28,7 @@ struct LayeredCrate {
 const APP: LayeredCrate = LayeredCrate {
     folder: "web/src/",
     root: "main",
-    layers: &[
+    rows: &[
         &["lazy", "manual"],
         &["translations"],
         &["keys", "browser", "graphics"],
@@ -44,7 +44,7 @@ const APP: LayeredCrate = LayeredCrate {
 const LAB: LayeredCrate = LayeredCrate {
     folder: "crates/lab/src/",
     root: "lib",
-    layers: &[
+    rows: &[
         &["format"],
         &["axis", "scenario"],
         &["plot"],
@@ -112,26 +112,26 @@ impl LayeredCrate {
 
     /// Returns the index of a layer's row, where 0 is the lowest row, or `None` if `layer` is not in the table.
     fn row_of(&self, layer: &str) -> Option<usize> {
-        self.layers.iter().position(|row| row.contains(&layer))
+        self.rows.iter().position(|row| row.contains(&layer))
     }
 
     /// Returns an error message if the code in `module` may not use `path`, or `None` if it may.
     fn violation_message(&self, module: &[String], path: &[String]) -> Option<String> {
         let from = self.layer_of(module);
-        let to = self.layer_of(path);
-        let is_layer = self.row_of(to).is_some();
+        let first_segment = self.layer_of(path);
+        let is_layer = self.row_of(first_segment).is_some();
         // If the first segment is not a layer, the path names an item in the root file, such as `crate::Config`.
-        let layer = if is_layer { to } else { self.root };
-        let is_excepted = self.exceptions.contains(&[from, to]);
-        if from != layer && !is_excepted && self.row_of(from) <= self.row_of(layer) {
+        let used_layer = if is_layer { first_segment } else { self.root };
+        let is_excepted = self.exceptions.contains(&[from, first_segment]);
+        if from != used_layer && !is_excepted && self.row_of(from) <= self.row_of(used_layer) {
             let origin = if is_layer { "" } else { &format!(", an item of {}.rs", self.root) };
             return Some(format!(
-                "{from} may not use {to}{origin}: the layers are in docs/code-map.md and in xtask's \
+                "{from} may not use {first_segment}{origin}: the layers are in docs/code-map.md and in xtask's \
                  tidy/layers.rs."
             ));
         }
         let is_in_widgets = |path: &[String]| path.starts_with(&WIDGETS.map(str::to_owned));
-        if is_in_widgets(module) && from == layer && !is_in_widgets(path) {
+        if is_in_widgets(module) && from == used_layer && !is_in_widgets(path) {
             let name = path.get(1).map_or("the root of components", String::as_str);
             return Some(format!(
                 "widgets may not use {name}: other components use the widgets, and not the reverse."

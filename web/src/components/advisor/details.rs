@@ -28,7 +28,7 @@ pub(super) struct DetailsProps {
 pub(super) fn Details(props: &DetailsProps) -> Html {
     let runtime = use_runtime();
     let DetailsProps { state: SharedAdvisorState(state), advice, row } = props;
-    let nodes = state.nodes().ok().flatten();
+    let nodes = state.node_count().ok().flatten();
     let n = row.facts.n;
     let r = row.facts.r;
     let w = row.facts.w;
@@ -97,7 +97,7 @@ fn percentiles(advice: &Advice, row: &AdviceRow) -> Html {
                 </thead>
                 <tbody>
                     { lines(&row.all_up, "") }
-                    if let Some(degraded) = &row.degraded {
+                    if let Some(degraded) = &row.with_nodes_down {
                         { lines(degraded, &down) }
                     }
                 </tbody>

@@ -30,7 +30,7 @@ pub(super) fn AdvisorTextField(props: &AdvisorTextFieldProps) -> Html {
     let on_change = Callback::from(move |event: Event| {
         let input = event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
         if let Some(input) = input {
-            runtime.send(AdvisorMessage::Set(field, input.value()));
+            runtime.send(AdvisorMessage::SetField(field, input.value()));
         }
     });
     html! {

@@ -43,7 +43,7 @@ pub(super) fn select_field(
 ) -> Html {
     let runtime = runtime.clone();
     let on_choose =
-        Callback::from(move |text: String| runtime.send(AdvisorMessage::Set(field, text)));
+        Callback::from(move |text: String| runtime.send(AdvisorMessage::SetField(field, text)));
     html! { <Select {label} {choices} value={state.text(field).to_owned()} {on_choose} /> }
 }
 
@@ -69,7 +69,7 @@ pub(super) fn Form(props: &FormProps) -> Html {
             { number(Field::MaxN, text!("N to"), 1, MAX_REPLICAS) }
             { number(Field::ReplicasDown, text!("Replicas down"), 0, MAX_DOWN) }
             { text_field(state, Field::WriteEvery, text!("Key written every"), text!("on average")) }
-            { text_field(state, Field::Nodes, text!("Nodes"), text!("if you know it")) }
+            { text_field(state, Field::NodeCount, text!("Nodes"), text!("if you know it")) }
             { select_field(&runtime, state, Field::ReadsTo, text!("A read asks"), asked.map(|(id, name)| Choice::new(id, name)).into()) }
         </div>
     }

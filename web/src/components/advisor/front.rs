@@ -19,7 +19,7 @@ const LEAST_MS: f64 = 0.001;
 
 /// Renders the latency and the staleness of all choices, with those on the front filled. The table has the same numbers.
 pub(super) fn front(advice: &Advice, selected: Option<Quorum>, theme: Theme) -> Html {
-    let on_front = advice.rows.iter().filter(|row| row.is_on_front);
+    let on_front = advice.rows.iter().filter(|row| row.is_on_pareto_front);
     let names: Vec<String> =
         on_front.filter_map(quorum_of).map(|quorum| format!("({})", sizes(quorum))).collect();
     html! {
@@ -37,10 +37,11 @@ pub(super) fn front(advice: &Advice, selected: Option<Quorum>, theme: Theme) -> 
 fn plot(advice: &Advice, selected: Option<Quorum>) -> Plot {
     let point = |(row, ms): (&AdviceRow, f64)| {
         let value = row.all_up.p_stale.high;
-        let label =
-            quorum_of(row).filter(|quorum| row.is_on_front || Some(*quorum) == selected).map(sizes);
+        let label = quorum_of(row)
+            .filter(|quorum| row.is_on_pareto_front || Some(*quorum) == selected)
+            .map(sizes);
         let at = ms.max(LEAST_MS);
-        Point { at, value, low: value, high: value, is_faint: !row.is_on_front, label }
+        Point { at, value, low: value, high: value, is_faint: !row.is_on_pareto_front, label }
     };
     // The selected one is first, so that it keeps its label.
     let rows = |is_selected| {
@@ -68,5 +69,5 @@ fn plot(advice: &Advice, selected: Option<Quorum>) -> Plot {
         points.iter().map(|point| point.value).fold(0.0, f64::max),
     );
     let points = vec![PointSeries { name: String::new(), stroke: Stroke::Solid, points }];
-    Plot { points, ..Plot::of_lines(across, up, Vec::new()) }
+    Plot { point_series: points, ..Plot::of_lines(across, up, Vec::new()) }
 }

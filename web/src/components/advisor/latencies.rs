@@ -37,7 +37,7 @@ pub(super) struct LatencyChoiceProps {
 #[component]
 pub(super) fn LatencyChoice(props: &LatencyChoiceProps) -> Html {
     let runtime = use_runtime();
-    let input = use_node_ref();
+    let input_ref = use_node_ref();
     let state = &props.state.0;
     let mut choices = vec![Choice::new("", text!("Choose\u{2026}"))];
     choices.extend(Preset::ALL.into_iter().map(|preset| Choice::new(preset.name(), preset.name())));
@@ -55,10 +55,10 @@ pub(super) fn LatencyChoice(props: &LatencyChoiceProps) -> Html {
         Callback::from(move |value: String| select_source(&runtime, &value))
     };
     let on_open = {
-        let input = input.clone();
+        let input_ref = input_ref.clone();
         Callback::from(move |_: MouseEvent| {
             // A file input looks different in each browser, so it is hidden and this button clicks it.
-            if let Some(input) = input.cast::<HtmlInputElement>() {
+            if let Some(input) = input_ref.cast::<HtmlInputElement>() {
                 input.click();
             }
         })
@@ -81,7 +81,7 @@ pub(super) fn LatencyChoice(props: &LatencyChoiceProps) -> Html {
             <div class="advisor-source">
                 <Select label={text!("Latencies")} {choices} {value} {on_choose} />
                 <button type="button" onclick={on_open}>{ text!("Open a file") }</button>
-                <input ref={input} type="file" hidden={true} aria-label={text!("Latency file")} onchange={on_file} />
+                <input ref={input_ref} type="file" hidden={true} aria-label={text!("Latency file")} onchange={on_file} />
                 if state.latencies.is_none() && state.file.is_none() {
                     <p class="advisor-hint">
                         { text!("HdrHistogram, YCSB or cassandra-stress logs, nodetool percentiles, \
@@ -122,7 +122,7 @@ fn select_source(runtime: &Runtime, value: &str) {
         _ => value.parse().ok().map(LatencySource::Preset),
     };
     if let Some(source) = source {
-        runtime.send(AdvisorMessage::Use(source));
+        runtime.send(AdvisorMessage::UseLatencies(source));
     }
 }
 
@@ -153,7 +153,7 @@ fn file_summary(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> 
                 <p role="status"><b>{ &job.name }</b>{ format!(": {}.", content.summary) }</p>
             }
             { for problems.map(problem_line) }
-            { file_settings(runtime, state, file) }
+            { missing_information_fields(runtime, state, file) }
             <details>
                 <summary>{ text!("Assumptions") }</summary>
                 <ul class="advisor-notes">
@@ -170,8 +170,8 @@ fn file_summary(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> 
 }
 
 /// Renders a field for each piece of information that the file does not supply.
-fn file_settings(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html {
-    let LatencyFile { job, content, tags, columns } = file;
+fn missing_information_fields(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html {
+    let LatencyFile { job, content, series_names: tags, columns } = file;
     let select =
         |field: Field, label: &'static str, placeholder: &'static str, choices: Vec<Choice>| {
             select_field(
@@ -183,7 +183,7 @@ fn file_settings(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) ->
             )
         };
     let default_label = text!("as the file says");
-    let measuring_points = [
+    let measurement_points = [
         ("client", text!("a client")),
         ("coordinator", text!("a coordinator")),
         ("replica", text!("a replica")),
@@ -201,11 +201,11 @@ fn file_settings(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) ->
                 { select(Field::Column, text!("Latency column"), text!("Choose\u{2026}"), columns.iter().map(|name| Choice::new(name.clone(), name.clone())).collect()) }
             }
             if tags.len() > 1 {
-                { select(Field::Tag, text!("Series" in "file"), text!("all"), tags.iter().map(|tag| Choice::new(tag.clone(), tag.clone())).collect()) }
+                { select(Field::SeriesName, text!("Series" in "file"), text!("all"), tags.iter().map(|tag| Choice::new(tag.clone(), tag.clone())).collect()) }
             }
             // To split a round trip into one-way delays, the advisor must know where and how it was measured.
             if content.has_round_trips {
-                { select(Field::Location, text!("Measured at"), default_label, measuring_points.map(|(id, name)| Choice::new(id, name)).into()) }
+                { select(Field::MeasuredAt, text!("Measured at"), default_label, measurement_points.map(|(id, name)| Choice::new(id, name)).into()) }
                 { text_field(state, Field::Level, text!("Measured level"), text!("such as QUORUM")) }
                 { text_field(state, Field::RoundTrip, text!("Network round trip"), text!("such as 0.5ms")) }
             }

@@ -35,7 +35,7 @@ pub(super) fn choices(
     html! {
         <ChoiceTable heads={heads(advice)} rows={advice.rows.iter().filter_map(row).collect::<Vec<_>>()} {in_force}
             first={FIRST_ROWS} selected={state.selected_row(advice).and_then(quorum_of)}
-            on_press={move |quorum| runtime.send(AdvisorMessage::Select(quorum))} />
+            on_press={move |quorum| runtime.send(AdvisorMessage::SelectRow(quorum))} />
     }
 }
 
@@ -74,11 +74,11 @@ fn heads(advice: &Advice) -> Vec<Head> {
 fn cells(row: &AdviceRow, quorum: Quorum, measured: Option<&QuorumFigures>) -> Vec<Cell> {
     let whole = &row.all_up;
     let at_once = whole.p_fresh.iter().find(|fresh| fresh.t_ms <= 0.0);
-    let old = at_once.map(|fresh| (1.0 - fresh.share.high, 1.0 - fresh.share.low));
+    let stale_share = at_once.map(|fresh| (1.0 - fresh.share.high, 1.0 - fresh.share.low));
     let p99_ms = [whole.read_ms, whole.write_ms].map(|percentiles| percentiles.p99.map(span));
     let share = |band| Cell::figure(Some(span(band)), format::percent);
     let mut cells = vec![Cell::word(row.verdict(), row.failures.len())];
-    cells.extend(common_cells(quorum, Figures { stale_share: old, p99_ms, measured }));
+    cells.extend(common_cells(quorum, Figures { stale_share, p99_ms, measured }));
     cells.extend(later(row).map(|fresh| share(fresh.share)));
     cells.extend([
         Cell::figure(whole.t_visibility_ms.p99_9.map(span), format::measured_duration_ms),

@@ -18,7 +18,7 @@ use super::front::front;
 use super::latencies::LatencyChoice;
 use super::table::choices;
 use crate::browser::{files, styles};
-use crate::components::export::report;
+use crate::components::export::notify_of_download;
 use crate::runtime::{Runtime, use_runtime};
 
 const STYLES: &str = include_str!("../../../../static/styles/advisor.css");
@@ -90,7 +90,7 @@ fn found(
         let advice = advice.clone();
         let on_click = Callback::from(move |_: MouseEvent| {
             let (name, kind, content) = format.file(&advice);
-            report(&runtime, name, files::save_text(name, kind, &content));
+            notify_of_download(&runtime, name, files::save_text(name, kind, &content));
         });
         let name = format.name();
         html! {

@@ -86,7 +86,7 @@ pub(crate) fn common_heads() -> [Head; 6] {
 
 /// Returns what a choice buys and what it costs.
 pub(crate) fn common_cells(quorum: Quorum, figures: Figures<'_>) -> [Cell; 6] {
-    let Figures { stale_share: old, p99_ms: [read, write], measured } = figures;
+    let Figures { stale_share, p99_ms: [read, write], measured } = figures;
     let stale = measured
         .filter(|figures| figures.reads > 0)
         .map(|figures| format::share_of(figures.stale, figures.reads));
@@ -98,7 +98,7 @@ pub(crate) fn common_cells(quorum: Quorum, figures: Figures<'_>) -> [Cell; 6] {
     [
         Cell {
             measured: stale.map(|share| text!("of all reads: {share}")),
-            ..Cell::figure(old, |share| format::percent((share * 1e3).round() / 1e3))
+            ..Cell::figure(stale_share, |share| format::percent((share * 1e3).round() / 1e3))
         },
         Cell::count((quorum.n() - quorum.r()).into()),
         Cell::count((quorum.n() - quorum.w()).into()),

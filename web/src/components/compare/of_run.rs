@@ -23,7 +23,7 @@ pub(super) fn full_table(runtime: &Runtime, model: &ViewModel) -> Html {
     let model_checks = &model.snapshot.proofs;
     let current_quorum = model.snapshot.frame.quorum;
     let guarantee_for = |quorum| details.and_then(|details| details.guarantee(quorum));
-    let row = |quorum: Quorum| {
+    let choice_row = |quorum: Quorum| {
         let strength = guarantee_for(quorum).map(ReadGuarantee::strength);
         let measured = details
             .and_then(|details| details.by_quorum.iter().find(|figures| figures.quorum == quorum));
@@ -52,7 +52,8 @@ pub(super) fn full_table(runtime: &Runtime, model: &ViewModel) -> Html {
     ];
     let heads: Vec<Head> =
         std::iter::once(first_head).chain(common_heads()).chain(last_heads).collect();
-    let rows: Vec<ChoiceRow> = quorums_to_compare(current_quorum).into_iter().map(row).collect();
+    let rows: Vec<ChoiceRow> =
+        quorums_to_compare(current_quorum).into_iter().map(choice_row).collect();
     let runtime = runtime.clone();
     let on_press = move |quorum: Quorum| {
         runtime.send(Command::Quorum { n: quorum.n(), r: quorum.r(), w: quorum.w() });
@@ -69,11 +70,11 @@ pub(crate) fn compare_details(model: &ViewModel) -> Html {
     let Some(details) = &model.snapshot.readings.details else { return Html::default() };
     let current_quorum = model.snapshot.frame.quorum;
     // The scope of a model checking result says which runs were searched. Show the scope of the first row that has one.
-    let scope_of = |question: Question| {
+    let render_scope = |question: Question| {
         let model_checks = &model.snapshot.proofs;
         let scope = quorums_to_compare(current_quorum)
             .into_iter()
-            .find_map(|row| model_checks.get(row, question)?.scope())?;
+            .find_map(|quorum| model_checks.get(quorum, question)?.scope())?;
         Some(scope_details(
             &text!("What \u{201c}never\u{201d} covers: {what}", what = question.describe()),
             scope,
@@ -83,7 +84,7 @@ pub(crate) fn compare_details(model: &ViewModel) -> Html {
         <>
             <p>{ details.guarantee(current_quorum).map(|guarantee| describe_quorum(current_quorum, guarantee)) }</p>
             <p>{ legend(details.by_quorum_since) }</p>
-            <>{ for COMPARED_QUESTIONS.into_iter().filter_map(scope_of) }</>
+            <>{ for COMPARED_QUESTIONS.into_iter().filter_map(render_scope) }</>
         </>
     }
 }
@@ -109,11 +110,11 @@ fn describe_quorum(quorum: Quorum, guarantee: &ReadGuarantee) -> String {
 }
 
 /// Explains where the figures come from. The measurements were last reset at `since`.
-fn legend(since: Instant) -> String {
-    let since = if since > Instant::ZERO {
+fn legend(measured_since: Instant) -> String {
+    let since = if measured_since > Instant::ZERO {
         text!(
             " since {time}, when the latency, the workload or a mechanism last changed",
-            time = format::moment(since)
+            time = format::moment(measured_since)
         )
     } else {
         String::new()
@@ -138,10 +139,10 @@ fn guarantee_cell(strength: Option<Strength>) -> Cell {
 
 /// Returns the cell for a model checking result. It shows the number of messages in the shortest run that has the
 /// anomaly, or "never", or "not decided".
-fn model_check_cell(answer: Option<&ModelCheckResult>) -> Cell {
+fn model_check_cell(result: Option<&ModelCheckResult>) -> Cell {
     // The large sort keys put "not decided" after all counts, and "never" last.
-    match answer {
-        Some(ModelCheckResult::Possible { step_count: moves, .. }) => Cell::count((*moves).into()),
+    match result {
+        Some(ModelCheckResult::Possible { step_count, .. }) => Cell::count((*step_count).into()),
         Some(ModelCheckResult::Never { .. }) => Cell::word(text!("never"), usize::from(u16::MAX)),
         Some(_) => Cell::word(text!("not decided"), usize::from(u8::MAX)),
         None => Cell::figure(None, format::percent),
@@ -154,8 +155,8 @@ pub(super) fn predicted_figures(model: &ViewModel, quorum: Quorum) -> Figures<'s
     let strength =
         details.and_then(|details| details.guarantee(quorum)).map(ReadGuarantee::strength);
     // PBS predicts latency at the coordinator, but the run measures it at the client, so add the client's round trip.
-    let client_ms = 2.0 * model.scenario.network.client_latency.mean_ms().unwrap_or_default();
-    figures_from_forecast(model.snapshot.predictions.row(quorum), strength, client_ms)
+    let round_trip_ms = 2.0 * model.scenario.network.client_latency.mean_ms().unwrap_or_default();
+    figures_from_forecast(model.snapshot.predictions.row(quorum), strength, round_trip_ms)
 }
 
 /// Converts a PBS forecast to table figures, each of which is a range `(low, high)`. PBS does not model the exceptions
@@ -164,13 +165,13 @@ pub(super) fn predicted_figures(model: &ViewModel, quorum: Quorum) -> Figures<'s
 fn figures_from_forecast(
     forecast: Option<&Forecast>,
     strength: Option<Strength>,
-    client_ms: f64,
+    round_trip_ms: f64,
 ) -> Figures<'static> {
     let Some(forecast) = forecast else { return Figures::default() };
     let p99 = |quantiles: &[Quantile]| {
         let p99_quantile =
             quantiles.iter().find(|quantile| (quantile.quantile - 0.99).abs() < 1e-9);
-        p99_quantile.map(|p99| (p99.value_ms + client_ms, p99.value_ms + client_ms))
+        p99_quantile.map(|p99| (p99.value_ms + round_trip_ms, p99.value_ms + round_trip_ms))
     };
     // The first point of the forecast is for reads that begin right after the write.
     let stale_share = forecast.fresh.first().map(|(_, share)| 1.0 - share.value);

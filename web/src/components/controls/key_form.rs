@@ -26,7 +26,7 @@ pub(crate) struct KeyFormProps {
     /// The client that will send the next write, and the versions of the key that this client has read. The write
     /// replaces those versions.
     #[prop_or_default]
-    pub(crate) reader: Option<ClientReads>,
+    pub(crate) client_reads: Option<ClientReads>,
     /// The store's default expiry time, or `None` if values never expire by default.
     pub(crate) default_ttl: Option<Duration>,
 }
@@ -53,16 +53,16 @@ const MAX_VALUE_LENGTH: usize = 200;
 pub(crate) fn KeyForm(props: &KeyFormProps) -> Html {
     let runtime = use_runtime();
     let RequestForm { key, value, .. } = &props.form;
-    let send = |verb: Verb| {
+    let request_sender = |verb: Verb| {
         let runtime = runtime.clone();
         move || runtime.send(Message::Request(verb))
     };
     let on_click = |verb: Verb| {
-        let send = send(verb);
+        let send = request_sender(verb);
         Callback::from(move |_: MouseEvent| send())
     };
     let on_submit = {
-        let put = send(Verb::Put);
+        let put = request_sender(Verb::Put);
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
             put();
@@ -80,7 +80,7 @@ pub(crate) fn KeyForm(props: &KeyFormProps) -> Html {
                     }
                 </div>
                 // A mark is the coloured shape that represents this value in the views.
-                <TextField label={text!("Value")} mark=true text={value.clone()} max_length={MAX_VALUE_LENGTH}
+                <TextField label={text!("Value")} shows_mark=true text={value.clone()} max_length={MAX_VALUE_LENGTH}
                     placeholder={text!("empty")} on_text={on_text_input(&runtime, FormMessage::SetValue)} />
                 // `data_type` is set only for counters and sets. The form offers no expiry time for such keys.
                 if props.form.data_type.is_none() {
@@ -98,7 +98,7 @@ pub(crate) fn KeyForm(props: &KeyFormProps) -> Html {
                 <div class="asker">
                     { person_select(&runtime, props) }
                     // `Writer` says which versions the next write will replace.
-                    <Writer reader={props.reader.clone()} />
+                    <Writer client_reads={props.client_reads.clone()} />
                 </div>
             </form>
         </Panel>
@@ -140,7 +140,7 @@ fn coordinator_select(runtime: &Runtime, props: &KeyFormProps) -> Html {
     let runtime = runtime.clone();
     let on_choose = Callback::from(move |text: String| {
         // `AUTOMATIC` is not a node's name, so it parses to `None`.
-        runtime.send(FormMessage::SetThrough(text.parse().ok()));
+        runtime.send(FormMessage::SetCoordinator(text.parse().ok()));
     });
     let mut choices = vec![Choice::new(AUTOMATIC, text!("Automatic"))];
     choices.extend((0..props.node_count).map(|node| {
@@ -177,8 +177,8 @@ fn expiry_select(runtime: &Runtime, props: &KeyFormProps) -> Html {
 /// Returns a callback that wraps a field's text in a message and sends it to the viewer.
 fn on_text_input<M: Into<Message> + 'static>(
     runtime: &Runtime,
-    message: fn(String) -> M,
+    to_message: fn(String) -> M,
 ) -> Callback<String> {
     let runtime = runtime.clone();
-    Callback::from(move |text| runtime.send(message(text)))
+    Callback::from(move |text| runtime.send(to_message(text)))
 }

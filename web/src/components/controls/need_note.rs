@@ -36,7 +36,7 @@ pub(super) fn NeedNote(props: &NeedNoteProps) -> Html {
     html! {
         <div class="need" role="status">
             <p>{ need.reason }</p>
-            <button type="button" onclick={on_click}>{ need.remedy }</button>
+            <button type="button" onclick={on_click}>{ need.fix_description }</button>
         </div>
     }
 }

@@ -85,7 +85,7 @@ pub(crate) fn NetworkPanel(props: &NetworkPanelProps) -> Html {
                 <p class="sentence">{ of_legs }</p>
             }
             <DetentSlider label={mean_of} scale={&MEAN_DELAY} value={mean} on_set={on_mean} />
-            <DetentSlider label={text!("Loss")} term={Term::Loss} scale={&MESSAGE_FAULT_SHARE} value={*loss} on_set={on_loss} />
+            <DetentSlider label={text!("Loss")} term={Term::LossRate} scale={&MESSAGE_FAULT_SHARE} value={*loss} on_set={on_loss} />
         </Panel>
     }
 }

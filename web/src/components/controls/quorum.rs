@@ -110,7 +110,7 @@ fn guarantee_summary(
             if let Some(centres) = centres {
                 <b>{ centres.reads() }</b><small>{ centres.writes() }</small>
             } else {
-                <b data-term={Term::Overlap.name()}>{ guarantee.describe_simply() }</b>
+                <b data-term={Term::Overlap.english_name()}>{ guarantee.describe_simply() }</b>
             }
             if let Some(reason) = guarantee.reason() {
                 <small>{ reason }</small>

@@ -3,7 +3,7 @@
 use ringside_lab::Person;
 use ringside_lab::crdt::DataType;
 use ringside_lab::ring::AnswerFrame;
-use ringside_lab::story::opening::VALUES;
+use ringside_lab::story::opening::PROPOSED_VALUES;
 use ringside_language::text;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::request_form::{RequestForm, Verb};
@@ -35,7 +35,7 @@ pub(crate) fn requests(runtime: &Runtime, model: &ViewModel) -> Html {
     };
     let is_counter = form.data_type == Some(DataType::Counter);
     let unusual = [
-        (!is_counter && !VALUES.contains(&form.value.as_str()))
+        (!is_counter && !PROPOSED_VALUES.contains(&form.value.as_str()))
             .then(|| format::client_text(&form.value)),
         (form.person == Person::SECOND).then(|| text!("as {who}", who = Person::SECOND.name())),
         form.chosen_through.map(|node| text!("through {node}")),
@@ -82,7 +82,7 @@ fn across(runtime: &Runtime, form: &RequestForm) -> Html {
     html! {
         <div class="sends across" role="group" aria-label={Person::SECOND.name()}>
             <b aria-hidden="true">{ Person::SECOND.name() }</b>
-            <button type="button" {disabled} onclick={runtime.send_callback(Message::RequestAcross(Verb::Put))}>
+            <button type="button" {disabled} onclick={runtime.send_callback(Message::RequestAcrossPartition(Verb::Put))}>
                 if form.data_type.is_some() {
                     { text!("{update} on the other side", update = form.label(Verb::Put)) }
                 } else {
@@ -90,7 +90,7 @@ fn across(runtime: &Runtime, form: &RequestForm) -> Html {
                 }
             </button>
             <button type="button" {disabled} aria-label={text!("Read on the other side")}
-                onclick={runtime.send_callback(Message::RequestAcross(Verb::Get))}>{ text!("Read" in "button") }</button>
+                onclick={runtime.send_callback(Message::RequestAcrossPartition(Verb::Get))}>{ text!("Read" in "button") }</button>
         </div>
     }
 }
@@ -106,7 +106,7 @@ fn answered(runtime: &Runtime, answer: &AnswerFrame) -> Html {
     html! {
         <>
             <strong>
-                { format::capitalised(answer.verb.as_deref().unwrap_or(text!("On its way \u{2026}"))) }
+                { format::capitalised(answer.outcome_text.as_deref().unwrap_or(text!("On its way \u{2026}"))) }
                 { for answer.values.iter().flatten().map(value) }
                 if count == Some(0) { { " " }{ text!("nothing") } }
             </strong>

@@ -13,7 +13,7 @@ pub(crate) fn switches(runtime: &Runtime, settings: &Settings) -> Html {
         let on = mechanism.is_on(settings);
         html! {
             <button type="button" class="switch" role="switch" aria-checked={on.to_string()}
-                onclick={runtime.send_callback(Message::Switch(mechanism, !on))}>
+                onclick={runtime.send_callback(Message::SwitchMechanism(mechanism, !on))}>
                 <span class="switch-track"><span class="switch-thumb" /></span>
                 { mechanism.title() }
             </button>

@@ -21,7 +21,7 @@ pub(super) struct TextFieldProps {
     pub(super) term: Option<Term>,
     /// Whether the mark of the text as a value stands beside the name.
     #[prop_or_default]
-    pub(super) mark: bool,
+    pub(super) shows_mark: bool,
     pub(super) text: String,
     /// The number of characters that it can have.
     pub(super) max_length: usize,
@@ -35,7 +35,8 @@ pub(super) struct TextFieldProps {
 #[component]
 pub(super) fn TextField(props: &TextFieldProps) -> Html {
     let runtime = use_runtime();
-    let TextFieldProps { label, term, mark, text, max_length, placeholder, on_text } = props;
+    let TextFieldProps { label, term, shows_mark: mark, text, max_length, placeholder, on_text } =
+        props;
     let on_input = {
         let label = label.clone();
         let before = text.clone();

@@ -13,13 +13,13 @@ use ringside_viewer::format;
 #[derive(PartialEq, Properties)]
 pub(super) struct WriterProps {
     /// The client that writes, with what it knows, or `None` if no key is selected.
-    pub(super) reader: Option<ClientReads>,
+    pub(super) client_reads: Option<ClientReads>,
 }
 
 /// A sentence that says what the next put replaces, and what it becomes a sibling of.
 #[component]
 pub(super) fn Writer(props: &WriterProps) -> Html {
-    let sentence = props.reader.as_ref().map(describe_write).unwrap_or_default();
+    let sentence = props.client_reads.as_ref().map(describe_write).unwrap_or_default();
     html! {
         <p class="writer"><Explained of={Term::Through}>{ sentence }</Explained></p>
     }
@@ -28,8 +28,8 @@ pub(super) fn Writer(props: &WriterProps) -> Html {
 /// The number of versions that are named one by one.
 const NAMED: usize = 2;
 
-fn describe_write(reader: &ClientReads) -> String {
-    let effect = match (reader.read.as_slice(), reader.unread.as_slice()) {
+fn describe_write(client_reads: &ClientReads) -> String {
+    let effect = match (client_reads.read.as_slice(), client_reads.unread.as_slice()) {
         ([], []) => text!("A write creates the first version.").to_owned(),
         (read, []) => text!("A write replaces {read}.", read = names(read)),
         ([], unread) => text!("A write becomes a sibling of {unread}.", unread = names(unread)),
@@ -39,7 +39,7 @@ fn describe_write(reader: &ClientReads) -> String {
             unread = names(unread)
         ),
     };
-    if reader.is_writing {
+    if client_reads.is_writing {
         return format!(
             "{effect} {}",
             text!("The last write is still on its way, and can\u{2019}t be replaced yet.")

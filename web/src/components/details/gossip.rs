@@ -50,7 +50,7 @@ fn matrix(peer_views: &PeerViews) -> Html {
         observer != subject
             && peer_views.rows[observer].as_ref().is_some_and(|row| row[subject].error.is_some())
     };
-    let all = 0..peer_views.truths.len();
+    let all = 0..peer_views.true_states.len();
     let mut listed: Vec<usize> = all.clone().collect();
     if listed.len() > MAX_NODES {
         let errors = |node: usize| {
@@ -62,7 +62,7 @@ fn matrix(peer_views: &PeerViews) -> Html {
         listed = ranked.into_iter().take(MAX_NODES).map(|(_, node)| node).collect();
     }
     let names: Vec<String> =
-        listed.iter().map(|node| peer_views.truths[*node].node.to_string()).collect();
+        listed.iter().map(|node| peer_views.true_states[*node].node.to_string()).collect();
     let cell = |observer: usize, subject: usize| match &peer_views.rows[observer] {
         Some(row) if is_wrong(observer, subject) => {
             text!("{belief} (wrong)", belief = Opinion::from_peer_view(&row[subject]).label())

@@ -44,13 +44,13 @@ pub(super) fn details(ring: &HashRingData, frame: &Frame) -> Html {
 }
 
 fn node_row(node: &NodeFrame, shares: &HashRingNode) -> Vec<String> {
-    let otherwise = if shares.share > 0.0 { text!("up") } else { text!("not in the ring") };
+    let otherwise = if shares.replica_share > 0.0 { text!("up") } else { text!("not in the ring") };
     vec![
         node.id.to_string(),
         node_state(node).unwrap_or(otherwise).to_owned(),
-        format::thousands(node.keys.into()),
-        format::whole_percent(shares.primary),
-        format::whole_percent(shares.share),
+        format::thousands(node.key_count.into()),
+        format::whole_percent(shares.primary_share),
+        format::whole_percent(shares.replica_share),
         format::thousands(shares.backlog.into()),
     ]
 }
@@ -61,7 +61,7 @@ fn fetch_row(fetch: &FetchFrame) -> Vec<String> {
         fetch.to.to_string(),
         from,
         format::percent(fetch.end - fetch.start),
-        format::whole_percent(fetch.done),
+        format::whole_percent(fetch.fetched_fraction),
     ]
 }
 

@@ -5,7 +5,7 @@
 use ringside_lab::MessageKind;
 use ringside_lab::frame::VersionFrame;
 use ringside_lab::merkle::{
-    DifferingFrame, ExchangeEnding, ExchangeFrame, ExchangeMessage, ExchangeSummary, Fate,
+    DifferingKeyFrame, ExchangeEnding, ExchangeFrame, ExchangeMessage, ExchangeSummary, Fate,
     RangeSummary,
 };
 use ringside_language::{count, text};
@@ -25,18 +25,20 @@ const ALWAYS_LISTED_RANGES: usize = 60;
 pub(super) fn details(runtime: &Runtime, frame: &MerkleFrame) -> Html {
     let automatic_label = text!("An exchange that repairs a key");
     let mut exchanges = vec![(automatic_label.to_owned(), MerkleMessage::Choose(None).into())];
-    exchanges.extend(frame.recent_exchanges.iter().map(|summary| {
-        (exchange_name(summary), MerkleMessage::Choose(Some(summary.exchange)).into())
-    }));
-    let chosen_name = frame
+    exchanges.extend(
+        frame.recent_exchanges.iter().map(|summary| {
+            (exchange_label(summary), MerkleMessage::Choose(Some(summary.id)).into())
+        }),
+    );
+    let chosen_label = frame
         .recent_exchanges
         .iter()
-        .find(|summary| Some(summary.exchange) == frame.chosen_exchange)
-        .map(exchange_name);
+        .find(|summary| Some(summary.id) == frame.chosen_exchange)
+        .map(exchange_label);
     html! {
         <>
-            { select(runtime, text!("Exchange"), exchanges, chosen_name.as_deref().unwrap_or(automatic_label)) }
-            { frame.exchange.as_ref().map(|exchange| exchange_details(runtime, exchange)) }
+            { select(runtime, text!("Exchange"), exchanges, chosen_label.as_deref().unwrap_or(automatic_label)) }
+            { frame.exchange_frame.as_ref().map(|exchange| exchange_details(runtime, exchange)) }
         </>
     }
 }
@@ -44,31 +46,32 @@ pub(super) fn details(runtime: &Runtime, frame: &MerkleFrame) -> Html {
 /// Renders the range selector and the tables of one exchange.
 fn exchange_details(runtime: &Runtime, frame: &ExchangeFrame) -> Html {
     let selected_range = frame.trees.as_ref().map_or(0, |trees| trees.index);
-    let name = |index: usize| range_name(index, &frame.ranges[index], frame.ranges.len());
+    let range_label =
+        |index: usize| describe_range(index, &frame.ranges[index], frame.ranges.len());
     let is_listed = |index: &usize| {
         *index < ALWAYS_LISTED_RANGES
             || *index == selected_range
-            || frame.ranges[*index].differing > 0
+            || frame.ranges[*index].differing_key_count > 0
     };
     let ranges = (0..frame.ranges.len())
         .filter(is_listed)
-        .map(|index| (name(index), MerkleMessage::SetRange(index).into()));
-    let [first_heading, second_heading] = frame.ends.map(|node| text!("{node} held"));
+        .map(|index| (range_label(index), MerkleMessage::SetRange(index).into()));
+    let [first_heading, second_heading] = frame.nodes.map(|node| text!("{node} held"));
     let key_headings = [text!("Key"), &first_heading, &second_heading, text!("Afterwards")];
     let message_headings =
         [text!("Link" in "the network"), text!("Content"), text!("Bytes"), text!("Arrived")];
     html! {
         <>
             if selected_range < frame.ranges.len() {
-                { select(runtime, text!("Range"), ranges.collect(), &name(selected_range)) }
+                { select(runtime, text!("Range"), ranges.collect(), &range_label(selected_range)) }
             }
-            if !frame.keys.is_empty() {
-                { text_table(text!("Keys that differ"), &key_headings, frame.keys.iter().map(key_row).collect()) }
+            if !frame.differing_keys.is_empty() {
+                { text_table(text!("Keys that differ"), &key_headings, frame.differing_keys.iter().map(key_row).collect()) }
             }
             if frame.deferred_keys > 0 {
                 <p>{ text!("Postponed to a later exchange by the rate limit: {keys}.", keys = count!(frame.deferred_keys, "# key", "# keys")) }</p>
             }
-            if frame.exchange.is_some() {
+            if frame.summary.is_some() {
                 { text_table(text!("Messages of the exchange"), &message_headings, frame.messages.iter().map(message_row).collect()) }
                 <p>{ how_bytes_are_counted(frame) }</p>
             }
@@ -77,9 +80,9 @@ fn exchange_details(runtime: &Runtime, frame: &ExchangeFrame) -> Html {
 }
 
 /// Returns the table row of a key that differs: its name, each node's versions, and where versions were delivered.
-fn key_row(key: &DifferingFrame) -> Vec<String> {
+fn key_row(key: &DifferingKeyFrame) -> Vec<String> {
     let describe_versions = |versions: &[VersionFrame]| {
-        let name = |version: &VersionFrame| {
+        let describe_version = |version: &VersionFrame| {
             let value = version
                 .value
                 .as_deref()
@@ -89,7 +92,7 @@ fn key_row(key: &DifferingFrame) -> Vec<String> {
         if versions.is_empty() {
             text!("nothing").to_owned()
         } else {
-            format::joined(&versions.iter().map(name).collect::<Vec<_>>())
+            format::joined(&versions.iter().map(describe_version).collect::<Vec<_>>())
         }
     };
     // A delivery is `(receiver, time, changed)`. List only the deliveries that changed the receiver's versions.
@@ -107,7 +110,7 @@ fn key_row(key: &DifferingFrame) -> Vec<String> {
 
 fn message_row(message: &ExchangeMessage) -> Vec<String> {
     let arrival = match message.fate {
-        Fate::UnderWay => text!("on its way").to_owned(),
+        Fate::InTransit => text!("on its way").to_owned(),
         Fate::Arrived(at) => format::moment(at),
         Fate::Lost(at, _) => text!("lost at {at}", at = format::moment(at)),
     };
@@ -144,20 +147,20 @@ fn describe_content(message: &ExchangeMessage) -> String {
 }
 
 /// Returns the label of a range in the selector, such as "3 of 12: equal, 40 keys".
-fn range_name(index: usize, range: &RangeSummary, range_count: usize) -> String {
-    let result = match range.differs {
+fn describe_range(index: usize, range: &RangeSummary, range_count: usize) -> String {
+    let result = match range.roots_differ {
         None => text!("not compared yet").to_owned(),
         Some(false) => text!("equal").to_owned(),
-        Some(true) if range.differing == 0 => text!("differs").to_owned(),
-        Some(true) => count!(range.differing, "# key differs", "# keys differ"),
+        Some(true) if range.differing_key_count == 0 => text!("differs").to_owned(),
+        Some(true) => count!(range.differing_key_count, "# key differs", "# keys differ"),
     };
-    let keys = count!(range.keys[0].max(range.keys[1]), "# key", "# keys");
+    let keys = count!(range.key_counts[0].max(range.key_counts[1]), "# key", "# keys");
     text!("{place} of {all}: {result}, {keys}", place = index + 1, all = range_count)
 }
 
 /// Returns the label of an exchange in the selector.
-fn exchange_name(summary: &ExchangeSummary) -> String {
-    let [a, b] = summary.ends;
+fn exchange_label(summary: &ExchangeSummary) -> String {
+    let [a, b] = summary.nodes;
     text!(
         "{a} with {b} at {began}: {result}",
         began = format::moment(summary.began),
@@ -167,15 +170,17 @@ fn exchange_name(summary: &ExchangeSummary) -> String {
 
 /// Describes the result of an exchange, or its progress.
 fn describe_result(summary: &ExchangeSummary) -> String {
-    let differences = match summary.differing {
+    let differences = match summary.differing_key_count {
         0 => text!("nothing differs").to_owned(),
         keys => count!(keys, "{keys} key differs", "{keys} keys differ"),
     };
     match summary.ended {
         Some((_, ExchangeEnding::Complete)) => differences,
-        Some((_, ExchangeEnding::GivenUp)) => text!("timed out").to_owned(),
-        Some((_, ExchangeEnding::BrokenOff)) => text!("interrupted").to_owned(),
-        None if summary.differing > 0 => text!("in progress, {found}", found = differences),
+        Some((_, ExchangeEnding::TimedOut)) => text!("timed out").to_owned(),
+        Some((_, ExchangeEnding::Interrupted)) => text!("interrupted").to_owned(),
+        None if summary.differing_key_count > 0 => {
+            text!("in progress, {found}", found = differences)
+        }
         None => text!("in progress").to_owned(),
     }
 }

@@ -5,7 +5,7 @@
 use ringside_lab::guarantees::{DependentSetting, unmet_dependencies};
 use ringside_lab::twins::{Difference, TwinSetting, Unpaired};
 use ringside_language::{Label, count, label, text};
-use ringside_viewer::features::twins::{CompareWith, Side, TwinsFrame, TwinsMessage};
+use ringside_viewer::features::twins::{CompareWith, RunSnapshot, TwinsFrame, TwinsMessage};
 use ringside_viewer::state::timeline_position::TimelinePosition;
 use ringside_viewer::{Message, TimeMessage, format};
 use yew::prelude::*;
@@ -14,28 +14,34 @@ use super::select;
 use crate::components::widgets::text_table;
 use crate::runtime::Runtime;
 
-/// The name of a metric, and the function that formats its value for one of the two runs (a `Side`).
-type TwinMetric = (Label, fn(&Side) -> String);
+/// The name of a metric, and the function that formats its value for one of the two runs (a `RunSnapshot`).
+type TwinMetric = (Label, fn(&RunSnapshot) -> String);
 
 /// The metrics of operations. They count only the operations that have been answered in both runs.
 const OPERATION_METRICS: [TwinMetric; 16] = [
-    (label!("Reads that met their quorum"), |side| format::thousands(side.answered.reads.ok)),
-    (label!("Failed reads"), |side| format::thousands(side.answered.reads.failed)),
-    (label!("Read latency, p50"), |side| format_ms(side.answered.reads.p50_ms)),
-    (label!("Read latency, p99"), |side| format_ms(side.answered.reads.p99_ms)),
-    (label!("Writes that met their quorum"), |side| format::thousands(side.answered.writes.ok)),
-    (label!("Failed writes"), |side| format::thousands(side.answered.writes.failed)),
-    (label!("Write latency, p50"), |side| format_ms(side.answered.writes.p50_ms)),
-    (label!("Write latency, p99"), |side| format_ms(side.answered.writes.p99_ms)),
-    (label!("Stale reads"), |side| format::thousands(side.answered.staleness.stale)),
+    (label!("Reads that met their quorum"), |side| {
+        format::thousands(side.answered_in_both.reads.ok)
+    }),
+    (label!("Failed reads"), |side| format::thousands(side.answered_in_both.reads.failed)),
+    (label!("Read latency, p50"), |side| format_ms(side.answered_in_both.reads.p50_ms)),
+    (label!("Read latency, p99"), |side| format_ms(side.answered_in_both.reads.p99_ms)),
+    (label!("Writes that met their quorum"), |side| {
+        format::thousands(side.answered_in_both.writes.ok)
+    }),
+    (label!("Failed writes"), |side| format::thousands(side.answered_in_both.writes.failed)),
+    (label!("Write latency, p50"), |side| format_ms(side.answered_in_both.writes.p50_ms)),
+    (label!("Write latency, p99"), |side| format_ms(side.answered_in_both.writes.p99_ms)),
+    (label!("Stale reads"), |side| format::thousands(side.answered_in_both.staleness.stale)),
     (label!("Share of stale reads"), |side| stale_share(side)),
-    (label!("Staleness age, p95"), |side| format_ms(side.answered.staleness.age_ms.p95)),
-    (label!("Staleness age, p99"), |side| format_ms(side.answered.staleness.age_ms.p99)),
-    (label!("Staleness age, max"), |side| format_ms(side.answered.staleness.age_ms.max)),
-    (label!("Reads with siblings"), |side| format::thousands(side.answered.conflicts)),
-    (label!("Reads older than an earlier read"), |side| format::thousands(side.answered.went_back)),
+    (label!("Staleness age, p95"), |side| format_ms(side.answered_in_both.staleness.age_ms.p95)),
+    (label!("Staleness age, p99"), |side| format_ms(side.answered_in_both.staleness.age_ms.p99)),
+    (label!("Staleness age, max"), |side| format_ms(side.answered_in_both.staleness.age_ms.max)),
+    (label!("Reads with siblings"), |side| format::thousands(side.answered_in_both.conflicts)),
+    (label!("Reads older than an earlier read"), |side| {
+        format::thousands(side.answered_in_both.went_back)
+    }),
     (label!("Reads that miss the client\u{2019}s own write"), |side| {
-        format::thousands(side.answered.missed_own)
+        format::thousands(side.answered_in_both.missed_own)
     }),
 ];
 
@@ -55,7 +61,7 @@ const NODE_METRICS: [TwinMetric; 10] = [
     (label!("Read repairs"), |side| format::thousands(side.measured.repairs.read_repairs)),
     (label!("Merkle repairs"), |side| format::thousands(side.measured.repairs.merkle_fixed)),
     (label!("Messages sent"), |side| format::thousands(side.frame.totals.sent)),
-    (label!("Messages lost"), |side| format::thousands(side.frame.totals.dropped)),
+    (label!("Messages lost"), |side| format::thousands(side.frame.totals.lost)),
 ];
 
 fn format_ms(value: Option<f64>) -> String {
@@ -65,7 +71,7 @@ fn format_ms(value: Option<f64>) -> String {
 pub(super) fn details(runtime: &Runtime, twins: &TwinsFrame, position: &TimelinePosition) -> Html {
     let [shown_name, twin_name] = twins.names();
     let table = |title, metrics: &[TwinMetric]| {
-        let [shown, twin] = twins.sides.as_ref()?;
+        let [shown, twin] = twins.runs.as_ref()?;
         let row = |(name, format_value): &TwinMetric| {
             vec![name.text().to_owned(), format_value(shown), format_value(twin)]
         };
@@ -81,7 +87,7 @@ pub(super) fn details(runtime: &Runtime, twins: &TwinsFrame, position: &Timeline
         <>
             <div class="details-row">{ comparison_selects(runtime, twins, position) }</div>
             <p>{ describe_comparison(twins) }{ describe_unpaired(twins.unpaired, &twin_name) }</p>
-            { difference.map(|difference| first_difference(runtime, twins, difference)) }
+            { difference.map(|difference| difference_paragraph(runtime, twins, difference)) }
             { table(text!("Operations that both runs have answered"), &OPERATION_METRICS) }
             { table(text!("Nodes, so far"), &NODE_METRICS) }
         </>
@@ -95,23 +101,24 @@ fn comparison_selects(runtime: &Runtime, twins: &TwinsFrame, position: &Timeline
         |name: String, compare_with| (name, Message::from(TwinsMessage::Compare(compare_with)));
     // Each entry of `twins.settings` lists the alternative values of one setting. Choosing a setting picks the first
     // value.
-    let settings = twins.settings.iter().filter_map(|values| values.first());
-    let mut options: Vec<_> = settings
+    let settings = twins.alternative_settings.iter().filter_map(|values| values.first());
+    let mut comparison_options: Vec<_> = settings
         .map(|setting| option(setting.display_name().to_owned(), CompareWith::Setting(*setting)))
         .collect();
     let branches =
         position.runs.iter().enumerate().filter(|(index, _)| *index != position.shown_run);
-    options.extend(branches.map(|(_, run)| option(run.short(), CompareWith::Run(run.number))));
-    let Some(CompareWith::Setting(setting)) = twins.versus else {
+    comparison_options
+        .extend(branches.map(|(_, run)| option(run.short(), CompareWith::Run(run.number))));
+    let Some(CompareWith::Setting(setting)) = twins.compare_with else {
         let [_, twin_name] = twins.names();
         // A run with the advisor's recommended N, R and W is listed only while it is the twin.
-        if let Some(advised @ CompareWith::Advised(_)) = twins.versus {
-            options.push(option(twin_name.clone(), advised));
+        if let Some(advised @ CompareWith::Advised(_)) = twins.compare_with {
+            comparison_options.push(option(twin_name.clone(), advised));
         }
-        return select(runtime, text!("Differs in"), options, &twin_name);
+        return select(runtime, text!("Differs in"), comparison_options, &twin_name);
     };
     let mut values: Vec<TwinSetting> = twins
-        .settings
+        .alternative_settings
         .iter()
         .flatten()
         .filter(|other| other.url_name() == setting.url_name())
@@ -120,18 +127,18 @@ fn comparison_selects(runtime: &Runtime, twins: &TwinsFrame, position: &Timeline
     if !values.contains(&setting) {
         values.push(setting);
     }
-    let values =
+    let value_options =
         values.into_iter().map(|value| option(value.display_value(), CompareWith::Setting(value)));
     html! {
         <>
-            { select(runtime, text!("Differs in"), options, setting.display_name()) }
-            { select(runtime, text!("In the twin"), values.collect(), &setting.display_value()) }
+            { select(runtime, text!("Differs in"), comparison_options, setting.display_name()) }
+            { select(runtime, text!("In the twin"), value_options.collect(), &setting.display_value()) }
         </>
     }
 }
 
 /// Renders an operation whose results differ between the runs, with a button that moves the timeline to it.
-fn first_difference(runtime: &Runtime, twins: &TwinsFrame, difference: &Difference) -> Html {
+fn difference_paragraph(runtime: &Runtime, twins: &TwinsFrame, difference: &Difference) -> Html {
     let heading = if twins.first_answer_difference.is_some() {
         text!("First different answer")
     } else {
@@ -158,8 +165,8 @@ fn first_difference(runtime: &Runtime, twins: &TwinsFrame, difference: &Differen
 }
 
 /// Formats the share of stale reads.
-fn stale_share(side: &Side) -> String {
-    let staleness = &side.answered.staleness;
+fn stale_share(side: &RunSnapshot) -> String {
+    let staleness = &side.answered_in_both.staleness;
     match staleness.reads {
         0 => "\u{2013}".to_owned(),
         reads => format::share_of(staleness.stale, reads),
@@ -168,7 +175,7 @@ fn stale_share(side: &Side) -> String {
 
 /// Describes how the twin differs from the shown run.
 fn describe_comparison(twins: &TwinsFrame) -> String {
-    match twins.versus {
+    match twins.compare_with {
         Some(CompareWith::Setting(setting)) if twins.shown_setting == Some(setting) => text!(
             "Both have {knob} = {value} now: choose another value for the twin.",
             knob = setting.display_name(),
@@ -197,13 +204,13 @@ fn describe_missing_prerequisite(twins: &TwinsFrame, setting: TwinSetting) -> St
         TwinSetting::Register(true) => DependentSetting::Register,
         _ => return String::new(),
     };
-    let Some([_, twin]) = &twins.sides else { return String::new() };
+    let Some([_, twin]) = &twins.runs else { return String::new() };
     let mut unmet =
         unmet_dependencies(&twin.frame.settings, twin.frame.quorum, twin.frame.centres_guarantee)
             .into_iter();
     unmet
-        .find(|need| need.setting == dependent)
-        .map_or_else(String::new, |need| format!(" {}", need.reason))
+        .find(|dependency| dependency.setting == dependent)
+        .map_or_else(String::new, |dependency| format!(" {}", dependency.reason))
 }
 
 /// Describes the operations that are not compared, because only one of the runs has answered them. In each `Unpaired`,
@@ -211,7 +218,8 @@ fn describe_missing_prerequisite(twins: &TwinsFrame, setting: TwinSetting) -> St
 /// other run never requested.
 fn describe_unpaired([this_run, other_run]: [Unpaired; 2], twin_name: &str) -> String {
     let mut parts = Vec::new();
-    let mut add_if_nonzero = |number: u64, text: String| parts.extend((number > 0).then_some(text));
+    let mut add_if_nonzero =
+        |operation_count: u64, text: String| parts.extend((operation_count > 0).then_some(text));
     add_if_nonzero(
         this_run.open,
         count!(
@@ -230,7 +238,7 @@ fn describe_unpaired([this_run, other_run]: [Unpaired; 2], twin_name: &str) -> S
             other = twin_name
         ),
     );
-    let one_run_only = this_run.alone + other_run.alone;
+    let one_run_only = this_run.never_requested + other_run.never_requested;
     let text = count!(
         one_run_only,
         "# operation requested in one run only",
@@ -249,7 +257,7 @@ mod tests {
 
     #[test]
     fn what_is_not_compared_is_named() {
-        let unpaired = |open, alone| Unpaired { open, alone };
+        let unpaired = |open, alone| Unpaired { open, never_requested: alone };
         assert_eq!(describe_unpaired([unpaired(0, 0); 2], "Twin: R = 1"), "");
         assert_eq!(
             describe_unpaired([unpaired(0, 0), unpaired(1, 2)], "Twin: R = 1"),

@@ -3,7 +3,7 @@
 //! key and the nodes that store them.
 
 use ringside_lab::settings::Order;
-use ringside_lab::versions::{Dropped, Lineage, WriteEnding};
+use ringside_lab::versions::{Dropped, Lineage, WriteOutcome};
 use ringside_language::{count, text};
 use ringside_viewer::features::versions::{
     StatesFrame, StatesRow, VersionsFrame, VersionsMessage, value_name,
@@ -20,8 +20,7 @@ use crate::runtime::Runtime;
 pub(super) fn details(runtime: &Runtime, frame: &VersionsFrame) -> Html {
     let lineage = &frame.lineage;
     let headings = [text!("Version"), text!("Vector clock"), text!("Held by"), text!("Written")];
-    let rows =
-        (0..lineage.versions.len()).rev().map(|version| version_row(lineage, version)).collect();
+    let rows = (0..lineage.versions.len()).rev().map(|index| version_row(lineage, index)).collect();
     html! {
         <>
             if frame.can_merge {
@@ -37,7 +36,7 @@ pub(super) fn details(runtime: &Runtime, frame: &VersionsFrame) -> Html {
 /// Renders the details panel for a counter or a set: a table with the full state that each replica holds, followed by
 /// the result of merging these states.
 pub(super) fn state_details(frame: &StatesFrame) -> Html {
-    let row = |row: &StatesRow| {
+    let to_table_row = |row: &StatesRow| {
         let cells = frame
             .columns
             .iter()
@@ -47,7 +46,7 @@ pub(super) fn state_details(frame: &StatesFrame) -> Html {
             cells.chain(row.clock.iter().map(|clock| text!("clock {clock}"))).collect();
         vec![row.value.clone(), parts.join(", "), row.label.clone()]
     };
-    let rows = frame.inputs.iter().chain(&frame.result).map(row).collect();
+    let rows = frame.inputs.iter().chain(&frame.result).map(to_table_row).collect();
     html! {
         <>
             { text_table(text!("All states"), &[text!("Value"), text!("State"), text!("Held by")], rows) }
@@ -62,8 +61,11 @@ pub(super) fn state_details(frame: &StatesFrame) -> Html {
 fn version_row(lineage: &Lineage, index: usize) -> Vec<String> {
     let version = &lineage.versions[index];
     // An actor is a node that has written the key. The clock has one entry for each actor in any of the key's clocks.
-    let entries =
-        lineage.actors.iter().zip(&version.cells).map(|(actor, cell)| format!("{actor}:{cell}"));
+    let entries = lineage
+        .actors
+        .iter()
+        .zip(&version.clock_entries)
+        .map(|(actor, cell)| format!("{actor}:{cell}"));
     let mut holders = Vec::new();
     for holder in &lineage.holders {
         // `holds` lists indices into `lineage.versions`.
@@ -75,11 +77,11 @@ fn version_row(lineage: &Lineage, index: usize) -> Vec<String> {
     let writer = version.writer.map(|writer| {
         format!("{}, {}", format::client_name(writer.client), format::moment(writer.at))
     });
-    let outcome = match version.ending {
+    let outcome = match version.outcome {
         _ if version.expired => text!("expired"),
-        WriteEnding::Acknowledged => text!("acknowledged"),
-        WriteEnding::Failed => text!("failed"),
-        WriteEnding::Unknown => text!("not acknowledged yet"),
+        WriteOutcome::Acknowledged => text!("acknowledged"),
+        WriteOutcome::Failed => text!("failed"),
+        WriteOutcome::Unknown => text!("not acknowledged yet"),
     };
     vec![
         format!("{} ({})", value_name(lineage, index), version.dot),
@@ -132,7 +134,7 @@ fn describe_clock_kind(lineage: &Lineage) -> &'static str {
 
 /// Says since when the key's versions have been recorded, and how many earlier versions the table leaves out.
 fn describe_recording_start(lineage: &Lineage) -> String {
-    let mut sentences = Vec::from_iter(lineage.since.map(|at| {
+    let mut sentences = Vec::from_iter(lineage.complete_since.map(|at| {
         text!(
             "This key\u{2019}s history is recorded from {at}. Older versions are shown only if a disk still holds them.",
             at = format::moment(at)
@@ -152,20 +154,22 @@ fn describe_recording_start(lineage: &Lineage) -> String {
 /// dropped although no later writer had seen them. The text follows the label "Last write wins: ", so it starts in
 /// lower case.
 fn describe_lost_writes(lineage: &Lineage) -> String {
-    let names = |dropped: &[Dropped]| {
-        let name = |value: &Option<String>| {
+    let list_writes = |dropped: &[Dropped]| {
+        let value_label = |value: &Option<String>| {
             value.as_deref().map_or_else(|| text!("a delete").to_owned(), format::client_text)
         };
-        let names: Vec<String> =
-            dropped.iter().map(|write| format!("{} ({})", name(&write.value), write.dot)).collect();
-        format::first_few(&names, 12)
+        let labels: Vec<String> = dropped
+            .iter()
+            .map(|write| format!("{} ({})", value_label(&write.value), write.dot))
+            .collect();
+        format::first_few(&labels, 12)
     };
     let last_write_wins = &lineage.last_write_wins;
     let mut sentences = Vec::new();
     if !last_write_wins.would_drop.is_empty() {
         sentences.push(text!(
             "it would have dropped {writes}.",
-            writes = names(&last_write_wins.would_drop)
+            writes = list_writes(&last_write_wins.would_drop)
         ));
     } else if !last_write_wins.in_force {
         sentences.push(text!("it would have dropped nothing so far.").to_owned());
@@ -175,7 +179,7 @@ fn describe_lost_writes(lineage: &Lineage) -> String {
     if !last_write_wins.did_drop.is_empty() {
         sentences.push(text!(
             "The store has dropped {writes}, which no later writer had seen.",
-            writes = names(&last_write_wins.did_drop)
+            writes = list_writes(&last_write_wins.did_drop)
         ));
     }
     sentences.join(" ")

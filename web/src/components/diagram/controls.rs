@@ -81,7 +81,7 @@ fn save(runtime: &Runtime) {
     let svg = picture_as_svg(runtime);
     let saved = svg.is_some_and(|svg| files::save_text(FILE_NAME, "image/svg+xml", &svg));
     runtime.send(if saved {
-        Notice::done(text!("Saved the diagram as {file}.", file = FILE_NAME))
+        Notice::info(text!("Saved the diagram as {file}.", file = FILE_NAME))
     } else {
         Notice::refused(text!("The picture could not be saved."))
     });

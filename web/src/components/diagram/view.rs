@@ -43,11 +43,11 @@ pub(crate) fn diagram_details(runtime: &Runtime, model: &ViewModel) -> Html {
     let on_toggle = move |family| runtime.send(LayoutMessage::ToggleFamily(family));
     html! {
         <>
-            if let Some(why) = &model.time.why {
+            if let Some(why) = &model.time.explanation {
                 <WhyPanel why={why.clone()} />
             }
             <EventCard event={frame.chosen.clone()} parts={frame.parts} clocks={frame.clocks.clone()}
-                gone={frame.chosen_is_gone} explains={model.time.why.is_some()} />
+                gone={frame.chosen_is_gone} explains={model.time.explanation.is_some()} />
             <Signs />
             <Legend hidden={model.layout.hidden_families} {on_toggle} />
         </>

@@ -94,7 +94,7 @@ fn mistake(runtime: &Runtime, error: &ExampleError) -> Html {
         <p class="example-error">
             { format::capitalised(&error.message()) }{ " " }
             if let Suggestion::Correction(line) = &error.suggestion {
-                <button type="button" class="link" onclick={runtime.send_callback(ExampleMessage::Correct)}>
+                <button type="button" class="link" onclick={runtime.send_callback(ExampleMessage::ApplyCorrection)}>
                     { text!("Try: {line}", line = statement_of(line)) }
                 </button>
             } else if let Suggestion::Sample(line) = &error.suggestion {
@@ -111,7 +111,7 @@ fn buttons(runtime: &Runtime, frame: &ExampleFrame) -> Html {
         html! { <button type="button" class={classes!(is_primary.then_some("primary"))} disabled={is_broken} {onclick}>{ label }</button> }
     };
     let sends = |message: Message| runtime.send_callback(message);
-    let next = if frame.is_asking { text!("Show the answer") } else { text!("Next line") };
+    let next = if frame.is_answer_hidden { text!("Show the answer") } else { text!("Next line") };
     let buttons = if frame.is_presenting {
         vec![
             button(next, sends(ExampleMessage::Next.into()), true),
@@ -125,7 +125,7 @@ fn buttons(runtime: &Runtime, frame: &ExampleFrame) -> Html {
             button(text!("Save picture"), runtime.callback(save_view), false),
         ];
         buttons.extend(
-            frame.is_asking.then(|| button(next, sends(ExampleMessage::Next.into()), true)),
+            frame.is_answer_hidden.then(|| button(next, sends(ExampleMessage::Next.into()), true)),
         );
         buttons
     };

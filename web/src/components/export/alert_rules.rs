@@ -8,7 +8,7 @@ use ringside_language::text;
 use ringside_planning::rules::{RulesFormat, Store, rules};
 use yew::prelude::*;
 
-use super::report;
+use super::notify_of_download;
 use crate::browser::files;
 use crate::components::widgets::{Choice, Select};
 use crate::runtime::use_runtime;
@@ -56,7 +56,7 @@ pub(super) fn AlertRules(props: &AlertRulesProps) -> Html {
                 _ => "application/yaml",
             };
             let text = rules(&scenario, format, store, Timescale::Full);
-            report(&runtime, &name, files::save_text(&name, kind, &text));
+            notify_of_download(&runtime, &name, files::save_text(&name, kind, &text));
         })
     };
     let has_none = props.scenario.slo.objectives.is_empty();

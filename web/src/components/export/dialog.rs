@@ -17,7 +17,7 @@ use super::documents::reports;
 use super::embed::embed;
 use super::pictures::PictureExport;
 use super::record::Records;
-use super::{drop, report};
+use super::{drop, notify_of_download};
 use crate::browser::files;
 use crate::components::widgets::{Picture, icon};
 use crate::runtime::{Runtime, use_runtime};
@@ -146,7 +146,11 @@ fn scenario_buttons(runtime: &Runtime, scenario: &Rc<Scenario>, close: &Callback
             match saved_scenario.check().map(|()| saved_scenario.to_json()) {
                 Ok(text) => {
                     // `save_text` starts the download, and returns whether the browser allowed it.
-                    report(&runtime, &name, files::save_text(&name, "application/json", &text));
+                    notify_of_download(
+                        &runtime,
+                        &name,
+                        files::save_text(&name, "application/json", &text),
+                    );
                 }
                 Err(reason) => runtime.send(Notice::refused(text!(
                     "This run can\u{2019}t be saved as a scenario: {reason}."
@@ -195,7 +199,7 @@ fn series_button(runtime: &Runtime, scenario: &Rc<Scenario>) -> Html {
         let scenario = scenario.clone();
         Callback::from(move |_: MouseEvent| {
             let name = files::name(&scenario, "-series.csv");
-            report(
+            notify_of_download(
                 &runtime,
                 &name,
                 files::save_text(

@@ -10,7 +10,7 @@ use ringside_viewer::Viewer;
 use ringside_viewer::features::twins;
 use yew::prelude::*;
 
-use super::report;
+use super::notify_of_download;
 use crate::browser::{files, url};
 use crate::runtime::Runtime;
 
@@ -35,7 +35,7 @@ pub(super) fn reports(runtime: &Runtime, scenario: &Rc<Scenario>) -> Html {
             };
             let name = files::name(&scenario, ending);
             let text = runtime.read_when_finished(|viewer| write_report(viewer, format));
-            report(&runtime, &name, files::save_text(&name, kind, &text));
+            notify_of_download(&runtime, &name, files::save_text(&name, kind, &text));
         })
     };
     html! {

@@ -18,9 +18,9 @@ use ringside_viewer::state::notice::Notice;
 use crate::runtime::Runtime;
 
 /// Notifies the user that a file was saved, or that the browser refused to.
-pub(crate) fn report(runtime: &Runtime, name: &str, saved: bool) {
+pub(crate) fn notify_of_download(runtime: &Runtime, name: &str, saved: bool) {
     runtime.send(if saved {
-        Notice::done(text!("Saved {name}."))
+        Notice::info(text!("Saved {name}."))
     } else {
         Notice::refused(text!("The browser could not save {name}."))
     });

@@ -94,7 +94,7 @@ fn save_picture(runtime: Runtime, element: &Element, as_png: bool, name: String)
             files::save_text(&name, "image/svg+xml", &svg)
         };
         runtime.send(if saved {
-            Notice::done(text!("Saved {name}."))
+            Notice::info(text!("Saved {name}."))
         } else {
             Notice::refused(text!("The browser can\u{2019}t make this picture."))
         });

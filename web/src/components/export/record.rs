@@ -9,7 +9,7 @@ use ringside_lab::export::{RecordFormat, RunExport, Transcript};
 use ringside_language::text;
 use yew::prelude::*;
 
-use super::report;
+use super::notify_of_download;
 use crate::browser::files;
 use crate::runtime::{Runtime, use_runtime};
 
@@ -117,5 +117,5 @@ fn write_slice(current: CurrentJob, part: UseStateSetter<Option<f64>>, runtime: 
     }
     part.set(None);
     let Some(Job { record, name, kind }) = current.take() else { return };
-    report(&runtime, &name, files::save_text(&name, kind, &record.into_text()));
+    notify_of_download(&runtime, &name, files::save_text(&name, kind, &record.into_text()));
 }

@@ -1,6 +1,6 @@
 //! The dialog that searches the seeds of a scenario for a run that meets a condition.
 
-use ringside_lab::story::Moment;
+use ringside_lab::story::Trigger;
 use ringside_language::{count, text};
 use ringside_viewer::features::find::{FindMessage, FindPhase, FindState, MAX_SEEDS};
 use ringside_viewer::{LayoutMessage, format};
@@ -51,13 +51,14 @@ fn form(runtime: &Runtime, state: &FindState, selected: &str) -> Html {
         let runtime = runtime.clone();
         Callback::from(move |text: String| runtime.send(action(text)))
     };
-    let choice =
-        |(index, condition): (usize, &Moment)| Choice::new(index.to_string(), condition.describe());
+    let choice = |(index, condition): (usize, &Trigger)| {
+        Choice::new(index.to_string(), condition.describe())
+    };
     let choices: Vec<Choice> = state.conditions.iter().enumerate().map(choice).collect();
-    let (_, can_be_limited) = state.condition(selected);
+    let (_, can_be_limited) = state.condition_and_can_limit(selected);
     let on_limit = {
         let runtime = runtime.clone();
-        Callback::from(move |only| runtime.send(FindMessage::OnlyKey(only)))
+        Callback::from(move |only| runtime.send(FindMessage::LimitToKey(only)))
     };
     let is_searching = matches!(state.phase, FindPhase::Searching(_));
     let on_click =
@@ -70,7 +71,7 @@ fn form(runtime: &Runtime, state: &FindState, selected: &str) -> Html {
                 if can_be_limited {
                     <div class="find-key">
                         <span aria-hidden="true">{ text!("Only key {key}", key = format::client_text(selected)) }</span>
-                        <Switch label={text!("Only key {key}", key = selected)} on={state.only_key}
+                        <Switch label={text!("Only key {key}", key = selected)} on={state.is_limited_to_key}
                             on_switch={on_limit} />
                     </div>
                 }

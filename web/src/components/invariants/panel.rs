@@ -90,11 +90,11 @@ fn row(runtime: &Runtime, status: &InvariantStatus, props: &InvariantsPanelProps
     let invariant = status.invariant;
     let (class, picture, sign) = match status.outcome() {
         Outcome::Kept => ("is-fine", Picture::Fine, text!("guaranteed, and held")),
-        Outcome::Broken => ("is-page", Picture::Page, text!("broken")),
+        Outcome::Broken => ("is-page", Picture::SevereAlert, text!("broken")),
         Outcome::HeldWithoutGuarantee => {
             ("is-unknown", Picture::HeldWithoutGuarantee, text!("not guaranteed here"))
         }
-        Outcome::Open => ("is-warning", Picture::Unknown, text!("undecided")),
+        Outcome::Undecided => ("is-warning", Picture::Unknown, text!("undecided")),
     };
     html! {
         <li key={invariant.id()} class="invariant">

@@ -30,16 +30,16 @@ pub(super) fn challenge(
             if grade.is_none() {
                 <ul class="lesson-goals">
                     { for challenge.goals.iter().map(|goal| html! {
-                        <li>{ translated(text.get(&goal.id)) }</li>
+                        <li>{ translated(text.get(&goal.description_key)) }</li>
                     }) }
                 </ul>
                 <p class="lesson-hint">
                     { text!("The challenge lasts {length}. Checking first runs it to the end.",
-                        length = challenge.lasts) }
+                        length = challenge.ends_at) }
                 </p>
             }
             <div role="status">
-                if frame.is_checking {
+                if frame.is_grading {
                     <p class="lesson-hint">{ text!("Running to the end \u{2026}") }</p>
                 }
                 { grade.map(verdict) }
@@ -55,7 +55,7 @@ pub(super) fn challenge(
                     { text!("Check this run") }
                 </button>
                 <button type="button" onclick={runtime.send_callback(RunMessage::Reset)}>{ text!("Try again") }</button>
-                <button type="button" onclick={runtime.send_callback(LessonMessage::CheckAndShare)}>{ text!("Check and copy the link") }</button>
+                <button type="button" onclick={runtime.send_callback(LessonMessage::GradeAndShare)}>{ text!("Check and copy the link") }</button>
             </div>
         </div>
     }

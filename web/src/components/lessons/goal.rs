@@ -28,7 +28,7 @@ pub(super) fn goal(runtime: &Runtime, lesson: &Lesson, builds_on: &[Arc<Lesson>]
                     questions = count!(lesson.question_count() as u64, "# question", "# questions")) }
             </p>
             <button type="button" onclick={on_present}>{ text!("Show it in a second window") }</button>
-            if !lesson.after.is_empty() {
+            if !lesson.prerequisites.is_empty() {
                 <div class="lesson-before">
                     <p>{ text!("It builds on:") }</p>
                     <ul>{ for before }</ul>

@@ -33,7 +33,7 @@ pub(crate) fn lesson_panel(runtime: &Runtime, model: &ViewModel, frame: &LessonF
         };
     };
     let content = match (&frame.position.section, &frame.progress) {
-        (Section::Goal, _) => goal(runtime, lesson, &frame.builds_on),
+        (Section::Goal, _) => goal(runtime, lesson, &frame.prerequisites),
         (Section::Run(index), Some(progress)) => html! {
             <div key={*index} class="lesson-run">{ run(runtime, model, frame, lesson, *index, progress) }</div>
         },

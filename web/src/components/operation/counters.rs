@@ -44,15 +44,15 @@ pub(crate) fn Counters(props: &CountersProps) -> Html {
                 { counter(text!("sent"), totals.sent) }
                 { counter(text!("delivered"), totals.delivered) }
                 <div>
-                    <dt><Explained of={Term::Lost}>{ text!("lost") }</Explained></dt>
-                    <dd>{ format::thousands(totals.dropped) }</dd>
+                    <dt><Explained of={Term::LostMessages}>{ text!("lost") }</Explained></dt>
+                    <dd>{ format::thousands(totals.lost) }</dd>
                 </div>
                 { outcomes(text!("reads" in "short"), totals.reads) }
                 { outcomes(text!("writes" in "short"), totals.writes) }
             </dl>
             // An output element is a live region by default, and this one changes with every event.
             <p class="digest">
-                <span aria-hidden="true"><Explained of={Term::Digest}>{ text!("digest") }</Explained></span>
+                <span aria-hidden="true"><Explained of={Term::RunDigest}>{ text!("digest") }</Explained></span>
                 <output aria-label={text!("Digest")} aria-live="off">{ digest }</output>
             </p>
         </footer>

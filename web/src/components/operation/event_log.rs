@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use super::log_row::LogRow;
 use crate::keys;
-use crate::keys::{KeyScope, Navigation};
+use crate::keys::{KeyScope, ScopedAction};
 
 /// The props of `EventLog`.
 #[derive(PartialEq, Properties)]
@@ -25,7 +25,7 @@ pub(crate) struct EventLogProps {
     /// Called with a line's operation when the user selects it.
     pub(crate) on_select: Callback<RequestId>,
     /// Takes a line number, and returns the recent lines up to that number. These can reach further back than `lines`.
-    pub(crate) fetch_older_lines: Callback<u64, Rc<Vec<LogLine>>>,
+    pub(crate) fetch_lines_up_to: Callback<u64, Rc<Vec<LogLine>>>,
 }
 
 /// The log counts as scrolled to the bottom if it is at most this far from the bottom.
@@ -40,7 +40,7 @@ pub(crate) fn EventLog(props: &EventLogProps) -> Html {
     let on_scroll = {
         let frozen_lines = frozen_lines.clone();
         let newest_lines = props.lines.clone();
-        let fetch_older_lines = props.fetch_older_lines.clone();
+        let fetch_lines_up_to = props.fetch_lines_up_to.clone();
         Callback::from(move |event: Event| {
             let Some(list) = event.target().and_then(|target| target.dyn_into::<Element>().ok())
             else {
@@ -51,7 +51,7 @@ pub(crate) fn EventLog(props: &EventLogProps) -> Html {
             // returns.
             match (&*frozen_lines, -list.scroll_top() > NEAR_END_PX) {
                 (None, true) => {
-                    frozen_lines.set(Some(scrollable_lines(&newest_lines, &fetch_older_lines)));
+                    frozen_lines.set(Some(scrollable_lines(&newest_lines, &fetch_lines_up_to)));
                 }
                 (Some(_), false) => frozen_lines.set(None),
                 _ => {}
@@ -74,10 +74,10 @@ pub(crate) fn EventLog(props: &EventLogProps) -> Html {
     // The Tab key stops at only one line, the newest that belongs to an operation. The arrow keys reach the others.
     let tab_stop_index = lines.iter().rposition(|line| line.request.is_some());
     let yew_keys = use_yew_keys(&lines);
-    let row = |(index, line): (usize, &LogLine)| {
+    let render_row = |(index, line): (usize, &LogLine)| {
         let selected = line.request.is_some() && line.request == props.selected;
         html! {
-            <LogRow key={yew_keys[index]} line={line.clone()} {selected} stop={tab_stop_index == Some(index)}
+            <LogRow key={yew_keys[index]} line={line.clone()} {selected} is_tab_stop={tab_stop_index == Some(index)}
                 on_why={props.on_why.clone()} on_select={props.on_select.clone()} />
         }
     };
@@ -88,7 +88,7 @@ pub(crate) fn EventLog(props: &EventLogProps) -> Html {
                 if lines.is_empty() {
                     <p class="empty">{ text!("Nothing has happened yet.") }</p>
                 }
-                <ol>{ for lines.iter().enumerate().map(row) }</ol>
+                <ol>{ for lines.iter().enumerate().map(render_row) }</ol>
             </div>
             if frozen_lines.is_some() {
                 <button type="button" class="to-newest" onclick={on_jump_to_newest}>
@@ -137,9 +137,9 @@ fn assign_yew_keys(
 /// fetched.
 fn scrollable_lines(
     shown_lines: &Rc<Vec<LogLine>>,
-    fetch_older_lines: &Callback<u64, Rc<Vec<LogLine>>>,
+    fetch_lines_up_to: &Callback<u64, Rc<Vec<LogLine>>>,
 ) -> Rc<Vec<LogLine>> {
-    let more_lines = shown_lines.last().map(|last| fetch_older_lines.emit(last.number));
+    let more_lines = shown_lines.last().map(|last| fetch_lines_up_to.emit(last.number));
     more_lines
         .filter(|more_lines| more_lines.len() > shown_lines.len())
         .unwrap_or_else(|| shown_lines.clone())
@@ -162,13 +162,13 @@ fn count_unseen(frozen_lines: &[LogLine], newest_lines: &[LogLine]) -> u64 {
 
 /// Handles the arrow keys, Home and End, which move the focus from line to line. Lines without a button are skipped.
 fn move_between_rows(event: &KeyboardEvent) {
-    let Some(navigation) = keys::navigation_in(KeyScope::Log, &event.key()) else { return };
+    let Some(navigation) = keys::scoped_action(KeyScope::Log, &event.key()) else { return };
     let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-    if matches!(navigation, Navigation::First | Navigation::Last) {
-        move_to_end(event, target.as_ref(), navigation == Navigation::Last);
+    if matches!(navigation, ScopedAction::First | ScopedAction::Last) {
+        focus_first_or_last_line(event, target.as_ref(), navigation == ScopedAction::Last);
         return;
     }
-    let forward = navigation == Navigation::Next;
+    let forward = navigation == ScopedAction::Next;
     let row = target.and_then(|button| button.closest("li").ok().flatten());
     let next_row = |row: Element| {
         if forward { row.next_element_sibling() } else { row.previous_element_sibling() }
@@ -187,7 +187,7 @@ fn move_between_rows(event: &KeyboardEvent) {
 }
 
 /// Moves the focus to the first or the last line that has a button.
-fn move_to_end(event: &KeyboardEvent, target: Option<&Element>, to_last: bool) {
+fn focus_first_or_last_line(event: &KeyboardEvent, target: Option<&Element>, to_last: bool) {
     let log = target.and_then(|element| element.closest("[role=log]").ok().flatten());
     let Some(buttons) = log.and_then(|log| log.query_selector_all("button.log-time").ok()) else {
         return;

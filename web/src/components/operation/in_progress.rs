@@ -61,8 +61,8 @@ mod tests {
     #[test]
     fn the_time_that_is_left_names_who_waits() {
         let at = Instant::from_us(1_500_000);
-        let span = Duration::from_ms(500);
-        let limit = TimeLimit { waiter: Endpoint::Node(NodeId(0)), at, timeout: span };
+        let timeout = Duration::from_ms(500);
+        let limit = TimeLimit { waiter: Endpoint::Node(NodeId(0)), at, timeout };
         let text = left(&limit, Instant::from_us(1_180_000));
         assert_eq!(text, "320 ms left of A\u{2019}s timeout of 500 ms");
     }

@@ -12,7 +12,7 @@ use yew::prelude::*;
 use super::event_log::EventLog;
 use super::messages::MessageList;
 use crate::keys;
-use crate::keys::{KeyScope, Navigation};
+use crate::keys::{KeyScope, ScopedAction};
 use crate::runtime::{Runtime, use_runtime};
 
 /// The lists, and which of them is shown.
@@ -46,10 +46,10 @@ pub(crate) fn Lists(props: &ListsProps) -> Html {
     let body = match tab {
         Tab::Log => {
             html! {
-                <EventLog lines={snapshot.log.clone()} {selected} {on_why} {on_select} fetch_older_lines={on_more} />
+                <EventLog lines={snapshot.log.clone()} {selected} {on_why} {on_select} fetch_lines_up_to={on_more} />
             }
         }
-        Tab::Flights => html! {
+        Tab::InFlight => html! {
             <MessageList flights={snapshot.flights.clone()} flying={snapshot.in_flight_count} picked={*picked}
                 clogs={snapshot.frame.clogs.clone()} now={snapshot.frame.now} playing={*playing} />
         },
@@ -61,7 +61,7 @@ pub(crate) fn Lists(props: &ListsProps) -> Html {
             <div class="tabs" role="tablist" aria-label={text!("Events and messages")}
                 onkeydown={switch_by_key(&runtime, *tab)}>
                 { tab_button(&runtime, *tab, Tab::Log, "tab-log", text!("Event log").to_owned()) }
-                { tab_button(&runtime, *tab, Tab::Flights, "tab-flights", flying) }
+                { tab_button(&runtime, *tab, Tab::InFlight, "tab-flights", flying) }
             </div>
             <div class="tab-body" role="tabpanel" id="tab-body" aria-labelledby={id_of(*tab)}>
                 { body }
@@ -73,7 +73,7 @@ pub(crate) fn Lists(props: &ListsProps) -> Html {
 const fn id_of(tab: Tab) -> &'static str {
     match tab {
         Tab::Log => "tab-log",
-        Tab::Flights => "tab-flights",
+        Tab::InFlight => "tab-flights",
     }
 }
 
@@ -92,10 +92,10 @@ fn tab_button(runtime: &Runtime, shown: Tab, tab: Tab, id: &'static str, text: S
 fn switch_by_key(runtime: &Runtime, shown: Tab) -> Callback<KeyboardEvent> {
     let runtime = runtime.clone();
     Callback::from(move |event: KeyboardEvent| {
-        let other = match keys::navigation_in(KeyScope::Tabs, &event.key()) {
-            Some(Navigation::Previous | Navigation::Next) if shown == Tab::Log => Tab::Flights,
-            Some(Navigation::Previous | Navigation::Next | Navigation::First) => Tab::Log,
-            Some(Navigation::Last) => Tab::Flights,
+        let other = match keys::scoped_action(KeyScope::Tabs, &event.key()) {
+            Some(ScopedAction::Previous | ScopedAction::Next) if shown == Tab::Log => Tab::InFlight,
+            Some(ScopedAction::Previous | ScopedAction::Next | ScopedAction::First) => Tab::Log,
+            Some(ScopedAction::Last) => Tab::InFlight,
             _ => return,
         };
         event.prevent_default();

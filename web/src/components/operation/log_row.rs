@@ -15,7 +15,7 @@ pub(crate) struct LogRowProps {
     /// Whether it belongs to the selected operation.
     pub(crate) selected: bool,
     /// Whether the tab key stops here: one line of the log is enough, since arrow keys lead to the others.
-    pub(crate) stop: bool,
+    pub(crate) is_tab_stop: bool,
     /// Explains the outcome of the line's operation.
     pub(crate) on_why: Callback<RequestId>,
     /// Selects the line's operation.
@@ -28,7 +28,7 @@ const MARKED: usize = 4;
 /// A line of the event log: its time, kind and text. The time is a button if the line belongs to an operation.
 #[component]
 pub(crate) fn LogRow(props: &LogRowProps) -> Html {
-    let LogRowProps { line, selected, stop, on_why, on_select } = props;
+    let LogRowProps { line, selected, is_tab_stop: stop, on_why, on_select } = props;
     let (tone, mark) = match line.tone {
         // A message of background work: no client waits for it, and it is sent again later.
         Tone::Failure if line.request.is_none() => ("is-background", "✕"),

@@ -162,20 +162,20 @@ fn vote_counts(operation: &OperationFrame) -> Html {
             || matches!(replica.vote, Vote::Counted(_) | Vote::Late(_))
     };
     let asked: Vec<&ReplicaProgress> = operation.replicas.iter().filter(is_voter).collect();
-    let count = |predicate: fn(&Vote) -> bool| {
+    let count_votes = |predicate: fn(&Vote) -> bool| {
         asked.iter().filter(|replica| predicate(&replica.vote)).count()
     };
     let counts = [
         (text!("asked"), asked.len()),
-        (text!("answered"), count(|vote| matches!(vote, Vote::Counted(_)))),
-        (text!("late"), count(|vote| matches!(vote, Vote::Late(_)))),
-        (text!("never"), count(|vote| matches!(vote, Vote::Lost { .. } | Vote::Never))),
+        (text!("answered"), count_votes(|vote| matches!(vote, Vote::Counted(_)))),
+        (text!("late"), count_votes(|vote| matches!(vote, Vote::Late(_)))),
+        (text!("never"), count_votes(|vote| matches!(vote, Vote::Lost { .. } | Vote::Never))),
     ];
-    let unneeded = count(|vote| matches!(vote, Vote::NotNeeded(_)));
-    let unneeded = (unneeded > 0).then(|| (text!("not needed"), unneeded));
+    let unneeded_count = count_votes(|vote| matches!(vote, Vote::NotNeeded(_)));
+    let unneeded_item = (unneeded_count > 0).then(|| (text!("not needed"), unneeded_count));
     html! {
-        <ul class="vote-counts" aria-label={text!("Replicas")} data-term={Term::Answers.name()}>
-            { for counts.into_iter().chain(unneeded).map(|(name, count)| html! {
+        <ul class="vote-counts" aria-label={text!("Replicas")} data-term={Term::Answers.english_name()}>
+            { for counts.into_iter().chain(unneeded_item).map(|(name, count)| html! {
                 <li key={name} class={(count == 0).then_some("is-none")}>
                     <b>{ count }</b>{ " " }{ name }
                 </li>

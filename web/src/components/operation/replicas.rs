@@ -57,7 +57,7 @@ pub(crate) fn ReplicasPanel(props: &ReplicasPanelProps) -> Html {
     };
     html! {
         <Panel name="replicas" title={text!("“{key}” on its replicas", key = format::client_text(&frame.key))}
-            aside={html! { <span {class} data-term={Term::Agreement.name()}>{ word }</span> }}>
+            aside={html! { <span {class} data-term={Term::Agreement.english_name()}>{ word }</span> }}>
             <div class="holdings-room">
             <table class="holdings">
                 <caption class="visually-hidden">{ text!("What each replica holds of the selected key") }</caption>

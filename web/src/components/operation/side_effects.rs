@@ -25,7 +25,7 @@ pub(crate) fn SideEffects(props: &SideEffectsProps) -> Html {
     let line = |(index, (what, text)): (usize, (&'static str, String))| {
         html! {
             <li key={index}>
-                <b class="caused-what" data-term={Term::HintsAndRepairs.name()}>{ what }</b>{ text }
+                <b class="caused-what" data-term={Term::HintsAndRepairs.english_name()}>{ what }</b>{ text }
             </li>
         }
     };
@@ -61,7 +61,7 @@ fn hint(hint: &HintFrame, invoked: Instant) -> String {
 }
 
 fn repair(repair: &ReadRepairFrame, invoked: Instant) -> String {
-    let ReadRepairFrame { replica, sent, before_reply, applied_at: took, changed, lost, .. } =
+    let ReadRepairFrame { replica, sent_at: sent, before_reply, applied_at, changed, lost, .. } =
         repair;
     let brought: Vec<String> = (repair.versions.iter())
         .map(|version| match &version.value {
@@ -71,7 +71,7 @@ fn repair(repair: &ReadRepairFrame, invoked: Instant) -> String {
         .collect();
     let when = if *before_reply { text!(", before the reply") } else { "" };
     let after = |at| format::after(invoked, at);
-    let end = match (took, lost) {
+    let end = match (applied_at, lost) {
         (Some(at), _) if *changed => text!("repaired {time}", time = after(*at)),
         (Some(at), _) => text!("arrived {time}, but was not needed", time = after(*at)),
         (None, Some(why)) => text!("never arrived: {why}", why = loss_reason(*why)),

@@ -40,7 +40,7 @@ pub(crate) fn VersionList(props: &VersionListProps) -> Html {
             },
         };
         html! {
-            <li class="version" data-term={term.name()}
+            <li class="version" data-term={term.english_name()}
                 data-note={note(version)}>
                 { value }
                 <span class="version-dot">{ &version.dot }</span>

@@ -39,12 +39,12 @@ pub(crate) fn Votes(props: &VotesProps) -> Html {
             <tr key={replica.node.0} {class} title={asked}>
                 <th scope="row">
                     { replica.node.to_string() }
-                    if replica.local { <span class="is-local">{ text!("itself") }</span> }
+                    if replica.is_coordinator { <span class="is-local">{ text!("itself") }</span> }
                 </th>
                 <td class="vote-word">
                     { word }
                     if let Some(ask) = asked_for(operation, replica) {
-                        <span class="vote-ask" data-term={term_of(replica.request_kind).name()}>{ ask }</span>
+                        <span class="vote-ask" data-term={term_of(replica.request_kind).english_name()}>{ ask }</span>
                     }
                 </td>
                 <td class="vote-time">
@@ -60,7 +60,7 @@ pub(crate) fn Votes(props: &VotesProps) -> Html {
                 if is_get {
                     <td>
                         if replica.request_kind == ReplicaRequest::Digest && replica.digest_at.is_some() {
-                            <span class="no-version" data-term={Term::DigestRead.name()}>{ text!("its hash") }</span>
+                            <span class="no-version" data-term={Term::ReplicaDigest.english_name()}>{ text!("its hash") }</span>
                         } else if at.is_some() && !matches!(replica.vote, Vote::Lost { .. }) {
                             <VersionList versions={replica.versions.clone()} />
                         }
@@ -122,7 +122,7 @@ const fn term_of(ask: ReplicaRequest) -> Term {
         ReplicaRequest::Digest
         | ReplicaRequest::DigestThenVersions
         | ReplicaRequest::Versions
-        | ReplicaRequest::Write => Term::DigestRead,
+        | ReplicaRequest::Write => Term::ReplicaDigest,
     }
 }
 

@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use crate::browser::styles;
 use crate::components::shell::back_to_ring;
-use crate::keys::{self, KeyScope, Navigation};
+use crate::keys::{self, KeyScope, ScopedAction};
 use crate::runtime::Runtime;
 
 const STYLES: &str = include_str!("../../../../static/styles/picture.css");
@@ -43,7 +43,7 @@ pub(crate) fn view_frame(
     let on_key = {
         let runtime = runtime.clone();
         Callback::from(move |event: KeyboardEvent| {
-            if keys::navigation_in(KeyScope::Panel, &event.key()) == Some(Navigation::Leave) {
+            if keys::scoped_action(KeyScope::Panel, &event.key()) == Some(ScopedAction::Leave) {
                 // Elsewhere this key deselects the selected nodes.
                 event.stop_propagation();
                 back_to_ring(&runtime);

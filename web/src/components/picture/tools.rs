@@ -41,7 +41,7 @@ pub(crate) fn scene_view(runtime: &Runtime, model: &ViewModel) -> Html {
         ViewFrame::Merkle(frame) => merkle_tools(frame),
         ViewFrame::HashRing(frame) => hash_ring_tools(frame),
         ViewFrame::Twins(frame) => {
-            let next = frame.sides.is_some().then(|| TwinsMessage::ToNextDifference.into());
+            let next = frame.runs.is_some().then(|| TwinsMessage::ToNextDifference.into());
             vec![Tool::action(text!("Next difference"), next)]
         }
         _ => Vec::new(),
@@ -53,22 +53,22 @@ pub(crate) fn scene_view(runtime: &Runtime, model: &ViewModel) -> Html {
 }
 
 fn merkle_tools(frame: &MerkleFrame) -> Vec<Tool> {
-    let Some(line) = frame.exchange.as_ref().and_then(|shown| shown.exchange.as_ref()) else {
+    let Some(line) = frame.exchange_frame.as_ref().and_then(|shown| shown.summary.as_ref()) else {
         return Vec::new();
     };
-    let is_over = line.ended.is_some() && (line.has_repaired || line.differing == 0);
+    let is_over = line.ended.is_some() && (line.has_repaired || line.differing_key_count == 0);
     vec![
         Tool::action(
             text!("Previous"),
-            frame.is_compared.then(|| MerkleMessage::StepBack(line.exchange).into()),
+            frame.is_compared.then(|| MerkleMessage::StepBack(line.id).into()),
         ),
         Tool::action(
             text!("Next comparison"),
-            (!is_over).then(|| MerkleMessage::StepForward(line.exchange).into()),
+            (!is_over).then(|| MerkleMessage::StepForward(line.id).into()),
         ),
         Tool::action(
             text!("Watch again"),
-            Some(MerkleMessage::WatchAgain(line.exchange, line.began).into()),
+            Some(MerkleMessage::WatchAgain(line.id, line.began).into()),
         ),
     ]
 }

@@ -40,14 +40,14 @@ pub(super) fn client(
     let who = match answer {
         Some(answer) => answer.person.map_or_else(|| text!("a client").to_owned(), Person::name),
         None if arrangement.seats.len() == 1 => next.name(),
-        None => Person::PLAYED[seat].name(),
+        None => Person::ANN_AND_BEN[seat].name(),
     };
     let face = match answer {
         Some(AnswerFrame { votes: Some(counted), .. }) => votes(&who, *counted),
-        Some(AnswerFrame { verb: Some(verb), values: Some(found), .. }) => html! {
+        Some(AnswerFrame { outcome_text: Some(verb), values: Some(found), .. }) => html! {
             <>{ label("soft", 0.0, -27.0, verb.clone()) }{ value_marks(found, 0.0, letters) }</>
         },
-        Some(AnswerFrame { verb: Some(verb), .. }) => html! {
+        Some(AnswerFrame { outcome_text: Some(verb), .. }) => html! {
             <>{ label("soft", 0.0, -20.0, who) }{ label("name", 0.0, 8.0, verb.clone()) }</>
         },
         _ => label("word", 0.0, 0.0, who),

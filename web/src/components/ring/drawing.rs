@@ -37,7 +37,7 @@ pub(super) struct RingDrawingProps {
     /// A description of the partition for screen readers, or `None` if the network is not partitioned.
     pub(super) partition_text: Option<String>,
     /// The individual links that are cut or clogged. A clogged link holds its messages back until it is unclogged.
-    pub(super) links: Vec<(NodeId, NodeId)>,
+    pub(super) blocked_links: Vec<(NodeId, NodeId)>,
     /// The labels that name the cut and clogged links.
     pub(super) link_labels: Vec<String>,
     /// The name of the selected key, or `None` if the run has only one key.
@@ -59,7 +59,7 @@ pub(super) fn RingDrawing(props: &RingDrawingProps) -> Html {
         ring,
         nodes,
         partition_text,
-        links,
+        blocked_links: links,
         link_labels,
         key_name,
         ..

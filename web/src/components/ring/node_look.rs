@@ -29,10 +29,10 @@ pub(super) fn appearance(
     side: Option<Person>,
 ) -> NodeAppearance {
     let frame = &model.snapshot.frame;
-    let behind = model.snapshot.overdue_keys[node.id.index()];
+    let behind = model.snapshot.overdue_key_counts[node.id.index()];
     let shows_keys = matches!(model.snapshot.ring.topic, Topic::Join(_)) && node.up;
     let status = match (node_state(node), node.hints.first()) {
-        _ if shows_keys => Some(count!(u64::from(node.keys), "# key", "# keys")),
+        _ if shows_keys => Some(count!(u64::from(node.key_count), "# key", "# keys")),
         (Some(status), _) => Some(status.to_owned()),
         (_, Some((target, held))) => {
             Some(count!(u64::from(*held), "# hint for {target}", "# hints for {target}"))
@@ -51,5 +51,5 @@ pub(super) fn appearance(
 
 /// Describes the full state of a node.
 pub(super) fn describe_node(snapshot: &Snapshot, node: &NodeFrame) -> String {
-    node_name(&snapshot.frame, node, snapshot.overdue_keys[node.id.index()])
+    node_name(&snapshot.frame, node, snapshot.overdue_key_counts[node.id.index()])
 }

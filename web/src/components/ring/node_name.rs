@@ -31,7 +31,7 @@ pub(super) fn node_name(frame: &Frame, node: &NodeFrame, behind: u32) -> String 
     let suspected_by = suspected_by(frame, node.id);
     let mut parts = vec![text!("Node {node}", node = node.id)];
     parts.push(if node.up { text!("up") } else { text!("down") }.to_owned());
-    parts.push(count!(node.keys, "# key", "# keys"));
+    parts.push(count!(node.key_count, "# key", "# keys"));
     let mut add = |holds: bool, part: &dyn Fn() -> String| parts.extend(holds.then(part));
     add(frame.placement.is_some(), &|| text!("data centre {number}", number = node.centre + 1));
     if let Some(rack) = node.rack {
@@ -39,8 +39,8 @@ pub(super) fn node_name(frame: &Frame, node: &NodeFrame, behind: u32) -> String 
     }
     add(node.status == Status::Joining, &|| text!("joining").to_owned());
     add(node.status == Status::Leaving, &|| text!("leaving").to_owned());
-    add(node.fetching > 0, &|| {
-        count!(node.fetching, "# range still to fetch", "# ranges still to fetch")
+    add(node.ranges_to_fetch > 0, &|| {
+        count!(node.ranges_to_fetch, "# range still to fetch", "# ranges still to fetch")
     });
     add(node.paused, &|| text!("paused").to_owned());
     add(node.slow_by > Duration::ZERO, &|| {
@@ -54,7 +54,9 @@ pub(super) fn node_name(frame: &Frame, node: &NodeFrame, behind: u32) -> String 
         add(true, &|| count!(*held, "keeps # hint for {target}", "keeps # hints for {target}"));
     }
     add(behind > 0, &|| count!(behind, "stale on # key", "stale on # keys"));
-    add(node.tombstones > 0, &|| count!(node.tombstones, "# tombstone", "# tombstones"));
+    add(node.tombstone_key_count > 0, &|| {
+        count!(node.tombstone_key_count, "# tombstone", "# tombstones")
+    });
     add(!suspected_by.is_empty(), &|| {
         text!("suspected by {nodes}", nodes = format::first_few(&suspected_by, NAMED))
     });

@@ -20,7 +20,9 @@ use super::menu::NodeMenu;
 use super::messages::FlyingMessages;
 use super::node_look::{appearance, describe_node};
 use crate::runtime::{Runtime, use_runtime};
-use ringside_viewer::pictures::ring::{Arrangement, HEIGHT, Plan, WIDTH, overlay_style, svg_point};
+use ringside_viewer::pictures::ring::{
+    Arrangement, ArrangementInput, HEIGHT, WIDTH, overlay_style, svg_point,
+};
 
 /// The minimum length of a dragged line that partitions the ring, in the SVG units of the picture. Shorter drags count
 /// as accidents.
@@ -37,7 +39,7 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
     let sides = &snapshot.sides;
     // The holders are the replicas and fallbacks of the selected key.
     let holders: Vec<_> = snapshot.ring.holders.iter().map(|holder| holder.node).collect();
-    let arrangement = Rc::new(Arrangement::new(Plan {
+    let arrangement = Rc::new(Arrangement::new(ArrangementInput {
         grouped_nodes: &snapshot.grouped_nodes,
         holders: &holders,
         is_partitioned: !sides.is_empty(),
@@ -46,8 +48,11 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
     // During a partition, the user plays two people, Ann and Ben, who each reach one side. If no straight line
     // separates the sides in the picture, each node is labelled with the person who can reach it.
     let person_label = |node: &NodeFrame| {
-        let side = sides.iter().position(|side| side.contains(&node.id))?;
-        Person::PLAYED.get(side).copied().filter(|_| !arrangement.has_straight_boundary())
+        let side_index = sides.iter().position(|side| side.contains(&node.id))?;
+        Person::ANN_AND_BEN
+            .get(side_index)
+            .copied()
+            .filter(|_| !arrangement.has_straight_boundary())
     };
     let nodes: Vec<_> =
         frame.nodes.iter().map(|node| appearance(model, node, person_label(node))).collect();
@@ -71,7 +76,8 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
         None
     };
     // `embedding` is set if the app runs inside another web page, or in the second window.
-    let is_read_only = matches!(model.embedding, Some(Embedding::ReadOnly | Embedding::Screen));
+    let is_read_only =
+        matches!(model.embedding, Some(Embedding::ReadOnly | Embedding::SecondWindow));
     let answer = snapshot.ring.answer.as_ref().filter(|_| model.embedding.is_none());
     // A button over the client's circle (its seat) explains the answer that is shown there.
     let explainable_answer =
@@ -91,7 +97,7 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
                 <small class="ring-hint">{ text!("Drag a line across the ring to partition it.") }</small>
             }
             <div class="ring-box">
-                <RingDrawing arrangement={arrangement.clone()} ring={snapshot.ring.clone()} {nodes} {partition_text} {links} {link_labels}
+                <RingDrawing arrangement={arrangement.clone()} ring={snapshot.ring.clone()} {nodes} {partition_text} blocked_links={links} {link_labels}
                     {key_name} person={model.form.person} />
                 <div>{ for frame.nodes.iter().filter_map(|node| node_button(runtime, model, &arrangement, node, is_read_only)) }</div>
                 if let Some((request, seat)) = explainable_answer {

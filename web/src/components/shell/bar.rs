@@ -20,7 +20,7 @@ pub(crate) fn bar(runtime: &Runtime, model: &ViewModel) -> Html {
     html! {
         <header class="bar">
             <h1 aria-label="Ringside">
-                <button type="button" title={text!("Play the first run again")} onclick={runtime.send_callback(RunMessage::OpenFirstVisit)}>
+                <button type="button" title={text!("Play the first run again")} onclick={runtime.send_callback(RunMessage::ReplayOpening)}>
                     { "Ringside" }
                 </button>
             </h1>

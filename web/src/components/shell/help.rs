@@ -67,7 +67,7 @@ pub(crate) fn Help(props: &HelpProps) -> Html {
                         { text!("Licences of the libraries in this app") }
                     </a>
                 </div>
-                <p class="empty">{ format!("Ringside {}. {}", version(), formats(lesson::FORMAT, sweep::FORMAT, example::FORMAT)) }</p>
+                <p class="empty">{ format!("Ringside {}. {}", version(), formats(lesson::FORMAT, sweep::SHARD_FORMAT, example::FORMAT)) }</p>
             </dialog>
     }
 }

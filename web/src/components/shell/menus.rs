@@ -92,7 +92,7 @@ fn keep_offline(runtime: &Runtime) {
     let runtime = runtime.clone();
     spawn_local(async move {
         runtime.send(if offline::keep().await {
-            Notice::done(text!("The app is saved, and now opens without a network."))
+            Notice::info(text!("The app is saved, and now opens without a network."))
         } else {
             Notice::refused(text!("The browser could not save the app. It needs https or localhost, and does not work \
                  in a private window."))

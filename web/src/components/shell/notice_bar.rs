@@ -37,7 +37,7 @@ pub(crate) fn notices(runtime: &Runtime, model: &ViewModel) -> Html {
 
 fn shown(runtime: &Runtime, notice: &Notice) -> Html {
     let class = match notice.tone {
-        NoticeTone::Done => "notice is-done",
+        NoticeTone::Info => "notice is-done",
         NoticeTone::Refused => "notice is-refused",
         NoticeTone::Damaged => "notice is-damaged",
     };

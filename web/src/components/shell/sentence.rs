@@ -51,7 +51,7 @@ pub(crate) fn sentence(runtime: &Runtime, model: &ViewModel, story_bar: Html) ->
 
 fn caption_content(model: &ViewModel, shown: &Caption) -> Html {
     if let Some(slide) = &model.slide {
-        return question(slide, model.embedding == Some(Embedding::Screen));
+        return question(slide, model.embedding == Some(Embedding::SecondWindow));
     }
     if let Some(story) = &model.story {
         // The rules of a lesson come at its end, and not with each run.

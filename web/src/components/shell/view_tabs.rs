@@ -12,7 +12,7 @@ use yew::prelude::*;
 use super::menus::{MORE_MENU, more};
 use crate::components::widgets::focus;
 use crate::keys;
-use crate::keys::{KeyScope, Navigation};
+use crate::keys::{KeyScope, ScopedAction};
 use crate::runtime::{Runtime, use_runtime};
 
 /// The id of the element that shows the open view.
@@ -91,11 +91,11 @@ fn switch_by_key(
 ) -> Callback<KeyboardEvent> {
     let runtime = runtime.clone();
     Callback::from(move |event: KeyboardEvent| {
-        let view = match keys::navigation_in(KeyScope::Tabs, &event.key()) {
-            Some(Navigation::Previous) => shown.neighbour(false),
-            Some(Navigation::Next) => shown.neighbour(true),
-            Some(Navigation::First) => ViewKind::Ring,
-            Some(Navigation::Last) => ViewKind::Ring.neighbour(false),
+        let view = match keys::scoped_action(KeyScope::Tabs, &event.key()) {
+            Some(ScopedAction::Previous) => shown.neighbour(false),
+            Some(ScopedAction::Next) => shown.neighbour(true),
+            Some(ScopedAction::First) => ViewKind::Ring,
+            Some(ScopedAction::Last) => ViewKind::Ring.neighbour(false),
             _ => return,
         };
         event.prevent_default();

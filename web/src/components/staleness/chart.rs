@@ -94,12 +94,12 @@ pub(crate) fn Chart(props: &ChartProps) -> Html {
 
 /// Renders a chart's numbers as a table. The first cell of each row is the row's heading.
 pub(super) fn data_table(title: &str, table_data: &Table) -> Html {
-    let row = |row: &Vec<String>| {
+    let render_row = |row: &Vec<String>| {
         let mut cells = row.iter();
-        let head = cells.next();
+        let heading = cells.next();
         html! {
-            <tr key={head.cloned().unwrap_or_default()}>
-                <th scope="row">{ head }</th>
+            <tr key={heading.cloned().unwrap_or_default()}>
+                <th scope="row">{ heading }</th>
                 { for cells.map(|cell| html! { <td>{ cell }</td> }) }
             </tr>
         }
@@ -109,9 +109,9 @@ pub(super) fn data_table(title: &str, table_data: &Table) -> Html {
             <table>
                 <caption class="visually-hidden">{ title }</caption>
                 <thead>
-                    <tr>{ for table_data.headers.iter().map(|head| html! { <th scope="col">{ head }</th> }) }</tr>
+                    <tr>{ for table_data.headers.iter().map(|heading| html! { <th scope="col">{ heading }</th> }) }</tr>
                 </thead>
-                <tbody>{ for table_data.rows.iter().map(row) }</tbody>
+                <tbody>{ for table_data.rows.iter().map(render_row) }</tbody>
             </table>
             if table_data.left_out > 0 {
                 <p class="empty">

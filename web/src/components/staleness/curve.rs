@@ -45,7 +45,7 @@ pub(super) fn curve(model: &ViewModel) -> Html {
         <figure class="curve" aria-label={text!("After a write")}>
             <ChartCanvas {plot} theme={model.layout.theme} paint_index=0 summary={freshness.describe_at(0.0)} />
             <figcaption>
-                <span data-term={Term::Prediction.name()}>{ line }</span>
+                <span data-term={Term::Prediction.english_name()}>{ line }</span>
                 <span>{ count!(reads, "dots: # read of this run", "dots: # reads of this run") }</span>
             </figcaption>
         </figure>
@@ -76,7 +76,7 @@ pub(super) fn CurveDetails(props: &CurveDetailsProps) -> Html {
     let runtime = use_runtime();
     let Some(details) = &readings.details else { return Html::default() };
     let freshness = Freshness { predicted: predictions.curve(), measured: &details.curve };
-    let on_set = Callback::from(move |ms: f64| runtime.send(LayoutMessage::SetReadOut(ms)));
+    let on_set = Callback::from(move |ms: f64| runtime.send(LayoutMessage::SetCurveTime(ms)));
     let exceptions = exceptions(details, *quorum);
     let title = text!("How fresh is a read?");
     html! {

@@ -74,7 +74,7 @@ fn label(strips: &Strips, text: &str, from_ms: f64, to_ms: Option<f64>) -> Html 
 fn present_value(strip: &Strip) -> Html {
     html! {
         <div>
-            <dt data-term={strip.standing.map(|_| Term::Slo.name())}>{ &strip.axis.name }</dt>
+            <dt data-term={strip.standing.map(|_| Term::Slo.english_name())}>{ &strip.axis.name }</dt>
             <dd class={classes!(strip.is_alarming.then_some("is-alarming"))}>
                 <b>{ strip.current_value.as_deref().unwrap_or("\u{2013}") }</b>
                 { strip.standing.map(badge) }

@@ -35,7 +35,7 @@ pub(super) fn badge(standing: Standing) -> Html {
         Standing::Fine => Picture::Fine,
         Standing::NoBudget | Standing::AboveTarget => Picture::Above,
         Standing::Warning => Picture::Warning,
-        Standing::Page => Picture::Page,
+        Standing::Page => Picture::SevereAlert,
     };
     html! {
         <span class={classes!("slo-state", class(standing))}>

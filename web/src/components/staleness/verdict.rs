@@ -58,11 +58,11 @@ pub(crate) fn VerdictPanel(props: &VerdictPanelProps) -> Html {
                 <>
                     { linearizability_result(verdict, &props.verdict, &on_select, &on_breach) }
                     <ul class="sessions" aria-label={text!("Session guarantees")}>
-                        { for verdict.sessions.iter().map(|result| session_result(result, &on_select)) }
+                        { for verdict.sessions.iter().map(|session_verdict| session_result(session_verdict, &on_select)) }
                     </ul>
                     // If one person counts as several clients, this note explains how their sessions are counted.
-                    if let Some(clients) = verdict.clients_note {
-                        <p class="session-clients">{ clients }</p>
+                    if let Some(clients_note) = verdict.clients_note {
+                        <p class="session-clients">{ clients_note }</p>
                     }
                 </>
             };
@@ -86,24 +86,37 @@ fn linearizability_result(
     on_select: &Callback<RequestId>,
     on_breach: &Callback<Breach>,
 ) -> Html {
-    let mut checked = describe_checked_operations(verdict);
+    let mut checked_text = describe_checked_operations(verdict);
     if let KeyVerdict::UpTo(at, _) = key_verdict {
-        checked = text!("{checked} up to {time}", time = format::seconds(*at));
+        checked_text =
+            text!("{checked} up to {time}", time = format::seconds(*at), checked = checked_text);
     }
     // `is-page` is the CSS class of the most severe alerts, which page an operator.
     let (class, picture, text) = match verdict.linearizable {
-        Some(true) => ("is-fine", Picture::Fine, text!("Linearizable so far, after {checked}.")),
-        Some(false) => ("is-page", Picture::Page, text!("Not linearizable, after {checked}.")),
+        Some(true) => (
+            "is-fine",
+            Picture::Fine,
+            text!("Linearizable so far, after {checked}.", checked = checked_text),
+        ),
+        Some(false) => (
+            "is-page",
+            Picture::SevereAlert,
+            text!("Not linearizable, after {checked}.", checked = checked_text),
+        ),
         None => {
             let why = verdict.unknown_reason.as_deref().unwrap_or(text!("the search was stopped"));
-            ("is-warning", Picture::Unknown, text!("Unknown after {checked}: {why}."))
+            (
+                "is-warning",
+                Picture::Unknown,
+                text!("Unknown after {checked}: {why}.", checked = checked_text),
+            )
         }
     };
     html! {
         <>
             <p class={classes!("finding", class)}>{ icon(picture) }<span>{ text }</span></p>
-            if let Some(frame) = &verdict.witness {
-                { witness_bars(frame, on_select) }
+            if let Some(witness) = &verdict.witness {
+                { witness_bars(witness, on_select) }
             }
             if let Some(breach) = verdict.broken_by {
                 <p class="breach">
@@ -128,23 +141,23 @@ fn describe_checked_operations(verdict: &Verdict) -> String {
 }
 
 /// Renders whether one session guarantee has held, with a witness if it was broken.
-fn session_result(session: &SessionVerdict, on_select: &Callback<RequestId>) -> Html {
-    let (class, picture, status) = if session.holds {
+fn session_result(verdict: &SessionVerdict, on_select: &Callback<RequestId>) -> Html {
+    let (class, picture, status) = if verdict.holds {
         ("is-fine", Picture::Fine, text!("held" in "a guarantee"))
     } else {
-        ("is-page", Picture::Page, text!("broken"))
+        ("is-page", Picture::SevereAlert, text!("broken"))
     };
     html! {
-        <li key={session.guarantee}>
+        <li key={verdict.guarantee}>
             <p class={classes!("session", class)}>
-                { icon(picture) }<span>{ translated(session.guarantee) }</span><b>{ status }</b>
+                { icon(picture) }<span>{ translated(verdict.guarantee) }</span><b>{ status }</b>
             </p>
-            if let Some(frame) = &session.witness {
+            if let Some(witness) = &verdict.witness {
                 <details class="session-witness">
                     <summary>
-                        { text!("How {guarantee} was broken", guarantee = translated(session.guarantee)) }
+                        { text!("How {guarantee} was broken", guarantee = translated(verdict.guarantee)) }
                     </summary>
-                    { witness_bars(frame, on_select) }
+                    { witness_bars(witness, on_select) }
                 </details>
             }
         </li>
@@ -153,12 +166,12 @@ fn session_result(session: &SessionVerdict, on_select: &Callback<RequestId>) -> 
 
 /// Renders a witness. Each operation is a bar on a shared time axis, in the order in which the operations began. A
 /// sentence explains why the operations contradict each other.
-fn witness_bars(frame: &WitnessFrame, on_select: &Callback<RequestId>) -> Html {
-    let begin = frame.operations.iter().map(|operation| operation.invoked).min();
+fn witness_bars(witness: &WitnessFrame, on_select: &Callback<RequestId>) -> Html {
+    let begin = witness.operations.iter().map(|operation| operation.invoked).min();
     let ends =
-        frame.operations.iter().map(|operation| operation.returned.unwrap_or(operation.invoked));
+        witness.operations.iter().map(|operation| operation.returned.unwrap_or(operation.invoked));
     let (Some(begin), Some(end)) = (begin, ends.max()) else {
-        return html! { <p class="why">{ &frame.why }</p> };
+        return html! { <p class="why">{ &witness.why }</p> };
     };
     // The lower limit avoids a division by zero.
     let total_ms = end.since(begin).as_ms().max(1e-3);
@@ -189,9 +202,9 @@ fn witness_bars(frame: &WitnessFrame, on_select: &Callback<RequestId>) -> Html {
     };
     html! {
         <div class="witness">
-            <p class="why">{ &frame.why }</p>
+            <p class="why">{ &witness.why }</p>
             <ol aria-label={text!("The operations that contradict each other")}>
-                { for frame.operations.iter().map(bar) }
+                { for witness.operations.iter().map(bar) }
             </ol>
         </div>
     }

@@ -35,7 +35,7 @@ pub(crate) fn measurements_panel(_: &Runtime, model: &ViewModel) -> Html {
     html! {
         <Panel name="measurements" title={SidePanel::Measurements.title()}>
             <CurveDetails readings={snapshot.readings.clone()} predictions={snapshot.predictions.clone()}
-                read_out_ms={model.layout.read_out_ms} quorum={snapshot.frame.quorum} />
+                read_out_ms={model.layout.selected_curve_time_ms} quorum={snapshot.frame.quorum} />
             <Charts readings={snapshot.readings.clone()} theme={model.layout.theme} playing={model.playing} />
         </Panel>
     }

@@ -36,7 +36,7 @@ pub(crate) fn TimeBar(props: &TimeBarProps) -> Html {
     let on_start = runtime.send_callback(TimeMessage::ToStart);
     let on_end = runtime.send_callback(TimeMessage::ToEnd);
     let on_dismiss = use_callback(runtime.clone(), |(), runtime| {
-        runtime.send(TimeMessage::DismissJump);
+        runtime.send(TimeMessage::DismissJumpSummary);
     });
     let on_why =
         use_callback(runtime.clone(), |request, runtime| runtime.send(Message::Explain(request)));

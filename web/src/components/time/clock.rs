@@ -5,7 +5,7 @@ use ringside_language::{number, text};
 use yew::prelude::*;
 
 use ringside_viewer::format;
-use ringside_viewer::state::pace::Passed;
+use ringside_viewer::state::pace::SkippedTime;
 
 /// The time that the clock shows.
 #[derive(PartialEq, Properties)]
@@ -13,7 +13,7 @@ pub(crate) struct ClockProps {
     /// The virtual time.
     pub(crate) now: Instant,
     /// The time that the automatic pace has passed over last, if any.
-    pub(crate) passed: Option<Passed>,
+    pub(crate) passed: Option<SkippedTime>,
 }
 
 /// The virtual time in seconds, to the microsecond, and by how much it has jumped.

@@ -22,7 +22,13 @@ pub(crate) struct JumpSummaryCardProps {
 /// The destination of a jump, its distance, and what changed.
 #[component]
 pub(super) fn JumpSummaryCard(props: &JumpSummaryCardProps) -> Html {
-    let JumpSummary { destination: mark_label, apart, parts, request, keys } = &*props.jump;
+    let JumpSummary {
+        destination: mark_label,
+        time_apart: apart,
+        changes: parts,
+        request,
+        old_and_new_key: keys,
+    } = &*props.jump;
     let request = *request;
     html! {
         <div class="landing">

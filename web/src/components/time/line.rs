@@ -43,7 +43,7 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
             </button>
             <div class="line-track">
                 <div class="line-marks">
-                    <Columns line={position.columns.clone()} behind={position.past_column_count} alerts={position.alerts.clone()} />
+                    <Columns line={position.columns.clone()} behind={position.past_column_count} alerts={position.alert_columns.clone()} />
                     if snapshot.opening.is_none() && !model.is_lesson_shown() && model.embedding.is_none() {
                         { plans(runtime, &snapshot.frame) }
                     }
@@ -67,7 +67,7 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
                 { format!("{whole}{}{milli}{micro} s", number(".")) }
             </span>
             if !model.is_lesson_shown() {
-                <button type="button" class="line-measure" onclick={runtime.send_callback(TimeMessage::Measure)}>
+                <button type="button" class="line-measure" onclick={runtime.send_callback(TimeMessage::RunToMeasure)}>
                     { if model.lesson.is_some() { text!("Run to the end") } else { text!("Measure 1,000 reads") } }
                 </button>
             }
@@ -80,7 +80,7 @@ fn legend(position: &TimelinePosition) -> Html {
     let failed: u64 = position.columns.iter().map(|column| column.failed).sum();
     let failed =
         (failed > 0).then(|| text!("\u{d7} {number} failed", number = format::thousands(failed)));
-    let alert = (!position.alerts.is_empty()).then(|| text!("! SLO alert").to_owned());
+    let alert = (!position.alert_columns.is_empty()).then(|| text!("! SLO alert").to_owned());
     let signs: Vec<String> = failed.into_iter().chain(alert).collect();
     html! { <small class="line-legend">{ signs.join(" \u{b7} ") }</small> }
 }
@@ -90,13 +90,13 @@ const PLANS_MAX: usize = 5;
 
 /// Renders the planned acts as hollow marks, which lead to their list.
 fn plans(runtime: &Runtime, frame: &Frame) -> Html {
-    let Some(next) = frame.plans.first() else { return Html::default() };
+    let Some(next) = frame.planned_commands.first() else { return Html::default() };
     let name =
         text!("Next: {what} at {at}", what = next.description, at = format::seconds(next.at));
     html! {
         <button type="button" class="line-plans" aria-label={name.clone()} title={name}
             onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(SidePanel::Faults)))}>
-            { for (0..frame.plan_count.min(PLANS_MAX)).map(|_| html! { <i /> }) }
+            { for (0..frame.planned_command_count.min(PLANS_MAX)).map(|_| html! { <i /> }) }
         </button>
     }
 }

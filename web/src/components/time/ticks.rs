@@ -219,7 +219,8 @@ mod tests {
 
     #[test]
     fn present_kinds_are_described_and_drawn() {
-        let mark = |kind, at| Mark { at: Instant::from_us(at), number: at, kind, request: None };
+        let mark =
+            |kind, at| Mark { at: Instant::from_us(at), entry_number: at, kind, request: None };
         let marks =
             [mark(MarkKind::StaleRead, 1), mark(MarkKind::StaleRead, 9), mark(MarkKind::Fault, 5)];
         let ticks = Ticks::new(marks.iter(), Instant::from_us(10));

@@ -3,7 +3,7 @@
 use ringside_lab::Instant;
 use ringside_language::text;
 use ringside_viewer::TimeMessage;
-use ringside_viewer::state::pace::{Pace, Passed};
+use ringside_viewer::state::pace::{Pace, SkippedTime};
 use ringside_viewer::state::speed::SpeedChoice;
 use ringside_viewer::state::time::Stride;
 use yew::prelude::*;
@@ -21,7 +21,7 @@ pub(crate) struct TransportProps {
     /// Whether the run keeps up with it.
     pub(crate) pace: Pace,
     /// The time that the automatic pace has passed over last, if any.
-    pub(crate) passed: Option<Passed>,
+    pub(crate) passed: Option<SkippedTime>,
     /// The unit of a step.
     pub(crate) stride: Stride,
     /// The virtual time.

@@ -178,12 +178,12 @@ impl ExplainerState {
             return;
         }
         let term_element = target.closest(TERM_SELECTOR).ok().flatten();
-        let is_shown =
+        let is_over_tip_or_its_term =
             self.tip.borrow().as_ref().is_some_and(|tip| {
                 tip.contains(&target) || Some(&tip.anchor) == term_element.as_ref()
             });
         self.timer.take();
-        if is_shown {
+        if is_over_tip_or_its_term {
             return;
         }
         let state = self.clone();
@@ -324,12 +324,12 @@ impl ExplainerState {
             (FocusMove::Last, _) => last,
             (FocusMove::First | FocusMove::Next | FocusMove::Previous, _) => 0,
         };
-        if let Some(next) = terms.get(index) {
+        if let Some(term_to_focus) = terms.get(index) {
             // An element needs a tab index to take the focus. A negative index keeps it out of the Tab order.
-            let _ = next.set_attribute("tabindex", "-1");
+            let _ = term_to_focus.set_attribute("tabindex", "-1");
             self.is_keyboard_focus.set(true);
-            let _ = next.focus();
-            self.focused_term.replace(Some(next.clone()));
+            let _ = term_to_focus.focus();
+            self.focused_term.replace(Some(term_to_focus.clone()));
         }
     }
 }

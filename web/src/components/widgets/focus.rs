@@ -5,7 +5,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
-use crate::keys::{self, KeyScope, Navigation};
+use crate::keys::{self, KeyScope, ScopedAction};
 
 /// Leads the focus to an element whenever it shows another `subject`, and back when the element goes. Returns the reference
 /// for the element, and its handler of Escape.
@@ -37,7 +37,7 @@ pub(crate) fn use_focus_inside(
             .target_dyn_into::<Element>()
             .and_then(|element| element.closest("dialog").ok().flatten());
         if dialog.is_none()
-            && keys::navigation_in(KeyScope::Panel, &event.key()) == Some(Navigation::Leave)
+            && keys::scoped_action(KeyScope::Panel, &event.key()) == Some(ScopedAction::Leave)
         {
             event.stop_propagation();
             on_leave.emit(());

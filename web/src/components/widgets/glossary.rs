@@ -31,10 +31,10 @@ pub(crate) enum Term {
     WorkingSet,
     Popularity,
     Latency,
-    Loss,
+    LossRate,
     Vote,
     Answers,
-    DigestRead,
+    ReplicaDigest,
     HintsAndRepairs,
     Version,
     Siblings,
@@ -43,8 +43,8 @@ pub(crate) enum Term {
     PreferenceList,
     Clock,
     LastWriteWins,
-    Digest,
-    Lost,
+    RunDigest,
+    LostMessages,
     Slo,
     Budget,
     Verdict,
@@ -143,7 +143,11 @@ const ENTRIES: [(Term, Label, Label); 31] = [
              carries a write, A its acknowledgement, R a read, and S its answer."
         ),
     ),
-    (Term::Loss, label!("Loss"), label!("The share of messages between nodes that never arrive.")),
+    (
+        Term::LossRate,
+        label!("Loss"),
+        label!("The share of messages between nodes that never arrive."),
+    ),
     (
         Term::Vote,
         label!("Quorum votes"),
@@ -161,7 +165,7 @@ const ENTRIES: [(Term, Label, Label); 31] = [
         ),
     ),
     (
-        Term::DigestRead,
+        Term::ReplicaDigest,
         label!("Digest of a replica"),
         label!(
             "A short hash of a replica\u{2019}s versions. If two digests differ, the coordinator \
@@ -234,7 +238,7 @@ const ENTRIES: [(Term, Label, Label); 31] = [
         ),
     ),
     (
-        Term::Digest,
+        Term::RunDigest,
         label!("Digest"),
         label!(
             "A fingerprint of everything that has happened. Two runs with the same digest are \
@@ -242,7 +246,7 @@ const ENTRIES: [(Term, Label, Label); 31] = [
         ),
     ),
     (
-        Term::Lost,
+        Term::LostMessages,
         label!("Lost"),
         label!(
             "Messages that never arrived, because of a partition, a lossy link, or a receiver \
@@ -309,7 +313,7 @@ impl Term {
     }
 
     /// Returns the term's English name, which is used as the value of [`TERM_ATTRIBUTE`].
-    pub(crate) const fn name(self) -> &'static str {
+    pub(crate) const fn english_name(self) -> &'static str {
         ENTRIES[self as usize].1.english()
     }
 
@@ -369,7 +373,7 @@ impl Term {
             }
             Self::Workload => text!("Now it is off.").to_owned(),
             Self::Vote => text!("Now a read needs {r} and a write {w}."),
-            Self::DigestRead if !settings.quorum.digests => {
+            Self::ReplicaDigest if !settings.quorum.digests => {
                 text!("Digest reads are off now.").to_owned()
             }
             Self::PreferenceList => text!("Now N is {n}."),
@@ -399,11 +403,11 @@ mod tests {
         let mut meanings = BTreeSet::new();
         for (index, (term, ..)) in ENTRIES.into_iter().enumerate() {
             assert_eq!(term as usize, index);
-            let Explanation { meaning, current_settings: now, .. } = term.explain(&frame);
+            let Explanation { meaning, current_settings, .. } = term.explain(&frame);
             assert!(meaning.ends_with('.') && meanings.insert(meaning), "{term:?}");
-            assert!(now.is_none_or(|now| now.ends_with('.')), "{term:?}");
+            assert!(current_settings.is_none_or(|now| now.ends_with('.')), "{term:?}");
         }
-        let named = |term: &Term| Term::find(term.name()) == Some(*term);
+        let named = |term: &Term| Term::find(term.english_name()) == Some(*term);
         assert!(ENTRIES.iter().all(|entry| named(&entry.0)), "no two terms share a name");
     }
 

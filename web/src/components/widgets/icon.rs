@@ -40,7 +40,7 @@ pub(crate) enum Picture {
     /// A triangle with a mark of exclamation.
     Warning,
     /// An octagon with a mark of exclamation.
-    Page,
+    SevereAlert,
     /// A circle with a question mark.
     Unknown,
     /// A dash in a circle.
@@ -76,7 +76,9 @@ impl Picture {
             }
             Self::Fine => "M8 1.8a6.2 6.2 0 1 0 0 12.4A6.2 6.2 0 0 0 8 1.8zM5.2 8.2l2 2 3.6-4.2",
             Self::Warning => "M8 1.8L15 14H1zM8 6.2v3.6M8 11.4v.8",
-            Self::Page => "M5.2 1.5h5.6l3.7 3.7v5.6l-3.7 3.7H5.2l-3.7-3.7V5.2zM8 4.4v4.4M8 10.9v.8",
+            Self::SevereAlert => {
+                "M5.2 1.5h5.6l3.7 3.7v5.6l-3.7 3.7H5.2l-3.7-3.7V5.2zM8 4.4v4.4M8 10.9v.8"
+            }
             Self::Unknown => {
                 "M8 1.8a6.2 6.2 0 1 0 0 12.4A6.2 6.2 0 0 0 8 1.8zM6.2 6.4a1.9 1.9 0 1 1 2.6 1.8c-.5.2-.8.5-.8 \
                  1v.3M8 11v.6"
@@ -101,7 +103,7 @@ impl Picture {
             | Self::Redraw
             | Self::Fine
             | Self::Warning
-            | Self::Page
+            | Self::SevereAlert
             | Self::Pencil
             | Self::Above
             | Self::HeldWithoutGuarantee

@@ -14,7 +14,7 @@ pub(crate) struct Scale {
     /// The unit in which the values are written.
     pub(super) unit: Unit,
     /// The text for an infinite value, if there is one.
-    pub(super) infinite: Option<Label>,
+    pub(super) infinity_label: Option<Label>,
 }
 
 /// The unit of a value.
@@ -63,7 +63,7 @@ impl Scale {
     /// Writes a value, which need not be a stop: a scenario may have any value.
     pub(crate) fn written(&self, value: f64) -> String {
         if value.is_infinite() {
-            return self.infinite.map_or("", Label::text).to_owned();
+            return self.infinity_label.map_or("", Label::text).to_owned();
         }
         match self.unit {
             Unit::PerSecond => format!("{}/s", rounded(value, 2)),

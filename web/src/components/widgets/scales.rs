@@ -1,13 +1,13 @@
 //! The scales of the app's sliders. A scale lists the values that a slider can take. All times are in milliseconds.
 
 use ringside_language::label;
-use ringside_viewer::features::staleness::READ_OUT_MS;
+use ringside_viewer::features::staleness::SELECTABLE_TIMES_MS;
 
 use super::scale::{Scale, Unit};
 
 /// Creates a scale without an infinite value, so it needs no label for infinity.
 const fn scale(values: &'static [f64], unit: Unit) -> Scale {
-    Scale { values, unit, infinite: None }
+    Scale { values, unit, infinity_label: None }
 }
 
 const INFINITE: f64 = f64::INFINITY;
@@ -23,7 +23,7 @@ pub(crate) static RATE: Scale = scale(
 );
 
 /// The times after a write that the user can select, to see the chance of a stale read at that time.
-pub(crate) static TIME_AFTER_WRITE: Scale = scale(&READ_OUT_MS, Unit::Time);
+pub(crate) static TIME_AFTER_WRITE: Scale = scale(&SELECTABLE_TIMES_MS, Unit::Time);
 
 /// A share, from 0 to 1.
 pub(crate) static SHARE: Scale =
@@ -101,7 +101,7 @@ pub(crate) static LIFETIME: Scale = Scale {
         INFINITE,
     ],
     unit: Unit::Time,
-    infinite: Some(label!("forever")),
+    infinity_label: Some(label!("forever")),
 };
 
 /// A rate limit, in keys per second.
@@ -120,7 +120,7 @@ pub(crate) static NUMBER: Scale = scale(
 pub(crate) static CONCURRENCY_LIMIT: Scale = Scale {
     values: &[1.0, 2.0, 3.0, 5.0, 10.0, 20.0, 50.0, 100.0, 500.0, INFINITE],
     unit: Unit::Plain,
-    infinite: Some(label!("unlimited")),
+    infinity_label: Some(label!("unlimited")),
 };
 
 /// A quantile of latencies.

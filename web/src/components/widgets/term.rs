@@ -29,7 +29,7 @@ pub(crate) fn label_text(label: &AttrValue, term: Option<Term>) -> Html {
 #[component]
 pub(crate) fn Explained(props: &ExplainedProps) -> Html {
     html! {
-        <span class="term" data-term={props.of.name()} data-note={props.note.clone()}>
+        <span class="term" data-term={props.of.english_name()} data-note={props.note.clone()}>
             { props.children.clone() }
         </span>
     }

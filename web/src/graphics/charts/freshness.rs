@@ -7,7 +7,7 @@ use ringside_lab::pbs::Share;
 use ringside_lab::plot::{Line, Plot, Point, PointSeries, Stroke, Table};
 use ringside_lab::staleness::CurvePoint;
 use ringside_language::{count, text};
-use ringside_viewer::features::staleness::READ_OUT_MS;
+use ringside_viewer::features::staleness::SELECTABLE_TIMES_MS;
 use ringside_viewer::format;
 use ringside_viewer::workers::forecast::Forecast;
 
@@ -33,11 +33,11 @@ impl Freshness<'_> {
     /// Returns the predicted chance of a fresh read `ms` after a write, interpolated linearly between the forecast's
     /// points. Returns `None` if there is no forecast, or if `ms` is after the forecast's last point.
     pub(crate) fn predicted_at(&self, ms: f64) -> Option<f64> {
-        let fresh = &self.predicted?.fresh;
-        let next_index = fresh.partition_point(|(at, _)| *at < ms);
-        let (next_ms, next_share) = fresh.get(next_index)?;
+        let forecast_points = &self.predicted?.fresh;
+        let next_index = forecast_points.partition_point(|(at, _)| *at < ms);
+        let (next_ms, next_share) = forecast_points.get(next_index)?;
         let Some((previous_ms, previous_share)) =
-            next_index.checked_sub(1).and_then(|index| fresh.get(index))
+            next_index.checked_sub(1).and_then(|index| forecast_points.get(index))
         else {
             return Some(next_share.value);
         };
@@ -103,7 +103,8 @@ impl Freshness<'_> {
     ) -> Plot {
         // Round up to 1, 2 or 5 times a power of ten. The axis ends no later than the last time that the user can
         // select.
-        let axis_end_ms = round_step(slowest_ms.max(1.0)).min(READ_OUT_MS[READ_OUT_MS.len() - 1]);
+        let axis_end_ms =
+            round_step(slowest_ms.max(1.0)).min(SELECTABLE_TIMES_MS[SELECTABLE_TIMES_MS.len() - 1]);
         let visible_points = |forecast: &Forecast| -> Vec<(f64, Share)> {
             // The tolerance of 0.1% prevents a rounding error from dropping a point that lies at the very end of the
             // axis.
@@ -114,13 +115,14 @@ impl Freshness<'_> {
                 .copied()
                 .collect()
         };
-        let line = |name, stroke, fresh: &[(f64, Share)]| {
+        let stale_line = |name, stroke, fresh: &[(f64, Share)]| {
             Line::new(name, stroke, fresh.iter().map(|(at, share)| (*at, Some(1.0 - share.value))))
         };
         let predicted = self.predicted.map(visible_points).unwrap_or_default();
-        let mut lines = vec![line(name, Stroke::Solid, &predicted)];
+        let mut lines = vec![stale_line(name, Stroke::Solid, &predicted)];
         lines.extend(
-            previous.map(|(name, forecast)| line(name, Stroke::Grey, &visible_points(forecast))),
+            previous
+                .map(|(name, forecast)| stale_line(name, Stroke::Grey, &visible_points(forecast))),
         );
         let points =
             self.measured.iter().filter(|point| point.mean_ms <= axis_end_ms).map(|point| Point {
@@ -133,10 +135,10 @@ impl Freshness<'_> {
                 label: None,
             });
         let x_axis =
-            Axis::from_zero(text!("time since the write"), axis_end_ms / 10.0, axis_end_ms);
+            Axis::linear_then_log(text!("time since the write"), axis_end_ms / 10.0, axis_end_ms);
         Plot {
             band: predicted.iter().map(|(_, share)| (1.0 - share.high, 1.0 - share.low)).collect(),
-            points: vec![PointSeries {
+            point_series: vec![PointSeries {
                 name: text!("measured").to_owned(),
                 stroke: Stroke::Solid,
                 points: points.collect(),
@@ -148,7 +150,7 @@ impl Freshness<'_> {
     /// Builds the table, with one row for each measured point. If nothing was measured, it has one row for each time in
     /// `SELECTABLE_TIMES_MS`.
     pub(crate) fn table(&self) -> Table {
-        let predicted = |ms: f64| self.predicted_at(ms).map_or_else(empty_cell, format_chance);
+        let predicted_cell = |ms: f64| self.predicted_at(ms).map_or_else(empty_cell, format_chance);
         let headers =
             [text!("since the write"), "PBS", text!("measured"), text!("interval"), text!("reads")];
         let headers = headers.map(str::to_owned).into();
@@ -156,19 +158,19 @@ impl Freshness<'_> {
             let row = |ms: &f64| {
                 vec![
                     format::configured_duration_ms(*ms),
-                    predicted(*ms),
+                    predicted_cell(*ms),
                     empty_cell(),
                     empty_cell(),
                     empty_cell(),
                 ]
             };
-            READ_OUT_MS.iter().map(row).collect()
+            SELECTABLE_TIMES_MS.iter().map(row).collect()
         } else {
             let row = |point: &CurvePoint| {
                 let [low, high] = [point.fresh.low, point.fresh.high].map(format_chance);
                 vec![
                     format::measured_duration_ms(point.mean_ms),
-                    predicted(point.mean_ms),
+                    predicted_cell(point.mean_ms),
                     format_chance(point.fresh.value),
                     text!("{low} to {high}"),
                     point.reads.to_string(),
@@ -203,7 +205,7 @@ fn describe_fresh_reads(point: &CurvePoint) -> String {
 
 #[cfg(test)]
 mod tests {
-    use ringside_viewer::features::staleness::times_ms;
+    use ringside_viewer::features::staleness::curve_times_ms;
 
     use super::*;
 
@@ -213,7 +215,7 @@ mod tests {
 
     fn forecast() -> Forecast {
         let at = |ms: f64| (ms, share(1.0 - 0.5 * (-ms / 10.0).exp()));
-        Forecast { fresh: times_ms().into_iter().map(at).collect(), ..Forecast::default() }
+        Forecast { fresh: curve_times_ms().into_iter().map(at).collect(), ..Forecast::default() }
     }
 
     fn point(from_ms: f64, value: f64) -> CurvePoint {
@@ -223,9 +225,9 @@ mod tests {
 
     #[test]
     fn forecast_times_are_dense_and_contain_all_selectable_times() {
-        let times = times_ms();
+        let times = curve_times_ms();
         assert!(times.len() < 250 && times[0] < 1e-9);
-        assert!(READ_OUT_MS.iter().all(|ms| times.contains(ms)));
+        assert!(SELECTABLE_TIMES_MS.iter().all(|ms| times.contains(ms)));
         assert!(times.windows(2).skip(1).all(|pair| pair[0] < pair[1] && pair[1] / pair[0] < 1.11));
     }
 
@@ -282,10 +284,10 @@ mod tests {
         let measured = [point(4.0, 0.7)];
         let before =
             Freshness { predicted: Some(&forecast), measured: &measured }.plot("R 1", None, 62.0);
-        assert!((before.points[0].points[0].value - 0.3).abs() < 1e-9);
+        assert!((before.point_series[0].points[0].value - 0.3).abs() < 1e-9);
         assert_eq!(before.lines[0].values.len(), before.band.len());
 
-        let fresh = times_ms().into_iter().map(|ms| (ms, share(1.0))).collect();
+        let fresh = curve_times_ms().into_iter().map(|ms| (ms, share(1.0))).collect();
         let strict = Forecast { fresh, ..Forecast::default() };
         let after = Freshness { predicted: Some(&strict), measured: &[] }.plot(
             "R 2",

@@ -204,7 +204,7 @@ fn staleness_age(data: &ChartData<'_>) -> Plot {
         line(data, "p50", Stroke::Dotted, |window| window.age_ms.p50),
         line(data, text!("max"), Stroke::TableOnly, |window| window.age_ms.max),
     ];
-    let target = |status: &TargetStatus| {
+    let target_thresholds = |status: &TargetStatus| {
         // `status.objective` is the definition of the SLO.
         let value = status.objective.target;
         let name = text!("p95 at most {target}", target = format::configured_duration_ms(value));
@@ -213,7 +213,7 @@ fn staleness_age(data: &ChartData<'_>) -> Plot {
     let thresholds = slo_thresholds(
         data,
         |indicator| matches!(indicator, Indicator::StalenessAge { .. }),
-        target,
+        target_thresholds,
     );
     // The last line, "max", appears only in the table, so it must not stretch the axis.
     let max_value = y_axis_max(y_values(&lines[..3]), &thresholds);

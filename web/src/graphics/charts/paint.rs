@@ -18,7 +18,7 @@ use web_sys::HtmlCanvasElement;
 
 use super::labels::{Anchor, TextWriter};
 use super::palette::Palette;
-use super::surface::{Painted, PlottersChart, Surface};
+use super::surface::{PaintResult, PlottersChart, Surface};
 use ringside_lab::plot::{Line, Plot, Point, Stroke};
 
 /// Paints a plot on a canvas.
@@ -39,7 +39,7 @@ struct PlotPainter<'a> {
 }
 
 impl PlotPainter<'_> {
-    fn paint(&self, area: &DrawingArea<CanvasBackend, Shift>) -> Painted {
+    fn paint(&self, area: &DrawingArea<CanvasBackend, Shift>) -> PaintResult {
         let plot = self.plot;
         let (left, right) = self.margins();
         let line_height = self.text_writer.height();
@@ -92,7 +92,7 @@ impl PlotPainter<'_> {
     }
 
     fn points(&self) -> impl Iterator<Item = &Point> {
-        self.plot.points.iter().flat_map(|series| &series.points)
+        self.plot.point_series.iter().flat_map(|series| &series.points)
     }
 
     /// Converts the data point with x = `at` and y = `value` to chart coordinates. The y is clamped to the vertical
@@ -114,7 +114,7 @@ impl PlotPainter<'_> {
         self.device_pixels(pixels).cast_signed()
     }
 
-    fn draw_grid(&self, chart: &mut PlottersChart<'_>) -> Painted {
+    fn draw_grid(&self, chart: &mut PlottersChart<'_>) -> PaintResult {
         let (x_min, x_max) = self.plot.x_axis.transformed_ends();
         let style = self.palette.rule.stroke_width(self.device_pixels(1.0));
         let grid_lines = self.plot.y_axis.ticks.iter().map(|tick| {
@@ -126,7 +126,7 @@ impl PlotPainter<'_> {
     }
 
     /// Draws the confidence band around the first line.
-    fn draw_band(&self, chart: &mut PlottersChart<'_>) -> Painted {
+    fn draw_band(&self, chart: &mut PlottersChart<'_>) -> PaintResult {
         let (plot, Some(line)) = (self.plot, self.plot.lines.first()) else { return Ok(()) };
         if plot.band.is_empty() {
             return Ok(());
@@ -141,7 +141,7 @@ impl PlotPainter<'_> {
     }
 
     /// Draws each threshold as a dashed horizontal line, unless the threshold lies above the top of the y axis.
-    fn draw_thresholds(&self, chart: &mut PlottersChart<'_>) -> Painted {
+    fn draw_thresholds(&self, chart: &mut PlottersChart<'_>) -> PaintResult {
         let (x_min, x_max) = self.plot.x_axis.transformed_ends();
         let style = self.palette.soft.stroke_width(self.device_pixels(1.25));
         let dash = self.signed_device_pixels(2.0);
@@ -157,7 +157,7 @@ impl PlotPainter<'_> {
     }
 
     /// Draws a line in segments, with gaps where values are missing.
-    fn draw_line(&self, chart: &mut PlottersChart<'_>, line: &Line) -> Painted {
+    fn draw_line(&self, chart: &mut PlottersChart<'_>, line: &Line) -> PaintResult {
         let width = if line.stroke == Stroke::Thin { 1.0 } else { 2.0 };
         let opacity = if line.stroke == Stroke::Grey { 0.35 } else { 1.0 };
         let style = self.palette.ink.mix(opacity).stroke_width(self.device_pixels(width));
@@ -184,7 +184,7 @@ impl PlotPainter<'_> {
         positions: impl Iterator<Item = (f64, f64)>,
         stroke: Stroke,
         style: ShapeStyle,
-    ) -> Painted {
+    ) -> PaintResult {
         let positions: Vec<(f64, f64)> = positions.collect();
         let (dash, gap) = match stroke {
             Stroke::TableOnly => return Ok(()),
@@ -204,7 +204,7 @@ impl PlotPainter<'_> {
 
     /// Draws a point with its confidence interval. A faint point, which has too little data to be reliable, is small
     /// and hollow, and has no interval. If a point lies below the axis, only its interval is drawn.
-    fn draw_point(&self, chart: &mut PlottersChart<'_>, point: &Point) -> Painted {
+    fn draw_point(&self, chart: &mut PlottersChart<'_>, point: &Point) -> PaintResult {
         let soft_style = self.palette.soft.stroke_width(self.device_pixels(1.0));
         if !point.is_faint {
             let ends = vec![

@@ -39,8 +39,8 @@ pub(crate) fn phi_plot(phi_trace: &PhiTrace) -> Plot {
     let lines = vec![Line::new(name, Stroke::Solid, times_ms.iter().copied().zip(drawn))];
     let from_ms = times_ms.first().copied().unwrap_or(from_ms);
     let across = Axis::virtual_time(from_ms, now_ms.max(from_ms + 1.0));
-    let limits = vec![Threshold { name: text!("suspected from {limit}"), value: threshold }];
-    Plot { thresholds: limits, ..Plot::of_lines(across, up, lines) }
+    let thresholds = vec![Threshold { name: text!("suspected from {limit}"), value: threshold }];
+    Plot { thresholds, ..Plot::of_lines(across, up, lines) }
 }
 
 /// Builds the table of a pair's phi trace, newest first: one row for the present and one per heartbeat, with

@@ -9,7 +9,7 @@ use ringside_viewer::pictures::strips::{Strip, Strips, TimeSpan};
 use web_sys::HtmlCanvasElement;
 
 use super::labels::Anchor;
-use super::surface::{Painted, PlottersChart, Surface};
+use super::surface::{PaintResult, PlottersChart, Surface};
 
 /// The room above each strip, in lines of text. On a phone it holds the strip's name.
 const GAP_LINES: f64 = 1.4;
@@ -33,7 +33,7 @@ struct StripsPainter<'a> {
 }
 
 impl StripsPainter<'_> {
-    fn paint(&self) -> Painted {
+    fn paint(&self) -> PaintResult {
         let Surface { area, palette, text_writer, .. } = self.surface;
         // Both axes run from 0 to 1 in all charts.
         let mut whole = ChartBuilder::on(area)
@@ -59,7 +59,7 @@ impl StripsPainter<'_> {
         Ok(())
     }
 
-    fn strip(&self, chart: &mut PlottersChart<'_>, strip: &Strip) -> Painted {
+    fn strip(&self, chart: &mut PlottersChart<'_>, strip: &Strip) -> PaintResult {
         let palette = &self.surface.palette;
         self.bands(chart, &strip.alerts, ALERTS_FROM, palette.bad.mix(0.6))?;
         let base = palette.rule.stroke_width(self.pixels(1.0));
@@ -117,7 +117,7 @@ impl StripsPainter<'_> {
         bands: &[TimeSpan],
         bottom: f64,
         colour: RGBAColor,
-    ) -> Painted {
+    ) -> PaintResult {
         for band in bands {
             let from = self.strips.time.position(band.from_ms);
             let to = self.strips.time.position(band.to_ms);
@@ -127,7 +127,7 @@ impl StripsPainter<'_> {
         Ok(())
     }
 
-    fn dashed(&self, chart: &mut PlottersChart<'_>, ends: [(f64, f64); 2]) -> Painted {
+    fn dashed(&self, chart: &mut PlottersChart<'_>, ends: [(f64, f64); 2]) -> PaintResult {
         let style = self.surface.palette.soft.stroke_width(self.pixels(1.0));
         let dash = self.pixels(6.0).cast_signed();
         chart.draw_series(DashedLineSeries::new(ends, dash, dash, style))?;

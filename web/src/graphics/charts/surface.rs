@@ -14,7 +14,7 @@ pub(super) type PlottersChart<'a> =
     ChartContext<'a, CanvasBackend, Cartesian2d<RangedCoordf64, RangedCoordf64>>;
 
 /// The result of painting. An error is the browser's, and leaves the chart partly painted.
-pub(super) type Painted = Result<(), Box<dyn std::error::Error>>;
+pub(super) type PaintResult = Result<(), Box<dyn std::error::Error>>;
 
 /// An empty canvas, with its colours and a writer of text.
 pub(super) struct Surface {

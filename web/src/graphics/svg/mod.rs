@@ -217,8 +217,8 @@ impl SvgBuilder {
     /// Draws a copy of an SVG element.
     fn draw_svg(&mut self, element: &Element) {
         let [x, y, width, height] = self.relative_bounds(&element.get_bounding_client_rect());
-        if let Some(text) = inline::serialised(element, [x, y, width, height]) {
-            self.markup.push_str(&text);
+        if let Some(svg_markup) = inline::serialised(element, [x, y, width, height]) {
+            self.markup.push_str(&svg_markup);
             self.markup.push('\n');
         }
     }
@@ -269,13 +269,13 @@ fn wrap_lines(text: &str, count: usize) -> Vec<String> {
     let target_length = text.chars().count().div_ceil(count.max(1)).max(1);
     let mut lines: Vec<String> = vec![String::new()];
     for word in text.split(' ') {
-        let is_last = lines.len() >= count;
+        let is_last_line = lines.len() >= count;
         let Some(line) = lines.last_mut() else { break };
         let length = line.chars().count() + 1 + word.chars().count();
         if line.is_empty() {
             line.push_str(word);
         // Append the word if at least half of it fits within `target_length`. The last line takes all remaining words.
-        } else if is_last || length <= target_length + word.chars().count() / 2 {
+        } else if is_last_line || length <= target_length + word.chars().count() / 2 {
             line.push(' ');
             line.push_str(word);
         } else {

@@ -157,7 +157,7 @@ impl<'text> EdnReader<'text> {
             None => Err(self.error("the file ends where a value is expected")),
             Some('"') => Ok(Datum::Text(self.read_string()?)),
             Some('\\') => self.read_character(),
-            Some(bracket @ ('[' | '(')) => Ok(Datum::List(self.read_list(bracket, depth)?)),
+            Some(bracket @ ('[' | '(')) => Ok(Datum::List(self.read_elements(bracket, depth)?)),
             Some('{') => self.read_map(None, depth),
             Some('#') => self.read_hash_form(depth),
             Some('^') => {
@@ -184,10 +184,10 @@ impl<'text> EdnReader<'text> {
         let rest = self.remaining_text();
         if rest.starts_with("#{") {
             let line = self.line;
-            // Consume the `#`, so that `read_list` starts at the brace.
+            // Consume the `#`, so that `read_elements` starts at the brace.
             self.take_char();
             let mut set = BTreeSet::new();
-            for datum in self.read_list('{', depth)? {
+            for datum in self.read_elements('{', depth)? {
                 if let Some(datum) = set.replace(datum) {
                     let problem = format!("the set that begins here has {datum} twice");
                     return Err(ReadError { line, problem });
@@ -222,7 +222,7 @@ impl<'text> EdnReader<'text> {
         let line = self.line;
         let error = |problem| Err(ReadError { line, problem });
         let mut map = BTreeMap::new();
-        let mut elements = self.read_list('{', depth)?.into_iter();
+        let mut elements = self.read_elements('{', depth)?.into_iter();
         while let Some(key) = elements.next() {
             let key = match (namespace, &key) {
                 (Some(namespace), Datum::Word(word)) => {
@@ -242,10 +242,10 @@ impl<'text> EdnReader<'text> {
     }
 
     /// Reads the elements between an opening bracket and its closing bracket.
-    fn read_list(&mut self, bracket: char, depth: u32) -> Result<Vec<Datum>, ReadError> {
+    fn read_elements(&mut self, bracket: char, depth: u32) -> Result<Vec<Datum>, ReadError> {
         let line = self.line;
         self.take_char();
-        let mut list = Vec::new();
+        let mut elements = Vec::new();
         loop {
             self.skip_ignored(depth)?;
             match self.peek() {
@@ -255,9 +255,9 @@ impl<'text> EdnReader<'text> {
                 }
                 Some(character) if character == closing_bracket(bracket) => {
                     self.take_char();
-                    return Ok(list);
+                    return Ok(elements);
                 }
-                Some(_) => list.push(self.read_datum(depth + 1)?),
+                Some(_) => elements.push(self.read_datum(depth + 1)?),
             }
         }
     }

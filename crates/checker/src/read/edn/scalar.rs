@@ -56,8 +56,8 @@ impl EdnReader<'_> {
     }
 
     /// Reads an octal escape of up to three digits. The caller has already consumed the first digit.
-    fn read_octal_escape(&mut self, first: char) -> char {
-        let mut code = first.to_digit(8).unwrap_or_default();
+    fn read_octal_escape(&mut self, first_digit: char) -> char {
+        let mut code = first_digit.to_digit(8).unwrap_or_default();
         for _ in 0..2 {
             let Some(digit) = self.peek().and_then(|character| character.to_digit(8)) else {
                 break;
@@ -71,18 +71,18 @@ impl EdnReader<'_> {
     /// Reads the four hexadecimal digits of a `\u` escape, and the following escape if the two form a surrogate pair.
     /// An unpaired surrogate is not a character, so its escape is kept as literal text.
     fn read_unicode_escape(&mut self, text: &mut String) -> Result<(), ReadError> {
-        let first = self.read_code_unit()?;
+        let first_unit = self.read_code_unit()?;
         // The six characters of the escape that was just read.
         let escape_text =
             self.text.get(self.offset - "\\ud800".len()..self.offset).unwrap_or_default();
-        let mut units = vec![first];
+        let mut units = vec![first_unit];
         // A surrogate pair is a high surrogate (D800 to DBFF) followed by a low surrogate (DC00 to DFFF).
-        if (0xd800..0xdc00).contains(&first) && self.remaining_text().starts_with("\\u") {
+        if (0xd800..0xdc00).contains(&first_unit) && self.remaining_text().starts_with("\\u") {
             let saved_offset = self.offset;
             self.offset += "\\u".len();
-            let second = self.read_code_unit()?;
-            if (0xdc00..0xe000).contains(&second) {
-                units.push(second);
+            let second_unit = self.read_code_unit()?;
+            if (0xdc00..0xe000).contains(&second_unit) {
+                units.push(second_unit);
             } else {
                 self.offset = saved_offset;
             }
@@ -159,16 +159,16 @@ pub(super) fn in_namespace(namespace: &str, word: &str) -> Option<String> {
 
 /// Parses a number, or returns `None` if the word is not a number.
 fn parse_number(word: &str) -> Option<Datum> {
-    let digits = word.strip_prefix(['+', '-']).unwrap_or(word);
-    if !digits.starts_with(|character: char| character.is_ascii_digit()) {
+    let unsigned = word.strip_prefix(['+', '-']).unwrap_or(word);
+    if !unsigned.starts_with(|character: char| character.is_ascii_digit()) {
         return None;
     }
     let sign = if word.starts_with('-') { "-" } else { "" };
-    if let Some((numerator, denominator)) = digits.split_once('/') {
+    if let Some((numerator, denominator)) = unsigned.split_once('/') {
         let ratio = (format!("{sign}{numerator}").parse().ok()?, denominator.parse().ok()?);
         return reduce_ratio(ratio.0, ratio.1);
     }
-    let integer = digits.strip_suffix('N').unwrap_or(digits);
+    let integer = unsigned.strip_suffix('N').unwrap_or(unsigned);
     // A decimal integer. With a leading zero it would be octal, which `split_radix` handles.
     if integer.chars().all(|character| character.is_ascii_digit())
         && (integer == "0" || !integer.starts_with('0'))
@@ -179,15 +179,15 @@ fn parse_number(word: &str) -> Option<Datum> {
     if let Some((radix, digits)) = split_radix(integer) {
         return i64::from_str_radix(&format!("{sign}{digits}"), radix).ok().map(Datum::Int);
     }
-    if let Some(decimal) = digits.strip_suffix('M') {
+    if let Some(decimal) = unsigned.strip_suffix('M') {
         // Check that this is a number, and drop trailing zeros after the point, so that `7.50M` equals `7.5M`.
         decimal.parse::<f64>().ok()?;
-        let is_plain = decimal.contains('.') && !decimal.contains(['e', 'E']);
-        let decimal = if is_plain { decimal.trim_end_matches('0') } else { decimal };
+        let may_trim_zeros = decimal.contains('.') && !decimal.contains(['e', 'E']);
+        let decimal = if may_trim_zeros { decimal.trim_end_matches('0') } else { decimal };
         return Some(Datum::Word(format!("{sign}{}M", decimal.trim_end_matches('.'))));
     }
     // Normalise a float by printing it again, so that 1e3 equals 1000.0.
-    let float: f64 = format!("{sign}{digits}").parse().ok()?;
+    let float: f64 = format!("{sign}{unsigned}").parse().ok()?;
     Some(Datum::Word(format!("{float:?}")))
 }
 

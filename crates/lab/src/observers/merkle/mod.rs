@@ -94,7 +94,7 @@ impl Observer for Exchanges {
             EntryKind::Node { node, event } => self.observe_event(at, *node, event),
             EntryKind::Intervention(Intervention::Crash(node) | Intervention::Wipe(node)) => {
                 // `ends[0]` is the node that began the exchange. The exchange cannot continue without that node.
-                self.abort_exchanges(at, |record| record.start.ends[0] == *node);
+                self.abort_exchanges(at, |record| record.begun.ends[0] == *node);
             }
             EntryKind::Intervention(Intervention::Settings(settings))
                 if !settings.anti_entropy.on =>
@@ -126,10 +126,10 @@ impl Exchanges {
                 });
             }
             Event::KeysCompared { exchange, same, differing, .. } => {
-                let same = *same;
-                let different = differing.len() as u32;
-                let bucket = BucketComparison { at, by: node, same, different };
-                self.update_record(*exchange, |record| record.buckets.push(bucket));
+                let same_key_count = *same;
+                let differing_key_count = differing.len() as u32;
+                let bucket = BucketComparison { at, by: node, same_key_count, differing_key_count };
+                self.update_record(*exchange, |record| record.bucket_comparisons.push(bucket));
             }
             Event::Exchanged { exchange, key, changed, .. } => {
                 self.update_record(*exchange, |record| {
@@ -137,11 +137,11 @@ impl Exchanges {
                 });
             }
             Event::ExchangeThrottled { exchange, left } => {
-                self.update_record(*exchange, |record| record.postponed_key_count += left);
+                self.update_record(*exchange, |record| record.deferred_key_count += left);
             }
             Event::ExchangeEnded { exchange, complete, .. } => {
                 let ending =
-                    if *complete { ExchangeEnding::Complete } else { ExchangeEnding::GivenUp };
+                    if *complete { ExchangeEnding::Complete } else { ExchangeEnding::TimedOut };
                 self.end_exchange(at, *exchange, ending);
             }
             _ => {}
@@ -154,7 +154,7 @@ impl Exchanges {
         let exchanges: Vec<RequestId> = records.map(|record| record.id()).collect();
         exchanges
             .into_iter()
-            .for_each(|exchange| self.end_exchange(at, exchange, ExchangeEnding::BrokenOff));
+            .for_each(|exchange| self.end_exchange(at, exchange, ExchangeEnding::Interrupted));
     }
 
     /// Moves a running exchange to one of the lists of ended exchanges. If that list is full, drops its oldest record.

@@ -16,7 +16,7 @@ const MAX_MESSAGES: usize = 64;
 #[derive(Clone, Debug)]
 pub(crate) struct ExchangeRecord {
     /// The exchange's ID, its two nodes, and the ranges that they compare.
-    pub(crate) start: ExchangeBegun,
+    pub(crate) begun: ExchangeBegun,
     /// The time at which the exchange began.
     pub(crate) began_at: Instant,
     /// When and how the exchange ended, or `None` while it is running.
@@ -24,13 +24,13 @@ pub(crate) struct ExchangeRecord {
     pub(crate) messages: Vec<SentMessage>,
     /// The total payload size of all messages, including any that did not fit into `messages`.
     pub(crate) bytes: u64,
-    pub(crate) comparisons: Vec<HashComparison>,
-    pub(crate) buckets: Vec<BucketComparison>,
-    pub(crate) keys: Vec<KeyDifference>,
+    pub(crate) hash_comparisons: Vec<HashComparison>,
+    pub(crate) bucket_comparisons: Vec<BucketComparison>,
+    pub(crate) differing_keys: Vec<KeyDifference>,
     /// The number of keys that were found to differ, including any that did not fit into `differing_keys`.
     pub(crate) differing_key_count: u32,
     /// The number of keys that were postponed to a later exchange, because a node had reached its rate limit.
-    pub(crate) postponed_key_count: u32,
+    pub(crate) deferred_key_count: u32,
     /// The total number of hash pairs that are stored in `hash_comparisons`.
     stored_pair_count: usize,
 }
@@ -41,9 +41,9 @@ pub enum ExchangeEnding {
     /// The exchange completed.
     Complete,
     /// The node that began the exchange gave up, because its peer did not answer.
-    GivenUp,
+    TimedOut,
     /// The node that began the exchange crashed, or anti-entropy was switched off.
-    BrokenOff,
+    Interrupted,
 }
 
 /// A message of an exchange.
@@ -62,7 +62,7 @@ pub(crate) struct SentMessage {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fate {
     /// The message is in transit, or waits at its receiver.
-    UnderWay,
+    InTransit,
     /// The message was handled at this time.
     Arrived(Instant),
     /// The message was lost at this time, with the cause.
@@ -89,9 +89,9 @@ pub(crate) struct BucketComparison {
     /// The node that compared the keys.
     pub(crate) by: NodeId,
     /// The number of keys whose versions were the same on both nodes.
-    pub(crate) same: u32,
+    pub(crate) same_key_count: u32,
     /// The number of keys whose versions differed.
-    pub(crate) different: u32,
+    pub(crate) differing_key_count: u32,
 }
 
 /// A key whose versions differed between the two nodes.
@@ -105,28 +105,28 @@ pub(crate) struct KeyDifference {
     pub(crate) held: [Siblings; 2],
     /// The transfers of this key's versions. Each has the receiving node, the time, and whether that node's versions
     /// changed.
-    pub(crate) transfers: Vec<(NodeId, Instant, bool)>,
+    pub(crate) deliveries: Vec<(NodeId, Instant, bool)>,
 }
 
 impl ExchangeRecord {
-    pub(crate) const fn new(at: Instant, begun: ExchangeBegun) -> Self {
+    pub(crate) const fn new(began_at: Instant, begun: ExchangeBegun) -> Self {
         Self {
-            start: begun,
-            began_at: at,
+            begun,
+            began_at,
             ended: None,
             messages: Vec::new(),
             bytes: 0,
-            comparisons: Vec::new(),
-            buckets: Vec::new(),
-            keys: Vec::new(),
+            hash_comparisons: Vec::new(),
+            bucket_comparisons: Vec::new(),
+            differing_keys: Vec::new(),
             differing_key_count: 0,
-            postponed_key_count: 0,
+            deferred_key_count: 0,
             stored_pair_count: 0,
         }
     }
 
     pub(crate) const fn id(&self) -> RequestId {
-        self.start.exchange
+        self.begun.exchange
     }
 
     pub(crate) fn add_message(
@@ -134,14 +134,14 @@ impl ExchangeRecord {
         at: Instant,
         from: NodeId,
         to: NodeId,
-        message: &ExchangeSent,
+        sent: &ExchangeSent,
     ) {
-        let ExchangeSent { message, size: payload } = *message;
+        let ExchangeSent { message, size: payload } = *sent;
         self.bytes += payload.bytes;
         if self.messages.len() < MAX_MESSAGES {
             let id = message.id;
             let kind = message.kind;
-            let fate = Fate::UnderWay;
+            let fate = Fate::InTransit;
             self.messages.push(SentMessage { id, kind, from, to, sent_at: at, fate, payload });
         }
     }
@@ -159,21 +159,29 @@ impl ExchangeRecord {
             hashes.iter().filter(|pair| pair.mine != pair.theirs).count() as u32;
         let pairs = hashes[..kept_count].to_vec();
         let pair_count = hashes.len() as u32;
-        self.comparisons.push(HashComparison { at, by, pairs, pair_count, differing_pair_count });
+        self.hash_comparisons.push(HashComparison {
+            at,
+            by,
+            pairs,
+            pair_count,
+            differing_pair_count,
+        });
     }
 
     pub(crate) fn add_differing_key(&mut self, at: Instant, differing_key: DifferingKey) {
         self.differing_key_count += 1;
-        if self.keys.len() < MAX_KEYS {
+        if self.differing_keys.len() < MAX_KEYS {
             // `ends` are the two nodes of the exchange, and the first of them found the difference.
             let DifferingKey { ends: [by, _], key, held, .. } = differing_key;
-            self.keys.push(KeyDifference { at, by, key, held, transfers: Vec::new() });
+            self.differing_keys.push(KeyDifference { at, by, key, held, deliveries: Vec::new() });
         }
     }
 
     pub(crate) fn add_key_transfer(&mut self, at: Instant, to: NodeId, key: &Key, changed: bool) {
-        if let Some(differing) = self.keys.iter_mut().find(|differing| differing.key == *key) {
-            differing.transfers.push((to, at, changed));
+        if let Some(differing) =
+            self.differing_keys.iter_mut().find(|differing| differing.key == *key)
+        {
+            differing.deliveries.push((to, at, changed));
         }
     }
 }

@@ -113,14 +113,18 @@ impl MetricsObserver {
 
     /// Advances the monitor to `at`, calls `report_event`, and records the resulting findings. `report_event` receives
     /// the oracle and the time in microseconds.
-    fn feed_oracle(&mut self, at: Instant, call: impl FnOnce(&mut Oracle<RingsideStore>, u64)) {
+    fn feed_oracle(
+        &mut self,
+        at: Instant,
+        report_event: impl FnOnce(&mut Oracle<RingsideStore>, u64),
+    ) {
         let Self { monitor, quorums, anomalies, alert_metrics, .. } = self;
         let at_us = at.as_us();
         monitor.observe(
             at_us,
-            |oracle| call(oracle, at_us),
-            |at, finding| {
-                let at = Instant::from_us(at);
+            |oracle| report_event(oracle, at_us),
+            |found_at_us, finding| {
+                let at = Instant::from_us(found_at_us);
                 match finding {
                     Finding::Read(read) => {
                         let read_anomalies = Anomaly::of_read(read);
@@ -145,8 +149,8 @@ impl MetricsObserver {
 
     /// Counts the read-modify-writes, and records an anomaly for each lost update.
     fn observe_updates(&mut self, entry: &Entry) {
-        let lost = self.updates.observe(&entry.kind, self.rules.has_one_version());
-        if let Some(LostUpdate { lost, by }) = lost {
+        let lost_update = self.updates.observe(&entry.kind, self.rules.has_one_version());
+        if let Some(LostUpdate { lost, by }) = lost_update {
             let request = Some(lost);
             let anomaly = Anomaly::Overwritten { by };
             self.anomalies.push(FoundAnomaly { at: entry.at, request, anomaly });

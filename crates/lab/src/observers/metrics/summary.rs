@@ -45,7 +45,7 @@ impl Default for OperationCounters {
 
 impl Summary {
     /// Updates the mechanisms' counters from an observation: a report of node state that the journal does not contain.
-    pub(crate) fn record(&mut self, observation: &Observation) {
+    pub(crate) fn record_observation(&mut self, observation: &Observation) {
         self.mechanisms.record(observation);
     }
 
@@ -88,9 +88,9 @@ impl Summary {
             events: self.events,
             sent: self.messages.sent.iter().sum(),
             delivered: self.messages.delivered.iter().sum(),
-            dropped: self.messages.lost.iter().sum(),
+            lost: self.messages.lost.iter().sum(),
             reads: self.reads.outcomes(),
-            stale: stale_reads,
+            stale_reads,
             writes: self.writes.outcomes(),
         }
     }
@@ -130,11 +130,11 @@ impl OperationCounters {
     }
 
     fn report(&self) -> OperationReport {
-        let quantile = |quantile: f64| {
+        let latency_at = |quantile: f64| {
             (self.ok > 0).then(|| self.latency_us.value_at_quantile(quantile) as f64 / 1e3)
         };
         let latency_ms =
-            Quantiles { p50: quantile(0.5), p99: quantile(0.99), p99_9: quantile(0.999) };
+            Quantiles { p50: latency_at(0.5), p99: latency_at(0.99), p99_9: latency_at(0.999) };
         OperationReport { ok: self.ok, failed: self.failed, latency_ms }
     }
 }
@@ -153,11 +153,11 @@ pub struct Totals {
     /// Messages delivered.
     pub delivered: u64,
     /// Messages lost.
-    pub dropped: u64,
+    pub lost: u64,
     /// The numbers of successful and failed reads.
     pub reads: OutcomeCounts,
     /// Reads that met their quorum and were stale.
-    pub stale: u64,
+    pub stale_reads: u64,
     /// The numbers of successful and failed writes.
     pub writes: OutcomeCounts,
 }

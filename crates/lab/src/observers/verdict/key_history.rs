@@ -29,7 +29,7 @@ pub(crate) enum HistoryEvent {
     /// The client requested the operation.
     Invoked(usize),
     /// The client received the answer, or gave up.
-    Ended(usize),
+    Returned(usize),
 }
 
 /// An operation as its client saw it, with the dot that the store assigned to a write.
@@ -44,7 +44,7 @@ pub(crate) struct KeyOperation<'log> {
     /// Whether the written value has a time to live.
     pub(crate) has_ttl: bool,
     /// Whether, at the time of the request, the store kept only the latest version of a key instead of siblings.
-    pub(crate) latest_wins: bool,
+    pub(crate) is_last_write_wins: bool,
     pub(crate) invoked: Instant,
     pub(crate) returned: Option<Instant>,
     /// The number of the journal entry that ended the operation. While the operation is in progress, this is the number
@@ -57,7 +57,7 @@ pub(crate) struct KeyOperation<'log> {
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum OperationResult<'log> {
     /// The operation has not ended.
-    Open,
+    InProgress,
     /// A read returned these versions.
     Found(Versions<'log>),
     /// A write was acknowledged with this version.
@@ -74,7 +74,7 @@ pub(crate) enum Versions<'log> {
     /// One version.
     One(&'log Version),
     /// No version, or several.
-    Many(&'log [Arc<Version>]),
+    NoneOrSeveral(&'log [Arc<Version>]),
 }
 
 impl<'log> Versions<'log> {
@@ -82,7 +82,7 @@ impl<'log> Versions<'log> {
     pub(crate) fn iter(self) -> impl Iterator<Item = &'log Version> {
         let (one, many): (_, &[_]) = match self {
             Self::One(version) => (Some(version), &[]),
-            Self::Many(versions) => (None, versions),
+            Self::NoneOrSeveral(versions) => (None, versions),
         };
         one.into_iter().chain(many.iter().map(Arc::as_ref))
     }
@@ -113,7 +113,7 @@ impl Histories {
         let mut history = KeyHistory {
             operations: Vec::new(),
             events: Vec::new(),
-            left_out: self.key_states[key_index as usize].left_out,
+            left_out: self.key_states[key_index as usize].left_out_count,
             violations: self.key_states[key_index as usize].violations,
         };
         let mut operation_indices = BTreeMap::new();
@@ -126,7 +126,7 @@ impl Histories {
         }
         // The dot of a write in progress is not in the log yet, so take it from `open_operations`.
         for key_operation in &mut history.operations {
-            if matches!(key_operation.result, OperationResult::Open) {
+            if matches!(key_operation.result, OperationResult::InProgress) {
                 key_operation.dot =
                     self.open_operations.get(&key_operation.request).and_then(|open| open.dot);
             }
@@ -155,11 +155,11 @@ impl<'log> KeyHistory<'log> {
                 value: value.as_ref(),
                 dot: None,
                 has_ttl: *has_ttl,
-                latest_wins: *latest_wins,
+                is_last_write_wins: *latest_wins,
                 invoked: at,
                 returned: None,
                 entry_number,
-                result: OperationResult::Open,
+                result: OperationResult::InProgress,
             });
             return;
         }
@@ -170,7 +170,9 @@ impl<'log> KeyHistory<'log> {
             RecordKind::TtlAdded => return key_operation.has_ttl = true,
             RecordKind::DotAssigned(dot) => return key_operation.dot = Some(*dot),
             RecordKind::Found(version) => OperationResult::Found(Versions::One(version)),
-            RecordKind::FoundMany(siblings) => OperationResult::Found(Versions::Many(siblings)),
+            RecordKind::FoundMany(siblings) => {
+                OperationResult::Found(Versions::NoneOrSeveral(siblings))
+            }
             RecordKind::Stored(version) => {
                 key_operation.dot = Some(version.dot);
                 key_operation.has_ttl |= version.expires.is_some();
@@ -181,6 +183,6 @@ impl<'log> KeyHistory<'log> {
         };
         (key_operation.result, key_operation.returned) = (result, Some(at));
         key_operation.entry_number = entry_number;
-        self.events.push(HistoryEvent::Ended(index));
+        self.events.push(HistoryEvent::Returned(index));
     }
 }

@@ -53,10 +53,10 @@ mod tests {
 
     #[test]
     fn clones_share_packed_records_and_grow_apart() {
-        let record = |slot: u32, ordinal: u64| {
+        let record = |key_index: u32, ordinal: u64| {
             let at = Instant::from_us(ordinal);
             let request = RequestId(ordinal);
-            HistoryRecord { at, request, key_index: slot, entry: 0, kind: RecordKind::Failed }
+            HistoryRecord { at, request, key_index, entry: 0, kind: RecordKind::Failed }
         };
         let written = 2 * PART as u64 + 300;
         let mut log = RecordLog::default();

@@ -66,11 +66,11 @@ pub(crate) struct Histories {
 #[derive(Clone, Copy, Debug, Default)]
 struct KeyState {
     /// The number of operations in the prefix.
-    operations: u32,
+    operation_count: u32,
     /// The number of later operations that were not recorded.
-    left_out: u64,
+    left_out_count: u64,
     /// The number of records in the prefix. An operation has several records.
-    records: u32,
+    record_count: u32,
     violations: SessionViolations,
 }
 
@@ -195,7 +195,8 @@ impl Histories {
     pub(crate) fn revision(&self, key: &Key) -> u64 {
         let key_state =
             self.key_indices.get(key).map(|&key_index| &self.key_states[key_index as usize]);
-        key_state.map_or(0, |key_state| u64::from(key_state.records) + key_state.left_out)
+        key_state
+            .map_or(0, |key_state| u64::from(key_state.record_count) + key_state.left_out_count)
     }
 
     /// Whether some keys have no history, because there were too many keys.
@@ -223,17 +224,20 @@ impl Histories {
             }
         };
         let key_state = &mut self.key_states[key_index as usize];
-        if is_full || key_state.left_out > 0 || key_state.operations >= MAX_OPERATIONS_PER_KEY {
-            key_state.left_out += 1;
+        if is_full
+            || key_state.left_out_count > 0
+            || key_state.operation_count >= MAX_OPERATIONS_PER_KEY
+        {
+            key_state.left_out_count += 1;
             return None;
         }
-        key_state.operations += 1;
+        key_state.operation_count += 1;
         self.total_size += 1;
         Some(key_index)
     }
 
     fn push_record(&mut self, at: Instant, request: RequestId, key_index: u32, kind: RecordKind) {
-        self.key_states[key_index as usize].records += 1;
+        self.key_states[key_index as usize].record_count += 1;
         self.log.push(HistoryRecord {
             at,
             request,
@@ -259,12 +263,12 @@ impl Histories {
     /// Remembers a read if it is the first on its key to violate a session guarantee.
     fn record_violations(&mut self, request: RequestId, anomalies: &[Anomaly]) {
         let Some(open) = self.open_operations.get(&request) else { return };
-        let SessionViolations { monotonic_reads: went_back, read_your_writes: missed_own } =
+        let SessionViolations { monotonic_reads, read_your_writes } =
             &mut self.key_states[open.key_index as usize].violations;
         for anomaly in anomalies {
             match anomaly {
-                Anomaly::WentBack => _ = went_back.get_or_insert(request),
-                Anomaly::MissedOwnWrite => _ = missed_own.get_or_insert(request),
+                Anomaly::WentBack => _ = monotonic_reads.get_or_insert(request),
+                Anomaly::MissedOwnWrite => _ = read_your_writes.get_or_insert(request),
                 _ => {}
             }
         }
@@ -338,8 +342,8 @@ pub(crate) const fn had_no_effect(outcome: &Outcome) -> bool {
 /// Returns how much a version's clock adds to `total_size`: one operation for every eight clock entries.
 fn clock_cost(version: &Version) -> u32 {
     // `beyond` lists the single dots that the clock has in addition to its vector.
-    let entries = version.past.vector().iter().count() + version.past.beyond().len();
-    entries as u32 / 8
+    let clock_entry_count = version.past.vector().iter().count() + version.past.beyond().len();
+    clock_entry_count as u32 / 8
 }
 
 #[cfg(test)]

@@ -353,20 +353,15 @@ impl DeltaCodec {
         requested_value: Option<&Value>,
         version_ref: VersionRef,
     ) -> Arc<Version> {
-        let (dot, past, rank, written_us, expires_us, value) = match version_ref {
+        let (dot, past, rank, written_offset_us, ttl_us, value) = match version_ref {
             VersionRef::Recent(distance) => {
                 return Arc::clone(&self.versions[self.versions.len() - 1 - distance as usize]);
             }
-            VersionRef::New {
-                dot,
-                past,
-                rank,
-                written_offset_us: written_us,
-                ttl_us: expires_us,
-                value,
-            } => (dot, past, rank, written_us, expires_us, value),
+            VersionRef::New { dot, past, rank, written_offset_us, ttl_us, value } => {
+                (dot, past, rank, written_offset_us, ttl_us, value)
+            }
         };
-        let written = at.as_us().wrapping_add_signed(written_us);
+        let written_us = at.as_us().wrapping_add_signed(written_offset_us);
         let value = match value {
             PackedValue::Tombstone => None,
             PackedValue::AsRequested => requested_value.cloned(),
@@ -381,25 +376,24 @@ impl DeltaCodec {
                 PackedContext::Other(past) => past,
             },
             rank,
-            written: Instant::from_us(written),
-            expires: expires_us
-                .map(|offset_us| Instant::from_us(written.wrapping_add_signed(offset_us))),
+            written: Instant::from_us(written_us),
+            expires: ttl_us.map(|ttl_us| Instant::from_us(written_us.wrapping_add_signed(ttl_us))),
             value,
         })
     }
 
     fn encode_context(&self, new_context: &Context) -> PackedContext {
-        let latest = self.versions.last().map(|version| &version.past);
+        let last_context = self.versions.last().map(|version| &version.past);
         // Deltas can describe only a vector, so the context must have no dots outside its vector (`beyond`).
-        let base = latest.filter(|latest| {
-            let [base_actors, actors] = [latest, new_context]
+        let base = last_context.filter(|last_context| {
+            let [base_actors, actors] = [last_context, new_context]
                 .map(|context| context.vector().iter().map(|(actor, _)| actor));
             new_context.beyond().is_empty() && base_actors.eq(actors)
         });
         base.map_or_else(
             || PackedContext::Other(new_context.clone()),
-            |latest| {
-                let counter_pairs = new_context.vector().iter().zip(latest.vector().iter());
+            |base| {
+                let counter_pairs = new_context.vector().iter().zip(base.vector().iter());
                 PackedContext::Deltas(
                     counter_pairs.map(|((_, to), (_, from))| signed_difference(to, from)).collect(),
                 )
@@ -410,9 +404,9 @@ impl DeltaCodec {
     /// Returns the vector of the last version in `versions`, with `deltas` added to its counters.
     fn apply_deltas(&self, deltas: &[i64]) -> VersionVector {
         let mut vector = VersionVector::new();
-        let latest =
+        let last_counters =
             self.versions.last().into_iter().flat_map(|version| version.past.vector().iter());
-        for ((actor, counter), delta) in latest.zip(deltas) {
+        for ((actor, counter), delta) in last_counters.zip(deltas) {
             vector.raise(actor, counter.wrapping_add_signed(*delta));
         }
         vector

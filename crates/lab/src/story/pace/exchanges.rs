@@ -45,7 +45,7 @@ impl ExchangeWatcher {
             self.since_ms = 0.0;
         }
         let Some(exchange) = self.followed else {
-            return Stretch { until, us_per_ms: REAL_TIME_US_PER_MS, skips: false };
+            return Stretch { until, us_per_ms: REAL_TIME_US_PER_MS, is_skipping: false };
         };
         let own =
             lab.in_flight().filter(|flight| flight.request == exchange && flight.held.is_none());
@@ -54,7 +54,7 @@ impl ExchangeWatcher {
                 self.since_ms = 0.0;
                 stretch
             }
-            None => Stretch { until, us_per_ms: RESULT_SPEED, skips: false },
+            None => Stretch { until, us_per_ms: RESULT_SPEED, is_skipping: false },
         }
     }
 }

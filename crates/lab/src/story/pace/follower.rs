@@ -17,7 +17,7 @@ const MIN_SPACING: Duration = Duration::from_ms(1_000);
 /// The upper limit of `Follower::spacing`.
 const MAX_SPACING: Duration = Duration::from_ms(8_000);
 /// The real time that it takes to fast-forward from one highlight to the next, in milliseconds.
-const GAP_MS: f64 = 1_200.0;
+const FAST_FORWARD_MS: f64 = 1_200.0;
 /// The real time for which the result of an ordinary operation is shown, in milliseconds.
 const ORDINARY_RESULT_MS: f64 = 1_000.0;
 /// The real time for which the result of a notable event is shown, in milliseconds.
@@ -132,14 +132,14 @@ impl Follower {
                 Some(until) => FollowerCue::Run(Stretch {
                     until,
                     us_per_ms: REAL_TIME_US_PER_MS,
-                    skips: false,
+                    is_skipping: false,
                 }),
                 None => FollowerCue::Search,
             };
         };
         if now < highlight.from {
-            let from = highlight.from;
-            return FollowerCue::Run(self.fast_forward(now, from));
+            let highlight_start = highlight.from;
+            return FollowerCue::Run(self.fast_forward(now, highlight_start));
         }
         if let (Some(request), Some(key), false) =
             (highlight.request, &highlight.key, self.is_selected)
@@ -164,7 +164,11 @@ impl Follower {
         if self.result_shown_ms < result_ms {
             let stretch = lab.pace(Attention::Messages);
             // If no message is moving, the stretch would skip ahead. Pause instead, while the user reads the result.
-            return FollowerCue::Run(if stretch.skips { Stretch::paused(now) } else { stretch });
+            return FollowerCue::Run(if stretch.is_skipping {
+                Stretch::paused(now)
+            } else {
+                stretch
+            });
         }
         self.finish_highlight();
         FollowerCue::Search
@@ -187,7 +191,7 @@ impl Follower {
     /// Returns the speed at which the whole gap up to `until` takes `FAST_FORWARD_MS` of real time.
     fn fast_forward(&mut self, now: Instant, until: Instant) -> Stretch {
         let gap_start = *self.gap_start.get_or_insert(now);
-        let us_per_ms = until.since(gap_start).as_us().max(1) as f64 / GAP_MS;
-        Stretch { until, us_per_ms, skips: true }
+        let us_per_ms = until.since(gap_start).as_us().max(1) as f64 / FAST_FORWARD_MS;
+        Stretch { until, us_per_ms, is_skipping: true }
     }
 }

@@ -32,9 +32,9 @@ const MIN_MESSAGE_MS: f64 = 1_000.0;
 /// takes priority over this target.
 const OTHER_MESSAGE_MS: f64 = 800.0;
 /// The real time that a whole request timeout takes while the followed operation waits, in milliseconds.
-const TIMEOUT_MS: f64 = 3_000.0;
+const TIMEOUT_PLAYBACK_MS: f64 = 3_000.0;
 /// The real time that it takes to skip a period without messages, in milliseconds.
-const GAP_MS: f64 = 400.0;
+const GAP_PLAYBACK_MS: f64 = 400.0;
 /// Real-time speed, in virtual microseconds per real millisecond. It is used for charts and when nothing is scheduled.
 const REAL_TIME_US_PER_MS: f64 = 1_000.0;
 
@@ -59,13 +59,13 @@ pub struct Stretch {
     /// The speed, in virtual microseconds per real millisecond. Zero if the run is paused.
     pub us_per_ms: f64,
     /// Whether the stretch skips a period in which no message moves.
-    pub skips: bool,
+    pub is_skipping: bool,
 }
 
 impl Stretch {
     /// Returns a stretch in which the run is paused.
     pub const fn paused(now: Instant) -> Self {
-        Self { until: now, us_per_ms: 0.0, skips: false }
+        Self { until: now, us_per_ms: 0.0, is_skipping: false }
     }
 
     /// Returns the stretch with its speed set to `ratio` times real-time speed. A paused stretch stays paused.
@@ -74,7 +74,7 @@ impl Stretch {
         if self.us_per_ms <= 0.0 {
             return self;
         }
-        Self { us_per_ms: ratio * REAL_TIME_US_PER_MS, skips: false, ..self }
+        Self { us_per_ms: ratio * REAL_TIME_US_PER_MS, is_skipping: false, ..self }
     }
 
     /// Whether the speed is at least real time. Messages then arrive within a few frames, too fast to follow.
@@ -123,7 +123,7 @@ impl Lab {
         match attention {
             Attention::Measurements => {
                 let until = self.now() + Duration::from_ms(100);
-                Stretch { until, us_per_ms: REAL_TIME_US_PER_MS, skips: false }
+                Stretch { until, us_per_ms: REAL_TIME_US_PER_MS, is_skipping: false }
             }
             Attention::Messages => self.pace_of_any_messages(),
             Attention::Operation(request) => {
@@ -166,10 +166,10 @@ impl Lab {
         // at which the whole timeout takes `TIMEOUT_PLAYBACK_MS`.
         let (_, deadline) = self.run.cluster.deadline(request)?;
         let timeout = self.scenario().cluster.request_timeout;
-        let us_per_ms = timeout.as_us().max(1) as f64 / TIMEOUT_MS;
+        let us_per_ms = timeout.as_us().max(1) as f64 / TIMEOUT_PLAYBACK_MS;
         let until = self.next_event_time().map_or(deadline, |next| next.min(deadline));
         let until = until.max(self.now() + Duration::from_us(1));
-        Some(Stretch { until, us_per_ms, skips: false })
+        Some(Stretch { until, us_per_ms, is_skipping: false })
     }
 
     /// Returns the pace that shows any messages. Messages of clients' operations take priority over background
@@ -178,9 +178,9 @@ impl Lab {
         let is_moving = |message: &InFlight| message.held.is_none();
         let is_client_operation =
             |message: &InFlight| !ClientId::of(message.request).is_background();
-        let client_messages =
+        let operation_messages =
             self.in_flight().filter(|message| is_moving(message) && is_client_operation(message));
-        self.pace_for_messages(client_messages, |_| OTHER_MESSAGE_MS)
+        self.pace_for_messages(operation_messages, |_| OTHER_MESSAGE_MS)
             .or_else(|| {
                 self.pace_for_messages(self.in_flight().filter(is_moving), |_| OTHER_MESSAGE_MS)
             })
@@ -210,7 +210,7 @@ impl Lab {
         sort_by(&mut speeds, f64::total_cmp);
         let median_speed = *speeds.get(speeds.len() / 2)?;
         let until = until?.max(now + Duration::from_us(1));
-        Some(Stretch { until, us_per_ms: median_speed.min(max_speed), skips: false })
+        Some(Stretch { until, us_per_ms: median_speed.min(max_speed), is_skipping: false })
     }
 
     /// Returns the pace that skips a period without messages.
@@ -218,10 +218,14 @@ impl Lab {
         let now = self.now();
         let Some(next) = self.next_event_time().filter(|next| *next > now) else {
             let until = now + Duration::from_ms(1);
-            return Stretch { until, us_per_ms: REAL_TIME_US_PER_MS, skips: true };
+            return Stretch { until, us_per_ms: REAL_TIME_US_PER_MS, is_skipping: true };
         };
         let gap_us = next.since(now).as_us() as f64;
-        Stretch { until: next, us_per_ms: (gap_us / GAP_MS).max(REAL_TIME_US_PER_MS), skips: true }
+        Stretch {
+            until: next,
+            us_per_ms: (gap_us / GAP_PLAYBACK_MS).max(REAL_TIME_US_PER_MS),
+            is_skipping: true,
+        }
     }
 
     /// Returns the time of the next event or command, or `None` if nothing is due.

@@ -52,10 +52,10 @@ impl Watcher {
             }
             Activity::Streaming(stretch) => stretch.ending_by(until),
             Activity::Waiting if self.since_ms < READING_MS => {
-                Stretch { until, us_per_ms: READING_SPEED, skips: false }
+                Stretch { until, us_per_ms: READING_SPEED, is_skipping: false }
             }
-            Activity::Waiting => Stretch { until, us_per_ms: SKIPPING_SPEED, skips: true },
-            Activity::Idle => Stretch { until, us_per_ms: REAL_TIME_US_PER_MS, skips: false },
+            Activity::Waiting => Stretch { until, us_per_ms: SKIPPING_SPEED, is_skipping: true },
+            Activity::Idle => Stretch { until, us_per_ms: REAL_TIME_US_PER_MS, is_skipping: false },
         }
     }
 }

@@ -70,7 +70,7 @@ pub(super) fn why_missing<'lab>(
     node: NodeId,
     version: &Version,
     write: RequestId,
-    before: u64,
+    before_entry: u64,
 ) -> Cause<'lab> {
     let write_name = version_name(version);
     // Find the entry in which the write's message was last delivered or lost. Without one, use the message's first
@@ -83,7 +83,9 @@ pub(super) fn why_missing<'lab>(
             message_entry = Some(entry);
         }
     }
-    if let Some(entry) = stored_entry(evidence, node, write).filter(|entry| entry.number < before) {
+    if let Some(entry) =
+        stored_entry(evidence, node, write).filter(|entry| entry.number < before_entry)
+    {
         return why_missing_after_storing(evidence, node, &write_name, entry);
     }
     match message_entry {
@@ -228,7 +230,7 @@ pub(super) fn why_no_vote<'lab>(
     frame: &OperationFrame,
 ) -> Cause<'lab> {
     let request = frame.request;
-    let (request_kinds, reply_kinds): (&[MessageKind], &[MessageKind]) =
+    let (request_kinds, answer_kinds): (&[MessageKind], &[MessageKind]) =
         if is_write(frame.operation) {
             (&WRITE_KINDS, &[MessageKind::WriteAck])
         } else {
@@ -236,13 +238,13 @@ pub(super) fn why_no_vote<'lab>(
         };
     // Picks the last entry that says what became of a message after it was sent. If there is no such entry, picks the
     // last `Sent` entry.
-    let latest_outcome = |entries: Vec<&'lab Entry>| {
+    let latest_entry = |entries: Vec<&'lab Entry>| {
         let is_past_sending = |entry: &&&Entry| !matches!(entry.kind, EntryKind::Sent { .. });
         entries.iter().rev().find(is_past_sending).or(entries.last()).copied()
     };
-    let reply = latest_outcome(evidence.messages_from(request, reply_kinds, node).collect());
-    let sent_request = latest_outcome(evidence.messages_to(request, request_kinds, node).collect());
-    match (reply, sent_request) {
+    let answer_entry = latest_entry(evidence.messages_from(request, answer_kinds, node).collect());
+    let request_entry = latest_entry(evidence.messages_to(request, request_kinds, node).collect());
+    match (answer_entry, request_entry) {
         (Some(entry), _) => explain_message(evidence, node, entry, "answer"),
         (None, Some(entry)) => explain_message(evidence, node, entry, "request"),
         (None, None) => (text!("The journal contains no message to {node}."), Vec::new()),
@@ -291,20 +293,20 @@ fn explain_message<'lab>(
 fn why_lost<'lab>(
     evidence: &OperationEvidence<'lab>,
     message: &Envelope,
-    why: Loss,
+    loss: Loss,
     entry: &Entry,
 ) -> Cause<'lab> {
     let from = message.from;
     let to = message.to;
-    let before = entry.number;
-    match why {
+    let before_entry = entry.number;
+    match loss {
         Loss::Cut => {
             let link = match (from, to) {
                 (Endpoint::Node(from), Endpoint::Node(to)) => (from, to),
                 _ => return (text!("because the link was cut").to_owned(), Vec::new()),
             };
             let cut = evidence.find_intervention(
-                before,
+                before_entry,
                 |intervention| matches!(intervention, Intervention::Cut(links) if links.contains(&link)),
             );
             let (from, to) = link;
@@ -322,7 +324,7 @@ fn why_lost<'lab>(
                 return (text!("because its receiver had stopped").to_owned(), Vec::new());
             };
             let stop_entry = evidence.find_intervention(
-                before,
+                before_entry,
                 |intervention| matches!(intervention, Intervention::Crash(stopped_node) | Intervention::Wipe(stopped_node) if *stopped_node == to),
             );
             let text = match stop_entry {
@@ -334,7 +336,7 @@ fn why_lost<'lab>(
             (text, stop_entry.into_iter().collect())
         }
         Loss::Chance => {
-            let lossy_link_entry = evidence.find_intervention(before, |intervention| {
+            let lossy_link_entry = evidence.find_intervention(before_entry, |intervention| {
                 matches!(intervention, Intervention::LossyLink { from: sender, to: receiver, .. }
                     if (Endpoint::Node(*sender), Endpoint::Node(*receiver)) == (from, to))
             });

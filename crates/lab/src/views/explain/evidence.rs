@@ -212,10 +212,11 @@ impl<'lab> OperationEvidence<'lab> {
     /// Returns the last intervention that matches a predicate and whose entry number is below `before_entry`.
     pub(super) fn find_intervention(
         &self,
-        before: u64,
+        before_entry: u64,
         predicate: impl Fn(&Intervention) -> bool,
     ) -> Option<&'lab Entry> {
-        let earlier = self.interventions.iter().rev().skip_while(|entry| entry.number >= before);
+        let earlier =
+            self.interventions.iter().rev().skip_while(|entry| entry.number >= before_entry);
         earlier
             .copied()
             .find(|entry| matches!(&entry.kind, EntryKind::Intervention(intervention) if predicate(intervention)))

@@ -124,7 +124,7 @@ impl Explanation {
         evidence: &OperationEvidence<'_>,
         frame: &OperationFrame,
         returned_entry: &Entry,
-        answer: &Siblings,
+        returned_versions: &Siblings,
         anomalies: &[Anomaly],
     ) {
         let is_stale = anomalies.iter().any(Anomaly::is_stale);
@@ -132,11 +132,11 @@ impl Explanation {
         let text = text!(
             "The answer from {nodes} completed the quorum at {at}: {result}.",
             nodes = joined(&voters),
-            at = frame.decided.map_or_else(|| moment(returned_entry.at), moment),
-            result = read_result(answer)
+            at = frame.decided_at.map_or_else(|| moment(returned_entry.at), moment),
+            result = read_result(returned_versions)
         );
         self.add_sentence(text, &[returned_entry], &voters);
-        for version in answer.iter() {
+        for version in returned_versions.iter() {
             if let Some(failure) = evidence.failure_of(version.dot) {
                 let text = text!(
                     "{name} is from a write that failed at {at}. A failed write is not undone.",
@@ -146,13 +146,13 @@ impl Explanation {
                 self.add_sentence(text, &[failure], &[]);
             }
         }
-        let Some((ack_entry, newest_version)) = evidence.last_acknowledged_write() else {
+        let Some((ack_entry, latest_write)) = evidence.last_acknowledged_write() else {
             self.explain_no_earlier_write(is_stale);
             return;
         };
         let write_description = text!(
             "{name}, acknowledged to {client} at {at}, {ago} before this read began",
-            name = version_name(newest_version),
+            name = version_name(latest_write),
             client = client_name(ClientId::of(evidence.request_of(ack_entry))),
             at = moment(ack_entry.at),
             ago = measured_duration(evidence.invoked().at.since(ack_entry.at))
@@ -169,7 +169,7 @@ impl Explanation {
                 let (text, entries) = delivery::why_missing(
                     evidence,
                     node,
-                    newest_version,
+                    latest_write,
                     write_request,
                     delivery::answer_entry_number(evidence, node),
                 );
@@ -177,11 +177,11 @@ impl Explanation {
             }
         } else {
             self.title = text!("this read was fresh");
-            let text = describe_fresh_answer(answer, newest_version, &write_description);
+            let text = describe_fresh_result(returned_versions, latest_write, &write_description);
             self.add_sentence(text, &[ack_entry], &[]);
         }
-        if answer.values().count() > 1 {
-            self.explain_siblings(evidence, answer);
+        if returned_versions.values().count() > 1 {
+            self.explain_siblings(evidence, returned_versions);
         }
     }
 
@@ -200,13 +200,13 @@ impl Explanation {
     }
 
     /// Adds sentences that say who wrote each sibling, and why each writer had not read the previous sibling.
-    fn explain_siblings(&mut self, evidence: &OperationEvidence<'_>, answer: &Siblings) {
+    fn explain_siblings(&mut self, evidence: &OperationEvidence<'_>, returned_versions: &Siblings) {
         let text = text!(
             "The versions are siblings: no writer had read the other versions, so none replaces another."
         );
         self.add_sentence(text.to_owned(), &[], &[]);
-        let live = answer.iter().filter(|version| version.value.is_some());
-        let mut writes: Vec<_> = live
+        let live_versions = returned_versions.iter().filter(|version| version.value.is_some());
+        let mut writes: Vec<_> = live_versions
             .filter_map(|version| Some((&**version, evidence.dot_assignment(version.dot)?)))
             .collect();
         sort_by_key(&mut writes, |(_, (entry, _))| entry.number);
@@ -218,10 +218,12 @@ impl Explanation {
             self.add_sentence(text, &[*entry], &[*node]);
         }
         for pair in writes.windows(2) {
-            let [(earlier, (earlier_entry, _)), (later, (entry, node))] = pair else { continue };
+            let [(earlier, (earlier_entry, _)), (later, (later_entry, node))] = pair else {
+                continue;
+            };
             let earlier_request = evidence.request_of(earlier_entry);
             let (text, entries) =
-                delivery::why_unseen(evidence, *node, earlier, earlier_request, later, entry);
+                delivery::why_unseen(evidence, *node, earlier, earlier_request, later, later_entry);
             self.add_sentence(text, &entries, &[*node]);
         }
     }
@@ -322,8 +324,10 @@ fn why_not_counted<'lab>(
 const STALE_TITLE: Label = label!("this read was stale");
 
 /// Whether the versions that a read returned include `write`, or a version that replaces it.
-fn includes_write(answer: &Siblings, write: &Version) -> bool {
-    answer.iter().any(|version| version.dot == write.dot || version.past.contains(write.dot))
+fn includes_write(returned_versions: &Siblings, write: &Version) -> bool {
+    returned_versions
+        .iter()
+        .any(|version| version.dot == write.dot || version.past.contains(write.dot))
 }
 
 /// Names a write by its value and its dot.
@@ -347,18 +351,27 @@ const fn is_write(operation: Operation) -> bool {
 }
 
 /// Says how the versions that a fresh read returned relate to the latest acknowledged write.
-fn describe_fresh_answer(answer: &Siblings, latest: &Version, write: &str) -> String {
-    if answer.iter().any(|version| version.dot == latest.dot) {
-        text!("It returned the latest acknowledged write: {write}.")
-    } else if includes_write(answer, latest) {
-        text!("It returned a version that replaces the latest acknowledged write: {write}.")
-    } else if answer.values().next().is_none() {
+fn describe_fresh_result(
+    returned_versions: &Siblings,
+    latest_write: &Version,
+    write_description: &str,
+) -> String {
+    if returned_versions.iter().any(|version| version.dot == latest_write.dot) {
+        text!("It returned the latest acknowledged write: {write}.", write = write_description)
+    } else if includes_write(returned_versions, latest_write) {
         text!(
-            "The latest acknowledged write may have been deleted or have expired by then: {write}."
+            "It returned a version that replaces the latest acknowledged write: {write}.",
+            write = write_description
+        )
+    } else if returned_versions.values().next().is_none() {
+        text!(
+            "The latest acknowledged write may have been deleted or have expired by then: {write}.",
+            write = write_description
         )
     } else {
         text!(
-            "The latest acknowledged write was {write}. The returned version is newer than that write, or overlapped it in time."
+            "The latest acknowledged write was {write}. The returned version is newer than that write, or overlapped it in time.",
+            write = write_description
         )
     }
 }

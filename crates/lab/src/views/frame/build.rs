@@ -7,8 +7,8 @@ use ringside_store::version::Siblings;
 use ringside_store::{Event, Key, Node, NodeId, RequestId};
 
 use super::{
-    Frame, HintFrame, HintStage, KeyFrame, NodeFrame, OperationFrame, PlanFrame, ReplicaFrame,
-    TimeLimit, operation_frame, version_frames,
+    Frame, HintFrame, HintStage, KeyFrame, NodeFrame, OperationFrame, PlannedCommandFrame,
+    ReplicaFrame, TimeLimit, operation_frame, version_frames,
 };
 use crate::lab::Lab;
 use crate::observers::metrics::RingReport;
@@ -51,7 +51,7 @@ impl Lab {
             reordering: cluster.channels().reordering,
             workload: self.run.workload.clone(),
             service: self.run.service.clone(),
-            coordinator: cluster.coordinator(),
+            coordinator_choice: cluster.coordinator(),
             // Chaos is the injector of random faults, and `chaos()` is its intensity, from 0 to 1.
             chaos: cluster.chaos(),
             mean_fault_interval: cluster.chaos_gap(),
@@ -68,8 +68,8 @@ impl Lab {
                 .map(|(link, impairment)| (*link, *impairment))
                 .collect(),
             link_losses: self.link_losses(),
-            plans: self.plans(),
-            plan_count: self.run.schedule.iter().len(),
+            planned_commands: self.plans(),
+            planned_command_count: self.run.schedule.iter().len(),
             key: focus.key.as_deref().filter(|key| !key.is_empty()).map(|key| self.key_frame(key)),
             operation: self.build_operation_frame(focus.operation),
             totals: self.checker.summary.totals(self.checker.metrics.stale_reads()),
@@ -119,10 +119,10 @@ impl Lab {
         requests.map(|due| due.number).collect()
     }
 
-    fn plans(&self) -> Vec<PlanFrame> {
+    fn plans(&self) -> Vec<PlannedCommandFrame> {
         let to_plan_frame = |due: &Due| {
             let Due { number, at, command } = due;
-            PlanFrame { number: *number, at: *at, description: command.describe() }
+            PlannedCommandFrame { number: *number, at: *at, description: command.describe() }
         };
         self.run.schedule.iter().take(MAX_PLANS).map(to_plan_frame).collect()
     }
@@ -143,7 +143,7 @@ impl Lab {
             centre: placement.map_or_else(region, |placement| placement.centre(view.id)),
             rack: placement.and_then(|placement| placement.rack(view.id)),
             up: view.up,
-            keys: view.disk.live_keys(),
+            key_count: view.disk.live_keys(),
             coordinating: view.coordinating as u32,
             wipes: view.disk.generation(),
             paused: view.paused,
@@ -154,8 +154,8 @@ impl Lab {
             suspects: suspected.map(|member| member.node).collect(),
             hints: view.disk.hints().targets().collect(),
             hint_bytes: view.disk.hints().bytes(),
-            tombstones: view.disk.tombstones(),
-            fetching: view.node.map_or(0, |node| node.fetching() as u32),
+            tombstone_key_count: view.disk.tombstones(),
+            ranges_to_fetch: view.node.map_or(0, |node| node.fetching() as u32),
         }
     }
 
@@ -239,13 +239,16 @@ impl Lab {
             return hint.stage;
         }
         let later_entries = self.journal(0..u64::MAX).filter(|entry| entry.at >= since);
-        let handed_over = later_entries.filter(|entry| match &entry.kind {
+        let handoff_entries = later_entries.filter(|entry| match &entry.kind {
             EntryKind::Node {
                 node,
                 event: Event::HandedOff { key: event_key, target, hint: true, .. },
             } => *node == hint.holder && event_key == key && *target == hint.target,
             _ => false,
         });
-        handed_over.map(|entry| HintStage::HandedOver(entry.at)).next().unwrap_or(HintStage::Gone)
+        handoff_entries
+            .map(|entry| HintStage::HandedOver(entry.at))
+            .next()
+            .unwrap_or(HintStage::Gone)
     }
 }

@@ -62,7 +62,7 @@ pub struct Frame {
     /// The time that a node takes to process a message, and the capacity of its mailbox.
     pub service: Service,
     /// The rule by which clients choose a coordinator.
-    pub coordinator: CoordinatorChoice,
+    pub coordinator_choice: CoordinatorChoice,
     /// The rate of random faults, from 0 (none) to 1 (one fault a second).
     pub chaos: f64,
     /// The average time between two random faults, or `None` if there are none.
@@ -85,9 +85,9 @@ pub struct Frame {
     /// The links for which the scenario sets a specific loss rate, as pairs of sender and receiver, with that rate.
     pub link_losses: Vec<((NodeId, NodeId), f64)>,
     /// The next 20 planned commands, the earliest first.
-    pub plans: Vec<PlanFrame>,
+    pub planned_commands: Vec<PlannedCommandFrame>,
     /// The total number of planned commands.
-    pub plan_count: usize,
+    pub planned_command_count: usize,
     /// The selected key, or `None` if none is selected.
     pub key: Option<KeyFrame>,
     /// The selected operation, or `None` if there is none.
@@ -100,7 +100,7 @@ pub struct Frame {
 
 /// A command that the scenario or the user has planned for later.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct PlanFrame {
+pub struct PlannedCommandFrame {
     /// The number by which the command can be cancelled.
     pub number: u32,
     /// The time at which the command is due.
@@ -121,7 +121,7 @@ pub struct NodeFrame {
     /// Whether the node is running.
     pub up: bool,
     /// The number of keys with a live value on the node's disk, even if the node is stopped.
-    pub keys: u32,
+    pub key_count: u32,
     /// The number of operations that the node is coordinating.
     pub coordinating: u32,
     /// The number of times that the node's disk was wiped.
@@ -143,9 +143,9 @@ pub struct NodeFrame {
     /// The total size of the node's hints, in bytes.
     pub hint_bytes: u64,
     /// The number of keys for which the node holds only tombstones.
-    pub tombstones: u32,
+    pub tombstone_key_count: u32,
     /// The number of ring ranges whose keys the node still has to fetch before it can own them.
-    pub fetching: u32,
+    pub ranges_to_fetch: u32,
 }
 
 /// The state of one key: its position, and the versions at each of its replicas.
@@ -208,7 +208,7 @@ pub struct OperationFrame {
     /// The replicas' answers (votes) that counted towards the quorum, oldest first. There are at most `needed`.
     pub counted_votes: Vec<CountedVote>,
     /// The time at which the coordinator decided the outcome, or `None` if it has not decided yet.
-    pub decided: Option<Instant>,
+    pub decided_at: Option<Instant>,
     /// The outcome, or `None` until the client has learned of it.
     pub outcome: Option<OutcomeFrame>,
     /// The anomalies found in the operation's result so far, such as staleness. Empty if a single server could have
@@ -273,7 +273,7 @@ pub struct ReadRepairFrame {
     /// The versions that the replica lacked.
     pub versions: Vec<VersionFrame>,
     /// The time at which the repair was sent.
-    pub sent: Instant,
+    pub sent_at: Instant,
     /// Whether the read waited for the repair before replying.
     pub before_reply: bool,
     /// The time at which the replica applied the repair, or `None` if it has not.
@@ -299,7 +299,7 @@ pub struct ReplicaProgress {
     /// The replica.
     pub node: NodeId,
     /// Whether the replica is the coordinator itself, which needs no message.
-    pub local: bool,
+    pub is_coordinator: bool,
     /// The state of the replica's vote.
     pub vote: Vote,
     /// The kind of request that the replica was sent.

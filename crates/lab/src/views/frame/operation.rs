@@ -26,7 +26,7 @@ const fn waiting_replica(
 ) -> ReplicaProgress {
     ReplicaProgress {
         node,
-        local: coordinator.0 == node.0,
+        is_coordinator: coordinator.0 == node.0,
         vote: Vote::Waiting,
         request_kind,
         asked_at: None,
@@ -42,8 +42,8 @@ pub(crate) fn operation_frame<'a>(
     entries: impl IntoIterator<Item = &'a Entry>,
 ) -> Option<OperationFrame> {
     let mut entries = entries.into_iter();
-    let first = entries.next()?;
-    let EntryKind::Invoked { request, operation, key, value, .. } = &first.kind else {
+    let invocation = entries.next()?;
+    let EntryKind::Invoked { request, operation, key, value, .. } = &invocation.kind else {
         return None;
     };
     let mut frame = OperationFrame {
@@ -52,13 +52,13 @@ pub(crate) fn operation_frame<'a>(
         operation: *operation,
         key: key.name().to_owned(),
         value: value.as_ref().map(|value| value.as_str().to_owned()),
-        invoked: first.at,
+        invoked: invocation.at,
         coordinator: None,
         level: None,
         replicas: Vec::new(),
         needed: 0,
         counted_votes: Vec::new(),
-        decided: None,
+        decided_at: None,
         outcome: None,
         anomalies: Vec::new(),
         hints: Vec::new(),
@@ -82,9 +82,9 @@ pub(crate) fn operation_frame<'a>(
     }
     // A replica that was asked, but has no message in flight that could bring its vote, will never vote.
     for replica in &mut frame.replicas {
-        let was_asked = replica.local || replica.asked_at.is_some();
-        let is_awaited = in_flight.values().any(|node| *node == replica.node);
-        if replica.vote == Vote::Waiting && was_asked && !is_awaited {
+        let was_asked = replica.is_coordinator || replica.asked_at.is_some();
+        let has_message_in_flight = in_flight.values().any(|node| *node == replica.node);
+        if replica.vote == Vote::Waiting && was_asked && !has_message_in_flight {
             replica.vote = Vote::Never;
         }
     }
@@ -192,8 +192,8 @@ impl OperationFrame {
             Event::Repairing { replica, siblings, .. } => self.repairs.push(ReadRepairFrame {
                 replica: *replica,
                 versions: version_frames(siblings),
-                sent: at,
-                before_reply: self.decided.is_none(),
+                sent_at: at,
+                before_reply: self.decided_at.is_none(),
                 applied_at: None,
                 changed: false,
                 lost: None,
@@ -262,7 +262,7 @@ impl OperationFrame {
                     replica.versions = version_frames(siblings);
                 }
             }
-            Event::QuorumMet { .. } | Event::QuorumFailed { .. } => self.decided = Some(at),
+            Event::QuorumMet { .. } | Event::QuorumFailed { .. } => self.decided_at = Some(at),
             // The coordinator ignores late answers and duplicates. A duplicate must not undo a counted vote.
             Event::Ignored { from, .. } => self.update_vote(*from, |vote| {
                 if !matches!(vote, Vote::Counted(_)) {
@@ -283,12 +283,12 @@ impl OperationFrame {
 
     /// Records a replica's answer. The answer can count as a vote until the outcome is decided, and is late after that.
     /// `is_countable` is false if the consistency level needs no more answers from the replica's data centre.
-    fn record_answer(&mut self, at: Instant, from: NodeId, counts: bool) {
-        let is_undecided = self.decided.is_none();
-        if is_undecided && counts && self.counted_votes.len() < usize::from(self.needed) {
+    fn record_answer(&mut self, at: Instant, from: NodeId, is_countable: bool) {
+        let is_undecided = self.decided_at.is_none();
+        if is_undecided && is_countable && self.counted_votes.len() < usize::from(self.needed) {
             self.counted_votes.push(CountedVote { node: from, at });
         }
-        let new_vote = match (is_undecided, counts) {
+        let new_vote = match (is_undecided, is_countable) {
             (true, true) => Vote::Counted(at),
             (true, false) => Vote::NotNeeded(at),
             (false, _) => Vote::Late(at),

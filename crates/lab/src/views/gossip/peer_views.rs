@@ -9,11 +9,11 @@ use crate::lab::Lab;
 #[derive(Clone, Debug, PartialEq)]
 pub struct PeerViews {
     /// Whether nodes gossip. If they do not, every node assumes that all other nodes are up.
-    pub on: bool,
+    pub is_gossip_on: bool,
     /// The rule by which nodes decide that a peer is down.
     pub detection: Detection,
     /// The true state of each node, by number.
-    pub truths: Vec<TrueNodeState>,
+    pub true_states: Vec<TrueNodeState>,
     /// For each node, its view of each node in the same order, or `None` if the node is stopped.
     pub rows: Vec<Option<Vec<PeerView>>>,
 }
@@ -136,7 +136,12 @@ impl Lab {
         };
         let truths: Vec<TrueNodeState> = views.iter().map(truth).collect();
         let rows = views.iter().map(|view| view.node.map(|node| row(node, &truths, now)));
-        PeerViews { on: gossip.on, detection: gossip.detection, rows: rows.collect(), truths }
+        PeerViews {
+            is_gossip_on: gossip.on,
+            detection: gossip.detection,
+            rows: rows.collect(),
+            true_states: truths,
+        }
     }
 }
 

@@ -51,7 +51,14 @@ mod tests {
         let shared = quorum.overlap();
         let is_moving = false;
         let has_levels = false;
-        ReadGuarantee { shared, exceptions, is_moving, has_levels, is_sloppy: false }.effect(quorum)
+        ReadGuarantee {
+            shared,
+            exceptions,
+            are_ranges_moving: is_moving,
+            has_levels,
+            is_sloppy: false,
+        }
+        .effect(quorum)
     }
 
     #[test]

@@ -39,7 +39,7 @@ pub struct ReadGuarantee {
     /// or if `shared` is zero or below.
     pub exceptions: Vec<Exception>,
     /// Whether ranges of the ring are moving to other nodes, because a node joins or leaves.
-    pub is_moving: bool,
+    pub are_ranges_moving: bool,
     /// Whether consistency levels, such as `LOCAL_QUORUM`, are in use. With levels, the quorums can overlap even if
     /// R + W is not above N.
     pub has_levels: bool,
@@ -83,18 +83,18 @@ impl Exception {
     /// Describes the reason in a sentence.
     pub fn describe(&self) -> String {
         match self {
-            Self::Fallbacks(down) if down.is_empty() => {
+            Self::Fallbacks(suspected) if suspected.is_empty() => {
                 text!("Sloppy quorum: fallbacks vote in place of suspected nodes.").to_owned()
             }
-            Self::Fallbacks(down) if down.len() > MAX_LISTED => text!(
+            Self::Fallbacks(suspected) if suspected.len() > MAX_LISTED => text!(
                 "Sloppy quorum: fallbacks vote in place of {number} nodes.",
-                number = down.len()
+                number = suspected.len()
             ),
-            Self::Fallbacks(down) => {
-                text!("Sloppy quorum: fallbacks vote in place of {nodes}.", nodes = list(down))
+            Self::Fallbacks(suspected) => {
+                text!("Sloppy quorum: fallbacks vote in place of {nodes}.", nodes = list(suspected))
             }
-            Self::UnderReplicated(keys) => count!(
-                *keys,
+            Self::UnderReplicated(key_count) => count!(
+                *key_count,
                 "# key has its last write on too few replicas.",
                 "# keys have their last write on too few replicas."
             ),
@@ -161,7 +161,7 @@ impl ReadGuarantee {
     /// Returns `None` if there is nothing to explain.
     pub fn reason(&self) -> Option<String> {
         let moving_reason = || {
-            let is_kept = self.is_moving && self.strength() == Strength::Kept;
+            let is_kept = self.are_ranges_moving && self.strength() == Strength::Kept;
             is_kept.then(|| {
                 text!("While ranges move, writes go to their old and new owners.").to_owned()
             })
@@ -213,8 +213,8 @@ impl Lab {
         };
         // With data centres, take the smallest overlap of a read and a write, wherever each is coordinated.
         let shared = self.guarantee_between_centres(placement).shared();
-        let reads = self.needed_by_centre(placement, Operation::Get);
-        ReadGuarantee { has_levels, ..self.guarantee_for_overlap(shared, quorum, &reads) }
+        let read_needs = self.needed_by_centre(placement, Operation::Get);
+        ReadGuarantee { has_levels, ..self.guarantee_for_overlap(shared, quorum, &read_needs) }
     }
 
     /// Returns the guarantee that reads would have if the run switched to `quorum` now, without consistency levels.
@@ -234,16 +234,16 @@ impl Lab {
         &self,
         shared: i32,
         quorum: Quorum,
-        reads: &[Needed],
+        read_needs: &[Needed],
     ) -> ReadGuarantee {
-        let exceptions = if shared > 0 { self.exceptions(quorum, reads) } else { Vec::new() };
+        let exceptions = if shared > 0 { self.exceptions(quorum, read_needs) } else { Vec::new() };
         let settings = self.run.cluster.settings();
         // Without gossip no node is ever suspected, so no fallback is used.
         let is_sloppy = settings.quorum.sloppy && settings.gossip.on;
         ReadGuarantee {
             shared,
             exceptions,
-            is_moving: self.are_ranges_moving(),
+            are_ranges_moving: self.are_ranges_moving(),
             has_levels: false,
             is_sloppy,
         }

@@ -34,7 +34,7 @@ pub struct UnmetDependency {
     /// The reason why the setting is ineffective, in a sentence.
     pub reason: &'static str,
     /// The description of the fix, in the imperative, such as `Switch gossip on`.
-    pub remedy: &'static str,
+    pub fix_description: &'static str,
     fix: SettingFix,
 }
 
@@ -108,7 +108,7 @@ fn check_sloppy(settings: &Settings) -> Option<UnmetDependency> {
          place."
     );
     let Settings { quorum, gossip, hints, .. } = settings;
-    let (reason, remedy) = match () {
+    let (reason, fix_description) = match () {
         () if !quorum.sloppy => return None,
         () if !gossip.on && !hints.on => (gossip_off_reason, text!("Switch gossip and hints on")),
         () if !gossip.on => (gossip_off_reason, text!("Switch gossip on")),
@@ -134,7 +134,7 @@ fn check_sloppy(settings: &Settings) -> Option<UnmetDependency> {
     Some(UnmetDependency {
         setting: DependentSetting::Sloppy,
         reason,
-        remedy,
+        fix_description,
         fix: SettingFix::Fallbacks,
     })
 }
@@ -147,7 +147,7 @@ fn check_digests(settings: &Settings, quorum: Quorum) -> Option<UnmetDependency>
         reason: text!(
             "It has no effect while a read asks only one replica, which must send its versions."
         ),
-        remedy: text!("Ask all N replicas"),
+        fix_description: text!("Ask all N replicas"),
         fix: SettingFix::AskAll,
     })
 }
@@ -161,7 +161,7 @@ fn check_speculation(settings: &Settings) -> Option<UnmetDependency> {
             "It has no effect while a read asks all N replicas, because there is no other replica \
              to ask."
         ),
-        remedy: text!("Ask R replicas only"),
+        fix_description: text!("Ask R replicas only"),
         fix: SettingFix::AskQuorum,
     })
 }
@@ -174,15 +174,15 @@ fn check_register(
 ) -> Option<UnmetDependency> {
     let quorum_settings = &settings.quorum;
     // The minimum number of replicas that a read and a write share, or `None` without data centres.
-    let shared = centres.map(|guarantee| guarantee.shared());
-    let (reason, remedy, fix) = match () {
+    let centre_overlap = centres.map(|guarantee| guarantee.shared());
+    let (reason, fix_description, fix) = match () {
         () if !quorum_settings.register => return None,
-        () if shared.is_some_and(|shared| shared <= 0) => (
+        () if centre_overlap.is_some_and(|overlap| overlap <= 0) => (
             text!("Keys are not linearizable: a read can miss the last write of a data centre."),
             text!("Set R and W to a majority"),
             SettingFix::Majorities,
         ),
-        () if shared.is_none() && quorum.overlap() <= 0 => (
+        () if centre_overlap.is_none() && quorum.overlap() <= 0 => (
             text!(
                 "Keys are not linearizable unless R + W is above N: a read can miss the last write."
             ),
@@ -199,7 +199,7 @@ fn check_register(
         ),
         () => return None,
     };
-    Some(UnmetDependency { setting: DependentSetting::Register, reason, remedy, fix })
+    Some(UnmetDependency { setting: DependentSetting::Register, reason, fix_description, fix })
 }
 
 /// Checks that there are vector clocks to truncate.
@@ -209,7 +209,7 @@ fn check_truncation(settings: &Settings) -> Option<UnmetDependency> {
         UnmetDependency {
             setting: DependentSetting::Truncation,
             reason: text!("It has no effect with last write wins, which does not compare vectors."),
-            remedy: text!("Use dotted vectors"),
+            fix_description: text!("Use dotted vectors"),
             fix: SettingFix::DottedVectors,
         },
     )
@@ -220,7 +220,7 @@ fn check_membership(settings: &Settings) -> Option<UnmetDependency> {
     (!settings.gossip.on).then_some(UnmetDependency {
         setting: DependentSetting::Membership,
         reason: text!("Nodes can\u{2019}t join, leave or be removed while gossip is off."),
-        remedy: text!("Switch gossip on"),
+        fix_description: text!("Switch gossip on"),
         fix: SettingFix::Gossip,
     })
 }

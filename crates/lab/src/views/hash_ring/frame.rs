@@ -25,7 +25,7 @@ pub struct HashRingData {
     /// The number of keys that at least one replica holds.
     pub key_count: u64,
     /// The number of keys whose replicas differ.
-    pub disagreeing: u64,
+    pub disagreeing_count: u64,
     /// Each node's share of the ring and its repair backlog, in the order of the node IDs.
     pub nodes: Vec<HashRingNode>,
     /// The ranges that nodes still have to fetch before they own them.
@@ -54,10 +54,10 @@ pub struct HashRingNode {
     pub id: NodeId,
     /// The fraction of the ring for which the node is the first replica, from 0 to 1. The fractions of all nodes add up
     /// to 1.
-    pub primary: f64,
+    pub primary_share: f64,
     /// The fraction of the ring for which the node is a replica, from 0 to 1. The fractions of all nodes add up to N,
     /// the number of replicas per key.
-    pub share: f64,
+    pub replica_share: f64,
     /// The node's repair backlog: the number of keys for which the node lacks an acknowledged write.
     pub backlog: u32,
     /// The number of keys that have been in the backlog for longer than the request timeout. After so long, the missing
@@ -77,7 +77,7 @@ pub struct FetchFrame {
     /// The end of the range, as a fraction of a full turn. It is always above `start`, so it may exceed 1.
     pub end: f64,
     /// The fraction of the range that has been fetched, from 0 to 1.
-    pub done: f64,
+    pub fetched_fraction: f64,
 }
 
 impl Lab {
@@ -110,7 +110,7 @@ impl Lab {
     /// The call visits every key once, which takes a tenth of a millisecond for a few thousand keys.
     pub fn hash_ring_data(&self, max_keys: usize) -> HashRingData {
         let mut key_count = 0;
-        let mut disagreeing = 0;
+        let mut disagreeing_count = 0;
         // For each node, the size of its backlog and the number of overdue keys in that backlog.
         let mut backlogs: SortedMap<NodeId, (u32, u32)> = SortedMap::new();
         let mut candidates = Vec::new();
@@ -127,7 +127,7 @@ impl Lab {
             // `is_full` means full agreement: all replicas hold the same versions.
             let is_agreed = status.is_full();
             key_count += 1;
-            disagreeing += u64::from(!is_agreed);
+            disagreeing_count += u64::from(!is_agreed);
             // `asked` is the number of requests for the key.
             candidates.push((is_agreed, Reverse(status.asked()), status.key().position(), status));
         }
@@ -143,13 +143,13 @@ impl Lab {
         sort_by_key(&mut candidates, |candidate| candidate.2);
         let hash_ring_node = |id: NodeId| {
             let (backlog, overdue) = backlogs.get(&id).copied().unwrap_or_default();
-            let [primary, share] = self.shares.of_node(id);
-            HashRingNode { id, primary, share, backlog, overdue }
+            let [primary_share, replica_share] = self.shares.of_node(id);
+            HashRingNode { id, primary_share, replica_share, backlog, overdue }
         };
         HashRingData {
             keys: candidates.iter().map(|candidate| key_point(&candidate.3)).collect(),
             key_count,
-            disagreeing,
+            disagreeing_count,
             nodes: self.run.cluster.nodes().map(|view| hash_ring_node(view.id)).collect(),
             fetches: self.fetches(),
         }
@@ -190,6 +190,13 @@ fn fetch_frame(node: &Node, fetch: Fetch) -> FetchFrame {
     let start = range.start as f64 / FULL_TURN;
     let width = range.width() as f64;
     // `reached` is the ring position of the last key that has arrived, or `None` if no key has arrived yet.
-    let done = reached.map_or(0.0, |position| position.wrapping_sub(range.start) as f64 / width);
-    FetchFrame { to: node.id(), from: source, start, end: start + width / FULL_TURN, done }
+    let fetched_fraction =
+        reached.map_or(0.0, |position| position.wrapping_sub(range.start) as f64 / width);
+    FetchFrame {
+        to: node.id(),
+        from: source,
+        start,
+        end: start + width / FULL_TURN,
+        fetched_fraction,
+    }
 }

@@ -22,17 +22,17 @@ use crate::views::frame::{FULL_TURN, VersionFrame, version_frames};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ExchangeSummary {
     /// The request ID of the exchange.
-    pub exchange: RequestId,
+    pub id: RequestId,
     /// The initiator and its peer.
-    pub ends: [NodeId; 2],
+    pub nodes: [NodeId; 2],
     /// The time at which the exchange began.
     pub began: Instant,
     /// When and how the exchange ended, or `None` while it runs.
     pub ended: Option<(Instant, ExchangeEnding)>,
     /// The number of ranges that the exchange compares.
-    pub ranges: u32,
+    pub range_count: u32,
     /// The number of keys that were found to differ.
-    pub differing: u32,
+    pub differing_key_count: u32,
     /// Whether the exchange has delivered a version that a node lacked.
     pub has_repaired: bool,
     /// The number of bytes that the exchange's messages have carried so far.
@@ -43,9 +43,9 @@ pub struct ExchangeSummary {
 #[derive(Clone, Debug, PartialEq)]
 pub struct ExchangeFrame {
     /// The exchange, or `None` if this frame compares the current trees of two nodes.
-    pub exchange: Option<ExchangeSummary>,
+    pub summary: Option<ExchangeSummary>,
     /// The two nodes. In an exchange, the first node is the initiator.
-    pub ends: [NodeId; 2],
+    pub nodes: [NodeId; 2],
     /// The depth of the trees.
     pub depth: u8,
     /// The ranges that both nodes hold.
@@ -55,7 +55,7 @@ pub struct ExchangeFrame {
     /// The messages, in the order in which they were sent.
     pub messages: Vec<ExchangeMessage>,
     /// The first 128 keys that differ, in the order in which they were found.
-    pub keys: Vec<DifferingFrame>,
+    pub differing_keys: Vec<DifferingKeyFrame>,
     /// The bytes that the exchange sent, and the bytes that a comparison without Merkle trees would send.
     pub bytes: BytesFrame,
     /// The number of keys that were left for a later exchange because of anti-entropy's rate limit.
@@ -68,11 +68,11 @@ pub struct RangeSummary {
     /// The range's start (exclusive) and end (inclusive), as fractions of a full turn of the ring.
     pub bounds: [f64; 2],
     /// The number of keys that each of the two nodes has in the range.
-    pub keys: [u32; 2],
+    pub key_counts: [u32; 2],
     /// Whether the root hashes of the two trees differ, or `None` if they have not been compared.
-    pub differs: Option<bool>,
+    pub roots_differ: Option<bool>,
     /// The number of keys that were found to differ.
-    pub differing: u32,
+    pub differing_key_count: u32,
 }
 
 /// A message of an exchange.
@@ -99,7 +99,7 @@ pub struct ExchangeMessage {
 
 /// A key whose versions differ between the two nodes.
 #[derive(Clone, Debug, PartialEq)]
-pub struct DifferingFrame {
+pub struct DifferingKeyFrame {
     /// The key.
     pub key: String,
     /// The index of the key's range in [`ExchangeFrame::ranges`].
@@ -120,14 +120,14 @@ pub struct DifferingFrame {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct BytesFrame {
     /// The sum of the sizes of the exchange's messages so far.
-    pub moved: u64,
+    pub sent: u64,
     /// The bytes needed to list every key in the ranges with a digest of its versions. This is the larger of the two
     /// nodes' totals.
     pub digest_list: u64,
     /// The bytes needed to send every key in the ranges with its versions. This is the larger of the two nodes' totals.
-    pub full: u64,
+    pub all_versions: u64,
     /// The number of keys in the ranges, on the node that has more.
-    pub keys: u64,
+    pub key_count: u64,
     /// The time at which the sizes were measured: the beginning of the exchange, or now.
     pub measured_at: Instant,
 }
@@ -148,15 +148,15 @@ impl Lab {
     /// or else the range with the most keys.
     pub fn exchange(&self, exchange: RequestId, range: Option<usize>) -> Option<ExchangeFrame> {
         let record = self.observers.exchanges.find(exchange)?;
-        let begun = &record.start;
+        let start = &record.begun;
         // The bucket sizes are normally recorded when an exchange begins. If that was skipped because it was too
         // expensive, measure them now.
-        let (bucket_sizes, measured_at) = match &begun.bucket_sizes {
+        let (bucket_sizes, measured_at) = match &start.bucket_sizes {
             Some(bucket_sizes) => (bucket_sizes.clone(), record.began_at),
-            None => (self.bucket_sizes(begun.ends, &begun.ranges, begun.depth), self.now()),
+            None => (self.bucket_sizes(start.ends, &start.ranges, start.depth), self.now()),
         };
         let keys = differing_keys(self, record);
-        let ranges = begun.ranges.iter().enumerate().map(|(index, range)| {
+        let ranges = start.ranges.iter().enumerate().map(|(index, range)| {
             // `compared` maps tree nodes to the hashes of both ends. Tree node 1 is the root.
             let roots_differ = record.compared(*range).get(&1).map(|[a, b]| a != b);
             range_summary(*range, index, &bucket_sizes, roots_differ, &keys)
@@ -164,27 +164,27 @@ impl Lab {
         let ranges: Vec<RangeSummary> = ranges.collect();
         let selected = select_range(&ranges, range);
         let trees = selected.map(|index| {
-            let compared = record.compared(begun.ranges[index]);
+            let compared = record.compared(start.ranges[index]);
             let selected_bucket_sizes = [&bucket_sizes[0][index][..], &bucket_sizes[1][index][..]];
-            let current_trees = self.trees_at(begun.ends, begun.ranges[index], begun.depth);
+            let current_trees = self.trees_at(start.ends, start.ranges[index], start.depth);
             TreesFrame::new(
                 index,
-                begun.depth,
+                start.depth,
                 &compared,
                 selected_bucket_sizes,
                 [&current_trees[0], &current_trees[1]],
             )
         });
         Some(ExchangeFrame {
-            exchange: Some(exchange_summary(record)),
-            ends: begun.ends,
-            depth: begun.depth,
+            summary: Some(exchange_summary(record)),
+            nodes: start.ends,
+            depth: start.depth,
             trees,
             ranges,
             messages: exchange_messages(record),
-            keys,
+            differing_keys: keys,
             bytes: bytes_frame(record.bytes, &bucket_sizes, measured_at),
-            deferred_keys: record.postponed_key_count,
+            deferred_keys: record.deferred_key_count,
         })
     }
 
@@ -200,16 +200,16 @@ impl Lab {
 
 fn exchange_summary(record: &ExchangeRecord) -> ExchangeSummary {
     ExchangeSummary {
-        exchange: record.id(),
-        ends: record.start.ends,
+        id: record.id(),
+        nodes: record.begun.ends,
         began: record.began_at,
         ended: record.ended,
-        ranges: record.start.ranges.len() as u32,
-        differing: record.differing_key_count,
+        range_count: record.begun.ranges.len() as u32,
+        differing_key_count: record.differing_key_count,
         has_repaired: record
-            .keys
+            .differing_keys
             .iter()
-            .flat_map(|key| &key.transfers)
+            .flat_map(|key| &key.deliveries)
             .any(|(.., changed)| *changed),
         bytes: record.bytes,
     }
@@ -217,10 +217,10 @@ fn exchange_summary(record: &ExchangeRecord) -> ExchangeSummary {
 
 /// Selects the requested range, or else the first range that differs, or else the range with the most keys.
 fn select_range(ranges: &[RangeSummary], requested: Option<usize>) -> Option<usize> {
-    let first_differing = || ranges.iter().position(|range| range.differs == Some(true));
+    let first_differing = || ranges.iter().position(|range| range.roots_differ == Some(true));
     // If several ranges have the most keys, take the first.
     let fullest =
-        || (0..ranges.len()).max_by_key(|&index| (ranges[index].keys, ranges.len() - index));
+        || (0..ranges.len()).max_by_key(|&index| (ranges[index].key_counts, ranges.len() - index));
     requested.filter(|index| *index < ranges.len()).or_else(first_differing).or_else(fullest)
 }
 
@@ -229,48 +229,49 @@ fn range_summary(
     index: usize,
     bucket_sizes: &BucketSizesByNode,
     differs: Option<bool>,
-    keys: &[DifferingFrame],
+    keys: &[DifferingKeyFrame],
 ) -> RangeSummary {
     RangeSummary {
         bounds: [range.start, range.end].map(|position| position as f64 / FULL_TURN),
-        keys: [0, 1].map(|end| bucket_sizes[end][index].iter().map(|bucket| bucket.keys).sum()),
-        differs,
-        differing: keys.iter().filter(|key| key.range == index).count() as u32,
+        key_counts: [0, 1]
+            .map(|end| bucket_sizes[end][index].iter().map(|bucket| bucket.keys).sum()),
+        roots_differ: differs,
+        differing_key_count: keys.iter().filter(|key| key.range == index).count() as u32,
     }
 }
 
-fn bytes_frame(moved: u64, bucket_sizes: &BucketSizesByNode, measured_at: Instant) -> BytesFrame {
+fn bytes_frame(sent: u64, bucket_sizes: &BucketSizesByNode, measured_at: Instant) -> BytesFrame {
     let buckets = |end: usize| bucket_sizes[end].iter().flatten();
     let sum = |end: usize, measure: fn(&BucketSize) -> u64| buckets(end).map(measure).sum::<u64>();
     let larger_sum = |measure: fn(&BucketSize) -> u64| sum(0, measure).max(sum(1, measure));
     BytesFrame {
-        moved,
+        sent,
         digest_list: larger_sum(|bucket| bucket.listed_bytes),
-        full: larger_sum(|bucket| bucket.bytes),
-        keys: larger_sum(|bucket| u64::from(bucket.keys)),
+        all_versions: larger_sum(|bucket| bucket.bytes),
+        key_count: larger_sum(|bucket| u64::from(bucket.keys)),
         measured_at,
     }
 }
 
-fn differing_keys(lab: &Lab, record: &ExchangeRecord) -> Vec<DifferingFrame> {
-    let begun = &record.start;
-    let keys = record.keys.iter().filter_map(|differing_key| {
+fn differing_keys(lab: &Lab, record: &ExchangeRecord) -> Vec<DifferingKeyFrame> {
+    let start = &record.begun;
+    let keys = record.differing_keys.iter().filter_map(|differing_key| {
         let position = differing_key.key.position();
-        let range = begun.ranges.iter().position(|range| range.contains(position))?;
+        let range = start.ranges.iter().position(|range| range.contains(position))?;
         let mut held = [0, 1].map(|end| version_frames(&differing_key.held[end]));
         // `differing_key.held` starts with the versions of the node that found the difference (`by`). The frame must
         // start with the initiator's versions.
-        if differing_key.by != begun.ends[0] {
+        if differing_key.by != start.ends[0] {
             held.swap(0, 1);
         }
-        Some(DifferingFrame {
+        Some(DifferingKeyFrame {
             key: differing_key.key.name().to_owned(),
             range,
-            leaf: Tree::new(begun.ranges[range], begun.depth).leaf_at(position),
+            leaf: Tree::new(start.ranges[range], start.depth).leaf_at(position),
             at: differing_key.at,
             held,
-            held_now: lab.held_at(begun.ends, &differing_key.key),
-            deliveries: differing_key.transfers.clone(),
+            held_now: lab.held_at(start.ends, &differing_key.key),
+            deliveries: differing_key.deliveries.clone(),
         })
     });
     keys.collect()
@@ -281,20 +282,20 @@ fn exchange_messages(record: &ExchangeRecord) -> Vec<ExchangeMessage> {
     // Each message with hashes descends one level of the trees, so counting those messages gives the level.
     let mut level = 0;
     let messages = record.messages.iter().map(|message| {
-        let SentMessage { kind, from, to, sent_at: sent, fate, payload, .. } = *message;
+        let SentMessage { kind, from, to, sent_at, fate, payload, .. } = *message;
         let has_hashes = kind == MessageKind::TreeHashes && payload.hashes > 0;
         let message_level = has_hashes.then_some(level);
         level += u8::from(has_hashes);
         let counts = match fate {
             Fate::Arrived(at) => Some(match_counts(record, message, at)),
-            Fate::UnderWay | Fate::Lost(..) => None,
+            Fate::InTransit | Fate::Lost(..) => None,
         };
         ExchangeMessage {
             kind,
             level: message_level,
             from,
             to,
-            sent,
+            sent: sent_at,
             fate,
             payload,
             match_counts: counts,
@@ -311,27 +312,27 @@ fn match_counts(record: &ExchangeRecord, message: &SentMessage, arrived_at: Inst
     match message.kind {
         MessageKind::TreeHashes => {
             let comparisons = record
-                .comparisons
+                .hash_comparisons
                 .iter()
                 .filter(|comparison| (comparison.at, comparison.by) == (arrived_at, message.to));
-            comparisons.fold([0, 0], |[same, differs], comparison| {
+            comparisons.fold([0, 0], |[same, different], comparison| {
                 [
                     same + comparison.pair_count - comparison.differing_pair_count,
-                    differs + comparison.differing_pair_count,
+                    different + comparison.differing_pair_count,
                 ]
             })
         }
         MessageKind::TreeKeys => {
             let buckets = record
-                .buckets
+                .bucket_comparisons
                 .iter()
                 .filter(|bucket| (bucket.at, bucket.by) == (arrived_at, message.to));
-            buckets.fold([0, 0], |[same, differs], bucket| {
-                [same + bucket.same, differs + bucket.different]
+            buckets.fold([0, 0], |[same, different], bucket| {
+                [same + bucket.same_key_count, different + bucket.differing_key_count]
             })
         }
         _ => {
-            let deliveries = record.keys.iter().flat_map(|key| &key.transfers);
+            let deliveries = record.differing_keys.iter().flat_map(|key| &key.deliveries);
             let by_this_message =
                 deliveries.filter(|(to, when, _)| (*to, *when) == (message.to, arrived_at));
             by_this_message.fold([0, 0], |[same, changed], (_, _, has_changed)| {

@@ -9,7 +9,7 @@ use ringside_store::{Key, NodeId, Range, RequestId};
 
 use super::trees::compare;
 use super::{
-    DifferingFrame, ExchangeFrame, RangeSummary, TreesFrame, bytes_frame, range_summary,
+    DifferingKeyFrame, ExchangeFrame, RangeSummary, TreesFrame, bytes_frame, range_summary,
     select_range,
 };
 use crate::lab::Lab;
@@ -50,13 +50,13 @@ impl Lab {
             TreesFrame::new(index, depth, &compare(trees, depth), held, trees)
         });
         Some(ExchangeFrame {
-            exchange: None,
-            ends,
+            summary: None,
+            nodes: ends,
             depth,
             ranges,
             trees,
             messages: Vec::new(),
-            keys,
+            differing_keys: keys,
             bytes: bytes_frame(0, &holdings, self.now()),
             deferred_keys: 0,
         })
@@ -70,10 +70,10 @@ impl Lab {
     }
 
     fn is_repairing(&self, record: &ExchangeRecord) -> bool {
-        let [one, other] = record.start.ends;
+        let [one, other] = record.begun.ends;
         let root = |node, range| Some(self.node_view(node).node?.tree(range)?.root());
         let differs =
-            record.start.ranges.iter().any(|range| root(one, *range) != root(other, *range));
+            record.begun.ranges.iter().any(|range| root(one, *range) != root(other, *range));
         // An exchange whose message was lost only waits for its timeout.
         let goes_on = self.in_flight().any(|flight| flight.request == record.id());
         if !differs || !goes_on || !self.can_arrive(one, other) || !self.can_arrive(other, one) {
@@ -133,7 +133,7 @@ impl Lab {
         ends: [NodeId; 2],
         trees: [&Tree; 2],
         range: usize,
-        found: &mut Vec<DifferingFrame>,
+        found: &mut Vec<DifferingKeyFrame>,
     ) {
         let depth = self.cluster().settings().anti_entropy.depth;
         let disks = ends.map(|end| self.node_view(end).disk);
@@ -147,7 +147,7 @@ impl Lab {
             for key in keys {
                 if disks[0].get(key) != disks[1].get(key) && found.len() < MAX_KEYS {
                     let held = self.held_at(ends, key);
-                    found.push(DifferingFrame {
+                    found.push(DifferingKeyFrame {
                         key: key.name().to_owned(),
                         range,
                         leaf,

@@ -91,8 +91,8 @@ impl ExchangeRecord {
     /// Returns the compared nodes of a range.
     pub(super) fn compared(&self, range: Range) -> Compared {
         let mut compared = Compared::new();
-        for comparison in &self.comparisons {
-            let is_first = comparison.by == self.start.ends[0];
+        for comparison in &self.hash_comparisons {
+            let is_first = comparison.by == self.begun.ends[0];
             for pair in comparison.pairs.iter().filter(|pair| pair.range == range) {
                 let HashPair { node, mine, theirs, .. } = *pair;
                 let hashes = if is_first { [mine, theirs] } else { [theirs, mine] };

@@ -22,7 +22,7 @@ pub struct AnswerFrame {
     /// The count of the votes, from the coordinator's acceptance until the client has its answer.
     pub votes: Option<Votes>,
     /// The outcome in a word or two, such as `Ann read`, or `None` while the client waits.
-    pub verb: Option<String>,
+    pub outcome_text: Option<String>,
     /// The values that were read or written; `None` stands for a delete.
     pub values: Option<Vec<Option<String>>>,
     /// The value of an acknowledged write that a read has missed; `None` stands for a delete. It has one entry at most.
@@ -72,7 +72,7 @@ impl RequestContext<'_> {
             },
             person,
             votes: (outcome.is_none() && operation.coordinator.is_some()).then_some(votes),
-            verb: outcome.map(|outcome| match (outcome.ok, is_read, person) {
+            outcome_text: outcome.map(|outcome| match (outcome.ok, is_read, person) {
                 (false, ..) => text!("failed").to_owned(),
                 (_, true, Some(person)) => text!("{who} read", who = person.name()),
                 (_, true, None) => text!("it read").to_owned(),

@@ -51,7 +51,7 @@ pub enum Topic {
     #[default]
     Cluster,
     /// The selected operation.
-    Request,
+    Operation,
     /// A crash or a partition that the nodes have not noticed yet.
     UnnoticedFault,
     /// A background repair of the key.
@@ -63,7 +63,7 @@ pub enum Topic {
 /// What a caption is about. Unlike a [`Topic`], it borrows the data that is needed to write the caption.
 pub(super) enum CaptionSubject<'run> {
     /// The selected operation, with the repair that it caused, if any.
-    Request(&'run OperationFrame, Option<Repair>),
+    Operation(&'run OperationFrame, Option<Repair>),
     Repair(Repair),
     Join(Join),
     /// A change to the cluster, with its journal entry.
@@ -75,17 +75,17 @@ pub(super) enum CaptionSubject<'run> {
 impl CaptionSubject<'_> {
     /// Returns the subject's operation, if it has one.
     pub(super) const fn operation(&self) -> Option<&OperationFrame> {
-        if let Self::Request(operation, _) = self { Some(operation) } else { None }
+        if let Self::Operation(operation, _) = self { Some(operation) } else { None }
     }
 
     /// Returns the repair that the operation caused, if the subject is an operation.
     pub(super) const fn repair(&self) -> Option<Repair> {
-        if let Self::Request(_, repair) = self { *repair } else { None }
+        if let Self::Operation(_, repair) = self { *repair } else { None }
     }
 
     pub(super) fn topic(&self, lab: &Lab) -> Topic {
         match self {
-            Self::Request(..) => Topic::Request,
+            Self::Operation(..) => Topic::Operation,
             Self::Repair(repair) => Topic::Repair(*repair),
             Self::Join(join) => Topic::Join(*join),
             Self::Change(_, Intervention::Crash(_) | Intervention::Cut(_))
@@ -114,7 +114,7 @@ impl Lab {
     ) -> CaptionSubject<'run> {
         let ended_at = match operation {
             Some(in_progress @ OperationFrame { outcome: None, .. }) => {
-                return CaptionSubject::Request(in_progress, None);
+                return CaptionSubject::Operation(in_progress, None);
             }
             Some(OperationFrame { outcome: Some(outcome), .. }) => outcome.at,
             None => Instant::ZERO,
@@ -133,7 +133,7 @@ impl Lab {
             // A completed repair counts only if it came after the change. If there is no change, the repair must have
             // come after the operation began.
             let is_recent = |entry: &Entry| match (change, operation) {
-                (Some((change, _)), _) => entry.number > change.number,
+                (Some((change_entry, _)), _) => entry.number > change_entry.number,
                 (None, Some(operation)) => entry.at >= operation.invoked,
                 (None, None) => true,
             };
@@ -148,10 +148,12 @@ impl Lab {
             (Some(operation), _, _)
                 if repair.is_none_or(|repair| repair.task == operation.request) =>
             {
-                CaptionSubject::Request(operation, repair)
+                CaptionSubject::Operation(operation, repair)
             }
             (_, Some(repair), _) => CaptionSubject::Repair(repair),
-            (_, _, Some((_, Intervention::Join(node)))) if let Some(join) = self.join(*node) => {
+            (_, _, Some((_, Intervention::Join(node))))
+                if let Some(join) = self.join_progress(*node) =>
+            {
                 CaptionSubject::Join(join)
             }
             (_, _, Some((entry, change))) => CaptionSubject::Change(entry, change),
@@ -183,7 +185,7 @@ impl Lab {
             CaptionSubject::Change(entry, change) => {
                 self.change_caption(frame, replica_versions, entry, change)
             }
-            CaptionSubject::Idle | CaptionSubject::Request(..) => {
+            CaptionSubject::Idle | CaptionSubject::Operation(..) => {
                 self.idle_caption(replica_versions)
             }
         }

@@ -107,7 +107,7 @@ impl Lab {
     /// has.
     fn partition_caption(&self, replica_versions: &ReplicaVersions) -> Caption {
         let sides = self.sides();
-        let [first, second, ..] = sides.as_slice() else {
+        let [first_side, second_side, ..] = sides.as_slice() else {
             return Caption::new(
                 text!("Some links are cut."),
                 replica_versions.describe_agreement(),
@@ -122,14 +122,14 @@ impl Lab {
         let headline = if self.scenario().names.people.is_empty() {
             text!(
                 "A partition: Ann reaches {first} of {all} replicas, and Ben {second}.",
-                first = count_replicas_on(first),
-                second = count_replicas_on(second)
+                first = count_replicas_on(first_side),
+                second = count_replicas_on(second_side)
             )
         } else {
             text!(
                 "A partition: one side has {first} of {all} replicas, and another {second}.",
-                first = count_replicas_on(first),
-                second = count_replicas_on(second)
+                first = count_replicas_on(first_side),
+                second = count_replicas_on(second_side)
             )
         };
         let cluster = self.cluster();
@@ -145,7 +145,7 @@ impl Lab {
             text!("No heartbeat gets across, so the sides suspect each other.").to_owned()
         } else if self.scenario().names.people.is_empty()
             && replica_versions.newest.is_live()
-            && Person::PLAYED.into_iter().all(has_read_newest)
+            && Person::ANN_AND_BEN.into_iter().all(has_read_newest)
         {
             text!("Both have read {value}.", value = list_sibling_values(&replica_versions.newest))
         } else {
@@ -159,9 +159,9 @@ impl Lab {
     fn settings_caption(&self, entry: &Entry, settings: &Settings) -> Option<Caption> {
         // The journal entry holds only the new settings. Compare them with the settings of the previous change. If
         // there was no previous change, compare them with the scenario's initial settings.
-        let mut earlier =
+        let mut earlier_changes =
             self.interventions().rev().skip_while(|other| other.number >= entry.number);
-        let previous = earlier.find_map(|other| match &other.kind {
+        let previous = earlier_changes.find_map(|other| match &other.kind {
             EntryKind::Intervention(Intervention::Settings(previous)) => Some(&**previous),
             _ => None,
         });
@@ -209,7 +209,7 @@ impl Lab {
 fn quorum_warning(frame: &Frame, replica_versions: &ReplicaVersions) -> Option<String> {
     // Nodes other than the replicas can answer in two cases: fallback nodes if the quorum is sloppy, and the new owners
     // while a range is moving. Counting the replicas is then not enough.
-    if frame.guarantee.is_sloppy || frame.guarantee.is_moving {
+    if frame.guarantee.is_sloppy || frame.guarantee.are_ranges_moving {
         return None;
     }
     let replicas = replica_versions.replicas.iter().map(|(node, _)| *node);

@@ -23,13 +23,13 @@ pub(super) struct EarlierOperations {
     /// For a read: whether the missed versions are concurrent with the returned versions, and replace none of them.
     pub(super) misses_sibling: bool,
     /// For a read: the returned versions whose writes had failed.
-    pub(super) failed: Siblings,
+    pub(super) returned_failed_versions: Siblings,
     /// For a read with siblings: the latest acknowledged version that all the siblings replace.
     pub(super) parent: Option<Arc<Version>>,
     /// The versions that the client's previous operation on the key has read.
     pub(super) last_read: Siblings,
     /// For an acknowledged write: its version.
-    pub(super) written: Option<Arc<Version>>,
+    pub(super) written_version: Option<Arc<Version>>,
 }
 
 /// An operation that has ended.
@@ -71,7 +71,7 @@ impl Lab {
                 history.explain_read(siblings, &earlier, self.cluster().settings().versions.order);
             }
             Some(Outcome::Answered(Response::Stored { version })) => {
-                history.written = Some(version.clone());
+                history.written_version = Some(version.clone());
             }
             _ => {}
         }
@@ -149,7 +149,7 @@ impl EarlierOperations {
         for version in returned.iter() {
             if earlier.iter().any(|write| write.dot == Some(version.dot) && !write.outcome.is_ok())
             {
-                self.failed.merge(&Siblings::of(version.clone()), order);
+                self.returned_failed_versions.merge(&Siblings::of(version.clone()), order);
             }
         }
     }

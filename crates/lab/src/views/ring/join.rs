@@ -34,7 +34,7 @@ impl Lab {
     }
 
     /// Returns the progress of a node that has begun to join, or `None` if it is down or is leaving again.
-    pub fn join(&self, node: NodeId) -> Option<Join> {
+    pub fn join_progress(&self, node: NodeId) -> Option<Join> {
         let view = self.cluster().nodes().nth(node.index())?;
         let status = view.disk.status();
         if !matches!(status, Status::Joining | Status::Normal) {
@@ -62,18 +62,22 @@ impl Lab {
 
 impl Join {
     pub(super) fn caption(self, is_streaming_on: bool) -> Caption {
-        let Self { node, keys, keys_to_fetch: taken, arrived, is_complete } = self;
+        let Self { node, keys, keys_to_fetch, arrived, is_complete } = self;
         let headline = count!(
             keys,
             "{node} takes over {taken} of # key.",
-            "{node} takes over {taken} of # keys."
+            "{node} takes over {taken} of # keys.",
+            taken = keys_to_fetch
         );
         let detail = if !is_streaming_on {
             text!("Streaming is off, so {node} fetches none of them.")
         } else if is_complete {
             text!("Streaming is complete. All other keys stay where they were.").to_owned()
         } else {
-            text!("Streaming from their old replicas: {arrived} of {taken} have arrived.")
+            text!(
+                "Streaming from their old replicas: {arrived} of {taken} have arrived.",
+                taken = keys_to_fetch
+            )
         };
         Caption::new(headline, detail)
     }

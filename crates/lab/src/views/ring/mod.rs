@@ -41,7 +41,7 @@ pub struct RingFrame {
     /// The selected operation as its client sees it, or `None` if the caption is not about that operation.
     pub answer: Option<AnswerFrame>,
     /// The replicas that lack a version which another replica holds.
-    pub stale: Vec<NodeId>,
+    pub stale_replicas: Vec<NodeId>,
     /// Whether the replicas together hold several concurrent versions.
     pub has_conflict: bool,
     /// The topic of the caption.
@@ -99,12 +99,12 @@ impl Lab {
             // write that a read missed.
             let earlier_operations = self.earlier_operations(operation, &replica_versions.key);
             self.mark_operation(operation, &earlier_operations, &mut holders);
-            let request = RequestContext {
+            let context = RequestContext {
                 operation,
                 earlier_operations: &earlier_operations,
                 holders: &holders,
             };
-            (Some(request.answer(self)), request.caption(self, subject.repair().as_ref()))
+            (Some(context.answer(self)), context.caption(self, subject.repair().as_ref()))
         } else {
             Self::mark_worst_case(frame, &replica_versions, &mut holders);
             (None, self.cluster_caption(frame, &replica_versions, &subject))
@@ -113,7 +113,7 @@ impl Lab {
             holders,
             is_forecast: answer.is_none(),
             answer,
-            stale: replica_versions.stale(),
+            stale_replicas: replica_versions.stale(),
             has_conflict: replica_versions.newest.len() > 1,
             topic: subject.topic(self),
             caption,
@@ -125,17 +125,19 @@ impl Lab {
         let store_key = self.key(&key.key);
         let mut replicas = Vec::new();
         let mut fallbacks = Vec::new();
-        for view in self.run.cluster.nodes() {
+        for node_view in self.run.cluster.nodes() {
             let new_holder = |versions, fallback_for| HolderFrame {
-                node: view.id,
+                node: node_view.id,
                 versions,
                 fallback_for,
                 is_written: false,
                 is_read: false,
             };
-            if let Some(replica) = key.replicas.iter().find(|replica| replica.node == view.id) {
+            if let Some(replica) = key.replicas.iter().find(|replica| replica.node == node_view.id)
+            {
                 replicas.push(new_holder(replica.versions.clone(), None));
-            } else if let Some((target, siblings, _)) = view.disk.hints().of_key(&store_key).next()
+            } else if let Some((target, siblings, _)) =
+                node_view.disk.hints().of_key(&store_key).next()
             {
                 fallbacks.push(new_holder(version_frames(siblings), Some(target)));
             }
@@ -211,9 +213,9 @@ impl Lab {
         let returned = read.outcome.as_ref().map_or(&[][..], |outcome| &outcome.versions);
         for holder in holders {
             holder.is_read = has_counted_vote(read, holder.node);
-            let answer =
+            let counted_replica =
                 read.replicas.iter().find(|replica| replica.node == holder.node && holder.is_read);
-            let has_returned_version = answer.is_some_and(|replica| {
+            let has_returned_version = counted_replica.is_some_and(|replica| {
                 replica.versions.iter().any(|version| returned.contains(version))
             });
             holder.is_written = !(is_stale && holder.is_read)

@@ -104,7 +104,7 @@ impl Lab {
     pub(super) fn repairs_under_way(
         &self,
         replica_versions: &ReplicaVersions,
-        read: Option<&OperationFrame>,
+        selected_operation: Option<&OperationFrame>,
     ) -> Vec<Repair> {
         let cluster = self.cluster();
         let has_read_repair = cluster.settings().read_repair != ReadRepair::Off;
@@ -128,7 +128,7 @@ impl Lab {
                 MessageKind::Repair if is_about_key => RepairKind::ReadRepairSent,
                 MessageKind::ReadAnswer
                     if has_read_repair
-                        && read.is_some_and(|read| read.request == task)
+                        && selected_operation.is_some_and(|read| read.request == task)
                         && replica_versions.lacks(to, from)
                         && replica_versions.carries_new_value(to, &contents) =>
                 {
@@ -162,8 +162,8 @@ impl Lab {
 
     /// Whether `holder` currently keeps a hint of `key` for the replica `target`.
     fn keeps_hint(&self, holder: NodeId, target: NodeId, key: &Key) -> bool {
-        let holder = self.cluster().node(holder);
-        holder.is_some_and(|view| view.disk.hints().of_key(key).any(|(to, ..)| to == target))
+        let holder_view = self.cluster().node(holder);
+        holder_view.is_some_and(|view| view.disk.hints().of_key(key).any(|(to, ..)| to == target))
     }
 
     /// Returns the latest completed step in a repair of `key`, among the steps that `is_relevant` accepts. The search

@@ -137,9 +137,9 @@ impl RequestContext<'_> {
             None if is_read => text!("The read fails.").to_owned(),
             None => text!("The write fails.").to_owned(),
         };
-        let written_nodes =
+        let nodes_with_write =
             self.holders.iter().filter(|holder| holder.is_written).map(|holder| holder.node);
-        let written_nodes: Vec<NodeId> = written_nodes.collect();
+        let nodes_with_write: Vec<NodeId> = nodes_with_write.collect();
         // `needed` is still 0 if no node ever began to coordinate the operation.
         let detail = match (operation.counted_votes.len(), usize::from(operation.needed)) {
             (_, 0) if operation.operation.is_update() => {
@@ -149,12 +149,12 @@ impl RequestContext<'_> {
             (got, needed) if got >= needed => {
                 text!("The answer did not reach the client in time.").to_owned()
             }
-            (got, needed) if is_read || written_nodes.is_empty() => {
+            (got, needed) if is_read || nodes_with_write.is_empty() => {
                 text!("It got {got} of the {needed} votes that it needs.")
             }
             (got, needed) => text!(
                 "It got {got} of {needed} votes. The write is not undone on {nodes}.",
-                nodes = list_nodes(&written_nodes)
+                nodes = list_nodes(&nodes_with_write)
             ),
         };
         Caption { headline, detail }
@@ -169,8 +169,11 @@ impl RequestContext<'_> {
             );
         }
         // The written version, if the key is a counter or a set. Only versions of these types have a `state`.
-        let crdt_version =
-            self.earlier_operations.written.as_ref().filter(|version| version.state.is_some());
+        let crdt_version = self
+            .earlier_operations
+            .written_version
+            .as_ref()
+            .filter(|version| version.state.is_some());
         let headline = match Person::of(operation.client).map(Person::name) {
             _ if let Some(Version { dot, value: Some(value), .. }) =
                 crdt_version.map(Arc::as_ref) =>
@@ -210,7 +213,7 @@ impl RequestContext<'_> {
 
     /// Lists the values that are siblings of the written version, at the first node that has such siblings.
     fn siblings_of_write(&self) -> Vec<&str> {
-        let Some(written) = &self.earlier_operations.written else { return Vec::new() };
+        let Some(written) = &self.earlier_operations.written_version else { return Vec::new() };
         let dot = written.dot.to_string();
         let mut version_lists = self.holders.iter().map(|holder| &holder.versions);
         let sibling_set = version_lists.find(|versions| {
@@ -245,9 +248,10 @@ impl RequestContext<'_> {
     }
 
     fn read_caption(&self, lab: &Lab, outcome: &OutcomeFrame) -> Caption {
-        let returned = || outcome.versions.iter().filter_map(|version| version.value.as_deref());
-        let value = list_values(returned());
-        let value_count = returned().count();
+        let returned_values =
+            || outcome.versions.iter().filter_map(|version| version.value.as_deref());
+        let value = list_values(returned_values());
+        let value_count = returned_values().count();
         let voters = self.voters(|_| true);
         let nodes = list_nodes(&voters);
         // Only a counter or a set has a data type.
@@ -281,7 +285,7 @@ impl RequestContext<'_> {
             return Caption::new(text!("The read gets siblings: {value}."), detail);
         }
         // The read returned a value whose write had failed. `is_live` is false if there are only tombstones.
-        if self.earlier_operations.failed.is_live() {
+        if self.earlier_operations.returned_failed_versions.is_live() {
             return Caption::new(
                 text!("The read gets {value}, from the write that failed."),
                 text!("A failed write is not undone where it was stored."),
@@ -337,12 +341,14 @@ impl RequestContext<'_> {
         };
         let voters = self.voters(|_| true);
         let nodes = list_nodes(&voters);
-        let is_write_in_flight = self.earlier_operations.last_write.is_some_and(|(write, _)| {
-            voters.iter().all(|node| {
-                lab.in_flight()
-                    .any(|flight| flight.request == write && flight.to == Endpoint::Node(*node))
-            })
-        });
+        let is_write_in_flight =
+            self.earlier_operations.last_write.is_some_and(|(write_request, _)| {
+                voters.iter().all(|node| {
+                    lab.in_flight().any(|flight| {
+                        flight.request == write_request && flight.to == Endpoint::Node(*node)
+                    })
+                })
+            });
         let detail = match missed_value {
             Some(value) if is_write_in_flight => {
                 text!("Nothing is lost: {value} is still on its way to {nodes}.")

@@ -66,7 +66,7 @@ impl Lab {
     }
 
     /// Returns the stale reads and all reads of the row of [`Lab::by_quorum`] that is in force.
-    pub fn reads_in_force(&self) -> (u64, u64) {
+    pub fn current_quorum_read_counts(&self) -> (u64, u64) {
         self.checker.metrics.quorums.reads()
     }
 

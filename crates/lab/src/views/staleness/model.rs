@@ -123,13 +123,13 @@ impl Lab {
         let mut weights: SortedMap<Vec<u16>, f64> = SortedMap::new();
         for (weight, nodes) in self.weighted_preference_lists() {
             let mut node_regions: Vec<u16> = nodes.iter().map(|&node| regions.of(node)).collect();
-            if let Some(remaining_nodes) = node_regions.get_mut(ordered_count..) {
-                ringside_sorted::sort_few(remaining_nodes);
+            if let Some(remaining_regions) = node_regions.get_mut(ordered_count..) {
+                ringside_sorted::sort_few(remaining_regions);
             }
             *weights.entry(node_regions).or_default() += weight;
         }
         let weights = weights.into_iter().filter(|(_, weight)| *weight > 0.0);
-        weights.map(|(regions, weight)| Layout { weight, regions }).collect()
+        weights.map(|(node_regions, weight)| Layout { weight, regions: node_regions }).collect()
     }
 
     /// Returns weighted preference lists. Each list has all nodes, in ring order from some position on the ring.
@@ -146,7 +146,10 @@ impl Lab {
             return key_shares(workload).into_iter().zip((0..).map(preference_list)).collect();
         }
         let length = |range: Range| range.end.wrapping_sub(range.start) as f64;
-        ring.arcs(node_count).into_iter().map(|(range, list)| (length(range), list)).collect()
+        ring.arcs(node_count)
+            .into_iter()
+            .map(|(range, preference_list)| (length(range), preference_list))
+            .collect()
     }
 
     /// Returns the caveats for client behaviour that the model ignores.
@@ -209,8 +212,8 @@ impl Lab {
             text!("Nodes are slow: {nodes}.")
         });
         let is_moving_ranges = |view: &NodeView<'_>| {
-            let fetching = view.node.is_some_and(|node: &Node| node.fetching() > 0);
-            is_member(view) && (view.disk.status() != Status::Normal || fetching)
+            let is_fetching = view.node.is_some_and(|node: &Node| node.fetching() > 0);
+            is_member(view) && (view.disk.status() != Status::Normal || is_fetching)
         };
         add_caveat(nodes_where(&is_moving_ranges), |nodes| {
             text!("Ranges are moving to or from these nodes: {nodes}.")
@@ -240,8 +243,8 @@ impl Lab {
             ));
         }
         if cluster.service().time.is_some() {
-            let queues = text!("Nodes need time for each message, so messages queue.");
-            caveats.push(queues.to_owned());
+            let queue_caveat = text!("Nodes need time for each message, so messages queue.");
+            caveats.push(queue_caveat.to_owned());
         }
         if cluster.chaos() > 0.0 {
             caveats.push(text!("Chaos causes random faults.").to_owned());
@@ -268,10 +271,10 @@ fn network_caveats(channels: &Channels) -> Vec<String> {
     });
     let has_own_settings =
         |link: &&ringside_sim::LinkModel| link.latency.is_some() || link.loss.is_some();
-    let links = channels.links.values().filter(has_own_settings).count();
-    if links > 0 {
+    let custom_link_count = channels.links.values().filter(has_own_settings).count();
+    if custom_link_count > 0 {
         caveats.push(count!(
-            links as u64,
+            custom_link_count as u64,
             "# link has its own settings.",
             "# links have their own settings."
         ));
@@ -322,8 +325,8 @@ fn key_shares(workload: &Workload) -> Vec<f64> {
         Distribution::Zipf { exponent } | Distribution::Latest { exponent } => {
             Popularity::zipf(ranked_key_count, exponent)
         }
-        Distribution::Hotspot { keys: hot, operations } => {
-            Popularity::hotspot(workload.keys.max(1), hot, operations)
+        Distribution::Hotspot { keys: hot_key_share, operations } => {
+            Popularity::hotspot(workload.keys.max(1), hot_key_share, operations)
         }
     };
     popularity.map_or_else(

@@ -63,17 +63,17 @@ fn clocks(frame: &Frame) -> String {
 
 fn lagging_replicas(frame: &Frame, measured: &Measured) -> String {
     // `debt.pairs` is the number of stale pairs.
-    let behind = count!(
+    let lagging_text = count!(
         measured.debt.pairs,
         "# replica lacks an acknowledged write",
         "# replicas lack an acknowledged write"
     );
     // When a write reaches its quorum, some replicas may not have acknowledged it yet. `replica_lag` counts those
     // replicas.
-    let Some(mean) = measured.replica_lag.mean else { return behind };
+    let Some(mean) = measured.replica_lag.mean else { return lagging_text };
     let n = frame.quorum.n();
-    let at_ack = text!("when a write succeeds, {mean:.1} of its {n} replicas lack it");
-    format!("{behind}; {at_ack}")
+    let lag_at_success_text = text!("when a write succeeds, {mean:.1} of its {n} replicas lack it");
+    format!("{lagging_text}; {lag_at_success_text}")
 }
 
 fn network(frame: &Frame) -> String {
@@ -85,8 +85,8 @@ fn network(frame: &Frame) -> String {
     };
     let lost = text!("{share} of messages lost", share = percent(frame.loss));
     // A clogged link holds its messages back until it is unclogged.
-    let clogs = frame.clogs.len() as u64;
-    let clogged = (clogs > 0).then(|| count!(clogs, "# link clogged", "# links clogged"));
+    let clog_count = frame.clogs.len() as u64;
+    let clogged = (clog_count > 0).then(|| count!(clog_count, "# link clogged", "# links clogged"));
     let parts = [delay, lost, partitions(frame)];
     parts.into_iter().chain(clogged).collect::<Vec<_>>().join(", ")
 }
@@ -115,21 +115,22 @@ fn anti_entropy_backlog(frame: &Frame, measured: &Measured) -> String {
 
 /// Describes the request rate, and the messages that are queued at the nodes.
 fn load(frame: &Frame) -> String {
-    let offered = if frame.workload.on {
+    let rate_text = if frame.workload.on {
         text!("{rate} operations a second", rate = rounded(frame.workload.rate, 1))
     } else {
         text!("no requests except yours").to_owned()
     };
-    let waiting: u64 = frame.nodes.iter().map(|node| u64::from(node.queued_messages)).sum();
-    let waiting = count!(waiting, "# message is queued at nodes", "# messages are queued at nodes");
+    let queued_count: u64 = frame.nodes.iter().map(|node| u64::from(node.queued_messages)).sum();
+    let queued_text =
+        count!(queued_count, "# message is queued at nodes", "# messages are queued at nodes");
     let busiest_node = frame.nodes.iter().max_by_key(|node| node.queued_messages);
     match busiest_node.filter(|node| node.queued_messages > 0) {
         Some(node) => {
             let longest_queue =
                 text!("{most} of them at {node}", most = node.queued_messages, node = node.id);
-            format!("{offered}; {waiting}, {longest_queue}")
+            format!("{rate_text}; {queued_text}, {longest_queue}")
         }
-        None => format!("{offered}; {waiting}"),
+        None => format!("{rate_text}; {queued_text}"),
     }
 }
 
@@ -152,11 +153,12 @@ fn write_load(frame: &Frame, measured: &Measured) -> String {
     };
     let n = frame.quorum.n();
     let w = frame.quorum.w();
-    let offered =
+    let rate_text =
         text!("{rate} writes a second to {n} replicas each, W = {w}", rate = rounded(rate, 1));
-    let failed = measured.quorums.failed_writes;
-    let failed = count!(failed, "# write missed its quorum", "# writes missed their quorum");
-    format!("{offered}; {failed}")
+    let failed_count = measured.quorums.failed_writes;
+    let failed_text =
+        count!(failed_count, "# write missed its quorum", "# writes missed their quorum");
+    format!("{rate_text}; {failed_text}")
 }
 
 fn hint_queues(frame: &Frame, measured: &Measured) -> String {
@@ -196,7 +198,7 @@ fn merkle_differences(frame: &Frame, measured: &Measured) -> String {
 fn repair_throttle(frame: &Frame, measured: &Measured) -> String {
     let anti_entropy = frame.settings.anti_entropy;
     let hints = &frame.settings.hints;
-    let exchanges = if anti_entropy.on {
+    let anti_entropy_text = if anti_entropy.on {
         text!(
             "anti-entropy is limited to {rate} keys a second",
             rate = anti_entropy.keys_per_second
@@ -209,15 +211,15 @@ fn repair_throttle(frame: &Frame, measured: &Measured) -> String {
     } else {
         text!("handoff is off").to_owned()
     };
-    let throttled = frame.mechanisms.anti_entropy.throttled;
-    let throttled = count!(throttled, "throttled # time", "throttled # times");
+    let throttled_count = frame.mechanisms.anti_entropy.throttled;
+    let throttled_text = count!(throttled_count, "throttled # time", "throttled # times");
     // `accrual_per_s` is the rate at which stale pairs appear, and `payoff_per_s` the rate at which they are repaired.
     let backlog = text!(
         "each second, {accrual} replicas become stale and {payoff} are repaired",
         accrual = fixed(measured.debt.accrual_per_s, 1),
         payoff = fixed(measured.debt.payoff_per_s, 1)
     );
-    format!("{exchanges}, {handoff}, {throttled}; {backlog}")
+    format!("{anti_entropy_text}, {handoff}, {throttled_text}; {backlog}")
 }
 
 fn partitions(frame: &Frame) -> String {

@@ -21,15 +21,15 @@ pub struct Breach {
 impl Breach {
     /// Returns the answer of an operation, or `None` if it has none yet.
     pub(super) fn of(operation: &KeyOperation) -> Option<Self> {
-        let KeyOperation { request, entry_number: entry, returned, .. } = *operation;
-        Some(Self { request, at: returned?, entry })
+        let KeyOperation { request, entry_number, returned, .. } = *operation;
+        Some(Self { request, at: returned?, entry: entry_number })
     }
 }
 
 impl From<Breach> for Mark {
     fn from(Breach { request, at, entry }: Breach) -> Self {
         let kind = MarkKind::NotLinearizable;
-        Self { at, number: entry, kind, request: Some(request) }
+        Self { at, entry_number: entry, kind, request: Some(request) }
     }
 }
 
@@ -70,7 +70,7 @@ fn witness_end(history: &KeyHistory, verdict: &RegisterVerdict, until: usize) ->
     let operations = verdict.witness.iter().flat_map(|witness| &witness.operations);
     let requests: Vec<RequestId> = operations.map(|operation| operation.request).collect();
     let is_answer = |event: &HistoryEvent| match event {
-        HistoryEvent::Ended(number) => requests.contains(&history.operations[*number].request),
+        HistoryEvent::Returned(number) => requests.contains(&history.operations[*number].request),
         HistoryEvent::Invoked(_) => false,
     };
     history.events[..until].iter().rposition(is_answer).map_or(until, |index| index + 1)
@@ -79,7 +79,7 @@ fn witness_end(history: &KeyHistory, verdict: &RegisterVerdict, until: usize) ->
 /// Returns the last answer in the first `until` events.
 fn last_answer(history: &KeyHistory, until: usize) -> Option<Breach> {
     history.events[..until].iter().rev().find_map(|event| match event {
-        HistoryEvent::Ended(number) => Breach::of(&history.operations[*number]),
+        HistoryEvent::Returned(number) => Breach::of(&history.operations[*number]),
         HistoryEvent::Invoked(_) => None,
     })
 }

@@ -8,11 +8,11 @@ use crate::format::Person;
 use crate::observers::verdict::{KeyOperation, OperationResult, Versions};
 
 /// Names an operation, as `client 2's read of v17 (A4)` or `the write of blue (B1) through B`.
-pub(super) fn name(key_operation: &KeyOperation) -> String {
+pub(super) fn name_operation(key_operation: &KeyOperation) -> String {
     let client = key_operation.client();
     let what = match (key_operation.operation, key_operation.result) {
         (Operation::Get, OperationResult::Found(versions)) => {
-            text!("read of {value}", value = found(versions))
+            text!("read of {value}", value = describe_found(versions))
         }
         (Operation::Get, _) => text!("read").to_owned(),
         (Operation::Delete, _) => text!("delete").to_owned(),
@@ -37,7 +37,7 @@ pub(super) fn written(key_operation: &KeyOperation) -> String {
 }
 
 /// Describes the result of a read. Siblings are separated by bars.
-pub(super) fn found(versions: Versions) -> String {
+pub(super) fn describe_found(versions: Versions) -> String {
     let values: Vec<String> = versions.live().map(version).collect();
     if values.is_empty() { text!("nothing").to_owned() } else { values.join(" | ") }
 }

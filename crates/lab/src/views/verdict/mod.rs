@@ -185,9 +185,10 @@ fn clients_note(history: &KeyHistory) -> Option<&'static str> {
     // The user counts as one client at each node, and as one more client for requests that name no node.
     let mut user_clients =
         clients.filter(|client| client.node().is_some() || *client == ClientId::USER);
-    let is_several =
+    let has_several_clients =
         user_clients.next().is_some_and(|first| user_clients.any(|client| client != first));
-    is_several.then(|| text!("Requests through different nodes count as different clients here."))
+    has_several_clients
+        .then(|| text!("Requests through different nodes count as different clients here."))
 }
 
 /// Returns the verdict on a key that cannot be checked, with the reason `why`.
@@ -210,7 +211,7 @@ fn unknown_verdict(key: &str, why: String) -> Verdict {
 fn witness_frame(history: &KeyHistory, operation_indices: &[usize], why: &str) -> WitnessFrame {
     let to_witness_operation = |key_operation: &KeyOperation| WitnessOperation {
         request: key_operation.request,
-        description: descriptions::name(key_operation),
+        description: descriptions::name_operation(key_operation),
         invoked: key_operation.invoked,
         returned: key_operation.returned,
     };

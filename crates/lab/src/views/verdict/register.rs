@@ -70,7 +70,7 @@ impl<'log> Value<'log> {
 
     /// Returns the value that a read returned, or `None` if it returned siblings.
     fn from_read(versions: Versions<'log>) -> Option<Self> {
-        let value = |version: &'log Version| {
+        let to_put = |version: &'log Version| {
             let text = version.value.as_ref().map_or("", |value| value.as_str());
             Self::Put { id: Ok(version.dot), text }
         };
@@ -78,7 +78,7 @@ impl<'log> Value<'log> {
         let mut live = versions.live();
         match (live.next(), live.next()) {
             (None, _) => Some(Self::Nothing),
-            (Some(version), None) => Some(value(version)),
+            (Some(version), None) => Some(to_put(version)),
             (Some(_), Some(_)) => None,
         }
     }
@@ -95,11 +95,11 @@ enum OperationSource {
 
 /// A key's history as the history of a register, up to the first read that returned siblings.
 struct Translation<'log> {
-    register: RegisterHistory<(), Value<'log>>,
+    register_history: RegisterHistory<(), Value<'log>>,
     /// The source of each operation in `register_history`, indexed by `OperationId`.
     sources: Vec<OperationSource>,
     /// The index of the client's read that returned siblings, if there is one.
-    siblings_read: Option<usize>,
+    siblings_read_index: Option<usize>,
 }
 
 /// Checks whether a key was a linearizable register in the first `event_count` events of its history.
@@ -108,8 +108,11 @@ struct Translation<'log> {
 /// violation.
 pub(super) fn check(history: &KeyHistory, event_count: usize) -> RegisterVerdict {
     let translation = translate(history, event_count);
-    let report = register::check(&translation.register, &Value::Nothing, LIMITS);
-    match (report.keys.into_iter().next().map(|key| key.verdict), translation.siblings_read) {
+    let report = register::check(&translation.register_history, &Value::Nothing, LIMITS);
+    match (
+        report.keys.into_iter().next().map(|key_report| key_report.verdict),
+        translation.siblings_read_index,
+    ) {
         (Some(Verdict::Violated(witness)), _) => {
             let explainer = WitnessExplainer { history, translation: &translation };
             let why = explainer.explain(&witness.contradiction, witness.operations.len());
@@ -141,7 +144,7 @@ fn siblings_witness(history: &KeyHistory, read_index: usize) -> WitnessFrame {
     };
     let why = text!(
         "a register holds one value, and {name} returned {count}",
-        name = descriptions::name(key_operation),
+        name = descriptions::name_operation(key_operation),
         count = descriptions::number(count)
     );
     super::witness_frame(history, &[read_index], &why)
@@ -149,12 +152,12 @@ fn siblings_witness(history: &KeyHistory, read_index: usize) -> WitnessFrame {
 
 /// Translates the first `event_count` events of a history into operations on a register.
 fn translate<'log>(history: &KeyHistory<'log>, event_count: usize) -> Translation<'log> {
-    let mut register = RegisterHistory::new();
+    let mut register_history = RegisterHistory::new();
     let mut sources = Vec::new();
     // Each client operation has an ID in `register_history`. If its value has a time to live, the expiry has a second
     // ID. `OperationId(0)` is a placeholder until the operation is invoked.
     let mut ids = vec![(OperationId(0), None); history.operations.len()];
-    let mut siblings_read = None;
+    let mut siblings_read_index = None;
     for event in &history.events[..event_count] {
         match *event {
             HistoryEvent::Invoked(index) => {
@@ -163,37 +166,39 @@ fn translate<'log>(history: &KeyHistory<'log>, event_count: usize) -> Translatio
                     Operation::Get => Call::Read(None),
                     _ => Call::Write(Value::from_write(key_operation)),
                 };
-                let id = register.invoke(u64::from(key_operation.client().0), (), call);
+                let id = register_history.invoke(u64::from(key_operation.client().0), (), call);
                 sources.push(OperationSource::Client(index));
                 // The expiry is a write that never ends, so it may take effect at any later time, or never.
                 let expiry = key_operation.has_ttl.then(|| {
                     sources.push(OperationSource::Expiry(index));
-                    register.invoke(EXPIRY_PROCESS, (), Call::Write(Value::Nothing))
+                    register_history.invoke(EXPIRY_PROCESS, (), Call::Write(Value::Nothing))
                 });
                 ids[index] = (id, expiry);
             }
-            HistoryEvent::Ended(index) => {
+            HistoryEvent::Returned(index) => {
                 let (id, expiry) = ids[index];
                 match history.operations[index].result {
                     OperationResult::Found(versions) => {
                         let Some(value) = Value::from_read(versions) else {
-                            siblings_read = Some(index);
+                            siblings_read_index = Some(index);
                             break;
                         };
-                        register.ok_read(id, value);
+                        register_history.ok_read(id, value);
                     }
-                    OperationResult::Stored(_) => register.ok(id),
+                    OperationResult::Stored(_) => register_history.ok(id),
                     OperationResult::Failed => {
-                        register.fail(id);
-                        expiry.into_iter().for_each(|expiry| register.fail(expiry));
+                        register_history.fail(id);
+                        expiry.into_iter().for_each(|expiry| register_history.fail(expiry));
                     }
                     // `info` records that the operation may take effect at any time, or never.
-                    OperationResult::Unknown | OperationResult::Open => register.info(id),
+                    OperationResult::Unknown | OperationResult::InProgress => {
+                        register_history.info(id);
+                    }
                 }
             }
         }
     }
-    Translation { register, sources, siblings_read }
+    Translation { register_history, sources, siblings_read_index }
 }
 
 /// The data needed to describe a witness.
@@ -220,7 +225,9 @@ impl WitnessExplainer<'_, '_> {
     /// Names an operation for use in a sentence.
     fn name(&self, id: OperationId) -> String {
         match self.translation.sources[id.0 as usize] {
-            OperationSource::Client(index) => descriptions::name(&self.history.operations[index]),
+            OperationSource::Client(index) => {
+                descriptions::name_operation(&self.history.operations[index])
+            }
             OperationSource::Expiry(index) => {
                 let value = descriptions::written(&self.history.operations[index]);
                 text!("the expiry of {value}")
@@ -229,8 +236,8 @@ impl WitnessExplainer<'_, '_> {
     }
 
     /// Names the value that an operation wrote or returned. Empty if there is none.
-    fn value(&self, id: OperationId) -> String {
-        let call = self.translation.register.get(id).map(|operation| &operation.call);
+    fn describe_value(&self, id: OperationId) -> String {
+        let call = self.translation.register_history.get(id).map(|operation| &operation.call);
         let value = call.and_then(|call| call.written().or(call.observed()));
         value.map_or_else(String::new, ToString::to_string)
     }
@@ -254,8 +261,8 @@ impl WitnessExplainer<'_, '_> {
             // before the value `other`. The operations `second` and `again` put `other` before `one`. `first` is `None`
             // if `one` is the initial value.
             Contradiction::TwoOrders { first, then, second, again } => {
-                let one = self.value(*again);
-                let other = self.value(*then);
+                let one = self.describe_value(*again);
+                let other = self.describe_value(*then);
                 let second = name(second);
                 let again = name(again);
                 match first {
@@ -275,7 +282,12 @@ impl WitnessExplainer<'_, '_> {
             Contradiction::NoOrder { order, stuck } => {
                 let names: Vec<String> = order.iter().map(name).collect();
                 let last_written = order.iter().rev().find_map(|id| {
-                    self.translation.register.get(*id)?.call.written().map(ToString::to_string)
+                    self.translation
+                        .register_history
+                        .get(*id)?
+                        .call
+                        .written()
+                        .map(ToString::to_string)
                 });
                 let next = stuck.as_ref().map_or_else(String::new, name);
                 if names.is_empty() {

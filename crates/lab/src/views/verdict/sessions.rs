@@ -12,7 +12,7 @@ use ringside_language::{label, text};
 use ringside_store::version::Version;
 use ringside_store::{Operation, RequestId};
 
-use super::versions::{SeenVersions, Standing};
+use super::versions::{SeenVersions, VersionRank};
 use super::{Breach, SessionVerdict, descriptions};
 use crate::observers::verdict::{HistoryEvent, KeyHistory, OperationResult, Versions};
 
@@ -21,14 +21,16 @@ use crate::observers::verdict::{HistoryEvent, KeyHistory, OperationResult, Versi
 struct OperationVersions<'log> {
     versions: Option<Versions<'log>>,
     /// The rank of the latest of these versions, in the total order that last write wins uses.
-    latest_rank: Option<Standing>,
+    latest_rank: Option<VersionRank>,
     /// Whether last write wins was in use for the operation.
     is_last_write_wins: bool,
 }
 
 impl fmt::Display for OperationVersions<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.versions.map_or_else(|| "nothing".to_owned(), descriptions::found))
+        f.write_str(
+            &self.versions.map_or_else(|| "nothing".to_owned(), descriptions::describe_found),
+        )
     }
 }
 
@@ -68,12 +70,13 @@ impl<'log> OperationVersions<'log> {
 pub(super) fn check(
     history: &KeyHistory,
     linearizable: Option<bool>,
-    register_breach: Option<Breach>,
+    linearizability_breach: Option<Breach>,
 ) -> Vec<SessionVerdict> {
     let seen_versions = SeenVersions::new(history);
-    let sessions = translate(history, &seen_versions);
-    let report =
-        check_with_version_order(&sessions, |newer, older| newer.includes(*older, &seen_versions));
+    let session_history = to_session_history(history, &seen_versions);
+    let report = check_with_version_order(&session_history, |newer, older| {
+        newer.includes(*older, &seen_versions)
+    });
     let to_session_verdict = |(guarantee, checker_verdict)| {
         // The outer `Option` is `Some` for the two guarantees for reads. The inner `Option` is the first read that
         // broke the guarantee, if any.
@@ -94,15 +97,17 @@ pub(super) fn check(
         };
         let operation_indices: Vec<usize> =
             witness.operations.iter().map(|id| id.0 as usize).collect();
-        let why = explain_violation(history, guarantee, &operation_indices);
+        let explanation = explain_violation(history, guarantee, &operation_indices);
         // The violation is revealed when a client sees the result of the witness's last operation. If
         // `linearizability_breach` comes later, the violation is attributed to that answer instead.
         let revealing_answer = operation_indices
             .last()
             .and_then(|last_index| first_answer_showing(history, *last_index, &seen_versions));
-        let broken_by =
-            revealing_answer.into_iter().chain(register_breach).max_by_key(|breach| breach.entry);
-        let witness = Some(super::witness_frame(history, &operation_indices, &why));
+        let broken_by = revealing_answer
+            .into_iter()
+            .chain(linearizability_breach)
+            .max_by_key(|breach| breach.entry);
+        let witness = Some(super::witness_frame(history, &operation_indices, &explanation));
         SessionVerdict { guarantee: guarantee_name(guarantee), holds: false, witness, broken_by }
     };
     report.judgements.into_iter().map(to_session_verdict).collect()
@@ -148,7 +153,7 @@ fn missed_operation(
     let read = &history.operations[read_index];
     let OperationResult::Found(found) = read.result else { return None };
     let read_lacks = |older: &Version| {
-        !found.iter().any(|newer| seen_versions.includes(newer, older, read.latest_wins))
+        !found.iter().any(|newer| seen_versions.includes(newer, older, read.is_last_write_wins))
     };
     let is_earlier = |index: &usize| {
         let operation = &history.operations[*index];
@@ -158,12 +163,12 @@ fn missed_operation(
     let is_relevant = |index: &usize| match history.operations[*index].result {
         OperationResult::Found(_) => guarantee == Guarantee::MonotonicReads,
         OperationResult::Stored(_) => guarantee == Guarantee::ReadYourWrites,
-        OperationResult::Open | OperationResult::Failed | OperationResult::Unknown => false,
+        OperationResult::InProgress | OperationResult::Failed | OperationResult::Unknown => false,
     };
     let is_missed = |index: &usize| match history.operations[*index].result {
         OperationResult::Found(versions) => versions.iter().any(read_lacks),
         OperationResult::Stored(version) => read_lacks(version),
-        OperationResult::Open | OperationResult::Failed | OperationResult::Unknown => false,
+        OperationResult::InProgress | OperationResult::Failed | OperationResult::Unknown => false,
     };
     let candidates = || (0..read_index).rev().filter(is_earlier).filter(is_relevant);
     candidates().find(is_missed).or_else(|| candidates().next())
@@ -191,13 +196,15 @@ fn first_answer_showing<'log>(
     let shows_result = |index: usize| match history.operations[index].result {
         OperationResult::Found(_) | OperationResult::Stored(_) if index == operation_index => true,
         OperationResult::Found(versions) => written.is_some_and(|written| {
-            let latest_wins = history.operations[index].latest_wins;
-            versions.iter().any(|version| seen_versions.includes(version, written, latest_wins))
+            let is_last_write_wins = history.operations[index].is_last_write_wins;
+            versions
+                .iter()
+                .any(|version| seen_versions.includes(version, written, is_last_write_wins))
         }),
         _ => false,
     };
     history.events.iter().find_map(|event| match event {
-        HistoryEvent::Ended(index) if shows_result(*index) => {
+        HistoryEvent::Returned(index) if shows_result(*index) => {
             Breach::of(&history.operations[*index])
         }
         _ => None,
@@ -211,7 +218,9 @@ fn explain_violation(
     operation_indices: &[usize],
 ) -> String {
     let name = |index: Option<&usize>| {
-        index.map_or_else(String::new, |index| descriptions::name(&history.operations[*index]))
+        index.map_or_else(String::new, |index| {
+            descriptions::name_operation(&history.operations[*index])
+        })
     };
     let fault = match guarantee {
         Guarantee::ReadYourWrites => {
@@ -233,11 +242,11 @@ fn explain_violation(
 }
 
 /// Converts a history for the session checker. The `OperationId` of each operation equals its index in the history.
-fn translate<'log>(
+fn to_session_history<'log>(
     history: &KeyHistory<'log>,
     seen_versions: &SeenVersions<'log>,
 ) -> SessionHistory<(), OperationVersions<'log>> {
-    let mut sessions = SessionHistory::new();
+    let mut session_history = SessionHistory::new();
     for event in &history.events {
         match *event {
             HistoryEvent::Invoked(index) => {
@@ -248,11 +257,11 @@ fn translate<'log>(
                     let versions = seen_versions.written(key_operation).map(Versions::One);
                     Call::Write(OperationVersions::new(
                         versions,
-                        key_operation.latest_wins,
+                        key_operation.is_last_write_wins,
                         seen_versions,
                     ))
                 };
-                let id = sessions.invoke(u64::from(key_operation.client().0), (), call);
+                let id = session_history.invoke(u64::from(key_operation.client().0), (), call);
                 debug_assert_eq!(
                     id.0 as usize, index,
                     "operations are numbered in the order of their requests"
@@ -262,28 +271,30 @@ fn translate<'log>(
                 {
                     // No client has seen the version of this write, so it cannot show a violation. Marking the write as
                     // failed makes the checker ignore it.
-                    sessions.fail(id);
+                    session_history.fail(id);
                 }
             }
-            HistoryEvent::Ended(index) => {
+            HistoryEvent::Returned(index) => {
                 let key_operation = &history.operations[index];
                 let id = OperationId(index as u32);
                 match key_operation.result {
                     OperationResult::Found(versions) => {
                         let returned = OperationVersions::new(
                             Some(versions),
-                            key_operation.latest_wins,
+                            key_operation.is_last_write_wins,
                             seen_versions,
                         );
-                        sessions.ok_read(id, returned);
+                        session_history.ok_read(id, returned);
                     }
-                    OperationResult::Stored(_) => sessions.ok(id),
-                    OperationResult::Failed => sessions.fail(id),
+                    OperationResult::Stored(_) => session_history.ok(id),
+                    OperationResult::Failed => session_history.fail(id),
                     // `info` records that the operation may take effect at any time, or never.
-                    OperationResult::Open | OperationResult::Unknown => sessions.info(id),
+                    OperationResult::InProgress | OperationResult::Unknown => {
+                        session_history.info(id);
+                    }
                 }
             }
         }
     }
-    sessions
+    session_history
 }

@@ -31,7 +31,7 @@ impl Received {
 pub(super) fn find_false_siblings(history: &KeyHistory) -> Option<FalseSiblings> {
     let mut received = Received::default();
     for (position, event) in history.events.iter().enumerate() {
-        let (HistoryEvent::Invoked(number) | HistoryEvent::Ended(number)) = *event;
+        let (HistoryEvent::Invoked(number) | HistoryEvent::Returned(number)) = *event;
         let operation = &history.operations[number];
         let client = operation.client();
         match (event, operation.result) {
@@ -56,7 +56,7 @@ pub(super) fn find_false_siblings(history: &KeyHistory) -> Option<FalseSiblings>
                     let why = text!(
                         "{read} returned both {newer} and {older}, although the writer of the first \
                          had seen the second",
-                        read = descriptions::name(operation),
+                        read = descriptions::name_operation(operation),
                         newer = descriptions::version(newer),
                         older = descriptions::version(older)
                     );

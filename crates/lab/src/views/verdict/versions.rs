@@ -9,7 +9,7 @@ use ringside_store::{Duration, Instant};
 use crate::observers::verdict::{KeyHistory, KeyOperation, OperationResult};
 
 /// A version's position among all of its key if the latest timestamp wins.
-pub(super) type Standing = LastWriteRank;
+pub(super) type VersionRank = LastWriteRank;
 
 /// The versions of a key that any client has seen, by their dots.
 ///
@@ -37,10 +37,12 @@ impl<'log> SeenVersions<'log> {
                     }
                 }
                 OperationResult::Stored(version) => _ = seen.versions.insert(version.dot, version),
-                OperationResult::Open | OperationResult::Failed | OperationResult::Unknown => {}
+                OperationResult::InProgress
+                | OperationResult::Failed
+                | OperationResult::Unknown => {}
             }
         }
-        if history.operations.iter().any(|key_operation| key_operation.latest_wins) {
+        if history.operations.iter().any(|key_operation| key_operation.is_last_write_wins) {
             seen.set_stamps(history);
         }
         seen
@@ -55,7 +57,7 @@ impl<'log> SeenVersions<'log> {
     }
 
     /// Returns the position of a version if the latest timestamp wins.
-    pub(super) fn rank(&self, version: &Version) -> Standing {
+    pub(super) fn rank(&self, version: &Version) -> VersionRank {
         // The ranks of a register never decrease, whatever the clocks do.
         let stamp = if version.rank == 0 { self.stamps.get(&version.dot) } else { None };
         let (rank, written, is_delete, dot) = version.last_write_rank();

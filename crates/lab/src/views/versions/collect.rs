@@ -15,7 +15,9 @@ use ringside_store::{Instant, Key, NodeId, RequestId};
 
 use super::graph::{Graph, bit};
 use super::last_write_wins::LatestWins;
-use super::{HintHeld, Holder, Lineage, LineageVersion, VersionWriter, WriteEnding, cells, graph};
+use super::{
+    HintHeld, Holder, Lineage, LineageVersion, VersionWriter, WriteOutcome, clock_entries, graph,
+};
 use crate::lab::Lab;
 use crate::observers::versions::{TimedEvent, VersionEvent};
 use ringside_sorted::sort_by_key;
@@ -34,7 +36,7 @@ pub(super) struct VersionFacts {
     pub(super) value: Option<String>,
     writer: Option<VersionWriter>,
     /// Whether the write was acknowledged or failed.
-    pub(super) ending: WriteEnding,
+    pub(super) ending: WriteOutcome,
     /// Whether some node stores the version now, as a replica or in a hint.
     pub(super) is_stored: bool,
     /// Whether some node stores the version as a tombstone.
@@ -94,12 +96,12 @@ impl VersionCatalog {
             VersionEvent::Acknowledged(version) => {
                 let facts = self.facts_mut(version.dot);
                 facts.version = Some(Arc::clone(version));
-                facts.ending = WriteEnding::Acknowledged;
+                facts.ending = WriteOutcome::Acknowledged;
                 facts.value = version.value.as_ref().map(|value| value.as_str().to_owned());
             }
             VersionEvent::Failed(request) => {
                 if let Some(&dot) = self.dots_by_request.get(request) {
-                    self.facts_mut(dot).ending = WriteEnding::Failed;
+                    self.facts_mut(dot).ending = WriteOutcome::Failed;
                 }
             }
             VersionEvent::Wiped(_) => {}
@@ -121,8 +123,8 @@ struct NodeKeyState<'lab> {
 /// Lists the nodes of a key's preference list, followed by the other nodes that store the key or a hint for it.
 fn collect_node_states<'lab>(lab: &'lab Lab, key: &Key) -> Vec<NodeKeyState<'lab>> {
     let preference_list = lab.run.cluster.preference_list(key);
-    let views = lab.run.cluster.nodes();
-    let mut holders: Vec<NodeKeyState<'lab>> = views
+    let node_views = lab.run.cluster.nodes();
+    let mut node_states: Vec<NodeKeyState<'lab>> = node_views
         .map(|view| NodeKeyState {
             node: view.id,
             rank: preference_list.iter().position(|node| *node == view.id),
@@ -131,25 +133,25 @@ fn collect_node_states<'lab>(lab: &'lab Lab, key: &Key) -> Vec<NodeKeyState<'lab
             hints: view.disk.hints().of_key(key).collect(),
         })
         .collect();
-    holders.retain(|holder| {
-        holder.rank.is_some() || !holder.versions.is_empty() || !holder.hints.is_empty()
+    node_states.retain(|state| {
+        state.rank.is_some() || !state.versions.is_empty() || !state.hints.is_empty()
     });
-    sort_by_key(&mut holders, |holder| (holder.rank.is_none(), holder.rank, holder.node));
-    holders
+    sort_by_key(&mut node_states, |state| (state.rank.is_none(), state.rank, state.node));
+    node_states
 }
 
 /// Builds the lineage of a key, including which of its current versions `client` has not seen.
 pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
     let order = lab.run.cluster.settings().versions.order;
     // `complete_since` is `None` if no event was dropped.
-    let (since, events) = lab.observers.lineages.history_of(key);
+    let (complete_since, events) = lab.observers.lineages.history_of(key);
     let mut catalog = VersionCatalog::default();
     events.iter().for_each(|event| catalog.record_event(event));
     let node_states = collect_node_states(lab, key);
     let mut merged = Siblings::new();
-    for holder in &node_states {
-        let hinted = holder.hints.iter().map(|(_, siblings, _)| *siblings);
-        for siblings in [&holder.versions].into_iter().chain(hinted) {
+    for state in &node_states {
+        let hinted = state.hints.iter().map(|(_, siblings, _)| *siblings);
+        for siblings in [&state.versions].into_iter().chain(hinted) {
             catalog.record_siblings(siblings, true);
             merged.merge(siblings, order);
         }
@@ -173,13 +175,13 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
         current.iter().copied().filter(|index| !seen_writes.contains(dots[*index])).collect();
     let stored: Vec<usize> =
         (0..dots.len()).filter(|index| catalog.facts[&dots[*index]].is_stored).collect();
-    let holders = node_states.iter().map(|holder| Holder {
-        node: holder.node,
-        rank: holder.rank,
-        up: holder.up,
-        version_count: holder.versions.len(),
-        holds: indices_of(&holder.versions),
-        hints: holder
+    let holders = node_states.iter().map(|state| Holder {
+        node: state.node,
+        rank: state.rank,
+        up: state.up,
+        version_count: state.versions.len(),
+        holds: indices_of(&state.versions),
+        hints: state
             .hints
             .iter()
             .map(|(target, siblings, since)| HintHeld {
@@ -193,7 +195,7 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
     Lineage {
         key: key.name().to_owned(),
         order,
-        since,
+        complete_since,
         omitted_count,
         actors: actors.iter().map(ToString::to_string).collect(),
         versions: versions
@@ -205,8 +207,8 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
         holders: holders.collect(),
         current,
         heads: graph.heads(&stored),
-        seen: seen_writes.to_string(),
-        unseen,
+        seen_context: seen_writes.to_string(),
+        unseen_versions: unseen,
         last_write_wins,
         graph,
     }
@@ -227,17 +229,17 @@ fn select_versions(catalog: &VersionCatalog) -> (Vec<Dot>, usize) {
 /// Sorts `dots` by generation. Returns the graph of the versions and the generation of each, both indexed like the
 /// sorted `dots`.
 fn sort_by_generation(catalog: &VersionCatalog, dots: &mut Vec<Dot>) -> (Graph, Vec<u16>) {
-    let generations = Graph::new(&graph_nodes(catalog, dots)).generations();
+    let generations = Graph::new(&graph_vertices(catalog, dots)).generations();
     let mut ranked: Vec<(u16, Dot)> = generations.into_iter().zip(dots.iter().copied()).collect();
     // The sort is stable, so versions of one generation stay in the order in which they were discovered.
     sort_by_key(&mut ranked, |(generation, _)| *generation);
     *dots = ranked.iter().map(|(_, dot)| *dot).collect();
     let generations = ranked.into_iter().map(|(generation, _)| generation).collect();
-    (Graph::new(&graph_nodes(catalog, dots)), generations)
+    (Graph::new(&graph_vertices(catalog, dots)), generations)
 }
 
 /// Returns the input for a [`Graph`]: one vertex for each version in `dots`.
-fn graph_nodes(catalog: &VersionCatalog, dots: &[Dot]) -> Vec<graph::Node> {
+fn graph_vertices(catalog: &VersionCatalog, dots: &[Dot]) -> Vec<graph::Vertex> {
     // For each version, a bit mask of the indices of the versions that were ever in a sibling set with it.
     let mut sibling_masks = vec![0; dots.len()];
     for set in &catalog.sibling_sets {
@@ -245,15 +247,11 @@ fn graph_nodes(catalog: &VersionCatalog, dots: &[Dot]) -> Vec<graph::Node> {
         let mask = indices().fold(0, |mask, index| mask | bit(index));
         indices().for_each(|index| sibling_masks[index] |= mask);
     }
-    let node = |(dot, sibling_mask): (&Dot, u64)| {
+    let vertex = |(dot, sibling_mask): (&Dot, u64)| {
         let version = catalog.facts[dot].version.as_ref();
-        graph::Node {
-            dot: *dot,
-            past: version.map(|version| version.past.clone()),
-            siblings: sibling_mask,
-        }
+        graph::Vertex { dot: *dot, past: version.map(|version| version.past.clone()), sibling_mask }
     };
-    dots.iter().zip(sibling_masks).map(node).collect()
+    dots.iter().zip(sibling_masks).map(vertex).collect()
 }
 
 /// Lists the actors that appear in the clocks of the versions, in sorted order.
@@ -286,10 +284,10 @@ fn describe_version(
         // A version that was written with a value, but is now stored as a tombstone, has expired.
         expired: facts.is_tombstone && facts.value.is_some(),
         past: version.map(|version| version.past.to_string()),
-        cells: cells(&clock, actors),
+        clock_entries: clock_entries(&clock, actors),
         generation,
         writer: facts.writer,
-        written: version.map(|version| version.written),
-        ending: facts.ending,
+        wall_time: version.map(|version| version.written),
+        outcome: facts.ending,
     }
 }

@@ -8,13 +8,13 @@ pub(super) const MAX_VERSIONS: usize = 64;
 
 /// The data of a version that determines its edges in the graph.
 #[derive(Clone, Debug)]
-pub(super) struct Node {
+pub(super) struct Vertex {
     /// The dot of the write.
     pub(super) dot: Dot,
     /// The context of the write, or `None` if it is not known.
     pub(super) past: Option<Context>,
     /// The versions that were siblings of this version, as a bit set.
-    pub(super) siblings: u64,
+    pub(super) sibling_mask: u64,
 }
 
 /// The happened-before relation among versions.
@@ -26,7 +26,7 @@ pub(super) struct Graph {
 
 impl Graph {
     /// Finds the ancestors of each version. Versions beyond the first [`MAX_VERSIONS`] are left out.
-    pub(super) fn new(nodes: &[Node]) -> Self {
+    pub(super) fn new(nodes: &[Vertex]) -> Self {
         let nodes = &nodes[..nodes.len().min(MAX_VERSIONS)];
         let mut ancestors: Vec<u64> =
             nodes.iter().map(|node| seen_by_writer(node, nodes)).collect();
@@ -85,14 +85,14 @@ impl Graph {
 }
 
 /// Returns the set of versions that a version's writer had seen.
-fn seen_by_writer(node: &Node, nodes: &[Node]) -> u64 {
+fn seen_by_writer(node: &Vertex, nodes: &[Vertex]) -> u64 {
     let Some(past) = &node.past else { return 0 };
     // The clock of a sibling set contains the version itself and also its siblings, although the version's writer had
     // not seen those siblings.
     let is_sibling_set_clock = past.contains(node.dot);
     let in_past = nodes.iter().enumerate().filter(|(_, other)| past.contains(other.dot));
     let seen = in_past.fold(0, |seen, (index, _)| seen | bit(index));
-    if is_sibling_set_clock { seen & !node.siblings } else { seen }
+    if is_sibling_set_clock { seen & !node.sibling_mask } else { seen }
 }
 
 /// Adds the ancestors of ancestors: the transitive closure.
@@ -151,9 +151,9 @@ mod tests {
         seen: [BTreeSet<usize>; CLIENTS],
     }
 
-    fn play(steps: &[Step]) -> (Model, Vec<Node>) {
+    fn play(steps: &[Step]) -> (Model, Vec<Vertex>) {
         let mut model = Model::default();
-        let mut nodes = Vec::<Node>::new();
+        let mut nodes = Vec::<Vertex>::new();
         let mut seen: [Context; CLIENTS] = Default::default();
         let mut named = [0; 3];
         for step in steps {
@@ -168,7 +168,7 @@ mod tests {
                     let before = if *blind { BTreeSet::new() } else { model.seen[*client].clone() };
                     model.seen[*client].insert(model.before.len());
                     model.before.push(before);
-                    nodes.push(Node { dot, past: Some(past), siblings: 0 });
+                    nodes.push(Vertex { dot, past: Some(past), sibling_mask: 0 });
                 }
                 Step::See { client, write } if !nodes.is_empty() => {
                     let write = write.index(nodes.len());
@@ -261,7 +261,11 @@ mod tests {
         let mut clock = Context::new();
         clock.insert(dot(0));
         clock.insert(dot(1));
-        let node = |of, siblings| Node { dot: dot(of), past: Some(clock.clone()), siblings };
+        let node = |of, siblings| Vertex {
+            dot: dot(of),
+            past: Some(clock.clone()),
+            sibling_mask: siblings,
+        };
         let graph = Graph::new(&[node(0, bit(1)), node(1, bit(0))]);
         assert_eq!(graph.edges(), []);
         // If they were seen separately, each would claim to come after the other, so neither does.

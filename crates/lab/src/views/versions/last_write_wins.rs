@@ -7,7 +7,7 @@ use ringside_store::settings::Order;
 use ringside_store::version::{Dot, Siblings};
 use ringside_store::{Instant, NodeId};
 
-use super::WriteEnding;
+use super::WriteOutcome;
 use super::collect::VersionCatalog;
 use crate::observers::versions::{TimedEvent, VersionEvent};
 
@@ -67,7 +67,7 @@ fn dropped(catalog: &VersionCatalog, dot: Dot, by: Dot) -> Option<Dropped> {
         dot,
         value: known.value.clone(),
         written: known.version.as_ref().map(|version| version.written),
-        acknowledged: known.ending == WriteEnding::Acknowledged,
+        acknowledged: known.ending == WriteOutcome::Acknowledged,
         by,
     })
 }

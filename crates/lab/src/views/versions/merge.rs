@@ -97,7 +97,7 @@ impl Lab {
     }
 
     /// Returns the states of a counter or a set, or `None` if the key is neither.
-    pub fn merge(&self, key: &str) -> Option<Merge> {
+    pub fn crdt_states(&self, key: &str) -> Option<Merge> {
         let key = self.key(key);
         let data_type = key.data_type()?;
         let mut inputs = States::default();

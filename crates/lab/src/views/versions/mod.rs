@@ -34,7 +34,7 @@ pub struct Lineage {
     /// The rule by which one version replaces another.
     pub order: Order,
     /// The time from which all events of the key are still on record, or `None` if no event has been dropped.
-    pub since: Option<Instant>,
+    pub complete_since: Option<Instant>,
     /// The number of known versions that are not listed because there are too many.
     pub omitted_count: usize,
     /// The actors that appear in the versions' clocks. The view shows the clocks as a table with one column per actor.
@@ -53,9 +53,9 @@ pub struct Lineage {
     /// if the store's merge rule keeps only one.
     pub heads: Vec<usize>,
     /// The user's context for the key, as text.
-    pub seen: String,
+    pub seen_context: String,
     /// The current versions that the user has not seen. The user's next write would not replace them.
-    pub unseen: Vec<usize>,
+    pub unseen_versions: Vec<usize>,
     /// The conflicts between the key's writes, and the writes that the last-write-wins rule drops or would drop.
     pub last_write_wins: LatestWins,
     graph: Graph,
@@ -73,15 +73,15 @@ pub struct LineageVersion {
     /// The context that the write carried, as text, or `None` if only the version's dot was recorded.
     pub past: Option<String>,
     /// The version's clock, including its own write, as one entry for each of [`Lineage::actors`].
-    pub cells: Vec<ClockCell>,
+    pub clock_entries: Vec<ClockEntry>,
     /// The length of the version's longest chain of ancestors.
     pub generation: u16,
     /// The writer and the time of the write, or `None` if they are not known.
     pub writer: Option<VersionWriter>,
     /// The time of the write by its coordinator's wall clock, or `None` if only the version's dot was recorded.
-    pub written: Option<Instant>,
+    pub wall_time: Option<Instant>,
     /// The outcome of the write for its client.
-    pub ending: WriteEnding,
+    pub outcome: WriteOutcome,
 }
 
 /// The writer of a version, and the time of the write.
@@ -99,7 +99,7 @@ pub struct VersionWriter {
 
 /// The outcome of a write for its client.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum WriteEnding {
+pub enum WriteOutcome {
     /// The write has not ended, or its outcome is not known.
     #[default]
     Unknown,
@@ -111,7 +111,7 @@ pub enum WriteEnding {
 
 /// One entry of a version's clock: the writes by one actor that the version includes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct ClockCell {
+pub struct ClockEntry {
     /// The version includes all of the actor's writes up to this counter.
     pub upto: u64,
     /// The counters of the individual writes above `upto` that the version also includes.
@@ -169,7 +169,7 @@ impl LineageVersion {
     }
 }
 
-impl std::fmt::Display for ClockCell {
+impl std::fmt::Display for ClockEntry {
     /// Writes `2` for the first two writes, or `2+5` for the first two writes and the fifth.
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "{}", self.upto)?;
@@ -195,8 +195,8 @@ impl Lab {
 }
 
 /// Splits a context into one clock entry per actor.
-fn cells(context: &Context, actors: &[ringside_store::version::Actor]) -> Vec<ClockCell> {
-    let cell = |actor: &ringside_store::version::Actor| ClockCell {
+fn clock_entries(context: &Context, actors: &[ringside_store::version::Actor]) -> Vec<ClockEntry> {
+    let cell = |actor: &ringside_store::version::Actor| ClockEntry {
         upto: context.vector().get(*actor),
         // A context's vector covers each actor's writes up to the first gap. `beyond` holds the dots after that gap.
         beyond: (context.beyond().iter().filter(|dot| dot.actor == *actor))

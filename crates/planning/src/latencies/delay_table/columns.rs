@@ -42,7 +42,7 @@ impl Column {
 }
 
 /// Returns the columns that a header names. Columns with other names are left out if every leg has its own.
-pub(super) fn from_header(row: &[String]) -> Result<Vec<Column>, LatencyProblem> {
+pub(super) fn columns_from_header(row: &[String]) -> Result<Vec<Column>, LatencyProblem> {
     let mut columns: Vec<Column> = Vec::new();
     for cell in row {
         let column = match parse_column_name(cell) {
@@ -112,7 +112,7 @@ fn parse_column_name(cell: &str) -> Option<Column> {
 }
 
 /// Infers the columns of a table without a header from its first row.
-pub(super) fn without_header(row: &SheetRow) -> Result<Vec<Column>, LatencyProblem> {
+pub(super) fn columns_without_header(row: &SheetRow) -> Result<Vec<Column>, LatencyProblem> {
     let filled_width = row.non_empty_cells().last().map_or(0, |(last, _)| last + 1);
     match (row.width(), filled_width) {
         (1, _) | (_, 1) => Ok(vec![Column::new(&LEGS, None)]),

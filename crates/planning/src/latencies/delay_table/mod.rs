@@ -26,7 +26,7 @@ use super::parse_log::{ParseLog, UnitSource};
 use super::problem::LatencyProblem;
 use super::sheet::{self, DecimalMark, Sheet, SheetRow, quoted};
 use super::{Format, Latencies, LatencyFileError, Note, Options, Setting, Unit};
-use columns::{Column, LEGS, from_header, without_header};
+use columns::{Column, LEGS, columns_from_header, columns_without_header};
 pub(super) use columns::{is_leg, is_one_way, is_summary};
 
 /// The maximum number of delays in a table, over all of its columns.
@@ -34,7 +34,7 @@ const DELAYS_MAX: u32 = 4_000_000;
 
 /// Whether these column names are the header of a table of delays.
 pub(super) fn is_header(names: &[String]) -> bool {
-    from_header(names).is_ok()
+    columns_from_header(names).is_ok()
 }
 
 /// Reads the delays of the four legs.
@@ -44,11 +44,11 @@ pub(super) fn is_header(names: &[String]) -> bool {
 /// Fails at the first invalid line, and gives its number. If something is missing, such as the delays of one leg, the
 /// error gives the number of the last line.
 pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, LatencyFileError> {
-    let (mut columns, header_rows) = detect_columns(sheet)?;
-    let data_rows = || sheet.rows().skip(header_rows);
-    let is_used =
-        |column: usize| columns.get(column).is_none_or(|column| column.name_if_ignored.is_none());
-    let decimal_mark = sheet::detect_decimal_mark(data_rows(), is_used)?;
+    let (mut columns, rows_before_data) = detect_columns(sheet)?;
+    let data_rows = || sheet.rows().skip(rows_before_data);
+    let is_column_used =
+        |index: usize| columns.get(index).is_none_or(|column| column.name_if_ignored.is_none());
+    let decimal_mark = sheet::detect_decimal_mark(data_rows(), is_column_used)?;
     // `parse_log` records the units and the ignored columns, for the summary that the user sees.
     let mut parse_log = ParseLog::default();
     let mut delay_count = 0;
@@ -94,12 +94,12 @@ pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Latenc
     }
     // If the table does not name individual legs, its times might really be round trips. Tell the user that they are
     // read as one-way delays.
-    if header_rows == 0 || columns.iter().any(|column| column.legs == LEGS) {
+    if rows_before_data == 0 || columns.iter().any(|column| column.legs == LEGS) {
         let message =
             text!("its times are read as one-way delays, and an operation takes two of them");
         notes.push(Note::about(Setting::Format, message));
     }
-    if header_rows == 0 && columns.len() == 4 {
+    if rows_before_data == 0 && columns.len() == 4 {
         notes.extend(decimal_comma_warning(sheet, decimal_mark));
     }
     let leg_columns = (1..).zip(&columns).filter(|(_, column)| !column.legs.is_empty());
@@ -138,14 +138,15 @@ fn detect_columns(sheet: &Sheet) -> Result<(Vec<Column>, usize), LatencyFileErro
     };
     if first_row.has_only_numbers() {
         return Ok((
-            without_header(&first_row).map_err(|problem| problem.at_line(first_row.line))?,
+            columns_without_header(&first_row)
+                .map_err(|problem| problem.at_line(first_row.line))?,
             0,
         ));
     }
     // If no row looks like a header, use the first row as one, so that an error can name its invalid cell.
     let header = sheet.best_header(is_header).unwrap_or_else(|| first_row.to_header(1));
     Ok((
-        from_header(&header.names).map_err(|problem| problem.at_line(header.line))?,
+        columns_from_header(&header.names).map_err(|problem| problem.at_line(header.line))?,
         header.rows_before_data,
     ))
 }

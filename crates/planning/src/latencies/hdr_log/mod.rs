@@ -91,13 +91,13 @@ impl<'text> Interval<'text> {
             rest = remaining;
             Some(field.trim().trim_matches('"'))
         };
-        let first = next_field()?;
-        let tag = first.strip_prefix("Tag=");
+        let first_field = next_field()?;
+        let tag = first_field.strip_prefix("Tag=");
         let parse_number = |field: &str| {
             let number = field.parse().or_else(|_| field.replace(',', ".").parse());
             number.ok().filter(|number: &f64| number.is_finite())
         };
-        let time_s = parse_number(if tag.is_some() { next_field()? } else { first })?;
+        let time_s = parse_number(if tag.is_some() { next_field()? } else { first_field })?;
         let length_s = parse_number(next_field()?)?;
         let _max = parse_number(next_field()?)?;
         let histogram = rest.trim().trim_matches('"');
@@ -182,34 +182,35 @@ impl<'text> Log<'text> {
         }
         let Some(Interval { tag, time_s, length_s, histogram }) = Interval::parse(line) else {
             // A log may be surrounded by other text, so skip the line, unless it looks like a damaged interval.
-            let start = line.trim_start_matches([' ', '"']);
-            let looks_like_interval = start.starts_with("Tag=")
-                || start.starts_with(|character: char| character.is_ascii_digit());
+            let trimmed = line.trim_start_matches([' ', '"']);
+            let looks_like_interval = trimmed.starts_with("Tag=")
+                || trimmed.starts_with(|character: char| character.is_ascii_digit());
             if !looks_like_interval && !line.contains("HIST") {
                 return Ok(());
             }
             return Err(LatencyProblem::NotAnInterval);
         };
-        let name = self.operation.filter(|_| tag == UNTAGGED).unwrap_or(tag);
+        let effective_tag = self.operation.filter(|_| tag == UNTAGGED).unwrap_or(tag);
         if !self.record_and_filter_time(time_s, length_s)
-            || !(self.selection.contains(tag) || self.selection.contains(name))
+            || !(self.selection.contains(tag) || self.selection.contains(effective_tag))
         {
             return Ok(());
         }
         self.has_tags |= tag != UNTAGGED;
-        let index = *self.tag_indices.entry(name).or_insert(self.by_tag.len());
+        let index = *self.tag_indices.entry(effective_tag).or_insert(self.by_tag.len());
         if index == self.by_tag.len() {
-            self.by_tag.push(TagHistograms { tag: name, histograms: Vec::new() });
+            self.by_tag.push(TagHistograms { tag: effective_tag, histograms: Vec::new() });
         }
         self.by_tag[index].histograms.push((line_number, histogram));
         Ok(())
     }
 
     fn read_comment(&mut self, comment: &'text str) {
-        let seconds =
-            |name: &str| comment.strip_prefix(name)?.split_whitespace().next()?.parse::<f64>().ok();
-        self.start_s = seconds("[StartTime:").or(self.start_s);
-        self.base_s = seconds("[BaseTime:").or(self.base_s);
+        let seconds_after = |prefix: &str| {
+            comment.strip_prefix(prefix)?.split_whitespace().next()?.parse::<f64>().ok()
+        };
+        self.start_s = seconds_after("[StartTime:").or(self.start_s);
+        self.base_s = seconds_after("[BaseTime:").or(self.base_s);
         let program = [YCSB_COMMENT, STRESS_COMMENT, JHICCUP_COMMENT]
             .into_iter()
             .find(|prefix| comment.starts_with(prefix));
@@ -274,14 +275,14 @@ impl<'text> Log<'text> {
             self.by_tag.iter().filter(|tagged| self.has_tags && tagged.tag != UNTAGGED).count()
                 as u64;
         let mut series = Vec::new();
-        for (&TagHistograms { tag: name, .. }, sums) in self.by_tag.iter().zip(sums) {
+        for (&TagHistograms { tag: name, .. }, tag_sums) in self.by_tag.iter().zip(sums) {
             if self.is_redundant(name) {
                 parse_log
                     .left_out
                     .push(text!("{name} (it includes the time before a request was sent)"));
                 continue;
             }
-            let buckets = sums.iter().flat_map(|sum| sum.buckets(unit.ms())).collect();
+            let buckets = tag_sums.iter().flat_map(|sum| sum.buckets(unit.ms())).collect();
             series.extend(Distribution::new(buckets, true).map(|distribution| Series {
                 name: name.to_owned(),
                 kind: SeriesKind::from_name(name),

@@ -45,7 +45,7 @@ pub(in crate::latencies) fn read(
     let mut has_counts = true;
     let mut has_steps = false;
     let mut uses_only_last_step = false;
-    for (number, result) in results.iter().enumerate() {
+    for (index, result) in results.iter().enumerate() {
         let mut labels = labels(&result["metric"]);
         let mut take_label = |name: &str| {
             let index = labels.iter().position(|(label, _)| label == name)?;
@@ -67,7 +67,7 @@ pub(in crate::latencies) fn read(
             && let Some((summary, share)) = take_quantile(&metric, &mut labels)
         {
             uses_only_last_step = true;
-            let time = last_sample.first().copied().and_then(self::number);
+            let time = last_sample.first().copied().and_then(number);
             histograms
                 .entry((summary, labels))
                 .or_default()
@@ -81,7 +81,7 @@ pub(in crate::latencies) fn read(
         uses_only_last_step |= !is_rate;
         let used_samples = if is_rate { &all_samples } else { last_sample };
         add(histogram, bound.as_deref(), used_samples)
-            .ok_or(LatencyProblem::ResultWithoutBuckets { index: number })?;
+            .ok_or(LatencyProblem::ResultWithoutBuckets { index })?;
     }
     let mut parse_log = ParseLog::default();
     if has_steps && uses_only_last_step {

@@ -109,17 +109,25 @@ impl Histogram {
 /// the label `name` or to the metric's name. A label that held the quantile is removed from `labels`.
 fn take_quantile(metric: &str, labels: &mut Labels) -> Option<(String, f64)> {
     if let Some(index) = labels.iter().position(|(label, _)| label == "quantile") {
-        let share =
-            labels.remove(index).1.parse().ok().filter(|share| (0.0..=1.0).contains(share))?;
-        return Some((metric.to_owned(), share));
+        let quantile = labels
+            .remove(index)
+            .1
+            .parse()
+            .ok()
+            .filter(|quantile| (0.0..=1.0).contains(quantile))?;
+        return Some((metric.to_owned(), quantile));
     }
-    let split = |name: &str| {
-        let (summary, last) = name.rsplit_once(['_', ':'])?;
-        Some((summary.to_owned(), percentiles::share(last)?))
+    let split_off_quantile = |name: &str| {
+        let (summary_name, suffix) = name.rsplit_once(['_', ':'])?;
+        Some((summary_name.to_owned(), percentiles::parse_quantile(suffix)?))
     };
-    let name_label =
-        labels.iter().position(|(label, value)| label == "name" && split(value).is_some());
-    name_label.map_or_else(|| split(metric), |index| split(&labels.remove(index).1))
+    let name_label = labels
+        .iter()
+        .position(|(label, value)| label == "name" && split_off_quantile(value).is_some());
+    name_label.map_or_else(
+        || split_off_quantile(metric),
+        |index| split_off_quantile(&labels.remove(index).1),
+    )
 }
 
 /// A histogram that may be used, with the kind of operation that it measures.
@@ -140,9 +148,15 @@ impl<'a> Candidate<'a> {
             .into_iter()
             .chain(operations.map(|(_, value)| value.as_str()))
             .collect();
-        let names = names.join(" ").to_lowercase();
-        let is_per_level = names.contains("read-") || names.contains("write-");
-        Self { metric, labels, histogram, kind: SeriesKind::from_metric(&names), is_per_level }
+        let joined_names = names.join(" ").to_lowercase();
+        let is_per_level = joined_names.contains("read-") || joined_names.contains("write-");
+        Self {
+            metric,
+            labels,
+            histogram,
+            kind: SeriesKind::from_metric(&joined_names),
+            is_per_level,
+        }
     }
 
     const fn is_summary(&self) -> bool {
@@ -162,9 +176,9 @@ impl<'a> Candidate<'a> {
 
     fn measures_latency(&self) -> bool {
         // The JMX exporter may put a metric's name in a label.
-        let label_names =
+        let names_in_labels =
             self.labels.iter().filter(|(label, _)| label == "name").map(|(_, value)| &**value);
-        let mut names = label_names.chain([self.metric]).map(str::to_lowercase);
+        let mut names = names_in_labels.chain([self.metric]).map(str::to_lowercase);
         let has_latency_name = names
             .any(|name| ["latency", "duration", "time"].iter().any(|word| name.contains(word)))
             || self.metric.is_empty()
@@ -334,14 +348,15 @@ fn combined_distribution(
     if summaries.len() > 1 {
         // Quantiles cannot be added, so ask the user to choose. Name each summary by the labels that differ.
         let differing = differing_labels(group);
-        let name = |labels: &Labels| {
+        let describe_labels = |labels: &Labels| {
             let labels = labels.iter().filter(|label| differing.contains(&label.0));
             labels
                 .map(|(label, value)| format!("{label}=\"{value}\""))
                 .collect::<Vec<_>>()
                 .join(",")
         };
-        let names: Vec<String> = summaries.iter().map(|summary| name(summary.0)).collect();
+        let names: Vec<String> =
+            summaries.iter().map(|summary| describe_labels(summary.0)).collect();
         return Err(selection::ambiguity(names.iter().map(String::as_str)));
     }
     Ok(summaries.pop().map(|summary| summary.1).or_else(|| Distribution::new(buckets, has_counts)))

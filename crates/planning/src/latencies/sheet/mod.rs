@@ -93,11 +93,11 @@ impl Sheet {
         reader.has_headers(false).flexible(true).delimiter(self.separator);
         // `flatten` drops no errors: reading cannot fail, because the text is in memory and rows may differ in length.
         let records = reader.from_reader(self.table.as_bytes()).into_records().flatten();
-        let row = |cells: StringRecord| {
+        let to_row = |cells: StringRecord| {
             let index = cells.position().map_or(0, |position| position.line() - 1);
             SheetRow { line: self.line_numbers.get(index as usize).copied().unwrap_or(1), cells }
         };
-        records.map(row).filter(|row| row.non_empty_cells().next().is_some())
+        records.map(to_row).filter(|row| row.non_empty_cells().next().is_some())
     }
 
     /// Returns the first possible header for which `is_known` accepts the column names. A header is normally a row
@@ -126,10 +126,15 @@ impl Sheet {
                 .checked_sub(1)
                 .filter(|_| first_rows[index].non_empty_cells().all(|cell| is_unit(cell.1)));
             let with_units = names_row.map(|names_row| {
-                let name = |(column, name): (usize, &str)| {
+                let name_with_unit = |(column, name): (usize, &str)| {
                     format!("{name} {}", first_rows[index].cell(column))
                 };
-                let names = first_rows[names_row].cells.iter().map(trim_cell).enumerate().map(name);
+                let names = first_rows[names_row]
+                    .cells
+                    .iter()
+                    .map(trim_cell)
+                    .enumerate()
+                    .map(name_with_unit);
                 SheetHeader {
                     line: first_rows[names_row].line,
                     names: names.collect(),
@@ -140,7 +145,7 @@ impl Sheet {
             // fewer values than the next row, also try the nearest earlier row that has a name in every column.
             let width = first_rows[index + 1].width();
             let earlier_rows = (0..index).rev().take_while(|earlier| !has_number(*earlier));
-            let is_header = |earlier: &usize| {
+            let names_every_column = |earlier: &usize| {
                 first_rows[*earlier].width() == width
                     && first_rows[*earlier].non_empty_cells().count() == width
             };
@@ -148,7 +153,7 @@ impl Sheet {
                 < first_rows[index + 1].non_empty_cells().count();
             let earlier_header = earlier_rows
                 .filter(|_| has_gap)
-                .find(is_header)
+                .find(names_every_column)
                 .map(|earlier| first_rows[earlier].to_header(earlier + 1));
             with_units
                 .into_iter()
@@ -160,8 +165,9 @@ impl Sheet {
             !has_number(0)
                 && first_rows.get(1).is_none_or(|next_row| next_row.width() == row.width())
         };
-        let first = first_rows.first().filter(could_be_header).map(|row| row.to_header(1));
-        headers.chain(first).find(|header| is_known(&header.names))
+        let first_row_header =
+            first_rows.first().filter(could_be_header).map(|row| row.to_header(1));
+        headers.chain(first_row_header).find(|header| is_known(&header.names))
     }
 
     /// Finds a header that `is_known` accepts, or else any header.
@@ -282,8 +288,8 @@ pub(super) fn detect_decimal_mark(
 /// Trims spaces and surrounding quotes from a cell. The CSV reader keeps the quotes if a space precedes them.
 fn trim_cell(cell: &str) -> &str {
     let cell = cell.trim();
-    let quoted = cell.strip_prefix('"').and_then(|rest| rest.strip_suffix('"'));
-    quoted.unwrap_or(cell).trim()
+    let inside_quotes = cell.strip_prefix('"').and_then(|rest| rest.strip_suffix('"'));
+    inside_quotes.unwrap_or(cell).trim()
 }
 
 /// Quotes a cell for a message. A long cell is shortened, so that the message stays readable.

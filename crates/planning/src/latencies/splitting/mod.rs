@@ -9,7 +9,7 @@ use ringside_staleness::pbs::{Delay, Legs};
 use ringside_store::Duration;
 
 use super::deconvolution::{equal_part, mean, remaining_part};
-use super::model::{Model, RoundTrips};
+use super::model::{MeasuredTimes, Model};
 use super::problem::LatencyProblem;
 
 /// Returns one model for each assumption that fits the measurements. `operations` has the times of whole round trips,
@@ -17,8 +17,8 @@ use super::problem::LatencyProblem;
 ///
 /// The sum of two legs, drawn independently, has the distribution of the measured round trips.
 pub(super) fn models(
-    operations: Option<&RoundTrips>,
-    local: Option<&RoundTrips>,
+    operations: Option<&MeasuredTimes>,
+    local: Option<&MeasuredTimes>,
     rtt: Option<Duration>,
 ) -> Result<Vec<Model>, LatencyProblem> {
     let mut models = Vec::new();
@@ -61,7 +61,7 @@ pub(super) fn models(
 
 /// Returns the model in which the network takes half of `rtt` in each direction. The remaining time is the replica's
 /// work, which comes before a write becomes visible, and after a read has picked its version.
-fn model_with_known_rtt(operations: RoundTrips, rtt: Duration) -> Model {
+fn model_with_known_rtt(operations: MeasuredTimes, rtt: Duration) -> Model {
     let one_way_ms = rtt.as_ms() / 2.0;
     let [w, s] = [&operations.writes, &operations.reads]
         .map(|distribution| Delay::Table(distribution.shifted(-one_way_ms).samples()));

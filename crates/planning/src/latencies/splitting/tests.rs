@@ -24,9 +24,9 @@ fn measured(one: &Delay, other: &Delay) -> Distribution {
 }
 
 fn latencies(series: Vec<(SeriesKind, Distribution)>) -> Latencies {
-    let series = series.into_iter().map(|(what, distribution)| Series {
-        name: format!("{what:?}"),
-        kind: what,
+    let series = series.into_iter().map(|(kind, distribution)| Series {
+        name: format!("{kind:?}"),
+        kind,
         distribution,
     });
     Latencies {

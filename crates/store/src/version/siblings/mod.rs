@@ -91,9 +91,11 @@ impl Siblings {
                 Some(Ordering::Less) | None => other.is_empty(),
             },
             Order::LastWriteWins => {
-                let rank = |set: &Self| set.latest().map(|version| last_write_rank(version));
+                let latest_sort_key =
+                    |set: &Self| set.latest().map(|version| last_write_sort_key(version));
                 // If this set still has siblings from another `Order`, a merge would drop all but the latest.
-                rank(self) >= rank(other) && (self.len() <= 1 || other.is_empty())
+                latest_sort_key(self) >= latest_sort_key(other)
+                    && (self.len() <= 1 || other.is_empty())
             }
         }
     }
@@ -141,11 +143,11 @@ impl Siblings {
     /// seen. In both cases the set's clock advances to include the write.
     pub fn put_plain(&mut self, version: &Arc<Version>) {
         let mut clock = version.past.to_vector();
-        let held = self.clock();
-        if clock.descends(&held) {
+        let held_clock = self.clock();
+        if clock.descends(&held_clock) {
             self.versions.clear();
         }
-        clock.merge(&held);
+        clock.merge(&held_clock);
         clock.raise(version.dot.actor, version.dot.counter);
         self.add(version);
         self.set_shared_clock(&clock);
@@ -223,15 +225,15 @@ impl Siblings {
     }
 
     /// Whether any value has expired at this wall-clock time.
-    pub(crate) fn expires_by(&self, wall: Instant) -> bool {
-        self.versions.iter().any(|version| version.expires_by(wall))
+    pub(crate) fn expires_by(&self, wall_time: Instant) -> bool {
+        self.versions.iter().any(|version| version.expires_by(wall_time))
     }
 
     /// Turns versions whose values have expired into tombstones. Returns whether there were any.
-    pub(crate) fn expire(&mut self, wall: Instant) -> bool {
+    pub(crate) fn expire(&mut self, wall_time: Instant) -> bool {
         let mut changed = false;
         for version in &mut self.versions {
-            if version.expires_by(wall) {
+            if version.expires_by(wall_time) {
                 Arc::make_mut(version).value = None;
                 changed = true;
             }
@@ -243,7 +245,7 @@ impl Siblings {
     /// share one `Arc` for each version.
     fn is_shared_with(&self, other: &Self) -> bool {
         let mut pairs = self.versions.iter().zip(&other.versions);
-        self.len() == other.len() && pairs.all(|(one, other)| Arc::ptr_eq(one, other))
+        self.len() == other.len() && pairs.all(|(ours, theirs)| Arc::ptr_eq(ours, theirs))
     }
 
     /// Merges the state of a CRDT. Returns whether anything changed.
@@ -283,10 +285,10 @@ impl Siblings {
             }
             // If `other` has the same write and its value has already expired there, take that tombstone.
             let their_version = other.search_dot(held.dot).ok().map(|index| &other.versions[index]);
-            let expired = their_version
+            let their_tombstone = their_version
                 .filter(|their_version| their_version.is_tombstone() && !held.is_tombstone());
-            changed |= expired.is_some();
-            self.versions.push(expired.cloned().unwrap_or(held));
+            changed |= their_tombstone.is_some();
+            self.versions.push(their_tombstone.cloned().unwrap_or(held));
         }
         self.versions.extend(added);
         debug_assert!(
@@ -372,11 +374,11 @@ impl Siblings {
         if let Ok(index) = self.search_dot(version.dot) {
             // The set already has this write. Take the incoming version only if it has expired into a tombstone, while
             // the stored version still has its value.
-            let expired = version.is_tombstone() && !self.versions[index].is_tombstone();
-            if expired {
+            let has_expired = version.is_tombstone() && !self.versions[index].is_tombstone();
+            if has_expired {
                 self.versions[index] = Arc::clone(version);
             }
-            return expired;
+            return has_expired;
         }
         if self.versions.iter().any(|held| held.supersedes(version)) {
             return false;
@@ -427,13 +429,13 @@ impl Siblings {
             return false;
         }
         let both = self.latest().into_iter().chain(other.latest());
-        let latest = both.max_by_key(|version| last_write_rank(version)).cloned();
+        let latest = both.max_by_key(|version| last_write_sort_key(version)).cloned();
         self.versions = latest.into_iter().collect();
         true
     }
 
     fn latest(&self) -> Option<&Arc<Version>> {
-        self.versions.iter().max_by_key(|version| last_write_rank(version))
+        self.versions.iter().max_by_key(|version| last_write_sort_key(version))
     }
 
     /// Inserts a version in the order of dots, unless the set already has its dot.
@@ -461,17 +463,18 @@ impl Siblings {
 
 /// Returns the sort key for last write wins. If two versions are the same write, but one has expired into a tombstone,
 /// the tombstone wins.
-const fn last_write_rank(version: &Version) -> (LastWriteRank, bool) {
+const fn last_write_sort_key(version: &Version) -> (LastWriteRank, bool) {
     (version.last_write_rank(), version.is_tombstone())
 }
 
 /// Mixes two numbers into a digest. The order of calls matters.
 fn mix(digest: u64, first: u64, second: u64) -> u64 {
-    const ODD: [u64; 2] = [0x9E37_79B9_7F4A_7C15, 0xD1B5_4A32_D192_ED03];
-    let mut mixed =
-        digest.rotate_left(23) ^ first.wrapping_mul(ODD[0]) ^ second.wrapping_mul(ODD[1]);
+    const ODD_MULTIPLIERS: [u64; 2] = [0x9E37_79B9_7F4A_7C15, 0xD1B5_4A32_D192_ED03];
+    let mut mixed = digest.rotate_left(23)
+        ^ first.wrapping_mul(ODD_MULTIPLIERS[0])
+        ^ second.wrapping_mul(ODD_MULTIPLIERS[1]);
     mixed ^= mixed >> 32;
-    mixed = mixed.wrapping_mul(ODD[0]);
+    mixed = mixed.wrapping_mul(ODD_MULTIPLIERS[0]);
     mixed ^ (mixed >> 29)
 }
 

@@ -33,17 +33,17 @@ pub enum Field {
     /// The mean time between two writes of the same key.
     WriteEvery,
     /// The number of nodes; empty if it is not known.
-    Nodes,
+    NodeCount,
     /// The unit of the times in the file; empty if the file states its unit.
     Unit,
     /// The name of the series of measurements to read from the file; empty for all series.
-    Tag,
+    SeriesName,
     /// The time of a round trip in the network; empty if it is not known.
     RoundTrip,
     /// The format of the file; empty to detect the format from the content.
     Format,
     /// Where the latencies were measured, such as at a replica or at a coordinator; empty to infer that from the file.
-    Location,
+    MeasuredAt,
     /// The consistency level of the measured operations; empty if it is not known.
     Level,
     /// The replicas that a read is sent to, `all` or `quorum`; empty to use the default that comes with the latencies.
@@ -74,7 +74,7 @@ pub struct LatencyFile {
     /// The latencies that were read from the file, with any warnings about the data.
     pub content: Rc<FileContent>,
     /// The names of all series in the file.
-    pub tags: Vec<String>,
+    pub series_names: Vec<String>,
     /// The columns that the user can choose from, if the file is a table with several candidates for the column of times.
     pub columns: Vec<String>,
 }
@@ -83,17 +83,17 @@ pub struct LatencyFile {
 #[derive(Clone, Debug)]
 pub(super) enum Edit {
     /// Chooses the latencies of a preset or of the network. `Legs` has a delay distribution for each kind of message.
-    Use(LatencySource, Legs),
+    UseLatencies(LatencySource, Legs),
     /// Switches back to the latencies of the file that was read last.
     UseFile,
     /// Stores the content of a file that the worker has read, with the job that read it.
-    Read(Rc<FileJob>, FileContent),
+    StoreFile(Rc<FileJob>, FileContent),
     /// Sets the text of a field.
-    Set(Field, String),
+    SetField(Field, String),
     /// Stores the advice, or the error that prevented it.
-    Advised(Result<Advice, WordedError>),
+    StoreAdvice(Result<Advice, WordedError>),
     /// Selects a row of the advice.
-    Select(Quorum),
+    SelectRow(Quorum),
 }
 
 /// The error for a text that is not a positive number of nodes.
@@ -158,8 +158,8 @@ impl AdvisorState {
     /// # Errors
     ///
     /// Fails if the text is not a positive number.
-    pub fn nodes(&self) -> Result<Option<u16>, NodeCountError> {
-        let text = self.text(Field::Nodes).trim();
+    pub fn node_count(&self) -> Result<Option<u16>, NodeCountError> {
+        let text = self.text(Field::NodeCount).trim();
         let parse_count = || text.parse().ok().filter(|count: &u16| *count > 0);
         match text {
             "" => Ok(None),
@@ -193,7 +193,7 @@ impl AdvisorState {
         let level = self.level().ok()?;
         Some(Setup {
             rtt,
-            measured_at: MeasurementPoint::find(self.text(Field::Location)),
+            measured_at: MeasurementPoint::find(self.text(Field::MeasuredAt)),
             level,
             reads_to: self.reads_to(),
         })
@@ -204,17 +204,17 @@ impl AdvisorState {
         match field {
             Field::Slo => self.slo().err().map(|error| error.to_string()),
             Field::WriteEvery => self.duration(field).err().map(|error| error.to_string()),
-            Field::Nodes => self.nodes().err().map(|error| error.to_string()),
+            Field::NodeCount => self.node_count().err().map(|error| error.to_string()),
             Field::RoundTrip => self.round_trip().err().map(|error| error.to_string()),
             Field::Level => self.level().err().map(|error| error.to_string()),
             Field::MinN
             | Field::MaxN
             | Field::ReplicasDown
             | Field::Unit
-            | Field::Tag
+            | Field::SeriesName
             | Field::Column
             | Field::Format
-            | Field::Location
+            | Field::MeasuredAt
             | Field::ReadsTo => None,
         }
     }
@@ -225,7 +225,7 @@ impl AdvisorState {
         Some(Deployment {
             reads_to: self.reads_to().unwrap_or(latencies.reads_to),
             write_every: self.duration(Field::WriteEvery).ok()?,
-            nodes: self.nodes().ok()?,
+            nodes: self.node_count().ok()?,
             ..Deployment::new(Models::clone(latencies))
         })
     }
@@ -241,7 +241,7 @@ impl AdvisorState {
             [number(Field::MinN)?.min(max_replicas), number(Field::MaxN)?.min(max_replicas)];
         let n_range = [first_bound.min(second_bound), first_bound.max(second_bound)];
         let down = number(Field::ReplicasDown)?;
-        Some(AdviceJob { deployment, slo: self.slo().ok()?, n: n_range, down })
+        Some(AdviceJob { deployment, slo: self.slo().ok()?, n_range, down_count: down })
     }
 
     /// Returns a job that reads the file again with the form's current options, or `None` if the options have not
@@ -257,7 +257,7 @@ impl AdvisorState {
         let next_job = FileJob {
             format: text(Field::Format),
             unit: text(Field::Unit),
-            tag: text(Field::Tag),
+            tag: text(Field::SeriesName),
             column: text(Field::Column),
             setup: self.setup()?,
             ..job.clone()
@@ -269,12 +269,12 @@ impl AdvisorState {
 
     pub(super) fn apply(&mut self, edit: Edit) {
         match edit {
-            Edit::Use(source, legs) => self.use_latencies(source, legs.into()),
+            Edit::UseLatencies(source, legs) => self.use_latencies(source, legs.into()),
             Edit::UseFile => self.use_file_latencies(),
-            Edit::Read(job, content) => {
+            Edit::StoreFile(job, content) => {
                 // The location and the consistency level describe one file's measurements, so clear them for a new file.
                 if self.file.as_ref().is_none_or(|file| !Rc::ptr_eq(&file.job.bytes, &job.bytes)) {
-                    self.fields[Field::Location as usize].clear();
+                    self.fields[Field::MeasuredAt as usize].clear();
                     self.fields[Field::Level as usize].clear();
                 }
                 let previous_file = self.file.take().filter(|file| file.job.name == job.name);
@@ -289,23 +289,25 @@ impl AdvisorState {
                 };
                 // If one series was chosen, the content lists only that series. Keep the full list from the previous reading.
                 let previous_file = previous_file.filter(|_| !job.tag.is_empty());
-                let tags = previous_file.map_or_else(|| content.tags.clone(), |file| file.tags);
+                let series_names =
+                    previous_file.map_or_else(|| content.tags.clone(), |file| file.series_names);
                 self.fields[Field::Column as usize].clone_from(&job.column);
                 self.fields[Field::Format as usize].clone_from(&job.format);
                 self.fields[Field::Unit as usize].clone_from(&job.unit);
-                self.fields[Field::Tag as usize].clone_from(&job.tag);
-                self.file = Some(LatencyFile { job, content: Rc::new(content), tags, columns });
+                self.fields[Field::SeriesName as usize].clone_from(&job.tag);
+                self.file =
+                    Some(LatencyFile { job, content: Rc::new(content), series_names, columns });
                 self.use_file_latencies();
             }
-            Edit::Set(field, text) => {
+            Edit::SetField(field, text) => {
                 // These fields change the scenario that a row opens, so earlier measurements no longer apply.
-                if matches!(field, Field::WriteEvery | Field::Nodes | Field::ReadsTo) {
+                if matches!(field, Field::WriteEvery | Field::NodeCount | Field::ReadsTo) {
                     self.forget_opened_runs();
                 }
                 self.fields[field as usize] = text;
             }
-            Edit::Advised(advice) => self.advice = Some(advice.map(Rc::new)),
-            Edit::Select(quorum) => self.selected_quorum = Some(quorum),
+            Edit::StoreAdvice(advice) => self.advice = Some(advice.map(Rc::new)),
+            Edit::SelectRow(quorum) => self.selected_quorum = Some(quorum),
         }
     }
 
@@ -385,15 +387,18 @@ mod tests {
 
     fn with_latencies() -> AdvisorState {
         let mut state = AdvisorState::new(&Slo::default());
-        state.apply(Edit::Use(LatencySource::Preset(Preset::LnkdSsd), Preset::LnkdSsd.legs()));
+        state.apply(Edit::UseLatencies(
+            LatencySource::Preset(Preset::LnkdSsd),
+            Preset::LnkdSsd.legs(),
+        ));
         state
     }
 
     #[test]
     fn an_impossible_field_is_named_and_asks_for_nothing() {
         let mut state = with_latencies();
-        assert_eq!(state.advice_job().expect("all fields are possible").n, [1, 5]);
-        state.apply(Edit::Set(Field::Slo, "quick".to_owned()));
+        assert_eq!(state.advice_job().expect("all fields are possible").n_range, [1, 5]);
+        state.apply(Edit::SetField(Field::Slo, "quick".to_owned()));
         assert!(state.field_error(Field::Slo).is_some_and(|problem| problem.contains("quick")));
         assert_eq!(state.advice_job(), None);
     }
@@ -401,10 +406,10 @@ mod tests {
     #[test]
     fn few_nodes_limit_the_replicas() {
         let mut state = with_latencies();
-        state.apply(Edit::Set(Field::Nodes, "3".to_owned()));
-        assert_eq!(state.advice_job().expect("a job").n, [1, 3]);
-        state.apply(Edit::Set(Field::Nodes, "many".to_owned()));
-        assert!(state.field_error(Field::Nodes).is_some());
+        state.apply(Edit::SetField(Field::NodeCount, "3".to_owned()));
+        assert_eq!(state.advice_job().expect("a job").n_range, [1, 3]);
+        state.apply(Edit::SetField(Field::NodeCount, "many".to_owned()));
+        assert!(state.field_error(Field::NodeCount).is_some());
     }
 
     fn file() -> FileJob {
@@ -419,7 +424,7 @@ mod tests {
             setting: Some(Setting::Unit),
             choices: Vec::new(),
         });
-        state.apply(Edit::Read(Rc::new(file()), content));
+        state.apply(Edit::StoreFile(Rc::new(file()), content));
         state
     }
 
@@ -428,7 +433,7 @@ mod tests {
         let mut state = with_file();
         assert!(matches!(state.latencies, Some((LatencySource::Preset(_), _))));
         assert_eq!(state.file_job(None), None);
-        state.apply(Edit::Set(Field::Unit, "us".to_owned()));
+        state.apply(Edit::SetField(Field::Unit, "us".to_owned()));
         assert_eq!(state.file_job(None).expect("it can be read now").unit, "us");
     }
 
@@ -437,20 +442,20 @@ mod tests {
         let mut state = with_file();
         let asking = FileContent::clone(&state.file.as_ref().expect("it was read").content);
         let whole = FileContent { models: Ok(Preset::Ymmr.legs().into()), ..asking.clone() };
-        state.apply(Edit::Read(Rc::new(file()), whole));
+        state.apply(Edit::StoreFile(Rc::new(file()), whole));
         assert!(state.advice_job().is_some());
-        state.apply(Edit::Read(Rc::new(file()), asking));
+        state.apply(Edit::StoreFile(Rc::new(file()), asking));
         assert_eq!(state.advice_job(), None);
     }
 
     #[test]
     fn a_file_is_read_once_for_each_change_of_its_fields() {
         let mut state = with_file();
-        state.apply(Edit::Set(Field::Unit, "us".to_owned()));
+        state.apply(Edit::SetField(Field::Unit, "us".to_owned()));
         let reading = state.file_job(None).expect("it can be read now");
-        state.apply(Edit::Set(Field::ReplicasDown, "0".to_owned()));
+        state.apply(Edit::SetField(Field::ReplicasDown, "0".to_owned()));
         assert_eq!(state.file_job(Some(&reading)), None);
-        state.apply(Edit::Set(Field::Unit, String::new()));
+        state.apply(Edit::SetField(Field::Unit, String::new()));
         assert_eq!(state.file_job(Some(&reading)).expect("another unit").unit, "");
         // While another file is being read, the form belongs to this one.
         assert_eq!(state.file_job(Some(&file())), None);

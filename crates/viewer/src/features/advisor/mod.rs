@@ -27,13 +27,13 @@ use crate::{Effect, Feature, Message, Session, Snapshot};
 #[derive(Clone, Debug)]
 pub enum AdvisorMessage {
     /// Chooses the latencies.
-    Use(LatencySource),
+    UseLatencies(LatencySource),
     /// Reads latencies from a file, given its name and its bytes. The advisor opens once the file is read.
     ReadFile(String, Rc<Vec<u8>>),
     /// Sets the text of a field of the form.
-    Set(Field, String),
+    SetField(Field, String),
     /// Selects a row of the advice.
-    Select(Quorum),
+    SelectRow(Quorum),
     /// Opens a run with the selected row and the chosen latencies.
     RunSelected,
     /// Compares the current run with the selected row.
@@ -71,14 +71,14 @@ impl Advisor {
     }
 
     fn send_file_job(&mut self, session: &mut Session, job: FileJob) {
-        let number = self.send(session, &AdvisorRequest::Read(Box::new(job.clone())));
+        let number = self.send(session, &AdvisorRequest::ReadFile(Box::new(job.clone())));
         self.pending_file_job = Some((number, Rc::new(job)));
     }
 
     /// Applies an edit to the form. If the edit changes how the file is read, the worker is asked to read the file
     /// again. If the edit changes an input of the advice, the worker is asked for new advice.
     fn edit(&mut self, session: &mut Session, edit: Edit) {
-        if matches!(edit, Edit::Use(..) | Edit::UseFile | Edit::Read(..)) {
+        if matches!(edit, Edit::UseLatencies(..) | Edit::UseFile | Edit::StoreFile(..)) {
             // These edits discard the advice, so it has to be requested again.
             self.latest_advice_job = None;
         }
@@ -100,9 +100,9 @@ impl Advisor {
             LatencySource::File => Edit::UseFile,
             // The legs are the delay distributions of four kinds of message: a write (W), its acknowledgement (A), a
             // read (R) and its answer (S). The field `wars` below is named after these letters.
-            LatencySource::Preset(preset) => Edit::Use(source, preset.legs()),
+            LatencySource::Preset(preset) => Edit::UseLatencies(source, preset.legs()),
             LatencySource::Network => match session.lab().model_parameters() {
-                Ok(model) => Edit::Use(source, model.wars.legs().clone()),
+                Ok(model) => Edit::UseLatencies(source, model.wars.legs().clone()),
                 Err(error) => return session.refuse(error.to_string()),
             },
         };
@@ -111,14 +111,15 @@ impl Advisor {
 
     fn handle_answer(&mut self, session: &mut Session, (number, answer): (u32, AdvisorAnswer)) {
         match answer {
-            AdvisorAnswer::Read(content) => {
-                let Some((_, job)) = self.pending_file_job.take_if(|(latest, _)| *latest == number)
+            AdvisorAnswer::FileRead(content) => {
+                let Some((_, job)) =
+                    self.pending_file_job.take_if(|(job_number, _)| *job_number == number)
                 else {
                     return;
                 };
                 match content {
                     Ok(content) => {
-                        self.edit(session, Edit::Read(job, content));
+                        self.edit(session, Edit::StoreFile(job, content));
                         session.layout.is_advisor_open = true;
                         // The advisor is a part of the Compare view.
                         session.show_view(ViewKind::Compare);
@@ -127,8 +128,12 @@ impl Advisor {
                 }
             }
             AdvisorAnswer::Advised(advice) => {
-                if self.latest_advice_job.as_ref().is_some_and(|(latest, _)| *latest == number) {
-                    Rc::make_mut(self.state(session)).apply(Edit::Advised(advice));
+                if self
+                    .latest_advice_job
+                    .as_ref()
+                    .is_some_and(|(job_number, _)| *job_number == number)
+                {
+                    Rc::make_mut(self.state(session)).apply(Edit::StoreAdvice(advice));
                 }
             }
         }
@@ -171,7 +176,7 @@ impl Advisor {
         let uses_advisor_latencies = self.state(session).has_opened(&session.run.scenario);
         match differing_setting(session.lab().cluster().quorum(), advised_quorum) {
             Some(setting) if uses_advisor_latencies => {
-                session.twin = Some(CompareWith::Setting(setting));
+                session.compare_with = Some(CompareWith::Setting(setting));
             }
             _ => match Lab::open(scenario) {
                 Ok(lab) => {
@@ -197,7 +202,7 @@ impl Feature for Advisor {
             _ => unreachable!("the viewer routes each message to its feature"),
         };
         match message {
-            AdvisorMessage::Use(source) => self.use_latencies(session, source),
+            AdvisorMessage::UseLatencies(source) => self.use_latencies(session, source),
             AdvisorMessage::ReadFile(name, bytes) => {
                 // Keep the settings that describe the user's system: the round-trip time, and which replicas a read
                 // asks. Clear the settings that describe only the previous file: where its latencies were measured, and
@@ -206,9 +211,11 @@ impl Feature for Advisor {
                 let setup = Setup { measured_at: None, level: None, ..previous_setup };
                 self.send_file_job(session, FileJob { name, bytes, setup, ..FileJob::default() });
             }
-            AdvisorMessage::Set(field, text) => self.edit(session, Edit::Set(field, text)),
-            AdvisorMessage::Select(quorum) => {
-                Rc::make_mut(self.state(session)).apply(Edit::Select(quorum));
+            AdvisorMessage::SetField(field, text) => {
+                self.edit(session, Edit::SetField(field, text));
+            }
+            AdvisorMessage::SelectRow(quorum) => {
+                Rc::make_mut(self.state(session)).apply(Edit::SelectRow(quorum));
             }
             AdvisorMessage::RunSelected => self.run_selected(session),
             AdvisorMessage::CompareSelected => self.compare_selected(session),

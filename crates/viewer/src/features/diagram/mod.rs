@@ -109,7 +109,7 @@ impl Diagram {
                 .chosen
                 .and_then(|number| Some((number, diagram.causality(diagram.find(number)?))));
         }
-        let why = session.time.why.as_ref();
+        let why = session.time.explanation.as_ref();
         if evidence.as_ref().map(|(why, _)| Rc::as_ptr(why)) != why.map(Rc::as_ptr) {
             *evidence = why.and_then(|why| {
                 Some((why.clone(), Evidence::new(why.explanation.as_ref().ok()?, diagram)))
@@ -175,7 +175,8 @@ impl Diagram {
     fn operation_span(&self, session: &Session) -> Option<(Instant, Instant)> {
         let diagram = &self.events.as_ref()?.diagram;
         let mut times: Vec<Instant> = Vec::new();
-        if let Some(Ok(explanation)) = session.time.why.as_ref().map(|why| &why.explanation) {
+        if let Some(Ok(explanation)) = session.time.explanation.as_ref().map(|why| &why.explanation)
+        {
             times.extend(explanation.sentences.iter().flat_map(|sentence| &sentence.times));
             times.retain(|at| *at >= diagram.begins);
         }

@@ -53,7 +53,7 @@ pub struct Card {
 }
 
 /// A history with its verdicts.
-pub(super) struct History {
+pub(super) struct HistorySlides {
     record: RecordedHistory,
     /// A remark for the user, if the initial value of the keys had to be guessed.
     remark: Option<&'static str>,
@@ -65,10 +65,10 @@ pub(super) struct History {
     slide: usize,
 }
 
-impl History {
-    pub(super) fn new(typed: TextbookHistory) -> Self {
-        let (initial, remark) = typed.initial_value();
-        let record = typed.record;
+impl HistorySlides {
+    pub(super) fn new(typed_history: TextbookHistory) -> Self {
+        let (initial, remark) = typed_history.initial_value();
+        let record = typed_history.record;
         let verdicts = MODELS.map(|model| check(&record.history, &initial, model, LIMITS));
         Self { record, remark, verdicts, slide: 1 }
     }
@@ -83,7 +83,7 @@ impl History {
     }
 
     /// Goes to the next or the previous slide.
-    pub(super) fn step(&mut self, is_forward: bool) {
+    pub(super) fn change_slide(&mut self, is_forward: bool) {
         self.slide =
             if is_forward { (self.slide + 1).min(3) } else { self.slide.saturating_sub(1) };
     }
@@ -97,8 +97,8 @@ impl History {
     ) {
         let model_index = self.slide / 2;
         frame.model = Some(MODELS[model_index]);
-        frame.is_asking = self.slide.is_multiple_of(2);
-        let verdict = (!frame.is_asking).then_some(&self.verdicts[model_index]);
+        frame.is_answer_hidden = self.slide.is_multiple_of(2);
+        let verdict = (!frame.is_answer_hidden).then_some(&self.verdicts[model_index]);
         let headline_of = |index: usize| headline(MODELS[index], &self.verdicts[index]);
         snapshot.override_caption = Some(match (verdict, model_index) {
             (None, 0) => Caption::new(text!("Is this history sequentially consistent?"), ""),

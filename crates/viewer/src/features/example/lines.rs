@@ -49,7 +49,7 @@ const fn just_before(step: &ExampleStep) -> Instant {
 }
 
 impl Lines {
-    pub(super) fn new(Example { scenario, steps, begins }: Example) -> Self {
+    pub(super) fn new(Example { scenario, steps, actions_begin_at: begins }: Example) -> Self {
         let preloaded_key = scenario.events.iter().find_map(|event| match &event.command {
             Command::Preload { key, .. } => Some(key.clone()),
             _ => None,
@@ -77,8 +77,8 @@ impl Lines {
     pub(super) fn initial_line(&self) -> u32 {
         let question_line =
             self.steps.iter().find(|step| step.is_question).map_or(u32::MAX, |step| step.line);
-        let lines = self.answers.iter().filter_map(|answer| answer.line);
-        lines.filter(|line| *line < question_line).max().unwrap_or(question_line)
+        let answer_lines = self.answers.iter().filter_map(|answer| answer.line);
+        answer_lines.filter(|line| *line < question_line).max().unwrap_or(question_line)
     }
 
     /// Whether the answers of the steps that begin at `start` are hidden. They are if any of these steps is a question
@@ -127,12 +127,12 @@ impl Lines {
         // Show the latest requests for this key, up to `MAX_SHOWN_REQUESTS`. The oldest of these slots is reserved for
         // a write, so that the diagram still shows a write after many reads have followed it.
         let mut requests: Vec<RequestId> = Vec::new();
-        for requested in key_answers.filter_map(Answer::request) {
+        for result in key_answers.filter_map(Answer::request) {
             let is_last_slot = requests.len() + 1 == MAX_SHOWN_REQUESTS;
             if requests.len() < MAX_SHOWN_REQUESTS
-                && (!is_last_slot || requested.operation != Operation::Get)
+                && (!is_last_slot || result.operation != Operation::Get)
             {
-                requests.insert(0, requested.request);
+                requests.insert(0, result.request);
             }
         }
         // Stop selecting keys automatically as the run goes on, because the example chooses the key.
@@ -143,14 +143,14 @@ impl Lines {
         session.selection.operation = line_answer
             .filter(|answer| answer.at <= now)
             .and_then(Answer::request)
-            .map(|requested| requested.request);
+            .map(|result| result.request);
         if session.selection.operation.is_none() {
             // Also keep the app from falling back to the latest operation.
             session.dismiss_operation();
         }
-        if let Some(position) = &mut session.example {
-            position.line = line;
-            position.requests = Some(requests.into());
+        if let Some(shown_example) = &mut session.example {
+            shown_example.line = line;
+            shown_example.requests = Some(requests.into());
         }
         session.is_model_outdated = true;
     }
@@ -252,17 +252,17 @@ impl Lines {
         let stop_at = self.stop_at.or(question.map(just_before)).unwrap_or(end);
         let timeline = &mut session.run.timeline;
         // Call the closure until it returns `true`, or until this frame's computing time is used up.
-        deadline.repeat(&mut || {
+        deadline.repeat_until(&mut || {
             let lab = timeline.lab();
             let has_message_in_flight = lab.in_flight().any(|flight| {
                 flight.held.is_none()
                     && !matches!(flight.kind, MessageKind::Gossip | MessageKind::GossipAnswer)
             });
             let next_time = if has_message_in_flight {
-                let us = elapsed_ms.unwrap_or_default()
+                let advance_us = elapsed_ms.unwrap_or_default()
                     * VIRTUAL_US_PER_REAL_MS
                     * session.speed.tempo.factor();
-                lab.now() + Duration::from_us(us.ceil() as u64)
+                lab.now() + Duration::from_us(advance_us.ceil() as u64)
             } else {
                 let next_step_start =
                     self.steps.iter().map(|step| step.start).find(|start| *start > lab.now());
@@ -293,7 +293,7 @@ impl Lines {
             .filter(|answer| answer.key == session.selection.key)
             .filter_map(Answer::request);
         let values: Vec<&str> = key_requests
-            .flat_map(|requested| requested.value.iter().chain(&requested.values))
+            .flat_map(|result| result.written_value.iter().chain(&result.returned_values))
             .take(12)
             .map(String::as_str)
             .collect();
@@ -309,17 +309,19 @@ impl Lines {
             };
             if self.is_hidden(answer.at) {
                 text!("hidden").clone_into(&mut line_answer.text);
-            } else if frame.is_presenting && answer.ended.is_none_or(|ended| ended > now) {
+            } else if frame.is_presenting && answer.ended_at.is_none_or(|ended| ended > now) {
                 text!("waiting").clone_into(&mut line_answer.text);
-            } else if let Some(requested) = answer.request() {
-                line_answer.values.clone_from(&requested.values);
-                line_answer.is_warning = requested.status != Status::Ok;
+            } else if let Some(result) = answer.request() {
+                line_answer.values.clone_from(&result.returned_values);
+                line_answer.is_warning = result.status != Status::Ok;
             }
             frame.answers.push(line_answer);
         }
-        frame.is_asking = self.current_step().is_some_and(|step| self.is_hidden(step.start));
-        if frame.is_asking || matches!(session.layout.view, ViewKind::Messages | ViewKind::Ring) {
-            snapshot.override_caption = Some(self.caption(snapshot, frame.is_asking));
+        frame.is_answer_hidden = self.current_step().is_some_and(|step| self.is_hidden(step.start));
+        if frame.is_answer_hidden
+            || matches!(session.layout.view, ViewKind::Messages | ViewKind::Ring)
+        {
+            snapshot.override_caption = Some(self.caption(snapshot, frame.is_answer_hidden));
         }
     }
 
@@ -344,7 +346,7 @@ impl Lines {
             // Requests from earlier lines may end during this line.
             let ended_answers = self.answers.iter().filter(|answer| {
                 answer.at < step.start
-                    && answer.ended.is_some_and(|ended| (step.start..=now).contains(&ended))
+                    && answer.ended_at.is_some_and(|ended| (step.start..=now).contains(&ended))
             });
             return Caption::new(
                 step.sentence.clone(),
@@ -354,7 +356,7 @@ impl Lines {
         // The Ring view has its own caption, which counts the votes for one request. Reuse that text if it is about this
         // line's request.
         let is_shown_on_ring = snapshot.ring.answer.as_ref().map(|ring_answer| ring_answer.request)
-            == answer.request().map(|requested| requested.request);
+            == answer.request().map(|result| result.request);
         let votes_text = if is_shown_on_ring && answer.request().is_some() {
             snapshot.ring.caption.detail.as_str()
         } else {
@@ -362,7 +364,7 @@ impl Lines {
         };
         if is_asking {
             Caption::new(guessing_prompt(answer), text!("Guess first, and then show the answer."))
-        } else if answer.ended.is_none_or(|ended| ended > now) {
+        } else if answer.ended_at.is_none_or(|ended| ended > now) {
             // The request is still running, so describe it without its result, as in "Ann writes x = v1".
             Caption::new(format!("{}.", capitalised(&answer.describe_request())), votes_text)
         } else {
@@ -376,11 +378,11 @@ impl Lines {
 
 fn guessing_prompt(answer: &Answer) -> String {
     let key = format::short_key(&answer.key);
-    let Some(requested) = answer.request() else {
+    let Some(result) = answer.request() else {
         return text!("What does each node hold of {key}?");
     };
-    let who = format::client_name(ClientId::of(requested.request));
-    if requested.operation == Operation::Get {
+    let who = format::client_name(ClientId::of(result.request));
+    if result.operation == Operation::Get {
         text!("{who} reads {key}. What is the answer?")
     } else {
         text!("{request}. Does it succeed?", request = answer.describe_request())

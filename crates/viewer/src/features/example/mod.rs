@@ -33,7 +33,7 @@ use crate::state::history::Origin;
 use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
 use crate::{Change, Deadline, Feature, Message, Session, Snapshot};
-use history::History;
+use history::HistorySlides;
 use lines::Lines;
 
 /// An action in the editor.
@@ -55,7 +55,7 @@ pub enum ExampleMessage {
     /// Reports the line of the cursor.
     MoveTo(u32),
     /// Replaces the line that has an error with the suggested correction.
-    Correct,
+    ApplyCorrection,
     /// Chooses the consistency model whose verdict is shown for a textbook history.
     ShowModel(Model),
     /// Begins (`true`) or ends the presentation, in which a teacher steps through the lines on a projector.
@@ -89,7 +89,7 @@ pub struct ExampleFrame {
     /// Whether the lines are presented one by one.
     pub is_presenting: bool,
     /// Whether an answer is hidden so that the class can guess it.
-    pub is_asking: bool,
+    pub is_answer_hidden: bool,
     /// Whether a draft is stored that differs from the text.
     pub has_other_draft: bool,
 }
@@ -131,7 +131,7 @@ enum Content {
     /// An example, with the playback state of its lines.
     Lines(Box<Lines>),
     /// A textbook history, with its verdicts.
-    History(Box<History>),
+    History(Box<HistorySlides>),
 }
 
 /// The text that the user typed last, and the last version of that text that was valid.
@@ -150,7 +150,7 @@ fn parse_text(text: &str, title: &str) -> Result<(Content, Scenario), ExampleErr
         let history = TextbookHistory::parse(text)?;
         // A textbook history is not simulated. Its scenario has no events, and only lets a link carry the text.
         let scenario = text_only_scenario(text, history.title.as_deref().unwrap_or(title));
-        return Ok((Content::History(Box::new(History::new(history))), scenario));
+        return Ok((Content::History(Box::new(HistorySlides::new(history))), scenario));
     }
     let example = Script::parse(text)?.compile(title)?;
     let scenario = example.scenario.clone();
@@ -329,7 +329,7 @@ impl Editor {
         match self.last_valid.as_mut().map(|parsed| &mut parsed.content) {
             Some(Content::Lines(lines)) if is_forward => lines.next(session),
             Some(Content::Lines(lines)) => lines.previous(session),
-            Some(Content::History(history)) => history.step(is_forward),
+            Some(Content::History(history)) => history.change_slide(is_forward),
             None => {}
         }
     }
@@ -373,7 +373,7 @@ impl Feature for Editor {
                     self.move_to(session, line);
                 }
             }
-            ExampleMessage::Correct => self.apply_correction(session),
+            ExampleMessage::ApplyCorrection => self.apply_correction(session),
             ExampleMessage::ShowModel(model) => {
                 if let Some(ParsedText { content: Content::History(history), .. }) =
                     &mut self.last_valid
@@ -443,7 +443,7 @@ impl Feature for Editor {
             model: None,
             error: self.error.clone(),
             is_presenting: position.is_presenting,
-            is_asking: false,
+            is_answer_hidden: false,
             has_other_draft: self.draft(session).is_some_and(|draft| *draft.text != *self.text),
         };
         match &parsed.content {

@@ -51,10 +51,10 @@ pub enum LessonMessage {
     /// Ends the lesson, and opens its scenario for free play.
     TryFreely,
     /// Runs the challenge to its end, grades it, and then puts its link on the clipboard.
-    CheckAndShare,
+    GradeAndShare,
     /// Ends the lesson, and opens this scenario in the Versions view. The scenario comes from the clock calculator, a
     /// form in which the user compares two vector clocks.
-    ShowCalculated(Rc<Result<Scenario, ScenarioError>>),
+    ShowCalculatedScenario(Rc<Result<Scenario, ScenarioError>>),
 }
 
 /// The open lesson.
@@ -65,7 +65,7 @@ pub struct LessonFrame {
     /// The lesson, or `None` if there is no lesson of that name.
     pub lesson: Option<Arc<Lesson>>,
     /// The prerequisite lessons. It is empty unless the lesson's goal is shown.
-    pub builds_on: Vec<Arc<Lesson>>,
+    pub prerequisites: Vec<Arc<Lesson>>,
     /// The progress through the questions, while a run of the lesson is shown.
     pub progress: Option<Progress>,
     /// Whether the run is shown. A pure arithmetic question is asked without a picture.
@@ -75,7 +75,7 @@ pub struct LessonFrame {
     /// The grade of the challenge, or the reason why the run can't be graded.
     pub grade: Option<Rc<Result<Grading, ChallengeError>>>,
     /// Whether the challenge is being run to its end or is being graded.
-    pub is_checking: bool,
+    pub is_grading: bool,
 }
 
 /// The reason why the run of a challenge cannot be graded.
@@ -122,7 +122,7 @@ impl Lessons {
         Some((self.load_lesson(&position.name)?, position))
     }
 
-    fn open_file(&mut self, session: &mut Session, file: &str, text: &str) {
+    fn open_file(&mut self, session: &mut Session, file_name: &str, text: &str) {
         match Lesson::parse(text) {
             Ok(lesson) => {
                 let position = LessonPosition::goal(&lesson.name);
@@ -131,13 +131,13 @@ impl Lessons {
                 self.go_to(session, Some(position));
                 let warnings = duplicate_field_warnings(text).join("; ");
                 if !warnings.is_empty() {
-                    session.notify(Notice::done(text!(
+                    session.notify(Notice::info(text!(
                         "{name} is open, with a warning: {warnings}.",
-                        name = file
+                        name = file_name
                     )));
                 }
             }
-            Err(error) => session.refuse_file(file, &error.with_line(text)),
+            Err(error) => session.refuse_file(file_name, &error.with_line(text)),
         }
     }
 
@@ -234,7 +234,7 @@ impl Lessons {
 
     fn open_free_play(&mut self, session: &mut Session) {
         if let Some((lesson, _)) = self.current_lesson(session)
-            && self.open_run(session, lesson.free.scenario(), None)
+            && self.open_run(session, lesson.free_scenario.scenario(), None)
         {
             session.show_view(ViewKind::Ring);
         }
@@ -253,9 +253,9 @@ impl Lessons {
         self.update(session);
         let quiz = self.quiz.as_mut()?;
         let questions = &lesson.runs[index].questions;
-        let is_over = session.story.as_ref().is_some_and(StoryState::is_at_end);
+        let is_story_over = session.story.as_ref().is_some_and(StoryState::is_at_end);
         // `neighbour(true)` is the position after the current one. The flag of `go_in_story` says whether to play on.
-        let next_position = session.story.as_ref().and_then(|story| story.neighbour(true));
+        let next_story_position = session.story.as_ref().and_then(|story| story.neighbour(true));
         match quiz.progress.stage {
             Some(QuestionStage::Think) => quiz.progress.apply(Event::ShowChoices),
             Some(QuestionStage::Choose) if quiz.has_picture(questions) => {
@@ -266,22 +266,22 @@ impl Lessons {
             // story step that shows the answer.
             Some(QuestionStage::Choose | QuestionStage::Await) => {
                 quiz.continue_solving(&session.deadline(f64::INFINITY));
-                let position = quiz
+                let story_position = quiz
                     .answering_step(session, questions)
                     .map(StoryPosition::Step)
-                    .or(next_position);
+                    .or(next_story_position);
                 quiz.progress.apply(Event::Reveal);
                 quiz.progress.apply(Event::Answered);
                 session.set_playing(false);
-                session.go_in_story(position?, false);
+                session.go_in_story(story_position?, false);
             }
             Some(QuestionStage::Explain) => {
                 quiz.progress.apply(Event::Continue);
-                session.set_playing(!is_over);
+                session.set_playing(!is_story_over);
             }
             None if session.story.is_none() => return Some(index),
-            None if is_over => return Some(index + 1),
-            None => session.go_in_story(next_position?, true),
+            None if is_story_over => return Some(index + 1),
+            None => session.go_in_story(next_story_position?, true),
         }
         None
     }
@@ -331,7 +331,7 @@ impl Feature for Lessons {
         };
         match message {
             LessonMessage::Open(name) => self.go_to(session, Some(LessonPosition::goal(&name))),
-            LessonMessage::OpenFile(file, text) => self.open_file(session, &file, &text),
+            LessonMessage::OpenFile(file_name, text) => self.open_file(session, &file_name, &text),
             LessonMessage::Close => self.go_to(session, None),
             LessonMessage::Next => self.take_next_step(session),
             LessonMessage::Pick(choice) => self.apply_to_quiz(Event::Pick(choice)),
@@ -339,8 +339,8 @@ impl Feature for Lessons {
                 self.apply_to_quiz(Event::Count(choice, hands));
             }
             LessonMessage::TryFreely => self.open_free_play(session),
-            LessonMessage::CheckAndShare => self.grade_challenge(session, true),
-            LessonMessage::ShowCalculated(scenario) => {
+            LessonMessage::GradeAndShare => self.grade_challenge(session, true),
+            LessonMessage::ShowCalculatedScenario(scenario) => {
                 if self.open_run(session, (*scenario).clone(), None) {
                     session.show_view(ViewKind::Versions);
                     if session.run.scenario.story.is_some() {
@@ -365,7 +365,7 @@ impl Feature for Lessons {
         }
         let finished_grader = self
             .grader
-            .take_if(|(grader, _)| deadline.repeat(&mut || grader.advance(SLICE_ENTRIES)));
+            .take_if(|(grader, _)| deadline.repeat_until(&mut || grader.advance(SLICE_ENTRIES)));
         if let Some((grader, should_copy_link)) = finished_grader {
             self.grade = Some(Rc::new(Ok(grader.grading())));
             if should_copy_link {
@@ -415,9 +415,9 @@ impl Feature for Lessons {
     fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
         let Some(position) = session.lesson.clone() else { return };
         let lesson = self.load_lesson(&position.name);
-        let builds_on = match &lesson {
+        let prerequisites = match &lesson {
             Some(lesson) if position.section == Section::Goal => {
-                lesson.after.iter().filter_map(|name| self.load_lesson(name)).collect()
+                lesson.prerequisites.iter().filter_map(|name| self.load_lesson(name)).collect()
             }
             _ => Vec::new(),
         };
@@ -430,12 +430,12 @@ impl Feature for Lessons {
         snapshot.lesson = Some(Rc::new(LessonFrame {
             position,
             lesson,
-            builds_on,
+            prerequisites,
             has_picture,
             progress: self.quiz.as_ref().map(|quiz| quiz.progress.clone()),
             solution: self.quiz.as_ref().and_then(|quiz| quiz.solution.clone()),
             grade: self.grade.clone(),
-            is_checking: self.grade_at_end.is_some() || self.grader.is_some(),
+            is_grading: self.grade_at_end.is_some() || self.grader.is_some(),
         }));
     }
 }

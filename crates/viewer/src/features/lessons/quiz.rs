@@ -123,7 +123,7 @@ impl Quiz {
 
     pub(super) fn continue_solving(&mut self, deadline: &Deadline) {
         if let Some(trial) =
-            self.trial.take_if(|trial| deadline.repeat(&mut || trial.advance(SLICE_ENTRIES)))
+            self.trial.take_if(|trial| deadline.repeat_until(&mut || trial.advance(SLICE_ENTRIES)))
         {
             let answer = Answer { findings: trial.findings() };
             self.solution = Some(Rc::new(Solution { answer, until: trial.until() }));

@@ -10,28 +10,30 @@ use crate::format;
 
 pub(super) fn caption(frame: &MerkleFrame, settings: AntiEntropy) -> Caption {
     let Some((shown, trees)) =
-        frame.exchange.as_ref().and_then(|shown| Some((shown, shown.trees.as_ref()?)))
+        frame.exchange_frame.as_ref().and_then(|shown| Some((shown, shown.trees.as_ref()?)))
     else {
         return Caption::new(
             text!("No two nodes hold the same keys."),
             text!("Merkle trees compare replicas, so they need an N of 2 or more."),
         );
     };
-    let [a, b] = shown.ends;
-    match &shown.exchange {
+    let [a, b] = shown.nodes;
+    match &shown.summary {
         None => present(frame, shown, settings),
         Some(line) if line.has_repaired => repaired(frame, shown, line),
         Some(ExchangeSummary {
-            ended: Some((_, ExchangeEnding::GivenUp | ExchangeEnding::BrokenOff)),
+            ended: Some((_, ExchangeEnding::TimedOut | ExchangeEnding::Interrupted)),
             ..
         }) => Caption::new(
             text!("The exchange between {a} and {b} was interrupted."),
             text!("It has repaired nothing."),
         ),
-        Some(line @ ExchangeSummary { ended: Some(_), differing: 0, .. }) => Caption::new(
-            text!("{a} and {b} have compared their trees, and found no key that differs."),
-            shared_ranges(line),
-        ),
+        Some(line @ ExchangeSummary { ended: Some(_), differing_key_count: 0, .. }) => {
+            Caption::new(
+                text!("{a} and {b} have compared their trees, and found no key that differs."),
+                shared_ranges(line),
+            )
+        }
         Some(line) if !frame.is_compared => Caption::new(
             text!("Anti-entropy: {a} sends {b} the root of each Merkle tree."),
             shared_ranges(line),
@@ -42,14 +44,14 @@ pub(super) fn caption(frame: &MerkleFrame, settings: AntiEntropy) -> Caption {
 
 fn shared_ranges(line: &ExchangeSummary) -> String {
     count!(
-        line.ranges,
+        line.range_count,
         "They share # range of the ring.",
         "They share # ranges of the ring, with one tree each."
     )
 }
 
 fn present(frame: &MerkleFrame, shown: &ExchangeFrame, settings: AntiEntropy) -> Caption {
-    let [a, b] = shown.ends;
+    let [a, b] = shown.nodes;
     if !frame.do_roots_differ() {
         return Caption::new(
             text!("{a} and {b} each hash the keys of a range into a Merkle tree."),
@@ -73,7 +75,7 @@ fn descending(
     line: &ExchangeSummary,
     trees: &TreesFrame,
 ) -> Caption {
-    let [a, b] = shown.ends;
+    let [a, b] = shown.nodes;
     let equal = trees.nodes.iter().filter(|node| !node.differs());
     let skipped: u32 = equal.map(|node| node.keys[0]).sum();
     let skips = if skipped == 0 {
@@ -86,13 +88,13 @@ fn descending(
         )
     };
     let level = trees.nodes.iter().map(|node| node.level).max().unwrap_or_default();
-    match &shown.keys[..] {
-        [only] if line.differing == 1 => Caption::new(
+    match &shown.differing_keys[..] {
+        [only] if line.differing_key_count == 1 => Caption::new(
             text!("Only the key {key} is different.", key = format::short_key(&only.key)),
             skips,
         ),
         [_, ..] => Caption::new(
-            count!(line.differing, "# key is different.", "# keys are different."),
+            count!(line.differing_key_count, "# key is different.", "# keys are different."),
             skips,
         ),
         [] if !frame.do_roots_differ() => {
@@ -110,22 +112,23 @@ fn descending(
 }
 
 fn repaired(frame: &MerkleFrame, shown: &ExchangeFrame, line: &ExchangeSummary) -> Caption {
-    let sent: Vec<_> = shown.keys.iter().filter(|key| !key.deliveries.is_empty()).collect();
+    let sent: Vec<_> =
+        shown.differing_keys.iter().filter(|key| !key.deliveries.is_empty()).collect();
     let point = match sent[..] {
-        [only] if line.differing == 1 => {
+        [only] if line.differing_key_count == 1 => {
             text!("Only the key {key} was sent.", key = format::short_key(&only.key))
         }
-        _ if sent.len() == line.differing as usize => {
+        _ if sent.len() == line.differing_key_count as usize => {
             text!("Only the {number} keys that differ were sent.", number = sent.len())
         }
         _ => text!(
             "{number} keys differed, and only keys that differ are sent.",
-            number = line.differing
+            number = line.differing_key_count
         ),
     };
     let detail = if frame.updated_level != Some(0) {
         text!("The hashes change from the leaf up.")
-    } else if shown.bytes.moved > shown.bytes.full {
+    } else if shown.bytes.sent > shown.bytes.all_versions {
         text!("Here the hashes cost more than they save: trees pay off only with many keys.")
     } else if frame.do_roots_differ() {
         text!("The roots still differ, because this exchange has not delivered all keys.")

@@ -10,7 +10,7 @@ use std::rc::Rc;
 
 use ringside_lab::frame::KeyFrame;
 use ringside_lab::merkle::{ExchangeFrame, ExchangeSummary, RangeSummary, TreeNode};
-use ringside_lab::story::Moment;
+use ringside_lab::story::Trigger;
 use ringside_lab::timeline::Landmark;
 use ringside_lab::{ClientId, Duration, Instant, Lab, RequestId};
 
@@ -47,7 +47,7 @@ pub enum MerkleMessage {
 #[derive(Clone, Debug, PartialEq)]
 pub struct MerkleFrame {
     /// The exchange or the current trees, or `None` if no two nodes hold the same keys.
-    pub exchange: Option<ExchangeFrame>,
+    pub exchange_frame: Option<ExchangeFrame>,
     /// Whether the picture highlights the hashes that differ. In an exchange, it does so once the root hashes have
     /// arrived.
     pub is_compared: bool,
@@ -57,7 +57,7 @@ pub struct MerkleFrame {
     /// leaves, the trees show their current hashes instead of the hashes that were compared.
     pub updated_level: Option<u8>,
     /// The selected key.
-    pub key: Option<String>,
+    pub selected_key: Option<String>,
     /// The exchange that the user has chosen in the details panel.
     pub chosen_exchange: Option<RequestId>,
     /// The latest exchanges, newest first.
@@ -77,7 +77,7 @@ impl MerkleFrame {
     /// Whether the two root hashes in the picture differ.
     pub fn do_roots_differ(&self) -> bool {
         let root = self
-            .exchange
+            .exchange_frame
             .iter()
             .flat_map(|exchange_frame| &exchange_frame.trees)
             .find_map(|trees| trees.nodes.first());
@@ -109,9 +109,8 @@ impl Merkle {
         recent_exchanges: &[ExchangeSummary],
     ) -> Option<ExchangeFrame> {
         let lab = session.lab();
-        let is_recent = |exchange: &RequestId| {
-            recent_exchanges.iter().any(|summary| summary.exchange == *exchange)
-        };
+        let is_recent =
+            |exchange: &RequestId| recent_exchanges.iter().any(|summary| summary.id == *exchange);
         let story_exchange = exchanges_of_story(session).find(is_recent);
         let mut picked_exchanges =
             [self.chosen_exchange, story_exchange, session.followed_exchange()]
@@ -121,22 +120,22 @@ impl Merkle {
         // client is active, because otherwise the disagreement may just be a write in flight.
         let is_quiet = !lab.workload().on
             && lab.in_flight().all(|flight| !ClientId::of(flight.request).is_user());
-        let is_stale = is_quiet && key.is_some_and(|key| !key.agreed);
+        let has_lasting_difference = is_quiet && key.is_some_and(|key| !key.agreed);
         let last_repair = || {
             recent_exchanges
                 .iter()
-                .find(|summary| summary.has_repaired && !is_stale)
-                .map(|summary| summary.exchange)
+                .find(|summary| summary.has_repaired && !has_lasting_difference)
+                .map(|summary| summary.id)
         };
         let exchange = picked_exchanges
             .find(is_recent)
             .or_else(|| lab.repairing_exchange())
             .or_else(last_repair);
-        let trees = |range| match exchange {
+        let frame_for_range = |range| match exchange {
             Some(exchange) => exchange_trees(lab, exchange, range),
             None => current_trees(lab, key, range),
         };
-        let exchange_frame = trees(self.chosen_range)?;
+        let exchange_frame = frame_for_range(self.chosen_range)?;
         let has_key = |range: &RangeSummary| {
             let [start, end] = range.bounds;
             key.is_some_and(|key| {
@@ -147,13 +146,13 @@ impl Merkle {
         match exchange_frame
             .ranges
             .iter()
-            .position(|range| range.differs == Some(true) && has_key(range))
+            .position(|range| range.roots_differ == Some(true) && has_key(range))
         {
             Some(key_range)
                 if self.chosen_range.is_none()
                     && exchange_frame.trees.as_ref()?.index != key_range =>
             {
-                trees(Some(key_range))
+                frame_for_range(Some(key_range))
             }
             _ => Some(exchange_frame),
         }
@@ -166,14 +165,14 @@ impl Merkle {
         session: &Session,
         exchange_frame: &ExchangeFrame,
     ) -> Option<u8> {
-        let summary = exchange_frame.exchange.as_ref()?;
+        let summary = exchange_frame.summary.as_ref()?;
         if !summary.has_repaired {
-            self.unrepaired_exchange = Some((summary.exchange, session.now_ms()));
+            self.unrepaired_exchange = Some((summary.id, session.now_ms()));
             return None;
         }
         let watched_exchange = self
             .unrepaired_exchange
-            .filter(|(exchange, _)| *exchange == summary.exchange && session.is_playing());
+            .filter(|(exchange, _)| *exchange == summary.id && session.is_playing());
         let progress =
             watched_exchange.map_or(1.0, |(_, at_ms)| (session.now_ms() - at_ms) / HASH_RISE_MS);
         Some(
@@ -197,13 +196,16 @@ impl Feature for Merkle {
             MerkleMessage::LoseWrite => return lost_write::lose_write(session),
             MerkleMessage::StepForward(exchange) => (
                 exchange,
-                Goal::Ahead(Landmark::ExchangeStep(exchange), session.lab().now() + SEARCH_AHEAD),
+                Goal::NextLandmark(
+                    Landmark::ExchangeStep(exchange),
+                    session.lab().now() + SEARCH_AHEAD,
+                ),
             ),
             MerkleMessage::StepBack(exchange) => (
                 exchange,
-                Goal::Behind(
+                Goal::LandmarkBefore(
                     Landmark::ExchangeStep(exchange),
-                    session.run.timeline.current_entry(),
+                    session.run.timeline.first_present_entry(),
                 ),
             ),
             MerkleMessage::WatchAgain(exchange, began) => (exchange, Goal::Moment(began)),
@@ -243,22 +245,23 @@ impl Feature for Merkle {
         let recent_exchanges = session.lab().exchanges();
         let key = snapshot.frame.key.as_ref();
         let settings = snapshot.frame.settings.anti_entropy;
-        let exchange = self.choose_trees(session, key, &recent_exchanges);
-        let summary = exchange.as_ref().and_then(|exchange_frame| exchange_frame.exchange.as_ref());
-        let is_compared = exchange
+        let shown_frame = self.choose_trees(session, key, &recent_exchanges);
+        let summary =
+            shown_frame.as_ref().and_then(|exchange_frame| exchange_frame.summary.as_ref());
+        let is_compared = shown_frame
             .iter()
             .flat_map(|exchange_frame| &exchange_frame.ranges)
-            .any(|range| range.differs.is_some());
+            .any(|range| range.roots_differ.is_some());
         let frame = MerkleFrame {
             is_compared,
             // If anti-entropy is on but no exchange is shown yet, show only the roots. Otherwise show all levels.
             deepest_level: if summary.is_none() && settings.on { 0 } else { u8::MAX },
-            updated_level: exchange
+            updated_level: shown_frame
                 .as_ref()
                 .and_then(|exchange_frame| self.advance_repair_animation(session, exchange_frame)),
-            key: key.map(|key| key.key.clone()),
+            selected_key: key.map(|key| key.key.clone()),
             chosen_exchange: self.chosen_exchange,
-            exchange,
+            exchange_frame: shown_frame,
             recent_exchanges,
         };
         snapshot.view_caption = Some(caption::caption(&frame, settings));
@@ -276,8 +279,8 @@ fn exchanges_of_story(session: &Session) -> impl Iterator<Item = RequestId> {
         Some(&steps[..steps.len().min(story.shown? + 2)])
     });
     let steps = steps.into_iter().flatten().rev();
-    let exchange_steps =
-        steps.filter(|step| matches!(step.step.when, Moment::Difference(_) | Moment::Exchanged(_)));
+    let exchange_steps = steps
+        .filter(|step| matches!(step.step.when, Trigger::Difference(_) | Trigger::Exchanged(_)));
     exchange_steps.filter_map(|step| step.request)
 }
 
@@ -287,7 +290,7 @@ fn exchange_trees(lab: &Lab, exchange: RequestId, range: Option<usize>) -> Optio
     let mut exchange_frame = lab.exchange(exchange, range)?;
     if exchange_frame.trees.as_ref().is_none_or(|trees| trees.nodes.is_empty()) {
         exchange_frame.trees =
-            lab.current_merkle_trees(exchange_frame.ends, range).and_then(|current| current.trees);
+            lab.current_merkle_trees(exchange_frame.nodes, range).and_then(|current| current.trees);
         if let Some(trees) = &mut exchange_frame.trees {
             trees.nodes.truncate(1);
         }
@@ -311,12 +314,12 @@ fn current_trees(lab: &Lab, key: Option<&KeyFrame>, range: Option<usize>) -> Opt
 /// Lists the actions that the caption suggests. It suggests none while an exchange is running or about to repair a
 /// difference.
 fn offers(frame: &MerkleFrame, lab: &Lab) -> Vec<Offer> {
-    let Some(exchange_frame) = &frame.exchange else { return Vec::new() };
+    let Some(exchange_frame) = &frame.exchange_frame else { return Vec::new() };
     let is_on = Mechanism::AntiEntropy.is_on(lab.cluster().settings());
     let lose_write =
         if lost_write::lacks_keys(lab) { Offer::AddKeysAndLoseWrite } else { Offer::LoseWrite };
-    match &exchange_frame.exchange {
-        Some(summary) if lab.is_under_way(summary.exchange) => Vec::new(),
+    match &exchange_frame.summary {
+        Some(summary) if lab.is_under_way(summary.id) => Vec::new(),
         _ if !lab.cluster().cuts().is_empty() => vec![Offer::Heal],
         None if frame.do_roots_differ() && is_on => Vec::new(),
         None if frame.do_roots_differ() => {

@@ -42,11 +42,11 @@ impl Link {
             let (lab, moment) = Lab::open_link(&link)?;
             // A link from the command line has no view. If it carries a typed example, that opens at its end.
             if view.view.is_none() && lab.scenario().example.is_some() {
-                view.example.get_or_insert(u32::MAX);
+                view.example_line.get_or_insert(u32::MAX);
             }
             return Ok(Self { lab, origin: Origin::Link, moment: Some(moment), view });
         }
-        if view.tour.is_some() || view.example.is_some() {
+        if view.tour_part.is_some() || view.example_line.is_some() {
             let lab = Lab::open(opening::scenario())?;
             return Ok(Self { lab, origin: Origin::Own, moment: None, view });
         }
@@ -88,8 +88,8 @@ impl Session {
 
     /// Shows the view of a link whose run was just opened. A run stands at its moment, and a scenario begins.
     fn show_linked_view(&mut self, view: ViewParams, replay: Option<Replay>) {
-        let tour = view.tour;
-        let has_example = view.example.is_some();
+        let tour = view.tour_part;
+        let has_example = view.example_line.is_some();
         self.apply_view_params(view);
         if let Some(number) = tour {
             self.begin_tour(number.saturating_sub(1));
@@ -103,11 +103,11 @@ impl Session {
         self.url_state.is_navigation_pending = false;
         self.url_state.fragment.clone_from(&fragment);
         if let Some(entry) = marked {
-            if entry.run == self.url_state.entry.run {
+            if entry.run_id == self.url_state.entry.run_id {
                 return;
             }
             if let Some(previous) =
-                self.url_state.previous.take_if(|previous| previous.entry.run == entry.run)
+                self.url_state.previous.take_if(|previous| previous.entry.run_id == entry.run_id)
             {
                 return self.restore(*previous, entry);
             }

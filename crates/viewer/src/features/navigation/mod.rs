@@ -47,10 +47,10 @@ pub enum RunMessage {
     /// Opens the same scenario with another seed.
     SetSeed(u64),
     /// Plays the opening again.
-    OpenFirstVisit,
+    ReplayOpening,
     /// Opens the shortest run that the model checker found for a `Question`, such as whether a read can be stale, and
     /// tells the story of that run.
-    OpenShortest(Question, Rc<ShortestRun>),
+    OpenShortestRun(Question, Rc<ShortestRun>),
     /// Restarts the scenario, and resets the form to the scenario's initial person, key and value.
     Reset,
     /// Opens the part of the tour with this index.
@@ -115,7 +115,7 @@ impl Session {
                 let scenario = Scenario { seed, ..(*self.run.scenario).clone() };
                 self.open_with_undo(scenario, origin, is_playing);
             }
-            RunMessage::OpenFirstVisit => {
+            RunMessage::ReplayOpening => {
                 if self.open_with_undo(opening::scenario(), Origin::Own, false) {
                     self.show_view(ViewKind::Ring);
                     self.reset_form();
@@ -123,7 +123,7 @@ impl Session {
                 }
             }
             RunMessage::OpenTour(part) => self.open_tour(part),
-            RunMessage::OpenShortest(question, run) => self.show_shortest(question, &run),
+            RunMessage::OpenShortestRun(question, run) => self.show_shortest_run(question, &run),
             RunMessage::Reset => self.start_over(),
             RunMessage::Undo => self.return_to_previous_run(),
             RunMessage::CopyLink => self.copy_link(),
@@ -139,7 +139,7 @@ impl Session {
         self.reopen_scenario(text!("The run was reset."));
         self.reset_form();
         if opening::is_opening_scenario(&self.run.scenario) {
-            self.show_first_value();
+            self.advance_past_initial_write();
         } else if challenge.is_some() {
             self.challenge = challenge;
             self.go_to_challenge_start();
@@ -168,7 +168,7 @@ impl Session {
         self.show_view(ViewKind::Ring);
         self.speed = self.speed.with_automatic(true);
         self.reset_form();
-        self.show_first_value();
+        self.advance_past_initial_write();
         self.tour = Some(TourPosition::start(part));
     }
 
@@ -194,7 +194,7 @@ impl Session {
         }
     }
 
-    pub(crate) fn show_shortest(&mut self, question: Question, run: &ShortestRun) {
+    pub(crate) fn show_shortest_run(&mut self, question: Question, run: &ShortestRun) {
         match run.scenario(question) {
             Ok(scenario) => {
                 self.show_panel(None);
@@ -282,17 +282,17 @@ impl Session {
     fn switch_run(&mut self, run: Run, replay: Option<Replay>, entry: HistoryEntry) {
         self.complete_seek();
         let view_params = self.view_params();
-        let (run, replay) = self.replace_run(run, replay);
+        let (previous_run, previous_replay) = self.replace_run(run, replay);
         let previous_entry = std::mem::replace(&mut self.url_state.entry, entry);
         self.url_state.previous = Some(Box::new(PreviousRun {
             entry: previous_entry,
-            run,
-            replay,
+            run: previous_run,
+            replay: previous_replay,
             view_params,
             is_reachable_by_back: true,
             is_undoable: false,
         }));
-        self.url_state.is_too_long = false;
+        self.url_state.has_warned_of_length = false;
     }
 
     /// Returns to the run that was open before the current run. If the browser's Back button leads there, this goes

@@ -16,9 +16,9 @@ impl Session {
             Err(error) => return self.refuse(text!("No link was copied: {error}.")),
         };
         self.emit(Effect::CopyToClipboard {
-            text: format!("{}{}#{fragment}", self.environment.page, self.environment.parameters),
-            done: Notice::done(text!("Link copied. It is in the address bar, too.")),
-            refused: Notice::done(text!(
+            text: format!("{}{}#{fragment}", self.environment.app_url, self.environment.parameters),
+            done: Notice::info(text!("Link copied. It is in the address bar, too.")),
+            refused: Notice::info(text!(
                 "The link is in the address bar: copy it from there. The browser denies access to the \
                  clipboard."
             )),
@@ -30,14 +30,17 @@ impl Session {
             Ok(fragment) => fragment,
             Err(error) => return self.refuse(text!("No code was copied: {error}.")),
         };
-        let url =
-            escaped(&format!("{}{}#{fragment}", self.environment.page, embedding.url_parameters()));
+        let url = escaped(&format!(
+            "{}{}#{fragment}",
+            self.environment.app_url,
+            embedding.url_parameters()
+        ));
         let title = escaped(&format!("Ringside: {}", translated(&self.run.scenario.title)));
         self.emit(Effect::CopyToClipboard {
             text: format!(
                 "<iframe src=\"{url}\" width=\"640\" height=\"480\" title=\"{title}\"></iframe>"
             ),
-            done: Notice::done(text!("The code is copied. Paste it into your web page.")),
+            done: Notice::info(text!("The code is copied. Paste it into your web page.")),
             refused: Notice::refused(text!("The browser denies access to the clipboard.")),
         });
     }

@@ -56,7 +56,7 @@ impl Session {
     /// Continues the search for the moments of a story, and plays the story once they are known.
     pub(super) fn continue_preparing_story(&mut self, deadline: &Deadline) {
         let Playback::PreparingStory(_, search) = &mut self.playback else { return };
-        if !deadline.repeat(&mut || search.advance(1)) {
+        if !deadline.repeat_until(&mut || search.advance(1)) {
             return;
         }
         let Playback::PreparingStory(story, search) =
@@ -111,7 +111,7 @@ impl Session {
             cancelled += u64::from(self.execute(Command::Cancel(number)).is_ok());
         }
         if cancelled > 0 {
-            self.notify(Notice::done(count!(
+            self.notify(Notice::info(count!(
                 cancelled,
                 "The story is closed. Its # remaining action is cancelled.",
                 "The story is closed. Its # remaining actions are cancelled."

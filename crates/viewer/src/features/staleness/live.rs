@@ -13,7 +13,7 @@ use ringside_lab::{Instant, Lab, Levels, Quorum};
 use ringside_language::text;
 
 use crate::pictures::strips::{
-    Mark, Strip, Strips, TimeSpan, first_moment, ms, time_axis, value_axis,
+    Mark, Strip, Strips, TimeSpan, first_shown_instant, ms, time_axis, value_axis,
 };
 use crate::{Mechanism, format};
 
@@ -29,7 +29,7 @@ const SETTLING_MS: f64 = 250.0;
 const MERGE_CHANGES_MS: f64 = 4_000.0;
 
 /// The maximum number of SLOs that get a strip in the chart.
-const MAX_SLOS: usize = 4;
+const MAX_SLO_STRIPS: usize = 4;
 
 /// Builds the chart "Over time".
 pub(super) fn over_time(lab: &Lab, slo_status: &SloStatus) -> Strips {
@@ -54,14 +54,14 @@ pub(super) fn over_time(lab: &Lab, slo_status: &SloStatus) -> Strips {
 
     let timeout_ms = lab.scenario().cluster.request_timeout.as_ms();
     // This scale is nearly linear up to the given value, and logarithmic above it.
-    let scale = Scale::FromZero(timeout_ms / 50.0);
+    let scale = Scale::LinearThenLog(timeout_ms / 50.0);
     let axis = value_axis(text!("Read latency, p99"), Unit::Ms, scale, timeout_ms);
     // `read_ms` holds the median, p99 and p99.9.
     let latency = Strip::new(axis, per_second_values(&seconds, |second| second.read_ms[1]), false);
 
     // Size the axis for N = 3, where at most two replicas of each key can be stale.
     let max_stale_replicas = 2.0 * lab.workload().keys as f64;
-    let scale = Scale::FromZero(max_stale_replicas.min(100.0));
+    let scale = Scale::LinearThenLog(max_stale_replicas.min(100.0));
     let axis = value_axis(text!("Stale replicas"), Unit::Count, scale, max_stale_replicas);
     // `debt` is the repair backlog: the number of pairs of a key and a replica that is stale for that key.
     let stale_replicas =
@@ -76,13 +76,13 @@ pub(super) fn slos(lab: &Lab, slo_status: &SloStatus) -> Strips {
     let now_ms = ms(lab.now());
     let strips = slo_status.objectives.iter().enumerate().filter_map(|(index, status)| {
         let alerts = slo_status.alerts.iter().filter(|alert| alert.objective == index);
-        let bands = alerts.map(|alert| TimeSpan {
+        let alert_spans = alerts.map(|alert| TimeSpan {
             from_ms: alert.since_ms,
             to_ms: alert.until_ms.unwrap_or(now_ms),
         });
-        Some(Strip { alerts: bands.collect(), ..slo_strip(status, &seconds)? })
+        Some(Strip { alerts: alert_spans.collect(), ..slo_strip(status, &seconds)? })
     });
-    chart(lab, strips.take(MAX_SLOS).collect())
+    chart(lab, strips.take(MAX_SLO_STRIPS).collect())
 }
 
 /// Returns the strip of an SLO, or `None` if its indicator has no per-second value.
@@ -112,7 +112,7 @@ fn slo_strip(status: &TargetStatus, seconds: &[Window]) -> Option<Strip> {
         threshold: Some(target),
         standing: Some(standing),
         ..Strip::new(
-            value_axis(name, unit, Scale::FromZero(positive_target / 4.0), axis_max),
+            value_axis(name, unit, Scale::LinearThenLog(positive_target / 4.0), axis_max),
             values,
             false,
         )
@@ -162,7 +162,7 @@ fn per_second_values(
 
 fn chart(lab: &Lab, strips: Vec<Strip>) -> Strips {
     let now = lab.now();
-    let chart_start = first_moment(now);
+    let chart_start = first_shown_instant(now);
     let partitions = lab.partitions_since(chart_start).into_iter().map(|span| TimeSpan {
         from_ms: ms(span.from.max(chart_start)),
         to_ms: ms(span.until.unwrap_or(now)),
@@ -179,16 +179,16 @@ fn chart(lab: &Lab, strips: Vec<Strip>) -> Strips {
 /// mark for the initial R and W.
 fn marks(lab: &Lab, chart_start: Instant) -> Vec<Mark> {
     let changes = lab.changes_since(chart_start);
-    let first_quorum = changes.iter().find_map(|(_, change)| match change {
+    let initial_quorum = changes.iter().find_map(|(_, change)| match change {
         ClusterChange::Quorum(old_quorum, _) => Some(*old_quorum),
         _ => None,
     });
-    let first_quorum = first_quorum.unwrap_or(lab.cluster().quorum());
+    let initial_quorum = initial_quorum.unwrap_or(lab.cluster().quorum());
     let mut marks = Vec::new();
     if lab.cluster().levels() == Levels::default() {
         marks.push(Mark {
             at_ms: ms(chart_start),
-            label: format::quorum_label(first_quorum, first_quorum),
+            label: format::quorum_label(initial_quorum, initial_quorum),
         });
     }
     // If the latest mark is a change of N, R and W, this holds the values from before that change.
@@ -237,7 +237,7 @@ pub(super) fn over_time_caption(lab: &Lab, chart: &Strips) -> Caption {
     let is_partitioned = !lab.cluster().cuts().is_empty();
     let last_mark_ms = chart.marks.last().map(|mark| mark.at_ms);
     let partition_edge_ms =
-        chart.partitions.last().map(|band| if is_partitioned { band.from_ms } else { band.to_ms });
+        chart.partitions.last().map(|span| if is_partitioned { span.from_ms } else { span.to_ms });
     let changed_ms = last_mark_ms.into_iter().chain(partition_edge_ms).fold(0.0, f64::max);
     let mut seconds = lab.recent_seconds();
     seconds.retain(|second| second.from_ms >= changed_ms + SETTLING_MS);

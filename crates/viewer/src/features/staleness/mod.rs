@@ -20,7 +20,7 @@ use ringside_lab::{Instant, Lab, Quorum};
 use ringside_language::text;
 
 use predictions::WorkerRequests;
-pub use predictions::{ForecastResult, Predictions, READ_OUT_MS, times_ms};
+pub use predictions::{ForecastResult, Predictions, SELECTABLE_TIMES_MS, curve_times_ms};
 
 use crate::pictures::strips::Strips;
 use crate::state::compare::quorums_to_compare;
@@ -99,7 +99,7 @@ pub struct Staleness {
     readings: Rc<StalenessReadings>,
     /// The run's position and the SLOs' timescale when the latest readings were taken, or `None` if the readings are
     /// outdated.
-    readings_taken_at: Option<(Position, Timescale)>,
+    readings_inputs: Option<(Position, Timescale)>,
     /// The real time of the latest readings, in milliseconds.
     readings_taken_ms: f64,
     worker_requests: WorkerRequests,
@@ -113,7 +113,7 @@ impl Staleness {
         let position = session.run.position();
         let timescale = session.layout.timescale;
         let now_ms = session.now_ms();
-        let is_due = match self.readings_taken_at {
+        let is_due = match self.readings_inputs {
             Some((last_position, last_timescale)) if last_timescale == timescale => {
                 last_position != position
                     && (session.playback.is_paused()
@@ -122,7 +122,7 @@ impl Staleness {
             _ => true,
         };
         if is_due {
-            self.readings_taken_at = Some((position, timescale));
+            self.readings_inputs = Some((position, timescale));
             self.readings_taken_ms = now_ms;
             let details = Some(details(session.lab(), timescale));
             self.readings =
@@ -164,7 +164,7 @@ impl Feature for Staleness {
     }
 
     fn on_change(&mut self, _session: &mut Session, change: Change) {
-        self.readings_taken_at = None;
+        self.readings_inputs = None;
         self.live_chart = None;
         if change == Change::Run {
             Rc::make_mut(&mut self.predictions).previous_curve = None;
@@ -173,7 +173,7 @@ impl Feature for Staleness {
 
     fn update(&mut self, session: &mut Session) {
         if !session.shows_measurements() {
-            self.readings_taken_at = None;
+            self.readings_inputs = None;
             return;
         }
         self.update_readings(session);

@@ -28,17 +28,17 @@ const SEED: u64 = 1;
 
 /// The times after a write for which the user can display the curve's exact value, in milliseconds. They are zero, and
 /// then 1, 2 and 5 times each power of ten, from 0.01 ms to 10 s.
-pub static READ_OUT_MS: [f64; 20] = [
+pub static SELECTABLE_TIMES_MS: [f64; 20] = [
     0.0, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0,
     1e3, 2e3, 5e3, 1e4,
 ];
 
 /// Returns the times after a write at which the curve is predicted, in milliseconds, ascending. They are close enough
 /// together to interpolate between them.
-pub fn times_ms() -> Vec<f64> {
+pub fn curve_times_ms() -> Vec<f64> {
     // 24 points per power of ten, from 0.01 ms to 10 s.
     let log_spaced_times = (-48..=96).map(|step| libm::pow(10.0, f64::from(step) / 24.0));
-    let mut times: Vec<f64> = log_spaced_times.chain(READ_OUT_MS).collect();
+    let mut times: Vec<f64> = log_spaced_times.chain(SELECTABLE_TIMES_MS).collect();
     sort_by(&mut times, f64::total_cmp);
     times.dedup();
     times
@@ -78,8 +78,8 @@ impl Predictions {
     /// this length fits the curve of every R and W.
     pub fn slowest_visibility_ms(&self, n: u16) -> Option<f64> {
         let weakest = Quorum::new(n, 1, 1).ok()?;
-        let (_, outcome) = self.rows.iter().find(|(quorum, _)| *quorum == weakest)?;
-        Some(outcome.as_ref().ok()?.t_visibility_ms.last()?.value_ms)
+        let (_, forecast) = self.rows.iter().find(|(quorum, _)| *quorum == weakest)?;
+        Some(forecast.as_ref().ok()?.t_visibility_ms.last()?.value_ms)
     }
 
     /// Returns the forecast for an N, R and W, or `None` if there is none. The curve's forecast is preferred, because
@@ -88,8 +88,8 @@ impl Predictions {
         if self.curve_quorum == Some(quorum) {
             return self.curve();
         }
-        let (_, outcome) = self.rows.iter().find(|(other, _)| *other == quorum)?;
-        outcome.as_deref().ok()
+        let (_, forecast) = self.rows.iter().find(|(other, _)| *other == quorum)?;
+        forecast.as_deref().ok()
     }
 }
 
@@ -137,7 +137,7 @@ impl WorkerRequests {
         if self.curve_model.as_ref() != Some(wars) {
             self.curve_request_number += 1;
             self.curve_model = Some(wars.clone());
-            let job = job(wars, model_quorum, times_ms(), CURVE_TRIALS);
+            let job = prediction_job(wars, model_quorum, curve_times_ms(), CURVE_TRIALS);
             send(session, &PredictorRequest::Curve(self.curve_request_number, Box::new(job)));
         }
         let rows_inputs = RowsInputs {
@@ -148,8 +148,9 @@ impl WorkerRequests {
             levels: (wars.levels() != Levels::default()).then_some((wars.levels(), model_quorum)),
         };
         if self.rows_inputs.as_ref() != Some(&rows_inputs) {
-            let job_of =
-                |row: &Quorum| job(wars, [row.n(), row.r(), row.w()], vec![0.0], ROW_TRIALS);
+            let job_of = |row: &Quorum| {
+                prediction_job(wars, [row.n(), row.r(), row.w()], vec![0.0], ROW_TRIALS)
+            };
             let jobs = rows_inputs.quorums.iter().map(job_of).collect();
             self.rows_request_number += 1;
             self.rows_inputs = Some(rows_inputs);
@@ -159,7 +160,7 @@ impl WorkerRequests {
 
     /// Stores an answer to one of the latest requests, and drops any other answer.
     pub(super) fn store_answer(&self, answer: Answer, predictions: &mut Predictions) {
-        let outcome = answer.outcome.map(Rc::new);
+        let forecast = answer.outcome.map(Rc::new);
         match (answer.purpose, &self.curve_model, &self.rows_inputs) {
             (Purpose::Curve, Some(wars), _)
                 if answer.request_number == self.curve_request_number =>
@@ -175,14 +176,14 @@ impl WorkerRequests {
                     predictions.curve_request_number = answer.request_number;
                 }
                 predictions.curve_quorum = quorum;
-                predictions.curve = Some(outcome);
+                predictions.curve = Some(forecast);
             }
             (Purpose::Row(index), _, Some(rows_inputs))
                 if answer.request_number == self.rows_request_number =>
             {
                 let quorum = rows_inputs.quorums[index as usize];
                 predictions.rows.retain(|(other, _)| *other != quorum);
-                predictions.rows.push((quorum, outcome));
+                predictions.rows.push((quorum, forecast));
             }
             _ => {}
         }
@@ -195,7 +196,7 @@ fn send(session: &mut Session, request: &PredictorRequest) {
 
 /// Returns the job that predicts the given N, R and W with the delays in `wars`. The consistency levels in `wars` are
 /// used only if N, R and W equal those in `wars`.
-fn job(wars: &Wars, [n, r, w]: [u16; 3], times_ms: Vec<f64>, trials: u32) -> Job {
+fn prediction_job(wars: &Wars, [n, r, w]: [u16; 3], times_ms: Vec<f64>, trials: u32) -> Job {
     let is_model_quorum = (n, r, w) == (wars.n(), wars.r(), wars.w());
     Job {
         levels: if is_model_quorum { wars.levels() } else { Levels::default() },

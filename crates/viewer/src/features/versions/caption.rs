@@ -72,7 +72,7 @@ fn two_siblings(lineage: &Lineage, one: usize, other: usize) -> Caption {
         );
     }
     let has_gap = |version: &usize| {
-        lineage.versions[*version].cells.iter().any(|cell| !cell.beyond.is_empty())
+        lineage.versions[*version].clock_entries.iter().any(|cell| !cell.beyond.is_empty())
     };
     let detail = text!("The store keeps both as siblings.");
     match [one, other].into_iter().find(has_gap) {

@@ -15,14 +15,14 @@ pub struct VersionsFrame {
     /// versions and the lost versions.
     pub generations: Vec<Vec<usize>>,
     /// The number of newest versions that are not drawn.
-    pub hidden_newest: usize,
+    pub hidden_newest_count: usize,
     /// The versions that the store drops or has dropped, although no later writer has seen them. They are drawn among
     /// the newest versions.
     pub lost: Vec<usize>,
     /// Whether the picture has the button that merges siblings.
     pub can_merge: bool,
     /// Whether the picture says how siblings are related. It does not while a lesson asks a question.
-    pub shows_relation: bool,
+    pub compares_clocks: bool,
 }
 
 impl VersionsFrame {
@@ -56,7 +56,14 @@ impl VersionsFrame {
         let hidden_newest = front.len() - newest.len();
         let mut generations = vec![Vec::from_iter(ancestor), parents, newest];
         generations.retain(|generation| !generation.is_empty());
-        Self { lineage, generations, hidden_newest, lost, can_merge: false, shows_relation: true }
+        Self {
+            lineage,
+            generations,
+            hidden_newest_count: hidden_newest,
+            lost,
+            can_merge: false,
+            compares_clocks: true,
+        }
     }
 
     /// Returns the newest versions that are drawn.

@@ -73,9 +73,9 @@ impl Merge {
     /// Sends the write if Ann has seen all siblings, and otherwise sends a read. Returns `None` if the request is
     /// refused.
     fn send_request(mut self, session: &mut Session) -> Option<Self> {
-        let is_read = !self.unseen_siblings(session).is_empty();
+        let needs_read = !self.unseen_siblings(session).is_empty();
         let operation = match self.value {
-            _ if is_read => Operation::Get,
+            _ if needs_read => Operation::Get,
             Some(_) => Operation::Put,
             None => Operation::Delete,
         };
@@ -86,12 +86,12 @@ impl Merge {
             session.person_and_coordinator(&self.key, Person::FIRST, chosen_coordinator).0
                 == Person::FIRST
         });
-        let value = self.value.clone().filter(|_| !is_read);
+        let value = self.value.clone().filter(|_| !needs_read);
         let command = request_command(Person::FIRST, operation, &self.key, value, through);
         // The first `?` is for a refused command, and the second for a command that made no request.
         let request = session.act(command).ok()??;
         self.stage =
-            if is_read { MergeStage::Reading(request) } else { MergeStage::Writing(request) };
+            if needs_read { MergeStage::Reading(request) } else { MergeStage::Writing(request) };
         self.command_count = session.lab().commands().len();
         Some(self)
     }
@@ -135,13 +135,13 @@ impl Versions {
     fn replace_siblings(
         &mut self,
         session: &mut Session,
-        value: impl FnOnce(&Lineage) -> Option<String>,
+        choose_value: impl FnOnce(&Lineage) -> Option<String>,
     ) {
         session.complete_seek();
         let lineage = lineage(session);
         let merge = Merge {
             siblings: lineage.current.iter().map(|index| lineage.versions[*index].dot).collect(),
-            value: value(&lineage),
+            value: choose_value(&lineage),
             key: lineage.key,
             // `send_request` overwrites these two placeholders.
             stage: MergeStage::Failed,
@@ -205,7 +205,7 @@ impl Feature for Versions {
         }
         // A counter or a set has states instead of siblings, and gets its own picture.
         if let Some(crdt_states) =
-            session.lab().merge(session.selection.shown_key().unwrap_or_default())
+            session.lab().crdt_states(session.selection.shown_key().unwrap_or_default())
         {
             return states::show(session, snapshot, &crdt_states);
         }
@@ -215,7 +215,7 @@ impl Feature for Versions {
         let is_merging = self.merge.as_ref().is_some_and(Merge::is_under_way);
         frame.can_merge = frame.lineage.current.len() > 1 && can_user_act && !is_merging;
         // While a lesson asks a question (`slide`), do not give away how the siblings are related.
-        frame.shows_relation = session.slide.is_none();
+        frame.compares_clocks = session.slide.is_none();
         let drawn_versions =
             frame.generations.iter().flatten().map(|index| &frame.lineage.versions[*index]);
         let values: Vec<&str> =
@@ -225,14 +225,14 @@ impl Feature for Versions {
 
         let merge_report = self.merge_caption_and_offers(&frame.lineage, snapshot);
         let (view_caption, offers) = merge_report
-            .unwrap_or_else(|| (caption::of_versions(&frame), offers(&frame, snapshot)));
+            .unwrap_or_else(|| (caption::of_versions(&frame), default_offers(&frame, snapshot)));
         snapshot.view_caption = Some(view_caption);
         session.add_offers(snapshot, offers);
         snapshot.view_frame = ViewFrame::Versions(Rc::new(frame));
     }
 }
 
-fn offers(frame: &VersionsFrame, snapshot: &Snapshot) -> Vec<Offer> {
+fn default_offers(frame: &VersionsFrame, snapshot: &Snapshot) -> Vec<Offer> {
     let operation = snapshot.frame.operation.as_ref();
     let is_waiting = operation
         .is_some_and(|operation| operation.client.is_user() && operation.outcome.is_none());
@@ -248,7 +248,7 @@ fn offers(frame: &VersionsFrame, snapshot: &Snapshot) -> Vec<Offer> {
 /// Creates siblings: Ann and Ben both learn the current value, and then write at the same moment through different
 /// coordinators.
 fn make_conflict(session: &mut Session) {
-    session.complete_instant();
+    session.process_due_events();
     // Keep the selected key, so that the selection does not move on to other operations.
     session.selection.hold();
     let lineage = lineage(session);
@@ -270,7 +270,7 @@ fn make_conflict(session: &mut Session) {
     let replicas = lineage.holders.iter().filter(|holder| holder.rank.is_some() && holder.up);
     let replicas: Vec<NodeId> = replicas.map(|holder| holder.node).collect();
     let is_connected = session.lab().sides().is_empty();
-    let coordinator = |session: &Session, person, replica: Option<&NodeId>| {
+    let choose_coordinator = |session: &Session, person, replica: Option<&NodeId>| {
         if is_connected {
             replica.copied()
         } else {
@@ -284,7 +284,7 @@ fn make_conflict(session: &mut Session) {
     for (person, value, replica) in
         [(Person::FIRST, ann_value, replicas.first()), (Person::SECOND, ben_value, replicas.last())]
     {
-        let through = coordinator(session, person, replica);
+        let through = choose_coordinator(session, person, replica);
         let form = RequestForm {
             key: key.clone(),
             value,

@@ -70,15 +70,15 @@ impl Cell {
 
 /// Adds the table, its caption and a suggested action to the snapshot.
 pub(super) fn show(session: &mut Session, snapshot: &mut Snapshot, merge: &Merge) {
-    let mut frame = StatesFrame::new(merge);
-    snapshot.view_caption = Some(caption(merge, &frame));
+    let mut table = StatesFrame::new(merge);
+    snapshot.view_caption = Some(caption(merge, &table));
     // A story, or a lesson's question (`slide`), must not give the result away. Hide the result until some node holds
     // the merged state.
     if (session.slide.is_some() || session.is_story_in_control()) && merge.result.nodes.is_empty() {
-        frame.result = None;
+        table.result = None;
     }
     let values: Vec<&str> =
-        frame.inputs.iter().chain(&frame.result).map(|row| row.value.as_str()).collect();
+        table.inputs.iter().chain(&table.result).map(|row| row.value.as_str()).collect();
     // Give each value in the table its own colour and shape.
     session.assign_value_marks(snapshot, &values);
     let operation = snapshot.frame.operation.as_ref();
@@ -94,7 +94,7 @@ pub(super) fn show(session: &mut Session, snapshot: &mut Snapshot, merge: &Merge
         Relation::Merged | Relation::Updated => Some(Offer::UpdateTwice),
     };
     session.add_offers(snapshot, Vec::from_iter(offer));
-    snapshot.view_frame = ViewFrame::States(Rc::new(frame));
+    snapshot.view_frame = ViewFrame::States(Rc::new(table));
 }
 
 impl StatesFrame {
@@ -118,34 +118,34 @@ impl StatesFrame {
         adds.extend(recent_adds.filter(|(member, _)| shown_members.contains(member)));
         let adds: Vec<(&str, Dot)> = adds.into_iter().collect();
         // `adds` is sorted by member, so each chunk holds all adds of one member.
-        let members = || adds.chunk_by(|one, next| one.0 == next.0);
-        let row = |held: &HeldState, label: String| StatesRow {
+        let adds_by_member = || adds.chunk_by(|one, next| one.0 == next.0);
+        let state_row = |held: &HeldState, label: String| StatesRow {
             label,
             // A counter has no members and a set has no actors, so one of these two iterators is empty.
             cells: actors
                 .iter()
                 .map(|actor| counter_cell(held, *actor))
-                .chain(members().map(|adds| set_cell(held, adds)))
+                .chain(adds_by_member().map(|adds| set_cell(held, adds)))
                 .collect(),
             value: held.state.value().as_str().to_owned(),
             clock: (merge.data_type == DataType::Set).then(|| held.clock.to_string()),
         };
         let are_inputs_past = merge.relation != Relation::WillMerge;
-        let input = |held: &HeldState| {
+        let input_row = |held: &HeldState| {
             let nodes = format::first_few(&held.nodes, 3);
-            row(
+            state_row(
                 held,
                 if are_inputs_past { text!("earlier on {nodes}") } else { text!("on {nodes}") },
             )
         };
         let nodes = format::first_few(&merge.result.nodes, 3);
-        let label = match merge.relation {
+        let result_label = match merge.relation {
             Relation::WillMerge => text!("merged").to_owned(),
             Relation::Merged => text!("merged, on {nodes}"),
             Relation::Updated if nodes.is_empty() => String::new(),
             Relation::Updated => text!("on {nodes}"),
         };
-        let truth = match merge.data_type {
+        let true_value = match merge.data_type {
             DataType::Counter => merge.truth.sum().to_string(),
             DataType::Set => {
                 format!("{{{}}}", format::joined(&merge.truth.members().collect::<Vec<_>>()))
@@ -155,12 +155,12 @@ impl StatesFrame {
             columns: actors
                 .iter()
                 .map(ToString::to_string)
-                .chain(members().map(|adds| adds[0].0.to_owned()))
+                .chain(adds_by_member().map(|adds| adds[0].0.to_owned()))
                 .collect(),
-            inputs: merge.inputs.iter().map(input).collect(),
-            result: Some(row(&merge.result, label)),
+            inputs: merge.inputs.iter().map(input_row).collect(),
+            result: Some(state_row(&merge.result, result_label)),
             are_inputs_past,
-            true_value_text: text!("The confirmed updates give {truth}."),
+            true_value_text: text!("The confirmed updates give {truth}.", truth = true_value),
         }
     }
 }
@@ -197,7 +197,7 @@ fn set_cell(held: &HeldState, adds: &[(&str, Dot)]) -> Cell {
         .map_or(Cell::Unknown, |(_, dot)| Cell::Removed(*dot))
 }
 
-fn caption(merge: &Merge, frame: &StatesFrame) -> Caption {
+fn caption(merge: &Merge, table: &StatesFrame) -> Caption {
     let key = format::short_key(&merge.key);
     let value = format::short_key(merge.result.state.value().as_str());
     let headline = match merge.relation {
@@ -205,12 +205,12 @@ fn caption(merge: &Merge, frame: &StatesFrame) -> Caption {
         Relation::Merged => text!("The states have merged to {value}, without siblings."),
         Relation::Updated => text!("\u{201c}{key}\u{201d} is {value}."),
     };
-    let result_cells = frame.result.iter().flat_map(|row| &row.cells);
+    let result_cells = table.result.iter().flat_map(|row| &row.cells);
     let is_removed_somewhere = |column: usize| {
-        frame.inputs.iter().any(|row| matches!(row.cells[column], Cell::Removed(_)))
+        table.inputs.iter().any(|row| matches!(row.cells[column], Cell::Removed(_)))
     };
     let member_detail = result_cells.enumerate().find_map(|(column, cell)| {
-        let member = format::short_key(&frame.columns[column]);
+        let member = format::short_key(&table.columns[column]);
         match cell {
             Cell::Removed(dot) => Some(text!(
                 "The clock has {dot} but the set does not, so {member} was removed and does not \

@@ -7,7 +7,7 @@
 mod layout;
 
 use ringside_lab::frame::VersionFrame;
-use ringside_lab::merkle::{DifferingFrame, ExchangeFrame, TreeNode};
+use ringside_lab::merkle::{DifferingKeyFrame, ExchangeFrame, TreeNode};
 use ringside_lab::{Contents, Endpoint, Lab, MessageKind};
 use ringside_language::{count, text};
 
@@ -46,7 +46,7 @@ struct Trees<'frame> {
 pub(super) fn draw(frame: &MerkleFrame, lab: &Lab, marks: &ValueMarks, size: Size) -> Scene {
     let mut scene = Scene::new(size);
     let Some((exchange, compared_trees)) =
-        frame.exchange.as_ref().and_then(|shown| Some((shown, shown.trees.as_ref()?)))
+        frame.exchange_frame.as_ref().and_then(|shown| Some((shown, shown.trees.as_ref()?)))
     else {
         scene.path(Paint::Absent, triangle(size.centre().moved(0.0, -110.0), 300.0, 220.0));
         scene.describe(text!("No two nodes hold the same keys."));
@@ -70,10 +70,10 @@ pub(super) fn draw(frame: &MerkleFrame, lab: &Lab, marks: &ValueMarks, size: Siz
         trees.draw_tree(&mut scene, marks, side);
     }
     trees.draw_comparison_sign(&mut scene);
-    if let Some(summary) = &exchange.exchange {
+    if let Some(summary) = &exchange.summary {
         draw_bytes(&mut scene, exchange);
         trees.draw_repairs_and_message(&mut scene, lab, marks);
-        scene.is_animated = lab.is_under_way(summary.exchange);
+        scene.is_animated = lab.is_under_way(summary.id);
     }
     scene
 }
@@ -85,23 +85,23 @@ impl Trees<'_> {
     }
 
     /// Lists the keys below a node that are known to differ.
-    fn keys_below(&self, node: TreeNode) -> impl Iterator<Item = &DifferingFrame> {
+    fn keys_below(&self, node: TreeNode) -> impl Iterator<Item = &DifferingKeyFrame> {
         // Nodes are numbered as in a binary heap, so shifting a leaf's number right by `levels_below` bits gives the
         // number of its ancestor at the level of `node`.
         let levels_below = self.exchange.depth - node.level;
-        self.exchange.keys.iter().filter(move |key| {
+        self.exchange.differing_keys.iter().filter(move |key| {
             key.range == self.range_index && key.leaf >> levels_below == node.node
         })
     }
 
     /// Returns the differing key to draw for a leaf: the selected key if the leaf has it, and otherwise the first key.
-    fn key_of(&self, leaf: TreeNode) -> Option<&DifferingFrame> {
+    fn key_of(&self, leaf: TreeNode) -> Option<&DifferingKeyFrame> {
         // `false` sorts before `true`, so the selected key is the minimum.
-        self.keys_below(leaf).min_by_key(|key| Some(&key.key) != self.frame.key.as_ref())
+        self.keys_below(leaf).min_by_key(|key| Some(&key.key) != self.frame.selected_key.as_ref())
     }
 
     fn draw_tree(&self, scene: &mut Scene, marks: &ValueMarks, side: usize) {
-        let name = self.exchange.ends[side].to_string();
+        let name = self.exchange.nodes[side].to_string();
         let beside_root = self.roots[side].moved(-BOX_WIDTH / 2.0 - 12.0, 0.0);
         scene.text(Text::big(beside_root, name).aligned(Align::End));
         for placed in &self.nodes {
@@ -205,15 +205,15 @@ impl Trees<'_> {
 
     /// Draws an arrow for each key that the exchange has repaired, and the exchange's message in flight.
     fn draw_repairs_and_message(&self, scene: &mut Scene, lab: &Lab, marks: &ValueMarks) {
-        let ends = self.exchange.ends;
-        let exchange_id = self.exchange.exchange.as_ref().map(|summary| summary.exchange);
+        let ends = self.exchange.nodes;
+        let exchange_id = self.exchange.summary.as_ref().map(|summary| summary.id);
         let flight = lab.in_flight().find(|flight| Some(flight.request) == exchange_id);
         let flight_state = flight.map(|flight| {
             // The side that sent the message.
             let sender = usize::from(flight.from != Endpoint::Node(ends[0]));
             (flight.kind, sender, flight.progress(lab.now()))
         });
-        let mut carries_value = false;
+        let mut is_message_drawn = false;
         for leaf in self.nodes.iter().filter(|placed| placed.below == Below::Keys) {
             let Some(key) = self.key_of(leaf.node) else { continue };
             let path_from = |sender: usize| {
@@ -240,26 +240,29 @@ impl Trees<'_> {
                 let path = path_from(sender);
                 scene.path(Paint::Line, path.path());
                 scene.values(marks, &values(&key.held_now[sender]), path.at(progress), 27.0);
-                carries_value = true;
+                is_message_drawn = true;
             }
         }
-        if let Some((kind, sender, progress)) = flight_state.filter(|_| !carries_value) {
+        if let Some((kind, sender, progress)) = flight_state.filter(|_| !is_message_drawn) {
             // Any other message is drawn as an icon. It stays in the gap between the trees, so that it covers no hash.
             let max_offset = if scene.size.is_narrow() { 6.0 } else { 70.0 };
             let x = (2.0 * progress - 1.0) * if sender == 0 { max_offset } else { -max_offset };
             let at = Point::new(scene.size.width / 2.0 + x, self.deepest_y() + 34.0);
             let contents =
                 if kind == MessageKind::TreeVersions { Contents::Other } else { Contents::Hashes };
-            scene.try_contents(marks, &contents, at);
+            scene.try_message_icon(marks, &contents, at);
         }
     }
 
     /// Describes the trees for screen readers.
     fn describe(&self, scene: &mut Scene) {
-        let [a, b] = self.exchange.ends;
+        let [a, b] = self.exchange.nodes;
         let range = self.range_index + 1;
-        let ranges = self.exchange.ranges.len();
-        scene.describe(&text!("The Merkle trees of {a} and {b}, range {range} of {ranges}."));
+        let range_count = self.exchange.ranges.len();
+        scene.describe(&text!(
+            "The Merkle trees of {a} and {b}, range {range} of {ranges}.",
+            ranges = range_count
+        ));
         for placed in &self.nodes {
             let hashes = self.frame.hashes(&placed.node);
             let [one, other] = hashes.map(short_hash);
@@ -284,10 +287,10 @@ fn draw_bytes(scene: &mut Scene, exchange: &ExchangeFrame) {
     let Size { width, height } = scene.size;
     let max_length = (width - 260.0).min(380.0);
     let left = (width - max_length) / 2.0 - 10.0;
-    let max_bytes = exchange.bytes.moved.max(exchange.bytes.full).max(1) as f64;
+    let max_bytes = exchange.bytes.sent.max(exchange.bytes.all_versions).max(1) as f64;
     let bars = [
-        (text!("sent" in "bytes"), exchange.bytes.moved, Paint::Ink, height - 36.0),
-        (text!("all keys"), exchange.bytes.full, Paint::Shade, height - 12.0),
+        (text!("sent" in "bytes"), exchange.bytes.sent, Paint::Ink, height - 36.0),
+        (text!("all keys"), exchange.bytes.all_versions, Paint::Shade, height - 12.0),
     ];
     for (name, bytes, paint, y) in bars {
         let length = (bytes as f64 / max_bytes * max_length).max(3.0);

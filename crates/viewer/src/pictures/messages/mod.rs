@@ -25,9 +25,9 @@ const MARGIN: f64 = 52.0;
 /// The positions at which a message's contents may be drawn, as fractions of its arrow, best first.
 const CONTENTS_POSITIONS: [f64; 7] = [0.5, 0.35, 0.65, 0.25, 0.75, 0.15, 0.85];
 /// The arrow of a lost message ends after this fraction of the distance to the receiver's lane.
-const LOST_AT: f64 = 0.72;
+const LOST_FRACTION: f64 = 0.72;
 /// The same fraction for a stalled message: one that is held in the network, or still waits in its receiver's queue.
-const STALLED_AT: f64 = 0.5;
+const STALLED_FRACTION: f64 = 0.5;
 /// The maximum number of messages in the description for screen readers.
 const MAX_DESCRIBED_MESSAGES: usize = 30;
 
@@ -45,7 +45,7 @@ struct Diagram<'frame> {
 
 pub(super) fn draw(frame: &MessagesFrame, now: Instant, marks: &ValueMarks, size: Size) -> Scene {
     let mut scene = Scene::new(size);
-    let endpoints = lanes(frame);
+    let endpoints = lane_endpoints(frame);
     let lane_spacing =
         ((size.height - 2.0 * MARGIN) / (endpoints.len().max(2) - 1) as f64).min(150.0);
     let top = (size.height - lane_spacing * endpoints.len().saturating_sub(1) as f64) / 2.0;
@@ -77,10 +77,10 @@ pub(super) fn draw(frame: &MessagesFrame, now: Instant, marks: &ValueMarks, size
     diagram.draw_node_values(&mut scene);
     diagram.draw_contents(&mut scene);
     for operation in frame.sequence.operations.iter().filter(|operation| operation.invoked <= now) {
-        diagram.draw_outcome(&mut scene, operation);
+        diagram.draw_operation_label(&mut scene, operation);
     }
     for arrow in sent_arrows().take(MAX_DESCRIBED_MESSAGES) {
-        scene.describe(&describe(arrow, now));
+        scene.describe(&message_description(arrow, now));
     }
     if frame.sequence.operations.is_empty() {
         scene.describe(text!("No request has been made yet."));
@@ -90,7 +90,7 @@ pub(super) fn draw(frame: &MessagesFrame, now: Instant, marks: &ValueMarks, size
 }
 
 /// Returns the lanes from top to bottom: the first client, the nodes, and the other clients.
-fn lanes(frame: &MessagesFrame) -> Vec<Endpoint> {
+fn lane_endpoints(frame: &MessagesFrame) -> Vec<Endpoint> {
     let MessagesData { operations, messages, .. } = &*frame.sequence;
     let mut clients: Vec<ClientId> = Vec::new();
     for operation in operations {
@@ -112,24 +112,24 @@ fn lanes(frame: &MessagesFrame) -> Vec<Endpoint> {
     sort_by(&mut nodes, Ord::cmp);
     nodes.dedup();
     let mut clients = clients.into_iter().map(Endpoint::Client);
-    let first = clients.next().unwrap_or(Endpoint::Client(ClientId::USER));
-    std::iter::once(first).chain(nodes).chain(clients).collect()
+    let first_client = clients.next().unwrap_or(Endpoint::Client(ClientId::USER));
+    std::iter::once(first_client).chain(nodes).chain(clients).collect()
 }
 
 impl Diagram<'_> {
-    fn position(&self, endpoint: Endpoint, at: Instant) -> Point {
+    fn point_on_lane(&self, endpoint: Endpoint, at: Instant) -> Point {
         let lane = self.lanes.iter().find(|(other, _)| *other == endpoint);
         Point::new(self.axis.x(at), lane.map_or(0.0, |(_, y)| *y))
     }
 
     /// Returns the two ends of an arrow, and the fraction of the arrow that the message has travelled.
     fn arrow_geometry(&self, arrow: &Arrow) -> (Point, Point, f64) {
-        let from = self.position(arrow.from, arrow.sent);
-        let on_receiver_lane = self.position(arrow.to, arrow.ended);
+        let from = self.point_on_lane(arrow.from, arrow.sent);
+        let on_receiver_lane = self.point_on_lane(arrow.to, arrow.ended);
         let fraction = match arrow.ending {
             MessageEnding::Delivered => 1.0,
-            MessageEnding::Lost => LOST_AT,
-            MessageEnding::Stalled => STALLED_AT,
+            MessageEnding::Lost => LOST_FRACTION,
+            MessageEnding::Stalled => STALLED_FRACTION,
         };
         let to = Point::new(on_receiver_lane.x, from.towards(on_receiver_lane, fraction).y);
         let progress = if self.now >= arrow.ended {
@@ -145,12 +145,12 @@ impl Diagram<'_> {
         let Endpoint::Client(client) = endpoint else { return format::endpoint_name(endpoint) };
         let client_operations =
             || self.frame.sequence.operations.iter().filter(|operation| operation.client == client);
-        let reads =
+        let read_count =
             client_operations().filter(|operation| operation.operation == Operation::Get).count();
         match Person::of(client) {
             Some(person) => person.name(),
-            None if reads == 0 => text!("writer").to_owned(),
-            None if reads == client_operations().count() => text!("reader").to_owned(),
+            None if read_count == 0 => text!("writer").to_owned(),
+            None if read_count == client_operations().count() => text!("reader").to_owned(),
             None => text!("client").to_owned(),
         }
     }
@@ -203,7 +203,7 @@ impl Diagram<'_> {
     /// that are still in the future, so that labels do not move when those values appear.
     fn draw_node_values(&self, scene: &mut Scene) {
         for access in &self.frame.sequence.accesses {
-            let at = self.position(Endpoint::Node(access.node), access.at);
+            let at = self.point_on_lane(Endpoint::Node(access.node), access.at);
             if access.at > self.now {
                 scene.reserve(Rect::square(at, 1.8 * self.radius));
             } else if self.radius > 12.0 {
@@ -211,7 +211,7 @@ impl Diagram<'_> {
                 if access.contents == Contents::NoValue {
                     scene.values(self.marks, &[], at, 22.0);
                 } else {
-                    scene.contents(self.marks, &access.contents, at);
+                    scene.message_icon(self.marks, &access.contents, at);
                 }
             }
         }
@@ -230,7 +230,7 @@ impl Diagram<'_> {
             // node's value.
             let is_between_lanes = |fraction: &f64| {
                 let y = from.towards(to, *fraction).y;
-                self.lanes.iter().all(|(_, lane)| (lane - y).abs() > 12.0)
+                self.lanes.iter().all(|(_, lane_y)| (lane_y - y).abs() > 12.0)
             };
             let mut positions =
                 CONTENTS_POSITIONS.into_iter().filter(is_between_lanes).chain(CONTENTS_POSITIONS);
@@ -253,14 +253,14 @@ impl Diagram<'_> {
             // A moving icon is hidden while it passes over a label or another message's icon, which also counts as text.
             let area = Rect::square(at, 22.0);
             if !is_moving || scene.texts().all(|(_, text_area)| !text_area.overlaps(area)) {
-                scene.contents(self.marks, &arrow.contents, at);
+                scene.message_icon(self.marks, &arrow.contents, at);
             }
         }
     }
 
     /// Labels an operation on its client's lane. The label says "reads" or "writes" while the operation is in progress,
     /// and then gives the outcome.
-    fn draw_outcome(&self, scene: &mut Scene, operation: &OperationFrame) {
+    fn draw_operation_label(&self, scene: &mut Scene, operation: &OperationFrame) {
         let outcome = operation.outcome.as_ref().filter(|outcome| outcome.at <= self.now);
         let is_read = operation.operation == Operation::Get;
         let label = match outcome {
@@ -294,7 +294,8 @@ impl Diagram<'_> {
         let is_selected = Some(operation.request) == self.frame.selected;
         let is_bad =
             outcome.is_some_and(|outcome| !outcome.ok || (is_selected && self.frame.is_stale));
-        let at = self.position(client, outcome.map_or(operation.invoked, |outcome| outcome.at));
+        let at =
+            self.point_on_lane(client, outcome.map_or(operation.invoked, |outcome| outcome.at));
         let half_width = TextStyle::Word.width(&label) / 2.0 + 1.0;
         let x = at.x.min(scene.size.width - half_width).max(half_width);
         let direction = if at.y < scene.size.height / 2.0 { -1.0 } else { 1.0 };
@@ -309,7 +310,7 @@ impl Diagram<'_> {
 }
 
 /// Describes a message in one sentence for screen readers.
-fn describe(arrow: &Arrow, now: Instant) -> String {
+fn message_description(arrow: &Arrow, now: Instant) -> String {
     let contents = match &arrow.contents {
         Contents::Value(value) => format::short_key(value.as_str()),
         Contents::Siblings(..) => text!("siblings").to_owned(),

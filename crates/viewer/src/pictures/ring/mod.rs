@@ -74,7 +74,7 @@ pub struct Arrangement {
 
 /// The input from which the ring is laid out.
 #[derive(Clone, Copy)]
-pub struct Plan<'view> {
+pub struct ArrangementInput<'view> {
     /// The nodes, clockwise from the top, each with the index of its group.
     pub grouped_nodes: &'view [(NodeId, usize)],
     /// The nodes that hold the key.
@@ -87,60 +87,69 @@ pub struct Plan<'view> {
 
 impl Arrangement {
     /// Spaces the nodes evenly. Adjacent nodes of the same group share one piece of the ring.
-    pub fn new(plan: Plan<'_>) -> Self {
+    pub fn new(plan: ArrangementInput<'_>) -> Self {
         let grouped_nodes = plan.grouped_nodes;
-        let count = grouped_nodes.len();
-        let step = 1.0 / count.max(1) as f64;
-        let begins_piece =
-            |index: &usize| grouped_nodes[*index].1 != grouped_nodes[(index + count - 1) % count].1;
-        let piece_starts: Vec<usize> = (0..count).filter(begins_piece).collect();
-        let mut ring = Self::default();
+        let node_count = grouped_nodes.len();
+        let turns_per_node = 1.0 / node_count.max(1) as f64;
+        let begins_piece = |index: &usize| {
+            grouped_nodes[*index].1 != grouped_nodes[(index + node_count - 1) % node_count].1
+        };
+        let piece_starts: Vec<usize> = (0..node_count).filter(begins_piece).collect();
+        let mut arrangement = Self::default();
         // For each node, the offset by which its piece is moved away from the other pieces.
-        let mut shifts = vec![Point::default(); count];
+        let mut shifts = vec![Point::default(); node_count];
         // Exactly two pieces are separated by one straight line. More pieces each move outwards, with a radial line in
         // each gap.
         if let [first_start, second_start] = piece_starts[..] {
             let boundary =
                 Boundary::between(grouped_nodes, [first_start, second_start], plan.drawn_line);
-            ring.track = boundary.track();
-            ring.gaps = boundary.path();
+            arrangement.track = boundary.track();
+            arrangement.gaps = boundary.path();
             for (index, shift) in shifts.iter_mut().enumerate() {
-                *shift = boundary.shift(Point::polar(index as f64 * step, RING_RADIUS));
+                *shift = boundary.shift(Point::polar(index as f64 * turns_per_node, RING_RADIUS));
             }
-            ring.boundary = Some(boundary);
+            arrangement.boundary = Some(boundary);
         } else if piece_starts.is_empty() {
-            ring.track = arc([0.0, 0.5, 1.0].map(|turn| Point::polar(turn, RING_RADIUS)));
+            arrangement.track = arc([0.0, 0.5, 1.0].map(|turn| Point::polar(turn, RING_RADIUS)));
         } else {
-            for (number, first) in piece_starts.iter().enumerate() {
-                let end = piece_starts.get(number + 1).copied().unwrap_or(piece_starts[0] + count);
-                let from = (*first as f64 - 0.5) * step;
-                let to = (end as f64 - 0.5) * step;
+            for (piece_index, start) in piece_starts.iter().enumerate() {
+                let end = piece_starts
+                    .get(piece_index + 1)
+                    .copied()
+                    .unwrap_or(piece_starts[0] + node_count);
+                let from = (*start as f64 - 0.5) * turns_per_node;
+                let to = (end as f64 - 0.5) * turns_per_node;
                 let middle = f64::midpoint(from, to);
                 let shift = Point::polar(middle, PIECE_OFFSET);
-                ring.track += &arc(
-                    [from, middle, to].map(|turn| sum(Point::polar(turn, RING_RADIUS), shift))
-                );
+                arrangement.track += &arc([from, middle, to]
+                    .map(|turn| add_points(Point::polar(turn, RING_RADIUS), shift)));
                 let [near, far] = [140.0, 245.0].map(|radius| svg_point(Point::polar(to, radius)));
-                ring.gaps.extend([format!("M{near}L{far}")]);
-                for index in *first..end {
-                    shifts[index % count] = shift;
+                arrangement.gaps.extend([format!("M{near}L{far}")]);
+                for index in *start..end {
+                    shifts[index % node_count] = shift;
                 }
             }
         }
-        ring.place_nodes(plan, &shifts);
-        ring.seats = seats::place_seats(&ring.spots, ring.boundary, plan.is_partitioned);
-        ring
+        arrangement.place_nodes(plan, &shifts);
+        arrangement.seats =
+            seats::place_seats(&arrangement.spots, arrangement.boundary, plan.is_partitioned);
+        arrangement
     }
 
     /// Fills `spots`. Holders are drawn large. If the ring is crowded, they are placed on a smaller circle inside the
     /// ring.
-    fn place_nodes(&mut self, Plan { grouped_nodes, holders, .. }: Plan<'_>, shifts: &[Point]) {
-        let step = 1.0 / grouped_nodes.len().max(1) as f64;
+    fn place_nodes(
+        &mut self,
+        ArrangementInput { grouped_nodes, holders, .. }: ArrangementInput<'_>,
+        shifts: &[Point],
+    ) {
+        let turns_per_node = 1.0 / grouped_nodes.len().max(1) as f64;
         let is_crowded = grouped_nodes.len() > MAX_UNCROWDED_NODES;
-        let small_radius = (0.85 * PI * RING_RADIUS * step).min(16.0);
+        let small_radius = (0.85 * PI * RING_RADIUS * turns_per_node).min(16.0);
         let mut inside_count = 0.0;
         for (index, &(node, group)) in grouped_nodes.iter().enumerate() {
-            let anchor = sum(Point::polar(index as f64 * step, RING_RADIUS), shifts[index]);
+            let anchor =
+                add_points(Point::polar(index as f64 * turns_per_node, RING_RADIUS), shifts[index]);
             let is_large =
                 holders.contains(&node) && (!is_crowded || holders.len() <= MAX_HOLDERS_INSIDE);
             let (centre, radius) = if !is_large {
@@ -184,15 +193,15 @@ impl Arrangement {
             }
             _ => None,
         };
-        let start = circle_of(from, to)?;
-        let end = circle_of(to, from)?;
+        let start_circle = circle_of(from, to)?;
+        let end_circle = circle_of(to, from)?;
         let path_through = |bend: Point| {
             let edge = |(centre, radius): (Point, f64)| {
                 centre.towards(bend, (radius / centre.distance(bend)).min(1.0))
             };
-            MessagePath([edge(start), bend, edge(end)])
+            MessagePath([edge(start_circle), bend, edge(end_circle)])
         };
-        let middle = start.0.towards(end.0, 0.5);
+        let middle = start_circle.0.towards(end_circle.0, 0.5);
         if !matches!((from, to), (Endpoint::Node(_), Endpoint::Node(_))) {
             return Some(path_through(middle));
         }
@@ -201,8 +210,11 @@ impl Arrangement {
         let distance_from_centre = middle.distance(Point::default());
         // The direction of the bend is from the origin towards `middle`. For diametrically opposite nodes, `middle` is
         // the origin itself, so bend at a right angle to the line between the nodes.
-        let outwards =
-            if distance_from_centre < 1.0 { Point { x: -start.0.y, y: start.0.x } } else { middle };
+        let outwards = if distance_from_centre < 1.0 {
+            Point { x: -start_circle.0.y, y: start_circle.0.x }
+        } else {
+            middle
+        };
         let direction_offset = if from < to { 0.0 } else { 44.0 };
         // The distance of the control point from the origin. The curve's midpoint lies halfway between `middle` and the
         // control point. The value before `.max` therefore puts that midpoint 26 units outside a central seat.
@@ -260,7 +272,7 @@ impl MessagePath {
     }
 }
 
-fn sum(one: Point, other: Point) -> Point {
+fn add_points(one: Point, other: Point) -> Point {
     Point { x: one.x + other.x, y: one.y + other.y }
 }
 
@@ -302,7 +314,7 @@ mod tests {
             .map(|node| (node, usize::from(bens.contains(&node))))
             .collect();
         let holders = nodes(0..holder_count);
-        Arrangement::new(Plan {
+        Arrangement::new(ArrangementInput {
             grouped_nodes: &grouped_nodes,
             holders: &holders,
             is_partitioned: !bens.is_empty(),

@@ -197,17 +197,27 @@ impl Scene {
     }
 
     /// Adds the icon for a message's contents, unless the icon would cover something.
-    pub(crate) fn try_contents(&mut self, marks: &ValueMarks, contents: &Contents, centre: Point) {
+    pub(crate) fn try_message_icon(
+        &mut self,
+        marks: &ValueMarks,
+        contents: &Contents,
+        centre: Point,
+    ) {
         if self.is_free(Rect::square(centre, 22.0)) {
-            self.contents(marks, contents, centre);
+            self.message_icon(marks, contents, centre);
         }
     }
 
     /// Adds the icon for a message's contents. The icons are the same as in the Ring view.
-    pub(crate) fn contents(&mut self, marks: &ValueMarks, contents: &Contents, centre: Point) {
+    pub(crate) fn message_icon(
+        &mut self,
+        marks: &ValueMarks,
+        message_icon: &Contents,
+        centre: Point,
+    ) {
         const SIZE: f64 = 22.0;
-        let stroke = |steps: &str| format!("M{}{steps}", svg_point(centre));
-        match contents {
+        let path_from_centre = |steps: &str| format!("M{}{steps}", svg_point(centre));
+        match message_icon {
             Contents::Value(value) => return self.value(marks, Some(value.as_str()), centre, SIZE),
             Contents::Siblings(one, other) => {
                 return self.values(
@@ -220,13 +230,15 @@ impl Scene {
             // All other contents get a circle, with a symbol in it that is added below.
             _ => self.rect(Paint::Sign, Rect::square(centre, SIZE), SIZE / 2.0),
         }
-        match contents {
+        match message_icon {
             Contents::Question => self.text(Text::note(centre, "?").strong()),
             Contents::Update => self.text(Text::note(centre, "\u{b1}").strong()),
             Contents::Hashes => self.text(Text::note(centre, "#").strong()),
-            Contents::Acknowledgement => self.path(Paint::Strong, stroke("m-5 0l3.5 4l6.5-8")),
-            Contents::Failure => self.path(Paint::Bad, stroke("m-4-4l8 8m0-8l-8 8")),
-            Contents::NoValue => self.path(Paint::Line, stroke("m-5 0h10")),
+            Contents::Acknowledgement => {
+                self.path(Paint::Strong, path_from_centre("m-5 0l3.5 4l6.5-8"));
+            }
+            Contents::Failure => self.path(Paint::Bad, path_from_centre("m-4-4l8 8m0-8l-8 8")),
+            Contents::NoValue => self.path(Paint::Line, path_from_centre("m-5 0h10")),
             _ => {}
         }
     }

@@ -95,14 +95,8 @@ impl TextStyle {
 }
 
 impl Text {
-    pub(crate) fn new(letters: TextStyle, at: Point, content: impl Into<String>) -> Self {
-        Self {
-            at,
-            content: content.into(),
-            style: letters,
-            tone: TextColour::Plain,
-            align: Align::Middle,
-        }
+    pub(crate) fn new(style: TextStyle, at: Point, content: impl Into<String>) -> Self {
+        Self { at, content: content.into(), style, tone: TextColour::Plain, align: Align::Middle }
     }
 
     pub(crate) fn note(at: Point, content: impl Into<String>) -> Self {

@@ -88,7 +88,7 @@ impl Tab {
     fn load(browser: Browser) -> Self {
         let (entry, fragment) = browser.history[browser.index].clone();
         let mut environment = Environment {
-            page: PAGE.to_owned(),
+            app_url: PAGE.to_owned(),
             parameters: browser.parameters.clone(),
             fragment,
             entry,

@@ -101,7 +101,7 @@ impl Tab {
     }
 
     pub(crate) fn click_partition(&mut self) {
-        self.send(self.model().snapshot.partition.clone().expect("the button is enabled"));
+        self.send(self.model().snapshot.partition_command.clone().expect("the button is enabled"));
     }
 
     pub(crate) fn type_key(&mut self, key: &str) {

@@ -67,7 +67,7 @@ impl Action {
         let snapshot = &model.snapshot;
         let message: Option<Message> = match self {
             Self::Send(message) => Some(message.clone()),
-            Self::ClickPartition => snapshot.partition.clone().map(Message::from),
+            Self::ClickPartition => snapshot.partition_command.clone().map(Message::from),
             Self::TakeOffer(index) => pick(*index, &snapshot.offers).map(Message::from),
             Self::DrawPartition(bits) => {
                 let side = (0..5).filter(|node| bits & (1 << node) != 0).map(NodeId);
@@ -154,13 +154,13 @@ fn requests() -> BoxedStrategy<Action> {
     prop_oneof![
         3 => one_of([Verb::Put, Verb::Put, Verb::Get, Verb::Get, Verb::Delete].map(Message::Request)),
         1 => one_of(through),
-        2 => one_of([Verb::Put, Verb::Put, Verb::Get].map(Message::RequestAcross)),
+        2 => one_of([Verb::Put, Verb::Put, Verb::Get].map(Message::RequestAcrossPartition)),
         2 => any::<Index>().prop_map(Action::TakeOffer),
         1 => one_of([
             FormMessage::SetPerson(Person::FIRST),
             FormMessage::SetPerson(Person::SECOND),
-            FormMessage::SetThrough(Some(NodeId(0))),
-            FormMessage::SetThrough(None),
+            FormMessage::SetCoordinator(Some(NodeId(0))),
+            FormMessage::SetCoordinator(None),
         ]),
     ]
     .boxed()
@@ -172,12 +172,13 @@ fn changes() -> BoxedStrategy<Action> {
         [
             Command::Crash(node).into(),
             Command::Restart(node).into(),
-            Message::Plan(Command::Restart(node), delay),
+            Message::ScheduleCommand(Command::Restart(node), delay),
         ]
     });
     let mechanisms = Mechanism::MAIN.into_iter().chain([Mechanism::Gossip]);
-    let switches = mechanisms
-        .flat_map(|mechanism| [true, true, false].map(|on| Message::Switch(mechanism, on)));
+    let switches = mechanisms.flat_map(|mechanism| {
+        [true, true, false].map(|on| Message::SwitchMechanism(mechanism, on))
+    });
     prop_oneof![
         3 => Just(Action::ClickPartition),
         2 => (1..31_u8).prop_map(Action::DrawPartition),
@@ -211,7 +212,7 @@ fn time() -> BoxedStrategy<Action> {
             TimeMessage::ToPreviousMark,
             TimeMessage::SwitchBranch(0),
             TimeMessage::SwitchBranch(1),
-            TimeMessage::Measure,
+            TimeMessage::RunToMeasure,
         ]),
     ]
     .boxed()
@@ -224,7 +225,7 @@ fn guides() -> BoxedStrategy<Action> {
         2 => one_of([StoryMessage::Close, StoryMessage::Resume(StoryPosition::Step(1)), StoryMessage::Resume(StoryPosition::End)]),
         1 => one_of([Message::CloseTour, RunMessage::OpenTour(4).into()]),
         1 => one_of(LESSONS.map(|name| LessonMessage::Open(name.to_owned()))),
-        1 => one_of([LessonMessage::Close, LessonMessage::Pick(0), LessonMessage::TryFreely, LessonMessage::CheckAndShare]),
+        1 => one_of([LessonMessage::Close, LessonMessage::Pick(0), LessonMessage::TryFreely, LessonMessage::GradeAndShare]),
     ]
     .boxed()
 }
@@ -268,7 +269,7 @@ fn navigation() -> BoxedStrategy<Action> {
     prop_oneof![
         2 => select(&SCENARIOS[..]).prop_map(Action::OpenScenario),
         1 => select(&SCENARIOS[..]).prop_map(Action::EnterScenario),
-        3 => one_of([RunMessage::Reset, RunMessage::OpenTour(2), RunMessage::OpenFirstVisit, RunMessage::CopyLink]),
+        3 => one_of([RunMessage::Reset, RunMessage::OpenTour(2), RunMessage::ReplayOpening, RunMessage::CopyLink]),
         3 => Just(Action::Reload),
         2 => select(vec![Action::Back, Action::Back, Action::Forward]),
     ]

@@ -147,7 +147,7 @@ impl Claims<'_> {
             } else if let Some([node]) = parts(text, "* is down. Its disk stays.") {
                 !self.node(node).up
             } else if let Some([node]) = parts(text, "* is down, and its disk is empty.") {
-                !self.node(node).up && self.node(node).keys == 0
+                !self.node(node).up && self.node(node).key_count == 0
             } else if let Some([node]) = parts(text, "* is back.") {
                 self.node(node).up
             } else if let Some(counts) =

@@ -117,7 +117,7 @@ impl Laws {
             assert!(!notice.contains(text) || holds(), "the notice {notice:?} is no longer true");
         }
         let disappears =
-            model.notice.as_ref().is_some_and(|notice| notice.tone == NoticeTone::Done);
+            model.notice.as_ref().is_some_and(|notice| notice.tone == NoticeTone::Info);
         assert!(!disappears || tab.has_timer(Timer::Notice), "{notice:?} would stay for ever");
     }
 }
@@ -218,14 +218,14 @@ fn the_answer_shown_is_the_one_in_the_run(tab: &Tab) {
     }
     let Some(answer) = &shown.ring.answer else { return };
     // While time runs, the view may be a few frames behind, but an answer that it shows is final.
-    if model.seeking.is_some() || (!is_paused(&model) && answer.verb.is_none()) {
+    if model.seeking.is_some() || (!is_paused(&model) && answer.outcome_text.is_none()) {
         return;
     }
     let operation = lab.frame(&Focus { key: None, operation: Some(answer.request) }).operation;
     let Some(operation) = operation.filter(|operation| operation.request == answer.request) else {
         return assert!(!is_paused(&model), "the run has no such operation");
     };
-    assert_eq!(answer.verb.is_some(), operation.outcome.is_some(), "whether it has ended");
+    assert_eq!(answer.outcome_text.is_some(), operation.outcome.is_some(), "whether it has ended");
     if let (Operation::Get, Some(values), Some(outcome)) =
         (operation.operation, &answer.values, operation.outcome)
     {

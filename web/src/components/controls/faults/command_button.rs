@@ -42,7 +42,7 @@ pub(super) fn CommandButton(props: &CommandButtonProps) -> Html {
     let delay = props.delay;
     let on_click = Callback::from(move |_: MouseEvent| {
         for command in &commands {
-            runtime.send(Message::Plan(command.clone(), delay));
+            runtime.send(Message::ScheduleCommand(command.clone(), delay));
         }
     });
     html! {

@@ -101,7 +101,10 @@ fn impairment(
     let on_slower = {
         let runtime = runtime.clone();
         Callback::from(move |ms| {
-            runtime.send(Message::Plan(Command::SlowLink { from, to, by: duration(ms) }, delay));
+            runtime.send(Message::ScheduleCommand(
+                Command::SlowLink { from, to, by: duration(ms) },
+                delay,
+            ));
         })
     };
     let on_loss = {
@@ -109,7 +112,7 @@ fn impairment(
         Callback::from(move |share: f64| {
             let is_default = share.to_bits() == default_loss.to_bits();
             let share = (!is_default).then_some(share);
-            runtime.send(Message::Plan(Command::LossyLink { from, to, share }, delay));
+            runtime.send(Message::ScheduleCommand(Command::LossyLink { from, to, share }, delay));
         })
     };
     html! {

@@ -52,7 +52,7 @@ pub(crate) fn FaultsPanel(props: &FaultsPanelProps) -> Html {
         <Panel name="faults" title={text!("Faults")} {aside}>
             <p class="chosen" aria-live="polite">
                 if chosen.is_empty() {
-                    { unselected(snapshot.partition.as_ref()) }
+                    { unselected(snapshot.partition_command.as_ref()) }
                 } else {
                     { text!("Selected: ") }<b>{ format::first_few(chosen, 12) }</b>
                 }
@@ -67,7 +67,7 @@ pub(crate) fn FaultsPanel(props: &FaultsPanelProps) -> Html {
             { section(text!("Membership"), html! { <MemberFaults ..scope.clone() /> }) }
             <DelaySelect delay={*delay} on_set={on_delay} />
             <ImpairedLinks impairments={frame.impairments.clone()} />
-            <Plans plans={frame.plans.clone()} planned={frame.plan_count} now={frame.now} />
+            <Plans plans={frame.planned_commands.clone()} planned={frame.planned_command_count} now={frame.now} />
             <div id="more-faults" class="more-faults">
                 if *more {
                     <MoreFaults ..scope />
@@ -94,7 +94,7 @@ fn common_faults(scope: &FaultScope) -> Html {
     let delay = scope.delay;
     let up = scope.chosen_where(|node| node.up);
     let down = scope.chosen_where(|node| !node.up);
-    let partition: Vec<Command> = scope.snapshot.partition.iter().cloned().collect();
+    let partition: Vec<Command> = scope.snapshot.partition_command.iter().cloned().collect();
     let broken = !frame.cuts.is_empty() || !frame.clogs.is_empty() || !frame.impairments.is_empty();
     let heal = if scope.can(broken) { vec![Command::Heal] } else { Vec::new() };
     html! {

@@ -1,6 +1,6 @@
 //! The list of scheduled commands.
 
-use ringside_lab::frame::PlanFrame;
+use ringside_lab::frame::PlannedCommandFrame;
 use ringside_lab::{Command, Instant};
 use ringside_language::text;
 use ringside_viewer::format;
@@ -12,7 +12,7 @@ use crate::runtime::use_runtime;
 #[derive(PartialEq, Properties)]
 pub(super) struct PlansProps {
     /// The next commands, the earliest first.
-    pub(super) plans: Vec<PlanFrame>,
+    pub(super) plans: Vec<PlannedCommandFrame>,
     /// The number of all scheduled commands.
     pub(super) planned: usize,
     /// The virtual time.
@@ -25,15 +25,15 @@ pub(super) fn Plans(props: &PlansProps) -> Html {
     let runtime = use_runtime();
     let PlansProps { plans, planned, now } = props;
     let more = planned.saturating_sub(plans.len());
-    let row = |plan: &PlanFrame| {
-        let PlanFrame { number, at, description: what } = plan.clone();
+    let row = |plan: &PlannedCommandFrame| {
+        let PlannedCommandFrame { number, at, description } = plan.clone();
         let on_cancel = runtime.send_callback(Command::Cancel(number));
         html! {
             <li key={number} class="plan">
                 <span class="plan-at" title={format::moment(at)}>{ format::seconds(at) }</span>
-                <span class="plan-what">{ format::capitalised(&what) }</span>
+                <span class="plan-what">{ format::capitalised(&description) }</span>
                 <span class="plan-in">{ text!("in {delay}", delay = format::configured_duration(at.since(*now))) }</span>
-                <button type="button" aria-label={text!("Cancel: {what} at {at}", at = format::seconds(at))}
+                <button type="button" aria-label={text!("Cancel: {what} at {at}", at = format::seconds(at), what = description)}
                     onclick={on_cancel}>
                     { text!("Cancel") }
                 </button>

@@ -24,8 +24,9 @@ pub(super) fn RandomFaults(props: &FaultScope) -> Html {
         Callback::from(move |ms| step_ms.set(ms))
     };
     let delay = props.delay;
-    let on_chaos =
-        Callback::from(move |level| runtime.send(Message::Plan(Command::Chaos(level), delay)));
+    let on_chaos = Callback::from(move |level| {
+        runtime.send(Message::ScheduleCommand(Command::Chaos(level), delay))
+    });
     let nodes = props.chosen_where(|_| true);
     let every = duration(*step_ms);
     let swizzle =

@@ -31,7 +31,7 @@ fn summary(in_force: &InForce) -> String {
 
 fn counters(frame: &Frame) -> CounterLine {
     let counters = &frame.mechanisms.tombstones;
-    let there: u64 = frame.nodes.iter().map(|node| u64::from(node.tombstones)).sum();
+    let there: u64 = frame.nodes.iter().map(|node| u64::from(node.tombstone_key_count)).sum();
     CounterLine::default()
         .counted(there, |number| count!(number, "# tombstone", "# tombstones"))
         .and(counters.collected, text!("dropped"))

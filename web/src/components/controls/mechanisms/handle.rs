@@ -38,7 +38,7 @@ impl InForce {
             settings: frame.settings.clone(),
             quorum: frame.quorum,
             centres: frame.centres_guarantee,
-            coordinator: frame.coordinator,
+            coordinator: frame.coordinator_choice,
             service: frame.service.clone(),
             duplication: frame.duplication,
             reordering: frame.reordering,

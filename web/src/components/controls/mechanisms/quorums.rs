@@ -83,7 +83,7 @@ fn controls(handle: &SettingsHandle) -> Html {
     let cap = rules.most_in_progress.map_or(f64::INFINITY, f64::from);
     html! {
         <>
-            <div data-term={Term::Sloppy.name()}>
+            <div data-term={Term::Sloppy.english_name()}>
                 { segments(label!("Quorum"), SLOPPY, rules.sloppy,
                     &handle.change(|settings, sloppy| settings.quorum.sloppy = sloppy)) }
             </div>

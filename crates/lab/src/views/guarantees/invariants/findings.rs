@@ -14,7 +14,7 @@ impl Lab {
     /// Returns whether an invariant has held so far. `verdict` is the verdict on the selected key.
     pub(super) fn finding(&self, invariant: Invariant, verdict: Option<&Verdict>) -> Finding {
         let measured = |is: fn(Anomaly) -> bool| {
-            self.checker.anomalies.first(is).copied().map(Violation::from)
+            self.checker.anomalies.find_first(is).copied().map(Violation::from)
         };
         let broken = |evidence: Option<Violation>| evidence.map_or(Finding::Holds, Finding::Broken);
         match invariant {
@@ -57,7 +57,11 @@ impl Lab {
     /// Returns the evidence that the replicas of a counter or a set agree on a state which its updates do not explain. After
     /// a lost write that is to be expected.
     fn false_value(&self) -> Option<Violation> {
-        if self.checker.anomalies.first(|anomaly| matches!(anomaly, Anomaly::Lost { .. })).is_some()
+        if self
+            .checker
+            .anomalies
+            .find_first(|anomaly| matches!(anomaly, Anomaly::Lost { .. }))
+            .is_some()
         {
             return None;
         }

@@ -167,7 +167,7 @@ pub enum Outcome {
     /// The invariant is not guaranteed, but has held anyway.
     HeldWithoutGuarantee,
     /// The result is undecided: the replicas differ for now, or it is unknown whether the invariant has held.
-    Open,
+    Undecided,
 }
 
 impl InvariantStatus {
@@ -177,7 +177,7 @@ impl InvariantStatus {
             (Finding::Holds, None) => Outcome::Kept,
             (Finding::Holds, Some(_)) => Outcome::HeldWithoutGuarantee,
             (Finding::Broken(_), _) => Outcome::Broken,
-            (Finding::Differs { .. } | Finding::Unknown(_), _) => Outcome::Open,
+            (Finding::Differs { .. } | Finding::Unknown(_), _) => Outcome::Undecided,
         }
     }
 
@@ -242,7 +242,7 @@ impl Lab {
 
     /// Counts the invariants that [`Lab::invariants`] would list as broken. Counting is cheaper than listing, because
     /// it visits no keys.
-    pub fn broken_invariants(&self, verdict: Option<&Verdict>) -> usize {
+    pub fn broken_invariant_count(&self, verdict: Option<&Verdict>) -> usize {
         let listed = Invariant::ALL
             .into_iter()
             .filter(|invariant| verdict.is_some() || !invariant.is_per_key());
@@ -282,8 +282,8 @@ impl Finding {
     fn combine(self, other: Self) -> Self {
         match (self, other) {
             (Self::Broken(one), Self::Broken(other)) => {
-                let is_first = (one.at, one.entry) <= (other.at, other.entry);
-                Self::Broken(if is_first { one } else { other })
+                let is_earlier = (one.at, one.entry) <= (other.at, other.entry);
+                Self::Broken(if is_earlier { one } else { other })
             }
             (broken @ Self::Broken(_), _) | (_, broken @ Self::Broken(_)) => broken,
             (Self::Holds, other) => other,

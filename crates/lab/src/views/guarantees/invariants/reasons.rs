@@ -45,7 +45,7 @@ impl Lab {
                 let context_reason = self
                     .why_contexts_are_incomplete()
                     .or_else(|| self.why_own_writes_can_be_missed());
-                context_reason.or_else(|| self.why_clocks_misorder()).or_else(stale_reason)
+                context_reason.or_else(|| self.why_timestamps_can_misorder()).or_else(stale_reason)
             }
             Invariant::Siblings => {
                 self.why_false_siblings_can_occur().or_else(|| self.why_own_writes_can_be_missed())
@@ -137,7 +137,7 @@ impl Lab {
     /// Returns the smallest W that any write could have used so far: the initial W, any later W, or a W that a single
     /// request chose for itself.
     fn min_w(&self) -> u16 {
-        let changed_ws =
+        let later_w_values =
             self.observers.interventions.iter().filter_map(|entry| match &entry.kind {
                 EntryKind::Intervention(
                     Intervention::Quorum(quorum) | Intervention::Levels { quorum, .. },
@@ -145,7 +145,7 @@ impl Lab {
                 _ => None,
             });
         let initial_w = self.run.scenario.cluster.quorum_in_force().map(Quorum::w).ok();
-        changed_ws
+        later_w_values
             .chain(initial_w)
             .chain([self.run.cluster.quorum().w(), self.run.min_request_w])
             .min()
@@ -226,10 +226,11 @@ impl Lab {
             return 2 * quorum.r() > quorum.n();
         };
         // The answers that a read needs depend on its coordinator's data centre, so compare every pair of data centres.
-        let reads = self.needed_by_centre(placement, Operation::Get);
-        let overlaps_all =
-            |read: &Needed| reads.iter().all(|other| read.overlap(other, &placement.replicas) > 0);
-        reads.iter().all(overlaps_all)
+        let read_needs = self.needed_by_centre(placement, Operation::Get);
+        let overlaps_all = |needed: &Needed| {
+            read_needs.iter().all(|other| needed.overlap(other, &placement.replicas) > 0)
+        };
+        read_needs.iter().all(overlaps_all)
     }
 
     /// Returns the reason why a client can write without having seen its own previous write.
@@ -262,11 +263,11 @@ impl Lab {
     }
 
     /// Returns the reason why timestamps can put writes in the wrong order.
-    fn why_clocks_misorder(&self) -> Option<String> {
-        let wrong_clocks = self.nodes_with_wrong_clocks();
+    fn why_timestamps_can_misorder(&self) -> Option<String> {
+        let skewed_nodes = self.nodes_with_wrong_clocks();
         let is_last_write_wins = self.run.cluster.settings().versions.order == Order::LastWriteWins;
-        (is_last_write_wins && !wrong_clocks.is_empty())
-            .then(|| Exception::Clocks(wrong_clocks).describe())
+        (is_last_write_wins && !skewed_nodes.is_empty())
+            .then(|| Exception::Clocks(skewed_nodes).describe())
     }
 
     /// Returns the reason why a version can become a sibling of a version that its writer had seen.
