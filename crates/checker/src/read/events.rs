@@ -71,7 +71,7 @@ impl Events {
             has_read_modify_writes: self
                 .from_clients
                 .iter()
-                .any(|fields| fields.modified_read_id.is_some()),
+                .any(|fields| fields.preceding_read_id.is_some()),
             ..HistoryBuilder::default()
         };
         for mut fields in self.from_clients {
@@ -193,7 +193,7 @@ impl HistoryBuilder {
         key: Option<Datum>,
         value: Option<Datum>,
     ) -> Result<(), String> {
-        let EventFields { line, process, function, id, modified_read_id: modifies, time, .. } =
+        let EventFields { line, process, function, id, preceding_read_id: modifies, time, .. } =
             fields;
         let process = self.process_number(process);
         // Operations without a key all use the key `nil`.

@@ -100,11 +100,11 @@ pub(super) struct EventFields {
     /// The ID of the operation, if the file has IDs.
     pub(super) id: Option<Datum>,
     /// If this write is the second half of a read-modify-write, the ID of the read.
-    pub(super) modified_read_id: Option<Datum>,
+    pub(super) preceding_read_id: Option<Datum>,
     /// Whether this read found a tombstone as a sibling of its value.
     pub(super) is_partial: bool,
-    /// Whether the store is allowed to treat this operation's version as no newer than a version that the same process
-    /// had already seen. The two versions may then be concurrent, or in reverse order.
+    /// Normally, a process reads or writes a version that is at least as new as every version that it saw before. If
+    /// this flag is set, the version may instead be older than one of those, or concurrent with one.
     pub(super) is_unordered: bool,
     pub(super) time: Option<Time>,
     /// The names of the unrecognised fields, if this is an invocation without a key. One of them may be the key.
@@ -138,7 +138,7 @@ impl EventFields {
         let value = fields.take("value");
         let mut id = fields.take("op");
         let time = ["time", "timestamp", "ts"].into_iter().find_map(|name| fields.take(name));
-        let modified_read_id = fields.take("modifies").filter(|datum| *datum != Datum::Nil);
+        let preceding_read_id = fields.take("modifies").filter(|datum| *datum != Datum::Nil);
         let mut take_flag = |name: &str| fields.take(name) == Some(Datum::Bool(true));
         let is_partial = take_flag("partial");
         let is_unordered = take_flag("unordered");
@@ -180,7 +180,7 @@ impl EventFields {
             key,
             value,
             id,
-            modified_read_id,
+            preceding_read_id,
             is_partial,
             is_unordered,
             time: time.and_then(Time::new),

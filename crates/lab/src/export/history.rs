@@ -37,9 +37,9 @@ const EXPIRY_PROCESS: u64 = 1 << 16;
 /// - If a value has a time to live, process 65536 writes `null` at an unknown time after the put.
 /// - A read-modify-write is a read followed by a write. The write's `modifies` field names the read.
 /// - A result is `partial` if the read found a tombstone beside a value.
-/// - A result is `unordered` if the client had seen a version of the key that the operation's own versions (read or
-///   written) neither include nor replace. A write that got no answer is `unordered` if its client had seen any version
-///   of the key.
+/// - An operation normally reads or writes versions that include or replace every version that its client had seen
+///   before. If it does not, its result is `unordered`. A write that got no answer is `unordered` if its client had
+///   seen any version of the key.
 ///
 /// A transcript does not keep the lines that it has written, only the state that it needs for later lines.
 #[derive(Clone, Debug)]
@@ -57,8 +57,9 @@ pub struct Transcript {
     has_default_ttl: bool,
     /// The versions of each key that each client has seen, without versions that were replaced since.
     seen_versions: BTreeMap<(ClientId, Key), Vec<Arc<Version>>>,
-    /// Whether a key keeps only one version, regardless of which versions its writer had seen.
-    last_write_wins: bool,
+    /// Whether a key keeps only one version, regardless of which versions its writer had seen. This is so with last
+    /// write wins, and with linearizable registers.
+    keeps_only_latest: bool,
     /// The latest read that ended. In a read-modify-write, the put directly follows the read, so remembering one read
     /// is enough to fill in `modifies`.
     last_read: Option<(RequestId, OperationId)>,
@@ -95,7 +96,7 @@ impl Transcript {
             names_by_dot: BTreeMap::new(),
             has_default_ttl: lab.cluster().settings().deletes.default_ttl.is_some(),
             seen_versions: BTreeMap::new(),
-            last_write_wins: latest_wins(lab.cluster().settings()),
+            keeps_only_latest: latest_wins(lab.cluster().settings()),
             last_read: None,
         }
     }
@@ -175,7 +176,7 @@ impl Transcript {
                     self.begin_expiry_of_open_puts(file)?;
                 }
                 self.has_default_ttl = has_default_ttl;
-                self.last_write_wins = latest_wins(settings);
+                self.keeps_only_latest = latest_wins(settings);
             }
             _ => {}
         }
@@ -218,10 +219,10 @@ impl Transcript {
         open: &OpenOperation,
         versions: &[Arc<Version>],
     ) -> bool {
-        let last_write_wins = self.last_write_wins;
+        let keeps_only_latest = self.keeps_only_latest;
         let is_replaced = |older: &Arc<Version>| {
             // `SeenWrite` wraps a version with the rule that decides which versions replace it.
-            let older = SeenWrite::new(older, last_write_wins);
+            let older = SeenWrite::new(older, keeps_only_latest);
             versions.iter().any(|version| older.is_replaced_by(version))
         };
         let seen = self

@@ -11,8 +11,8 @@ use crate::views::guarantees::Invariant;
 impl Trigger {
     /// Returns this condition restricted to one key, or `None` if the condition is not about operations.
     pub fn restricted_to_key(&self, key: &str) -> Option<Self> {
-        let mut moment = self.clone();
-        match &mut moment {
+        let mut restricted = self.clone();
+        match &mut restricted {
             Self::Begins(filter)
             | Self::Succeeds(filter)
             | Self::Fails(filter)
@@ -25,7 +25,7 @@ impl Trigger {
             | Self::NotFound(filter) => filter.key = Some(key.to_owned()),
             _ => return None,
         }
-        Some(moment)
+        Some(restricted)
     }
 
     /// Describes the condition as a clause: `a read of cart goes back in time`.

@@ -71,8 +71,8 @@ pub struct Advisor {
     deployment: Deployment,
     slo: AdvisorSlo,
     replicas_down: u16,
-    /// Measured latencies do not determine the delays exactly, so each figure is predicted as a range. Each entry of
-    /// `ranges.legs` is one possible set of one-way delays. The predictions for these sets give the ends of a range.
+    /// Measured latencies fit several sets of one-way delays, so each figure is reported as a range from low to high.
+    /// This plan lists the sets, in `legs`, for which a prediction must run.
     ranges: RangePlan,
     /// The times after a write at which the chance of a fresh read is predicted.
     times_ms: Vec<f64>,
@@ -109,7 +109,7 @@ pub struct Advice {
 
 impl Advisor {
     /// Creates an advisor that considers every N in `n_range`, with every R and W. N may be at most 12. The SLO
-    /// must also be met while `down` of a key's replicas are down. The new advisor has run no trials, so call
+    /// must also be met while `replicas_down` of a key's replicas are down. The new advisor has run no trials, so call
     /// [`Advisor::run`] next.
     ///
     /// # Errors

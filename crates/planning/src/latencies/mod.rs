@@ -31,7 +31,7 @@ mod level;
 mod model;
 mod nodetool;
 mod operation_table;
-mod parse_log;
+mod parse_report;
 mod percentile_table;
 mod percentiles;
 mod prediction;
@@ -155,16 +155,16 @@ impl Latencies {
         else {
             return Err(LatencyProblem::CannotCombineDelays.into());
         };
-        // `describe_uses` says which series are used, with one text for each kind of operation, such as `reads: READ`.
+        // `describe_used_series` says which series are used, with one text for each kind of operation, such as `reads: READ`.
         // If the joined series give a different number of texts than the two files did together, the files' own
         // summaries no longer say what is used, so a note is added below.
-        let mut separate_uses = parse_log::describe_uses(series);
-        separate_uses.extend(parse_log::describe_uses(&other_series));
+        let mut separate_uses = parse_report::describe_used_series(series);
+        separate_uses.extend(parse_report::describe_used_series(&other_series));
         series.extend(other_series);
         // If one file has `READ` and the other has `Intended-READ`, use only `READ`.
         series::prefer_plain_names(series);
         self.notes.extend(other.notes);
-        let combined_uses = parse_log::describe_uses(series);
+        let combined_uses = parse_report::describe_used_series(series);
         if combined_uses.len() != separate_uses.len() {
             let uses = combined_uses.join("; ");
             self.notes.push(text!("from these files together, only this is used: {uses}").into());

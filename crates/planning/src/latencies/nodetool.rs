@@ -17,7 +17,7 @@
 use ringside_language::count;
 use ringside_sorted::sort_by;
 
-use super::parse_log::{ParseLog, UnitSource};
+use super::parse_report::{ParseReport, UnitSource};
 use super::percentiles::{self, CASSANDRA_BUCKET_RATIO, Percentiles};
 use super::problem::LatencyProblem;
 use super::selection::Selection;
@@ -78,7 +78,7 @@ pub(super) fn read(
     let tables: Vec<&NodetoolTable> =
         tables.iter().filter(|table| selection.contains(&table.title)).collect();
     let mut series = Vec::new();
-    let mut parse_log = ParseLog::default();
+    let mut parse_report = ParseReport::default();
     for table in &tables {
         // Only `tablehistograms` prints a column `SSTables`, and its latencies exclude the network.
         let is_local = table.columns.iter().any(|(name, _)| name == "SSTables");
@@ -92,14 +92,14 @@ pub(super) fn read(
             let kind =
                 SeriesKind::from_name(&format!("{}{name}", if is_local { "local " } else { "" }));
             if kind == SeriesKind::Unknown {
-                parse_log.leave_out_column(name);
+                parse_report.leave_out_column(name);
                 continue;
             }
-            if !parse_log.columns.contains(name) {
-                parse_log.columns.push(name.clone());
+            if !parse_report.columns.contains(name) {
+                parse_report.columns.push(name.clone());
             }
             // If the unit is missing, `resolve_unit` fails with a message that shows the median of `unscaled`.
-            let unit = parse_log.record_unit(
+            let unit = parse_report.record_unit(
                 options.resolve_unit(table.unit, Some(&unscaled))?,
                 UnitSource::Header,
                 options,
@@ -118,7 +118,7 @@ pub(super) fn read(
     let format = format!("{}, {table_count_text}", Format::Nodetool.name());
     Ok(Latencies {
         is_cassandra: true,
-        ..parse_log.into_latencies(&format, file_name, series, options)?
+        ..parse_report.into_latencies(&format, file_name, series, options)?
     })
 }
 

@@ -13,7 +13,7 @@ use ringside_language::count;
 use ringside_sorted::SortedSet;
 
 use super::distribution::{Bucket, Distribution};
-use super::parse_log::ParseLog;
+use super::parse_report::ParseReport;
 use super::problem::LatencyProblem;
 use super::selection::Selection;
 use super::series::{self, Series, SeriesKind, has_word};
@@ -191,7 +191,7 @@ pub(super) fn read(
     let latency_headers: Vec<String> =
         latency_columns.iter().map(|column| columns::name(&names, *column)).collect();
     let units: Vec<Option<Unit>> = latency_headers.iter().map(|name| Unit::in_name(name)).collect();
-    let mut parse_log = ParseLog::default();
+    let mut parse_report = ParseReport::default();
     // Maps each operation's name to a histogram: the number of latencies in each bucket (see `DROPPED_BITS`).
     let mut histograms: BTreeMap<String, BTreeMap<u64, f64>> = BTreeMap::new();
     let mut failed_count = 0_u64;
@@ -213,13 +213,17 @@ pub(super) fn read(
         {
             let name = operation_column.map_or(&*latency_headers[index], |column| row.cell(column));
             let time_ms =
-                parse_log.parse_time_ms(&row, *column, decimal_mark, units[index], options)?;
+                parse_report.parse_time_ms(&row, *column, decimal_mark, units[index], options)?;
             let bucket = time_ms.abs().to_bits() >> DROPPED_BITS;
             *histograms.entry(name.to_owned()).or_default().entry(bucket).or_default() += 1.0;
         }
     }
     if failed_count > 0 {
-        parse_log.left_out.push(count!(failed_count, "# failed operation", "# failed operations"));
+        parse_report.left_out.push(count!(
+            failed_count,
+            "# failed operation",
+            "# failed operations"
+        ));
     }
     let is_used = |column: usize| {
         !is_not_latency(column)
@@ -229,16 +233,16 @@ pub(super) fn read(
     for (_, name) in
         names.iter().enumerate().filter(|(column, name)| !is_used(*column) && !name.is_empty())
     {
-        parse_log.leave_out_column(name);
+        parse_report.leave_out_column(name);
     }
-    parse_log.columns = latency_headers;
+    parse_report.columns = latency_headers;
     let series = series_from_histograms(&histograms, tag)?;
     // Ask the user for a tag if the names do not make clear which series to use.
     series::check_names_are_clear(&series)?;
     let measurement_count: f64 =
         series.iter().filter_map(|series| series.distribution.count()).sum();
     let count_text = count!(measurement_count as u64, "# measurement", "# measurements");
-    parse_log.into_latencies(
+    parse_report.into_latencies(
         &format!("{}, {count_text}", Format::Operations.name()),
         file_name,
         series,

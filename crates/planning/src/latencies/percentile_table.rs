@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 
 use ringside_sorted::SortedSet;
 
-use super::parse_log::ParseLog;
+use super::parse_report::ParseReport;
 use super::percentiles::{self, Percentiles};
 use super::problem::LatencyProblem;
 use super::selection::Selection;
@@ -182,7 +182,7 @@ pub(super) fn read(
     );
     let selection =
         Selection::new(options.tag.as_deref(), groups.iter().map(|group| &*group.name))?;
-    let mut parse_log = ParseLog::default();
+    let mut parse_report = ParseReport::default();
     let mut series = Vec::new();
     for CellGroup { name, kind, cells } in
         groups.iter().filter(|group| selection.contains(&group.name))
@@ -192,7 +192,7 @@ pub(super) fn read(
             let stated_unit =
                 Unit::in_name(&columns::name(&headers, *column)).or_else(|| name_columns.unit(row));
             let time_ms =
-                parse_log.parse_time_ms(row, *column, decimal_mark, stated_unit, options)?;
+                parse_report.parse_time_ms(row, *column, decimal_mark, stated_unit, options)?;
             percentiles.0.push((*quantile, time_ms));
         }
         // The first 1.0 is the unit: the times are already in milliseconds. The second 1.0 is the ratio between a
@@ -202,7 +202,7 @@ pub(super) fn read(
             series.push(Series { name: name.clone(), kind: *kind, distribution });
         }
     }
-    parse_log.columns =
+    parse_report.columns =
         latency_columns.iter().map(|column| columns::name(&headers, *column)).collect();
     for (column, name) in headers.iter().enumerate() {
         if !latency_columns.contains(&column)
@@ -210,12 +210,12 @@ pub(super) fn read(
             && !name_columns.includes_column(column)
             && !name.is_empty()
         {
-            parse_log.leave_out_column(name);
+            parse_report.leave_out_column(name);
         }
     }
     // Ask the user for a tag if the names do not make clear which series to use.
     series::check_names_are_clear(&series)?;
-    parse_log.into_latencies(Format::Percentiles.name(), file_name, series, options)
+    parse_report.into_latencies(Format::Percentiles.name(), file_name, series, options)
 }
 
 /// The text columns that give each row's series its name and unit.

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use ringside_language::count;
 
 use super::distribution::{Bucket, Distribution};
-use super::parse_log::{ParseLog, UnitSource};
+use super::parse_report::{ParseReport, UnitSource};
 use super::problem::LatencyProblem;
 use super::selection::Selection;
 use super::series::{Series, SeriesKind};
@@ -68,8 +68,8 @@ pub(super) fn read(
             *counts.entry(name).or_default().entry(latency_us).or_default() += 1.0;
         }
     }
-    let mut parse_log = ParseLog::default();
-    let unit = parse_log.record_unit(
+    let mut parse_report = ParseReport::default();
+    let unit = parse_report.record_unit(
         options.resolve_unit(Some(Unit::Microseconds), None)?,
         UnitSource::Format,
         options,
@@ -87,7 +87,7 @@ pub(super) fn read(
     let measurement_count: f64 =
         series.iter().filter_map(|series| series.distribution.count()).sum();
     let count = count!(measurement_count as u64, "# measurement", "# measurements");
-    parse_log.into_latencies(&format!("{}, {count}", Format::Ycsb.name()), name, series, options)
+    parse_report.into_latencies(&format!("{}, {count}", Format::Ycsb.name()), name, series, options)
 }
 
 /// Parses a line into the operation's name, its time in milliseconds since 1970, and its latency in microseconds.

@@ -313,11 +313,13 @@ impl RulesTest {
     }
 }
 
-/// Rescales an SLO's durations for the replay, so that the monitor evaluates one part of the window in each second. The
-/// replay uses the compressed timescale, on which the monitor divides all durations by `COMPRESSION`. To cancel that
-/// division, the durations are multiplied by `COMPRESSION` here. An SLO with a one-hour window is unchanged.
+/// Rescales an SLO so that one part of its window lasts one second of the replay.
+///
+/// Each duration is divided by the uncompressed length of a part in seconds. It is then multiplied by `COMPRESSION`,
+/// because the replay's monitor divides every duration by that factor.
 fn with_one_second_parts(slo: &Slo, parts: WindowParts) -> Slo {
-    let scale_ms = |ms: f64| ms * COMPRESSION / (parts.part_s as f64 * parts.compression);
+    let uncompressed_part_s = parts.part_s as f64 * parts.compression;
+    let scale_ms = |ms: f64| ms * COMPRESSION / uncompressed_part_s;
     // `lasting` says how long a value must exceed the rule's limit before the alert is raised.
     let scale_rule = |rule: AlertRule| AlertRule {
         lasting: match rule.lasting {

@@ -135,9 +135,9 @@ impl CombinedRuns {
 /// Selects which rows a table has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RowMode {
-    /// One row for each combination whose cells are all finished.
+    /// One row for each combination whose runs are all finished.
     Finished,
-    /// One row for each combination with at least one finished cell. The column `seeds` counts the finished cells.
+    /// One row for each combination with at least one finished run. The column `seeds` counts the finished runs.
     Begun,
     /// One row for each finished cell.
     EachSeed,

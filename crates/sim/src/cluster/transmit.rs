@@ -129,6 +129,7 @@ impl Cluster {
         if from.person().is_some() {
             // The coordinator is the hidden node of a person, such as Ann in a typed example. That node stands for the
             // client itself, so the client learns the outcome without a message.
+            // A typed example can specify that the reply is lost.
             let is_lost = self.handlings.get(&request).is_some_and(|handling| handling.loses_reply);
             return self.finish_operation(
                 request,
@@ -139,7 +140,8 @@ impl Cluster {
         self.send(request, 0, Endpoint::Node(from), client, Payload::Reply(response));
     }
 
-    /// Sends a message, and sends it a second time if the network duplicates it. `step` is as in [`Packet::step`].
+    /// Sends a message, and sends it a second time if the network duplicates it.
+    /// `step` tells apart messages with the same request, kind, sender and receiver.
     pub(super) fn send(
         &mut self,
         request: RequestId,

@@ -6,6 +6,8 @@
 //! A key's acknowledged writes are *numbered* from 1 in its [`WriteHistory`], which forgets old writes to save memory.
 //! A write *vanishes* when its value is deleted or expires. *Sequence numbers* order all invocations and
 //! acknowledgements, even those that happen at the same virtual time.
+//!
+//! An *empty* answer has no versions, not even tombstones. An answer *without a value* is empty or has only tombstones.
 
 use ringside_sorted::sort_few_by_key;
 use std::collections::BTreeMap;
@@ -33,7 +35,7 @@ pub(super) enum SeenValue {
 
 impl SeenValue {
     /// Returns the new state after a read that began at `at` has found no value.
-    const fn after_empty_read(self, at: u64) -> Self {
+    const fn after_read_without_value(self, at: u64) -> Self {
         match self {
             Self::Present | Self::Gone(_) => Self::Gone(at),
             Self::NeverRead => Self::NeverRead,
@@ -56,7 +58,7 @@ pub(super) struct SeenVersion<W> {
 }
 
 impl<W> SeenVersion<W> {
-    const fn had_value(&self) -> bool {
+    const fn last_read_had_value(&self) -> bool {
         matches!(self.value, SeenValue::Present)
     }
 }
@@ -177,12 +179,14 @@ pub(super) struct ReadAnswer<'a, S: StoreModel> {
     /// For an empty answer, the highest number of a write that had vanished when the read began, or 0 if none had. The
     /// answer counts as including all writes up to that number. `None` if the answer is not empty.
     vanished_up_to: Option<u64>,
-    /// The highest number that a forgotten write may have, or `u64::MAX` if no write is forgotten.
-    forgotten_up_to: u64,
+    /// The cap on the estimated number of a write that the history has forgotten. It is `u64::MAX`, which means no cap,
+    /// if no write is forgotten.
+    estimated_number_cap: u64,
     /// The time at which the read began.
     began: u64,
     /// The earliest time by which every version in the answer had reached some client. A write that began before this
-    /// time may have taken effect before these versions, so the answer may lack that write without a violation.
+    /// time may have taken effect before these versions, so the answer may lack that write without a violation. For an
+    /// empty answer, it is the time from which clients knew that the key had no value.
     known_at: u64,
 }
 
@@ -198,14 +202,14 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
         let vanished_up_to = || newest.map_or(0, |newest| history.highest_vanished(newest, began));
         // The number of a forgotten write is unknown. `includes` caps its estimate at this bound, so that forgetting a
         // write does not make a correct answer look like a violation.
-        let forgotten_up_to = match (history.forgotten_count(), newest) {
+        let estimated_number_cap = match (history.forgotten_count(), newest) {
             (0, _) => u64::MAX,
             (forgotten_count, newest) => {
                 newest.map_or(0, |newest| forgotten_count.min(newest.number - 1))
             }
         };
         let vanished_up_to = is_empty::<S>(versions).then(vanished_up_to);
-        Self { versions, history, vanished_up_to, forgotten_up_to, began, known_at }
+        Self { versions, history, vanished_up_to, estimated_number_cap, began, known_at }
     }
 
     /// Whether the answer contains a version that the client read earlier, or replaces that version.
@@ -215,7 +219,8 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
             Some(0) => false,
             Some(vanished_up_to) => {
                 let number = self.history.number_of(seen.write);
-                let number = number.unwrap_or(seen.acknowledged_count.min(self.forgotten_up_to));
+                let number =
+                    number.unwrap_or(seen.acknowledged_count.min(self.estimated_number_cap));
                 // An unacknowledged write that was invoked after `known_at` is newer than the empty answer.
                 number <= vanished_up_to
                     && !self.history.is_unacknowledged_and_invoked_after(seen.write, self.known_at)
@@ -236,14 +241,15 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
     pub(super) fn went_back(&self, state: &SessionState<S>) -> bool {
         let has_value = S::has_value(self.versions);
         let mut seen_versions =
-            state.seen_versions.iter().filter(|seen| has_value || seen.had_value());
-        // A seen version is newer than the answer if the answer was already known when the client began to read that
-        // version, or when that version's write was invoked. The second test uses `>=`, because a read-modify-write
-        // invokes its write at the very instant at which its read returns.
+            state.seen_versions.iter().filter(|seen| has_value || seen.last_read_had_value());
+        // A seen version is newer than the answer if `known_at` is earlier than one of these two times:
+        // 1. the start of the read that returned the seen version;
+        // 2. the invocation of the seen version's write. A tie counts here, because a read-modify-write invokes its
+        //    write at the very instant at which its read returns.
         let is_newer_than_answer = |seen: &SeenVersion<S::Write>| {
             self.known_at < seen.began
                 || has_value
-                    && seen.had_value()
+                    && seen.last_read_had_value()
                     && self.history.invoked_at(seen.write) >= Some(self.known_at)
         };
         seen_versions.any(|seen| !self.includes(seen) && is_newer_than_answer(seen))
@@ -304,7 +310,9 @@ impl<S: StoreModel> SessionState<S> {
                     .map(|version| version.value)
             };
             let value = |write| {
-                previous_value(write).unwrap_or(SeenValue::NeverRead).after_empty_read(began)
+                previous_value(write)
+                    .unwrap_or(SeenValue::NeverRead)
+                    .after_read_without_value(began)
             };
             S::writes(answer.versions).map(|write| new_version(write, value(write))).collect()
         };
@@ -314,10 +322,10 @@ impl<S: StoreModel> SessionState<S> {
         // that case, the versions that have a value are removed instead of marked.
         let has_full_history = answer.history.forgotten_count() == 0;
         if answer.vanished_up_to.is_some() && !has_full_history {
-            self.seen_versions.retain(|seen| !answer.includes(seen) || !seen.had_value());
+            self.seen_versions.retain(|seen| !answer.includes(seen) || !seen.last_read_had_value());
         } else if answer.vanished_up_to.is_some() {
             for seen in self.seen_versions.iter_mut().filter(|seen| answer.includes(seen)) {
-                seen.value = seen.value.after_empty_read(began);
+                seen.value = seen.value.after_read_without_value(began);
             }
         } else {
             self.seen_versions.retain(|seen| !answer.includes(seen));
@@ -327,7 +335,7 @@ impl<S: StoreModel> SessionState<S> {
         for seen in self
             .seen_versions
             .iter_mut()
-            .filter(|version| can_supersede && (version.had_value() || has_value))
+            .filter(|version| can_supersede && (version.last_read_had_value() || has_value))
         {
             seen.is_superseded |=
                 state_at_start.seen_versions.iter().any(|version| version.write == seen.write);

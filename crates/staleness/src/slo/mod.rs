@@ -106,15 +106,14 @@ pub struct AlertRule {
 pub enum Lasting {
     /// The alert is raised as soon as the indicator over the whole window exceeds the limit.
     AtOnce,
-    /// A total time *within* the window. The indicator is measured separately for each part of the window. The alert is
-    /// raised once the parts in which the indicator exceeds the limit last for `ms` in total. These parts need not be
-    /// consecutive.
+    /// The alert is raised once the indicator has been above the limit for a total of `ms` within the window. The
+    /// indicator is measured for each part of the window, and the bad parts need not be consecutive.
     Within {
         /// The time in milliseconds.
         ms: f64,
     },
-    /// An uninterrupted time, as in "five minutes *running*". The indicator is measured separately for each part of the
-    /// window. The alert is raised once the indicator has exceeded the limit in consecutive parts for longer than `ms`.
+    /// The alert is raised once the indicator has been above the limit for longer than `ms` without interruption. The
+    /// indicator is measured for each part of the window.
     Running {
         /// The time in milliseconds.
         ms: f64,

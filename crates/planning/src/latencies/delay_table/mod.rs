@@ -22,7 +22,7 @@ use ringside_lab::format::joined;
 use ringside_language::text;
 use ringside_staleness::pbs::{Delay, Legs};
 
-use super::parse_log::{ParseLog, UnitSource};
+use super::parse_report::{ParseReport, UnitSource};
 use super::problem::LatencyProblem;
 use super::sheet::{self, DecimalMark, Sheet, SheetRow, quoted};
 use super::{Format, Latencies, LatencyFileError, Note, Options, Setting, Unit};
@@ -49,8 +49,8 @@ pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Latenc
     let is_column_used =
         |index: usize| columns.get(index).is_none_or(|column| column.name_if_ignored.is_none());
     let decimal_mark = sheet::detect_decimal_mark(data_rows(), is_column_used)?;
-    // `parse_log` records the units and the ignored columns, for the summary that the user sees.
-    let mut parse_log = ParseLog::default();
+    // `parse_report` records the units and the ignored columns, for the summary that the user sees.
+    let mut parse_report = ParseReport::default();
     let mut delay_count = 0;
     for row in data_rows() {
         for (index, cell) in row.non_empty_cells() {
@@ -66,11 +66,11 @@ pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Latenc
                 (None, Some(unit)) => (unit, UnitSource::Header),
                 (None, None) => (Unit::Milliseconds, UnitSource::Assumed),
             };
-            parse_log.lacks_unit |= source == UnitSource::Assumed;
+            parse_report.lacks_unit |= source == UnitSource::Assumed;
             column.values_ms.push(row.time_ms(
                 cell,
                 decimal_mark,
-                Some(parse_log.record_unit(unit, source, options)),
+                Some(parse_report.record_unit(unit, source, options)),
             )?);
             delay_count += 1;
         }
@@ -79,10 +79,10 @@ pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Latenc
         }
     }
     for name in columns.iter().filter_map(|column| column.name_if_ignored.as_ref()) {
-        parse_log.leave_out_column(name);
+        parse_report.leave_out_column(name);
     }
     let mut notes: Vec<Note> = Vec::new();
-    if parse_log.lacks_unit {
+    if parse_report.lacks_unit {
         notes.push(Note::about(
             Setting::Unit,
             text!("it names no unit, so its times are read as milliseconds"),
@@ -106,7 +106,7 @@ pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Latenc
     let column_descriptions = leg_columns.map(|(number, column): (usize, _)| {
         text!("{legs} from column {number}", legs = joined(column.legs).to_uppercase())
     });
-    let summary = parse_log.summary(Format::Delays.name(), column_descriptions.collect());
+    let summary = parse_report.summary(Format::Delays.name(), column_descriptions.collect());
     let legs = build_legs(columns).map_err(|problem| problem.at_line(sheet.last_line))?;
     Ok(Latencies::from_legs(summary, legs, notes))
 }

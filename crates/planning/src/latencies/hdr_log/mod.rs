@@ -17,7 +17,7 @@ use ringside_language::{count, text};
 
 use super::distribution::Distribution;
 use super::hdr_histogram::BucketCounts;
-use super::parse_log::{ParseLog, UnitSource};
+use super::parse_report::{ParseReport, UnitSource};
 use super::problem::LatencyProblem;
 use super::selection::Selection;
 use super::series::{self, Series, SeriesKind};
@@ -268,16 +268,16 @@ impl<'text> Log<'text> {
             Some(_) => self.options.resolve_unit_or(Unit::Nanoseconds, None),
             None => self.options.resolve_unit(None, unscaled.as_ref()),
         }?;
-        // `parse_log` records the unit and the tags that are left out, for the summary that the user sees.
-        let mut parse_log = ParseLog::default();
-        parse_log.record_unit(unit, UnitSource::Format, self.options);
+        // `parse_report` records the unit and the tags that are left out, for the summary that the user sees.
+        let mut parse_report = ParseReport::default();
+        parse_report.record_unit(unit, UnitSource::Format, self.options);
         let tag_count =
             self.by_tag.iter().filter(|tagged| self.has_tags && tagged.tag != UNTAGGED).count()
                 as u64;
         let mut series = Vec::new();
         for (&TagHistograms { tag: name, .. }, tag_sums) in self.by_tag.iter().zip(sums) {
             if self.is_redundant(name) {
-                parse_log
+                parse_report
                     .left_out
                     .push(text!("{name} (it includes the time before a request was sent)"));
                 continue;
@@ -299,7 +299,7 @@ impl<'text> Log<'text> {
         let is_cassandra = self.program == Some(STRESS_COMMENT);
         Ok(Latencies {
             is_cassandra,
-            ..parse_log.into_latencies(&summary, file_name, series, self.options)?
+            ..parse_report.into_latencies(&summary, file_name, series, self.options)?
         })
     }
 

@@ -11,7 +11,7 @@ use ringside_language::text;
 use serde_json::Value;
 
 use super::{
-    Histogram, Histograms, Latencies, LatencyFileError, Options, ParseLog,
+    Histogram, Histograms, Latencies, LatencyFileError, Options, ParseReport,
     latencies_from_histograms, take_quantile,
 };
 use crate::latencies::Bucket;
@@ -83,13 +83,13 @@ pub(in crate::latencies) fn read(
         add(histogram, bound.as_deref(), used_samples)
             .ok_or(LatencyProblem::ResultWithoutBuckets { index })?;
     }
-    let mut parse_log = ParseLog::default();
+    let mut parse_report = ParseReport::default();
     if has_steps && uses_only_last_step {
-        parse_log.left_out.push(text!("all but the last step of the range").to_owned());
+        parse_report.left_out.push(text!("all but the last step of the range").to_owned());
     } else if has_steps {
-        parse_log.summed_labels.push(text!("the range’s time steps").to_owned());
+        parse_report.summed_labels.push(text!("the range’s time steps").to_owned());
     }
-    latencies_from_histograms(file, &histograms, has_counts, parse_log, options)
+    latencies_from_histograms(file, &histograms, has_counts, parse_report, options)
 }
 
 fn labels(metric: &Value) -> Vec<(String, String)> {

@@ -8,7 +8,7 @@
 //! ```
 
 use super::{
-    Histograms, Labels, Latencies, LatencyFileError, Options, ParseLog, Unit,
+    Histograms, Labels, Latencies, LatencyFileError, Options, ParseReport, Unit,
     latencies_from_histograms, take_quantile,
 };
 use crate::latencies::problem::LatencyProblem;
@@ -62,7 +62,7 @@ pub(in crate::latencies) fn read(
     for ((metric, _), histogram) in &mut histograms {
         histogram.unit = units.get(metric.as_str()).copied().flatten();
     }
-    latencies_from_histograms(file, &histograms, true, ParseLog::default(), options)
+    latencies_from_histograms(file, &histograms, true, ParseReport::default(), options)
 }
 
 /// Parses the part of a sample's line after the metric name. Returns the summary's name and labels, and the quantile's

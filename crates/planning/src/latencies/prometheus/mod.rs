@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 use ringside_language::count;
 
 use super::distribution::{Bucket, Distribution};
-use super::parse_log::{ParseLog, UnitSource};
+use super::parse_report::{ParseReport, UnitSource};
 use super::percentiles::{self, CASSANDRA_BUCKET_RATIO, Percentiles};
 use super::problem::{BucketError, LatencyProblem};
 use super::selection::{self, Selection};
@@ -196,7 +196,7 @@ fn latencies_from_histograms(
     file_name: &str,
     histograms: &Histograms,
     has_counts: bool,
-    mut parse_log: ParseLog,
+    mut parse_report: ParseReport,
     options: &Options,
 ) -> Result<Latencies, LatencyFileError> {
     let names: Vec<String> =
@@ -225,7 +225,7 @@ fn latencies_from_histograms(
         }
     }
     // List first the histograms that were dropped last, because they came closest to being used.
-    parse_log
+    parse_report
         .left_out
         .extend(left_out.iter().rev().map(|candidate| describe_left_out(candidate, &candidates)));
     let is_cassandra = candidates
@@ -260,13 +260,13 @@ fn latencies_from_histograms(
             // This fails if the metric and the user give different units, or if neither gives one.
             stated_unit => options.resolve_unit(stated_unit, Some(&unscaled))?,
         };
-        parse_log.record_unit(
+        parse_report.record_unit(
             unit,
             if stated_unit.is_some() { UnitSource::Metric } else { UnitSource::Format },
             options,
         );
         if !group[0].is_summary() {
-            parse_log.summed_labels.extend(differing_labels(&group));
+            parse_report.summed_labels.extend(differing_labels(&group));
         }
         let name = if metric.is_empty() { file_name } else { metric };
         let distribution = combined_distribution(&group, unit.ms(), has_counts)?;
@@ -276,10 +276,13 @@ fn latencies_from_histograms(
             distribution,
         }));
     }
-    parse_log.summed_labels =
-        selection::distinct(parse_log.summed_labels.iter().map(String::as_str));
+    parse_report.summed_labels =
+        selection::distinct(parse_report.summed_labels.iter().map(String::as_str));
     let format = format!("{}, {count_text}", Format::Prometheus.name());
-    Ok(Latencies { is_cassandra, ..parse_log.into_latencies(&format, file_name, series, options)? })
+    Ok(Latencies {
+        is_cassandra,
+        ..parse_report.into_latencies(&format, file_name, series, options)?
+    })
 }
 
 /// Lists the labels whose values differ within a group of histograms.

@@ -256,8 +256,8 @@ fn make_conflict(session: &mut Session) {
     let is_current_value = |value: &str| {
         lineage.current.iter().any(|index| lineage.versions[*index].value.as_deref() == Some(value))
     };
-    // The request form proposes values from a fixed sequence. This returns the value that follows `value` in that
-    // sequence, but skips one step if the key already has that value.
+    // The request form proposes values from a fixed sequence. `next_after` returns the successor of `value` in that
+    // sequence. If the key already holds the successor, it returns the value after the successor.
     let next_after = |value: &str| {
         let next = proposed_after(value);
         if is_current_value(&next) { proposed_after(&next) } else { next }

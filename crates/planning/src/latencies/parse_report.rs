@@ -29,7 +29,7 @@ pub(super) enum UnitSource {
 
 /// A record of the decisions made while reading a file.
 #[derive(Debug, Default)]
-pub(super) struct ParseLog {
+pub(super) struct ParseReport {
     /// The names of the latency columns.
     pub(super) columns: Vec<String>,
     /// The Prometheus labels that were summed over, such as `instance` if the histograms of all nodes were added up.
@@ -41,7 +41,7 @@ pub(super) struct ParseLog {
     pub(super) lacks_unit: bool,
 }
 
-impl ParseLog {
+impl ParseReport {
     /// Records that `unit` was used, and returns it. If the user gave the same unit, `source` is ignored and
     /// `UnitSource::User` is recorded.
     pub(super) fn record_unit(
@@ -124,11 +124,12 @@ impl ParseLog {
         series::prefer_plain_names(&mut series);
         // List the unused series before everything else that was left out.
         self.left_out.splice(0..0, series::unused_names(&series));
-        let mut uses = describe_uses(&series);
+        let mut used_series = describe_used_series(&series);
         if is_kind_from_file_name {
-            uses = vec![text!("{uses}, based on the file name", uses = uses.concat())];
+            used_series =
+                vec![text!("{uses}, based on the file name", uses = used_series.concat())];
         }
-        let summary = self.summary(format_description, uses);
+        let summary = self.summary(format_description, used_series);
         Ok(Latencies {
             summary,
             content: LatencyData::Measured(series),
@@ -137,8 +138,8 @@ impl ParseLog {
         })
     }
 
-    /// Returns the one-line summary. `uses` has texts such as `reads: READ`; see [`describe_uses`].
-    pub(super) fn summary(&self, format_description: &str, uses: Vec<String>) -> String {
+    /// Returns the one-line summary. `used_series` has texts such as `reads: READ`; see [`describe_used_series`].
+    pub(super) fn summary(&self, format_description: &str, used_series: Vec<String>) -> String {
         let units = self
             .units
             .iter()
@@ -156,7 +157,7 @@ impl ParseLog {
                 "times from # columns, {names}"
             ));
         }
-        parts.extend(uses);
+        parts.extend(used_series);
         if !self.summed_labels.is_empty() {
             parts.push(text!(
                 "summed over all values of {labels}",
@@ -188,7 +189,7 @@ impl UnitSource {
 
 /// Returns one text for each kind of operation that has data. The text names the series that are used for that kind,
 /// such as `writes: INSERT, UPDATE, summed`.
-pub(super) fn describe_uses(series: &[Series]) -> Vec<String> {
+pub(super) fn describe_used_series(series: &[Series]) -> Vec<String> {
     let kinds = [
         SeriesKind::Read,
         SeriesKind::Write,
