@@ -79,7 +79,7 @@ impl LanguageFile {
 }
 
 /// Returns the plural category of a number in the language that was loaded.
-fn category(number: u64) -> String {
+fn plural_category(number: u64) -> String {
     PLURAL_RULES.with(|rules| String::from(rules.select(number as f64)))
 }
 
