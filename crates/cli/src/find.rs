@@ -215,7 +215,6 @@ fn find_by_model_checking(
         }
         ModelCheckResult::Unsupported(_) => note(&answer.describe()),
         ModelCheckResult::Possible { run, .. } => {
-            // `run.start` describes the starting state, if that state is unusual.
             let step_descriptions = run.steps.iter().map(|(_, description)| description);
             let steps: Vec<&str> =
                 run.start_description.iter().chain(step_descriptions).map(String::as_str).collect();

@@ -158,7 +158,7 @@ fn shortest_cycle<'edges>(
             && key_ops.certainly_differ(edge.older, edge.newer)
     };
     let cycles = edges.iter().filter(is_from_guarantee).filter_map(|first_edge| {
-        // Search breadth-first for a path from `first_edge.newer` back to `first_edge.older`. `reached` holds the edge
+        // Search breadth-first for a path from `first_edge.newer` back to `first_edge.older`. `reached_by` holds the edge
         // by which the search first reached each version.
         let mut reached_by: BTreeMap<VersionId, &Constraint> = BTreeMap::new();
         let mut frontier = vec![first_edge.newer];

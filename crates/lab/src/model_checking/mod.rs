@@ -13,7 +13,7 @@
 //!     let setup = ModelSetup::with_defaults(3, r, w).unwrap();
 //!     Inquiry::new(&setup, Question::StaleRead, Limits::default()).finish()
 //! };
-//! assert!(matches!(ask(1, 1), ModelCheckResult::Possible { moves: 2, .. }));
+//! assert!(matches!(ask(1, 1), ModelCheckResult::Possible { step_count: 2, .. }));
 //! assert!(matches!(ask(2, 2), ModelCheckResult::Never { .. }));
 //! ```
 

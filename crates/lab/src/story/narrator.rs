@@ -87,8 +87,8 @@ impl Narrator {
             self.steps_shown.checked_sub(1).and_then(|index| timed_story.steps.get(index));
         let is_caption_read = self.is_caption_read(timed_story);
         let Some(next_step) = timed_story.steps.get(self.steps_shown) else {
-            let stretch =
-                shown_step.and_then(|shown_step| pace_after_step(shown_step, is_caption_read, lab));
+            let stretch = shown_step
+                .and_then(|shown_step| stretch_after_step(shown_step, is_caption_read, lab));
             return stretch.map_or(Cue::End, Cue::Run);
         };
         if now >= next_step.caption_at {
@@ -111,13 +111,13 @@ impl Narrator {
         }
         // Before the gap begins, let the shown step's operation end and its caption be read.
         if self.gap_start.is_none()
-            && let Some(stretch) =
-                shown_step.and_then(|shown_step| pace_after_step(shown_step, is_caption_read, lab))
+            && let Some(stretch) = shown_step
+                .and_then(|shown_step| stretch_after_step(shown_step, is_caption_read, lab))
         {
             return Cue::Run(stretch.ending_by(next_step.follow_from));
         }
         // Fast-forward over the gap to the next step's operation. This takes `GAP_MS` of real time, unless the step
-        // gives another duration in its `over` field.
+        // gives another duration in its `playback_time` field.
         let gap_start = *self.gap_start.get_or_insert(now);
         let gap_ms =
             next_step.step.playback_time.map_or(GAP_MS, |duration| duration.as_ms().max(1.0));
@@ -137,7 +137,7 @@ fn reading_ms(caption: &str) -> f64 {
 
 /// Returns the speed just after a step was shown. The run first plays the step's operation to its end, and then
 /// continues slowly or pauses until the caption has been read. Returns `None` once both are done.
-fn pace_after_step(shown_step: &TimedStep, is_caption_read: bool, lab: &Lab) -> Option<Stretch> {
+fn stretch_after_step(shown_step: &TimedStep, is_caption_read: bool, lab: &Lab) -> Option<Stretch> {
     let running_request = shown_step.request.filter(|request| lab.is_under_way(*request));
     match running_request {
         Some(request) => Some(lab.pace(Attention::Operation(request))),
@@ -148,7 +148,7 @@ fn pace_after_step(shown_step: &TimedStep, is_caption_read: bool, lab: &Lab) -> 
         }
         None => {
             let stretch = lab.pace(Attention::Messages);
-            // `stretch.skips` is set if no message is moving. Pause in that case, instead of skipping ahead while the
+            // `stretch.is_skipping` is set if no message is moving. Pause in that case, instead of skipping ahead while the
             // user reads the caption.
             Some(if stretch.is_skipping { Stretch::paused(lab.now()) } else { stretch })
         }

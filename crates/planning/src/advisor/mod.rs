@@ -71,8 +71,8 @@ pub struct Advisor {
     deployment: Deployment,
     slo: AdvisorSlo,
     replicas_down: u16,
-    /// Measured latencies fit several sets of one-way delays, so each figure is reported as a range from low to high.
-    /// This plan lists the sets, in `legs`, for which a prediction must run.
+    /// Several sets of one-way delays can explain the same measurements. The advisor predicts for each set in
+    /// `ranges.legs`, and reports the lowest and the highest result.
     ranges: RangePlan,
     /// The times after a write at which the chance of a fresh read is predicted.
     times_ms: Vec<f64>,

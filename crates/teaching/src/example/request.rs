@@ -62,7 +62,7 @@ pub(super) fn parse(
     person: Token,
     operation: Operation,
 ) -> Result<Request, ExampleError> {
-    // Error messages show `sample` to the user as an example of a valid line.
+    // Error messages show `sample_line` to the user as an example of a valid line.
     cursor.sample_line = match operation {
         Operation::Put => "Ann writes x = v1 via A, lost to B",
         Operation::Get => "Ann reads x from A B",

@@ -94,7 +94,6 @@ impl Lesson {
             run.check().map_err(within_run)?;
             run.scenario(&self.text).map_err(within_run)?;
         }
-        // `free` is the scenario that the student can explore after the lesson.
         self.free_scenario.scenario().map_err(|error| error.within("free"))?;
         self.challenge
             .as_ref()
@@ -210,7 +209,6 @@ impl Lesson {
         let mut required_keys: SortedSet<String> =
             ["title", "goal", "rule.1", "try", "note.1"].map(str::to_owned).into_iter().collect();
         for run in &self.runs {
-            // `says` is the key of the step's caption.
             required_keys.extend(run.steps.iter().map(|step| step.caption_key.clone()));
             for question in &run.questions {
                 required_keys.insert(question.id.clone());

@@ -225,9 +225,9 @@ impl Trial {
                 return Finding::new(violated_at.is_none(), violated_at.unwrap_or(end));
             }
             Condition::Agreed { key } => self.key_frame(key).is_some_and(|frame| frame.agreed),
-            Condition::Clocks { first, second, relation: are } => {
+            Condition::Clocks { first, second, relation: expected_relation } => {
                 let clocks = crate::clocks::Clocks::parse(first, second);
-                clocks.is_ok_and(|clocks| clocks.relation() == *are)
+                clocks.is_ok_and(|clocks| clocks.relation() == *expected_relation)
             }
             Condition::Quorum(claim) => claim.holds().unwrap_or(false),
             // These conditions are never leaves.
