@@ -74,8 +74,8 @@ fn compare_on_run(
     let sound = RegisterRun::simulate(values, operations, processes);
     let broken = sound.with_stale_read();
     [(sound, true), (broken, false)].map(|(run, verdict)| {
-        let ours = run.ours(1);
-        let theirs = run.theirs();
+        let ours = run.to_ringside_history(1);
+        let theirs = run.to_todc_history();
         assert_eq!(method.check(&ours), verdict);
         assert_eq!(WGLChecker::<Register>::is_linearizable(theirs.clone()), verdict);
         let suffix = if verdict { "" } else { ", one stale read" };
@@ -95,8 +95,8 @@ fn compare_on_run(
 /// per key.
 fn many_keys() -> Comparison {
     let run = RegisterRun::simulate(Values::Few, OPERATIONS_PER_KEY, 4);
-    let ours = run.ours(KEYS);
-    let theirs = vec![run.theirs(); KEYS as usize];
+    let ours = run.to_ringside_history(KEYS);
+    let theirs = vec![run.to_todc_history(); KEYS as usize];
     let operations = u64::from(KEYS) * OPERATIONS_PER_KEY as u64;
     assert!(Method::Best.check(&ours) && theirs.iter().all(check_with_peer));
     let what = format!("one of {operations} on {KEYS} keys, repeated values and cas");

@@ -62,7 +62,7 @@ impl RegisterRun {
         let mut stages = vec![Stage::Idle; processes];
         let mut register = INITIAL;
         // A counter that supplies the values of `Values::Unique`.
-        let mut written = INITIAL;
+        let mut fresh_value = INITIAL;
         while run.events.len() < 2 * operations {
             let process = (rng.bits() % processes as u64) as usize;
             stages[process] = match stages[process] {
@@ -74,8 +74,8 @@ impl RegisterRun {
                     Stage::Invoked(run.operations.len() - 1)
                 }
                 Stage::Invoked(operation) => {
-                    written += 1;
-                    let op = draw_op(values, register, written, rng.bits());
+                    fresh_value += 1;
+                    let op = draw_op(values, register, fresh_value, rng.bits());
                     if let RegisterOp::Write(value) | RegisterOp::Cas(_, value) = op {
                         register = value;
                     }
@@ -99,27 +99,28 @@ impl RegisterRun {
         let reads = (0..self.operations.len()).rev();
         let reads = reads.filter(|&index| matches!(self.operations[index].1, RegisterOp::Read(_)));
         // Each candidate is the index of a read, with a wrong value for that read.
-        let broken = reads.flat_map(|read| {
+        let candidates = reads.flat_map(|read| {
             let earlier = self.operations[..read].iter().rev();
             earlier.filter_map(|(_, op)| op.written()).map(move |value| (read, value)).take(64)
         });
-        let runs = broken.map(|(read, value)| {
+        let runs = candidates.map(|(read, value)| {
             let mut run = self.clone();
             run.operations[read].1 = RegisterOp::Read(value);
             run
         });
-        let is_broken = |run: &Self| {
+        let is_non_linearizable = |run: &Self| {
             let limits = register::SearchLimits::default();
-            register::check(&run.ours(1), &INITIAL, limits).is_linearizable() == Some(false)
+            register::check(&run.to_ringside_history(1), &INITIAL, limits).is_linearizable()
+                == Some(false)
         };
         runs.into_iter()
-            .find(is_broken)
+            .find(is_non_linearizable)
             .expect("some read can be changed to make the history non-linearizable")
     }
 
     /// Converts the run for Ringside's checker. Every operation is repeated on each key, and `keys` is the number of
     /// keys.
-    pub(crate) fn ours(&self, keys: u32) -> History<u32, u32> {
+    pub(crate) fn to_ringside_history(&self, keys: u32) -> History<u32, u32> {
         let mut history = History::new();
         // The ID of each operation on each key. It is `None` until the invocation is recorded.
         let mut ids = vec![None; self.operations.len() * keys as usize];
@@ -143,7 +144,7 @@ impl RegisterRun {
 
     /// Converts the run for the checker of the `todc_utils` crate, which the benchmark compares with Ringside's
     /// checker.
-    pub(crate) fn theirs(&self) -> PeerHistory<RegisterOp> {
+    pub(crate) fn to_todc_history(&self) -> PeerHistory<RegisterOp> {
         let mut is_open = vec![false; self.operations.len()];
         let actions = self.events.iter().map(|&operation| {
             let (process, op) = self.operations[operation];
@@ -155,13 +156,13 @@ impl RegisterRun {
     }
 }
 
-/// Draws the operation that takes effect now. `register` is the current value, `written` is a value that no operation
+/// Draws the operation that takes effect now. `register` is the current value, `fresh_value` is a value that no operation
 /// has written yet, and `bits` is a random number. Half of the operations are reads.
-fn draw_op(values: Values, register: u32, written: u32, bits: u64) -> RegisterOp {
+fn draw_op(values: Values, register: u32, fresh_value: u32, bits: u64) -> RegisterOp {
     let value = (bits >> 8) % FEW_VALUE_COUNT;
     match (values, bits % 6) {
         (_, 0..=2) => RegisterOp::Read(register),
-        (Values::Unique, _) => RegisterOp::Write(written),
+        (Values::Unique, _) => RegisterOp::Write(fresh_value),
         (Values::Few, 3..=4) => RegisterOp::Write(value as u32),
         (Values::Few, _) => RegisterOp::Cas(register, value as u32),
     }
