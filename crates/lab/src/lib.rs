@@ -8,7 +8,7 @@
 //! stale the reads are ([`staleness`]).
 //!
 //! A run depends only on its scenario, its seed and its commands. The crate reads no clock, entropy, file or network,
-//! starts no thread, and draws no pictures. Its results are plain data and sentences ([`format`]). An invalid scenario,
+//! starts no thread, and draws no pictures. Its results are plain data and sentences ([`format`](mod@format)). An invalid scenario,
 //! link or command is refused with the location and the reason, and changes nothing. No observer affects the run.
 //!
 //! The caller drives the loop: it advances the virtual time, gives commands, and reads frames.

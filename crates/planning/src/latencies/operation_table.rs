@@ -196,11 +196,7 @@ pub(super) fn read(
     let mut histograms: BTreeMap<String, BTreeMap<u64, f64>> = BTreeMap::new();
     let mut failed_count = 0_u64;
     for row in data_rows() {
-        if let Some((_, cell)) =
-            row.non_empty_cells().find(|(column, _)| !names.is_empty() && *column >= names.len())
-        {
-            return Err(LatencyProblem::UnnamedColumn { cell: cell.to_owned() }.at_line(row.line));
-        }
+        check_cells_have_headers(&row, &names)?;
         if outcome_columns
             .iter()
             .any(|column| columns::is_failure(&names[*column], row.cell(*column)))
@@ -248,6 +244,16 @@ pub(super) fn read(
         series,
         options,
     )
+}
+
+/// Fails if the table has headers, `names`, and the row has a cell to the right of the last header.
+fn check_cells_have_headers(row: &SheetRow, names: &[String]) -> Result<(), LatencyFileError> {
+    if !names.is_empty()
+        && let Some((_, cell)) = row.non_empty_cells().find(|(column, _)| *column >= names.len())
+    {
+        return Err(LatencyProblem::UnnamedColumn { cell: cell.to_owned() }.at_line(row.line));
+    }
+    Ok(())
 }
 
 /// Builds one series (a named distribution of latencies) for each operation that `tag` selects. `histograms` maps an

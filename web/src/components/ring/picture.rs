@@ -56,10 +56,7 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
     };
     let nodes: Vec<_> =
         frame.nodes.iter().map(|node| appearance(model, node, person_label(node))).collect();
-    let mut side_names: Vec<String> = sides.iter().map(|side| format::first_few(side, 8)).collect();
-    sort_by(&mut side_names, Ord::cmp);
-    let partition_text = (!side_names.is_empty())
-        .then(|| text!("It is partitioned: {sides}.", sides = side_names.join(" | ")));
+    let partition_text = describe_partition(sides);
     // The links to draw individually. Cut links are left out during a partition, because the gaps in the ring already
     // show the partition.
     let links: Vec<_> = frame
@@ -112,6 +109,14 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
             }
         </section>
     }
+}
+
+/// Names the sides of a partition in a sentence, or returns `None` if there is no partition.
+fn describe_partition(sides: &[Vec<NodeId>]) -> Option<String> {
+    let mut side_names: Vec<String> = sides.iter().map(|side| format::first_few(side, 8)).collect();
+    sort_by(&mut side_names, Ord::cmp);
+    (!side_names.is_empty())
+        .then(|| text!("It is partitioned: {sides}.", sides = side_names.join(" | ")))
 }
 
 /// Returns labels for the cut and clogged links. Cut links are left out during a partition, because the ring

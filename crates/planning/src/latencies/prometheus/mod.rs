@@ -190,6 +190,26 @@ impl<'a> Candidate<'a> {
     }
 }
 
+/// Keeps only the most suitable histograms, because several may cover the same operations, and returns the others.
+///
+/// For each drawback in order, it removes the candidates that have it, unless all remaining candidates have it.
+fn remove_less_suitable<'a>(candidates: &mut Vec<Candidate<'a>>) -> Vec<Candidate<'a>> {
+    let drawbacks: [fn(&Candidate<'_>) -> bool; 5] = [
+        |candidate| candidate.kind == SeriesKind::Unknown,
+        |candidate| candidate.is_summary(),
+        |candidate| candidate.is_per_level,
+        |candidate| candidate.measures_failures(),
+        |candidate| !candidate.measures_client_requests(),
+    ];
+    let mut left_out = Vec::new();
+    for has_drawback in drawbacks {
+        if !candidates.iter().all(has_drawback) {
+            left_out.extend(candidates.extract_if(.., |candidate| has_drawback(candidate)));
+        }
+    }
+    left_out
+}
+
 /// Chooses the histograms that best measure reads and writes, and adds them up into one distribution for each kind of
 /// operation. `has_counts` is true if the buckets hold numbers of operations, and false if they hold rates.
 fn latencies_from_histograms(
@@ -209,21 +229,7 @@ fn latencies_from_histograms(
         .filter(Candidate::measures_latency)
         .collect();
     let count_text = count!(candidates.len() as u64, "# histogram", "# histograms");
-    // Several histograms may cover the same operations, so keep only the most suitable ones. For each drawback in
-    // order, drop the candidates that have it, unless all remaining candidates have it.
-    let drawbacks: [fn(&Candidate<'_>) -> bool; 5] = [
-        |candidate| candidate.kind == SeriesKind::Unknown,
-        |candidate| candidate.is_summary(),
-        |candidate| candidate.is_per_level,
-        |candidate| candidate.measures_failures(),
-        |candidate| !candidate.measures_client_requests(),
-    ];
-    let mut left_out = Vec::new();
-    for has_drawback in drawbacks {
-        if !candidates.iter().all(has_drawback) {
-            left_out.extend(candidates.extract_if(.., |candidate| has_drawback(candidate)));
-        }
-    }
+    let left_out = remove_less_suitable(&mut candidates);
     // List first the histograms that were dropped last, because they came closest to being used.
     parse_report
         .left_out

@@ -25,7 +25,7 @@ pub(super) fn RandomFaults(props: &FaultScope) -> Html {
     };
     let delay = props.delay;
     let on_chaos = Callback::from(move |level| {
-        runtime.send(Message::ScheduleCommand(Command::Chaos(level), delay))
+        runtime.send(Message::ScheduleCommand(Command::Chaos(level), delay));
     });
     let nodes = props.chosen_where(|_| true);
     let every = duration(*step_ms);
