@@ -80,18 +80,14 @@ fn a_stale_read_comes_with_the_write_that_it_missed() {
     };
     let related = timeline.lab().related_operations(&read);
     let sequence = timeline.messages(&related);
+    // If the read also returned siblings, their writes are shown too, before the write that it missed.
     let write = sequence
         .operations
         .iter()
-        .find(|operation| operation.operation == Operation::Put)
+        .rfind(|operation| operation.operation == Operation::Put)
         .expect("a write");
     assert_eq!(write.key, read.key);
     assert!(write.outcome.as_ref().is_some_and(|outcome| outcome.ok && outcome.at <= read.invoked));
-    assert!(
-        read.outcome
-            .expect("it has ended")
-            .versions
-            .iter()
-            .all(|version| version.value != write.value)
-    );
+    let returned = read.outcome.expect("it has ended").versions;
+    assert!(returned.iter().all(|version| version.value != write.value));
 }

@@ -46,9 +46,7 @@ impl Lab {
         let mut related = vec![operation.request];
         for anomaly in &operation.anomalies {
             match anomaly {
-                Anomaly::Stale { .. } => {
-                    related.extend(last_before(&|other| !other.is_read && !is_returned(other)));
-                }
+                Anomaly::Stale { .. } => related.extend(last_before(&|other| !other.is_read)),
                 Anomaly::MissedOwnWrite => {
                     related.extend(last_before(&|other| !other.is_read && is_own(other)));
                 }
