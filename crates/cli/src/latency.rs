@@ -117,7 +117,8 @@ pub(crate) struct Interval {
 pub(crate) struct ChosenLatencies {
     /// The name of the preset, or the names of the files.
     pub(crate) name: String,
-    /// One latency model for each assumption. A model has the one-way delays of the four message legs W, A, R and S.
+    /// One latency model for each assumption. A model has the one-way delays of four messages: a write, its
+    /// acknowledgement, a read and its answer.
     pub(crate) models: Models,
     /// Notes on the files: what they contain, what was left out, and what is assumed.
     notes: Vec<String>,
@@ -136,8 +137,8 @@ impl ChosenLatencies {
         }
     }
 
-    /// Puts a data centre's `tag` in front of each model's assumption text, so that the output can tell the centres
-    /// apart.
+    /// Puts a data centre's `tag` in front of the text that describes each model's assumption, so that the user can tell
+    /// the data centres apart in the output.
     fn tagged_with_centre(mut self, tag: &str) -> Self {
         for assumption in self.models.all.iter_mut().map(|model| &mut model.assumption) {
             *assumption =

@@ -1,4 +1,4 @@
-//! A run with its checkers and observers. This is the interface that the app and the command line use.
+//! A run with its checker and observers. This is the interface that the app and the command line use.
 
 use std::ops::Range;
 
@@ -147,7 +147,8 @@ impl Lab {
         &self.run.latency
     }
 
-    /// Returns the separate delays of write and read messages, or `None` if they use the general latency model.
+    /// Returns the delays of the four legs: a write, its acknowledgement, a read and its answer. Returns `None` if these
+    /// messages use the general latency model.
     pub const fn delays(&self) -> Option<&Legs> {
         self.run.legs.as_ref()
     }
@@ -248,8 +249,9 @@ impl Lab {
         }
     }
 
-    /// Executes the next event or command, and advances the virtual time to it. Returns `false` if there is none, or if
-    /// many timers fire without any effect. In the second case the virtual time has still advanced.
+    /// Executes the next event or command, and advances the virtual time to it. Returns `false` if there is nothing to
+    /// execute. Also gives up and returns `false` after many timers have fired without any effect, although the virtual
+    /// time has then advanced.
     pub fn step(&mut self) -> bool {
         let cluster = &self.run.cluster;
         let max_events = IDLE_TIMERS_PER_NODE * cluster.nodes().count() as u64;
@@ -315,8 +317,8 @@ impl Lab {
         self.run.cluster.journal().written()
     }
 
-    /// Removes and returns the marks since the last call, oldest first. A mark is a notable event, such as a fault or a
-    /// stale read, for the timeline. If there are more than 10,000, the oldest may have been dropped.
+    /// Removes and returns the marks that were made since the last call, oldest first. A mark is a notable event that
+    /// the timeline shows, such as a fault or a stale read. Of more than 10,000 marks, the oldest may have been dropped.
     pub fn take_marks(&mut self) -> Vec<Mark> {
         self.checker.take_marks()
     }

@@ -90,8 +90,9 @@ impl StateSpace {
         (Self { histories: Histories::new(&plan), plan, interner, sent: Vec::new() }, state)
     }
 
-    /// Lists the steps that are possible in a state. Normally there are none once all operations have ended. But if the
-    /// plan also checks the disks, the search continues, because messages and crashes can still change the disks.
+    /// Lists the steps that are possible in a state. Normally there are none once all operations have ended. But
+    /// `plan.watches_disks` means that the plan also checks what the disks hold. The search then continues, because
+    /// messages and crashes can still change the disks.
     pub(crate) fn steps(&self, state: &State) -> SmallVec<[CompactStep; 16]> {
         let plan = &self.plan;
         let clients = self.histories.clients(state.history);

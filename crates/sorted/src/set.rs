@@ -108,7 +108,7 @@ impl<T: Ord> SortedSet<T> {
     where
         T: Borrow<Q>,
     {
-        // `index_range` turns the bounds into indices, and calls this closure for its binary searches.
+        // `index_range` turns the bounds into indices. It calls `partition_point` to find each index by binary search.
         let partition_point = |predicate: &dyn Fn(&Q) -> bool| {
             self.items.partition_point(|item| predicate(item.borrow()))
         };

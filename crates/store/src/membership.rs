@@ -27,7 +27,7 @@ pub enum Status {
 }
 
 impl Status {
-    /// Whether reads go to the node.
+    /// Whether coordinators read from a node that has this status.
     pub const fn is_read(self) -> bool {
         matches!(self, Self::Normal | Self::Leaving)
     }
@@ -53,9 +53,9 @@ pub struct Member {
     /// The number of times that an administrator has changed the status. When two entries are merged, the status of the
     /// entry with the higher epoch wins.
     pub epoch: u32,
-    /// A counter that outranks `heartbeat`: any heartbeat of a higher incarnation is newer than all heartbeats of a
-    /// lower incarnation. Only the member itself raises the counter: when it restarts, and when it hears that a peer
-    /// suspects it to be down (Das, Gupta and Motivala, "SWIM", 2002, section 4.2).
+    /// A counter that only the member itself raises: when the member restarts, and when it hears that a peer suspects
+    /// it to be down. Any heartbeat of a higher incarnation is newer than all heartbeats of a lower incarnation
+    /// (Das, Gupta and Motivala, "SWIM", 2002, section 4.2).
     pub incarnation: u32,
     /// The number of gossip rounds that the member has begun in this incarnation.
     pub heartbeat: u32,

@@ -1,8 +1,8 @@
 //! Ring transitions: nodes join and leave the ring, one after the other.
 //!
 //! A transition adds or removes one node. A node that gains a range of keys fetches (streams) the range from the
-//! replica that hands it over. That replica is the source because it may have been part of a write quorum on the old
-//! ring, and the new replica takes its place. In this example X joins, and the letters are the replicas of one range:
+//! replica that hands it over. The old replica may have been part of a write quorum, so the new replica needs exactly
+//! that replica's data to take its place. In this example X joins, and the letters are the replicas of one range:
 //!
 //! ```text
 //!   X joins          before  A B C        X fetches the range from C; meanwhile writes go to
@@ -93,7 +93,7 @@ impl Node {
             // Prefer the node that hands the range over: that node is not in `after`, and `false` sorts first. The sort
             // is stable, so the other sources stay in ring order.
             sort_few_by_key(&mut sources, |node| after.contains(node));
-            // Fetch the parts of the range that are not held yet. Keep an existing job if its sources are unchanged.
+            // Fetch the subranges that are not held yet. Keep an existing job if its sources are unchanged.
             for range in held.missing(range) {
                 let old_job = old_jobs.remove(&range).filter(|job| job.sources == sources);
                 let job = old_job.unwrap_or_else(|| FetchJob::new(sources.clone()));
@@ -114,7 +114,7 @@ impl Node {
         !(self.streams.jobs.is_empty() && self.cluster_view.transitions().is_empty())
     }
 
-    /// Continues to fetch and send ranges, if any such work is due.
+    /// Continues to fetch and send ranges, if any such work is due. A range is streamed in several messages, called parts.
     pub(crate) fn advance_streams(&mut self, now: Instant) {
         self.streams.last_active_at = now;
         self.send_ready_parts(now);

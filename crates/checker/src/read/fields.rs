@@ -54,7 +54,7 @@ pub(super) enum KeyLocation {
     Field,
     /// The key is inside the value: `[key value]`, or for a cas `[key [from to]]` or `[key from to]`.
     Value,
-    /// The event has no key field, and its value is not a pair.
+    /// The event has no key field, and its value does not have any of the forms that contain a key.
     NotInValue,
     /// The event is a read or a delete with neither a key field nor a value. This shows that the file does not keep its
     /// keys inside the values, because in such a file even a read has the value `[key nil]`.
@@ -103,11 +103,11 @@ pub(super) struct EventFields {
     pub(super) preceding_read_id: Option<Datum>,
     /// Whether this read found a tombstone as a sibling of its value.
     pub(super) is_partial: bool,
-    /// Normally, a process reads or writes a version that is at least as new as every version that it saw before. If
-    /// this flag is set, the version may instead be older than one of those, or concurrent with one.
+    /// Whether this operation's version may be older than, or concurrent with, a version that its process saw before.
+    /// Without this flag, the version is taken to be at least as new as every version that the process saw before.
     pub(super) is_unordered: bool,
     pub(super) time: Option<Time>,
-    /// The names of the unrecognised fields, if this is an invocation without a key. One of them may be the key.
+    /// The names of the unrecognised fields, if this is an invocation without a key. Such a field may hold the key.
     pub(super) ignored_fields: Vec<String>,
 }
 

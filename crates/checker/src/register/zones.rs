@@ -15,9 +15,9 @@
 //!   |--write 1--|                        |--read 1--|
 //!               [=====forward zone of 1==]
 //!          |--write 2--|    |------read 2------|
-//!                      [====]                          a forward zone of 2: it overlaps, a violation
+//!                      [====]                          violation: forward zone of 2 overlaps that of 1
 //!                 |-write 3-|
-//!                 [---------]                          a backward zone of 3: it lies within, a violation
+//!                 [---------]                          violation: backward zone of 3 is within that of 1
 //! ```
 //!
 //! The paper covers only completed operations. Here a write of unknown outcome is treated as a write that never ends.
@@ -35,7 +35,7 @@ pub(super) enum ZoneConflict {
     NeverWritten { read: RegisterOp },
     /// A read that ended before the write of its value began.
     BeforeItsWrite { read: RegisterOp, write: RegisterOp },
-    /// Two values that must each have come before the other.
+    /// Two values, each of which must have been written before the other.
     Cycle(ZonePair),
 }
 

@@ -39,8 +39,8 @@ pub(super) enum OrderingRule {
     WritesInRealTime,
 }
 
-/// Returns the two rules that add constraints when a guarantee is checked. The first is the guarantee itself. The
-/// second is assumed to hold. It provides an independent order of versions, which the guarantee's constraints may
+/// Returns the two rules that add constraints when a guarantee is checked. The first rule is the guarantee itself. The
+/// second rule is assumed to hold, and provides an independent order of versions, which the guarantee's constraints may
 /// contradict.
 pub(super) const fn rules(guarantee: Guarantee) -> [OrderingRule; 2] {
     let reference_rule = if guarantee.constrains_writes() {
@@ -154,8 +154,8 @@ fn boundaries(ops: &[SessionOp]) -> Vec<Boundary> {
     boundaries.into_iter().map(|(_, boundary)| boundary).collect()
 }
 
-/// Lists the operations that read or wrote a version in `component`. If one of them is a write of unknown outcome, the
-/// reads of that write's version are listed too, because they prove that the write took effect.
+/// Lists the operations that read or wrote a version in `component`. If a listed operation is a write of unknown
+/// outcome, the reads of that write's version are listed too, because those reads prove that the write took effect.
 fn ops_in_component(ops: &[SessionOp], components: &[u32], component: u32) -> Vec<SessionOp> {
     let is_inside = |version: VersionId| components[version as usize] == component;
     let mut uncertain_versions: BTreeSet<VersionId> = BTreeSet::new();

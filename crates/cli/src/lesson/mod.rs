@@ -91,7 +91,7 @@ struct LessonRow {
     name: String,
     title: String,
     minutes: u16,
-    /// The number of questions.
+    /// The number of questions in the lesson.
     questions: usize,
     /// The names of the lessons that this lesson builds on.
     #[serde(rename = "after")]

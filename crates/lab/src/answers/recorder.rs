@@ -34,7 +34,7 @@ pub struct Recorder {
     /// The scenario's future `show` commands, in the same form.
     pending_shows: VecDeque<(Instant, usize, Command)>,
     show_answers: Vec<Answer>,
-    /// The rule that currently orders versions, or `None` if other settings also affect their order.
+    /// The rule that currently orders versions, such as last write wins. See `sole_version_order` for when it is `None`.
     version_order: Option<Order>,
     has_workload: bool,
 }
@@ -171,7 +171,7 @@ impl Recorder {
         let mut answers = Vec::new();
         for record in self.records.iter().filter(|record| !record.is_preload) {
             let key_records = &records_by_key[record.key.as_str()];
-            // Find the requests that began before this request ended, or at the same instant as this request.
+            // Find the requests that began before `record` ended, and those that began together with `record`.
             let end = key_records.partition_point(|other| {
                 !record.has_ended_by(other.invoked) || other.invoked == record.invoked
             });
@@ -186,8 +186,8 @@ impl Recorder {
         answers
     }
 
-    /// Builds the answer to the request in `record`. `earlier` holds the latest requests on the same key that began
-    /// before this request ended.
+    /// Builds the answer to the request in `record`. `preceding_or_concurrent` holds the latest requests on the same
+    /// key that began before this request ended.
     fn build_answer(
         &self,
         lab: &Lab,

@@ -58,6 +58,7 @@ impl Reason for QuorumError {
     }
 }
 
+// A setting of the store is out of range. The variant names the kind of setting.
 impl Reason for SettingsBound {
     fn reason(&self) -> String {
         let reason = match self {
@@ -136,6 +137,7 @@ impl Reason for ClusterError {
             }
             Self::WrongType(error) => error.reason(),
             // A swizzle is a fault that isolates several nodes one by one, and then reconnects them in another order.
+            // `NoSwizzle` means that the given list of nodes is invalid.
             Self::NoSwizzle => {
                 text!("a swizzle needs at least one node, and no node twice").to_owned()
             }
@@ -219,6 +221,7 @@ impl Reason for WarsError {
     }
 }
 
+// An error in the list of times after a write for which a prediction is requested.
 impl Reason for TimesError {
     fn reason(&self) -> String {
         match self {
@@ -249,8 +252,8 @@ impl Reason for SloFault {
             Self::Window(window) => text!("{window} ms is not between a minute and 30 days"),
             Self::TooMany(count) => text!(
                 "{count} SLOs, but the maximum is {OBJECTIVES_MAX}",
-                // The placeholder keeps this name because translations are looked up by the English text, including its
-                // placeholders.
+                // The placeholder's name differs from the constant's. It cannot be renamed, because translations are
+                // looked up by the English text, including its placeholders.
                 OBJECTIVES_MAX = MAX_SLO_TARGETS
             ),
             Self::NoBudget => text!("must be above 0, or there is no error budget").to_owned(),
@@ -268,6 +271,7 @@ fn out_of_bounds(limit: f64, bounds: &str) -> String {
     text!("{limit} is out of bounds: use {bounds}")
 }
 
+// The linearizability checker has used up its steps or its memory.
 impl Reason for Exhausted {
     fn reason(&self) -> String {
         match self {

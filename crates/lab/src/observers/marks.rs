@@ -42,15 +42,15 @@ pub enum MarkKind {
     MissedOwnWrite,
     /// A read that returned siblings.
     Conflict,
-    /// A lost write: a write that was acknowledged and then dropped. Its serialized name is `lost_update`, although
-    /// the app uses "lost update" for [`Self::Overwritten`].
+    /// A lost write: a write that was acknowledged and then dropped. It is serialized as `lost_update` to keep the
+    /// output format stable, but it is not the same as [`Self::LostUpdate`].
     #[serde(rename = "lost_update")]
     LostWrite,
     /// An operation that got no quorum or no answer.
     Failure,
     /// An SLO alert began or ended.
     Alert,
-    /// The result that made the operations on a key non-linearizable. Only some keys are checked for linearizability,
+    /// The operation whose result made a key's history non-linearizable. Only some keys are checked for linearizability,
     /// and only those keys get this mark.
     NotLinearizable,
     /// A lost update: two read-modify-writes replaced the same version, and the marked operation's write was

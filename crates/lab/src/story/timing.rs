@@ -1,8 +1,8 @@
 //! Finds the times at which the steps of a story happen in a run.
 //!
-//! A story narrates a scenario in steps. Each step has a caption and a trigger, which is a fixed time or a condition
-//! such as "a read is stale". Conditions are tested against journal entries and against marks. A mark is a notable
-//! event that an observer has found, such as a stale read or an alert.
+//! A story narrates a scenario in steps. Each step has a caption and a trigger (`Step::when`), which is a fixed time
+//! or a condition such as "a read is stale". Conditions are tested against journal entries and against marks. A mark is
+//! a notable event that an observer has found, such as a stale read or an alert.
 
 use std::fmt;
 use std::sync::Arc;
@@ -90,7 +90,7 @@ pub struct StepSearch {
     lab: Lab,
     /// The time at which the scenario ends.
     end: Instant,
-    /// The steps that have been found so far. The next step to find is `story.steps[steps.len()]`.
+    /// The steps that have been found so far. The next step to find is `story.steps[timed_steps.len()]`.
     steps: Vec<TimedStep>,
     /// The operations that the search has seen, which the steps' conditions are tested against.
     operations: WatchedOperations,
@@ -155,8 +155,9 @@ impl StepSearch {
         TimedStory { steps: self.steps, unreached }
     }
 
-    /// Adds the steps that are triggered by a journal entry or by its marks. A mark belongs to the last entry before
-    /// it, so `mark.at` may be later than the entry's time. `marks` must be sorted by `entry_number`.
+    /// Adds the steps that are triggered by a journal entry or by that entry's marks. An entry's marks are those that
+    /// were made before the next entry, so `mark.at` may be later than `entry.at`. `marks` must be sorted by
+    /// `entry_number`.
     fn add_steps_triggered_by(&mut self, entry: &Entry, marks: &[Mark]) {
         self.add_steps_due_by(entry.at);
         let request = self.operations.observe(entry);
@@ -219,7 +220,7 @@ impl StepSearch {
         let operation_start = request.and_then(|request| self.operations.start_time(request));
         let follow_from = operation_start.unwrap_or(at).max(self.last_step_time());
         let previous_key = self.steps.last().and_then(|step| step.key.clone());
-        // `step.look` holds the key and the view that the story's author has chosen for the step.
+        // `definition.look` holds the key and the view that the story's author has chosen for the step.
         let key = step.look.key.clone().or(key).or(previous_key);
         let view = step.look.view.or(self.steps.last().and_then(|step| step.view));
         let caption_at = if self.introduces_write(&step, request) { follow_from } else { at };
@@ -229,8 +230,8 @@ impl StepSearch {
     /// Whether a step is about a successful write that no earlier step mentions. The caption of such a step can appear
     /// as soon as the write begins, because it gives away no surprising outcome.
     ///
-    /// The result is `false` if the story pauses at this step or at the previous step. At a pause, the user may be
-    /// asked to predict the outcome, and an early caption would reveal the answer.
+    /// The result is `false` if the story stops at this step or at the previous step. At a stop, the user may be asked
+    /// to predict the outcome, and an early caption would reveal the answer.
     fn introduces_write(&self, step: &Step, request: Option<RequestId>) -> bool {
         let is_write = self
             .operations

@@ -199,7 +199,7 @@ impl FrameDiff {
             || text!("the nodes\u{2019} service time changed"),
             || text!("the nodes\u{2019} service time differed"),
         );
-        // Chaos is the rate of random faults.
+        // `chaos` is the rate at which random faults are injected.
         let differs = from.chaos.to_bits() != to.chaos.to_bits();
         if to.chaos > 0.0 {
             let chaos = number(&to.chaos.to_string());

@@ -132,6 +132,7 @@ impl Deployment {
         }
         let cluster = &mut scenario.cluster;
         (cluster.nodes, cluster.n, cluster.r, cluster.w) = (nodes, n, r, w);
+        // `Apart` chooses a coordinator that is not one of the key's replicas.
         cluster.coordinator = match self.nodes {
             Some(_) => CoordinatorChoice::Any,
             None => CoordinatorChoice::Apart,
@@ -144,7 +145,8 @@ impl Deployment {
         let figures = &row.all_up;
         let slowest_ms =
             figures.write_ms.highest_known_ms().max(figures.read_ms.highest_known_ms());
-        // Allow ten times the highest predicted latency, so that requests do not time out: ms / 1000 * 10 = ms / 100.
+        // Allow ten times the highest predicted latency, so that requests do not time out. Dividing by 100 both
+        // multiplies by ten and converts milliseconds to seconds.
         let timeout_s = (slowest_ms / 100.0).max(MIN_TIMEOUT_S).ceil();
         cluster.request_timeout = Duration::from_secs(timeout_s as u64);
         let network = &mut scenario.network;

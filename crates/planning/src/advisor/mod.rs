@@ -63,7 +63,7 @@ const MAX_REPLICAS: u16 = 12;
 
 /// An incremental Monte Carlo prediction for every choice of N, R and W.
 ///
-/// Trials are numbered, so clones of an advisor can run different ranges of trials on different threads, and be
+/// Trials are numbered, so clones of an advisor can run different trials on different threads, and be
 /// combined with [`Advisor::merge`]. Web workers cannot share memory. Each worker therefore runs its own advisor for
 /// some values of N, and the results are combined with [`Advice::join`].
 #[derive(Clone, Debug)]
@@ -72,7 +72,7 @@ pub struct Advisor {
     slo: AdvisorSlo,
     replicas_down: u16,
     /// Several sets of one-way delays can explain the same measurements. The advisor predicts for each set in
-    /// `ranges.legs`, and reports the lowest and the highest result.
+    /// `range_plan.legs`, and reports each figure as a range from the lowest to the highest result.
     ranges: RangePlan,
     /// The times after a write at which the chance of a fresh read is predicted.
     times_ms: Vec<f64>,
@@ -132,13 +132,14 @@ impl Advisor {
             return Err(ScenarioError::new("n", reason));
         }
         let ranges = RangePlan::new(&deployment.models);
-        // The SLO names some times after a write. To compute the ends of a range, the chance of a fresh read must also
-        // be predicted at a few other times.
+        // The SLO asks for the chance of a fresh read at certain times after a write. Computing the lowest and the
+        // highest value of that chance needs predictions at a few other times too.
         let times_ms = ranges.times_to_predict_ms(&slo.times_ms());
         let build_grids = |n, down| {
             let leg_sets = ranges.legs.iter();
             let build_grid = |legs: &Legs| {
-                // `Wars` is the model of PBS, named after its four message legs W, A, R and S.
+                // WARS is the model of PBS. It is named after its four legs, which are the one-way delays of a write,
+                // its acknowledgement, a read and the read's response.
                 let wars = deployment.wars_model(n, legs);
                 let wars = wars.map_err(|error| ScenarioError::new("", error.reason()))?;
                 let grid = QuorumGrid::new(wars, down, &times_ms, seed);

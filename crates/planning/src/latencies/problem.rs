@@ -15,8 +15,8 @@ use crate::file::NotText;
 /// The maximum number of columns or series that a message lists.
 const MAX_LISTED_NAMES: usize = 12;
 
-/// The reason why a file cannot be read, or cannot be used for a prediction. A field that holds a cell or a name keeps
-/// that text exactly as the file has it.
+/// The reason why a file cannot be read, or cannot be used for a prediction. Table cells and names in the
+/// variants' fields are spelled exactly as in the file.
 #[derive(Debug, PartialEq, Error)]
 pub(super) enum LatencyProblem {
     // Any format.
@@ -259,7 +259,7 @@ impl LatencyProblem {
         LatencyFileError { reason: text!("line {line}: {error}"), ..error }
     }
 
-    /// Returns the setting that the user can provide to resolve the problem, or `None` if no missing setting caused it.
+    /// Returns the setting that the user can provide to resolve the problem, or `None` if no setting would help.
     const fn setting(&self) -> Option<Setting> {
         match self {
             Self::SeveralFormats(_) => Some(Setting::Format),

@@ -20,7 +20,7 @@ use ringside_lab::twins::TwinSetting;
 const MAX_FIELDS: usize = 40;
 /// The maximum number of events that are listed for a run.
 const MAX_EVENTS: usize = 25;
-/// A value with more characters than this is truncated.
+/// The maximum number of characters that are shown of a scenario field's value.
 const MAX_VALUE_LENGTH: usize = 120;
 /// The scenario fields that are not listed as differences. They either do not affect the run, or already appear in the
 /// settings table.

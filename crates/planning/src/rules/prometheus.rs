@@ -12,8 +12,8 @@ use super::sli::{EventCount, Sli};
 use super::store::{SCYLLA_READS, SCYLLA_REPAIRS};
 use super::yaml::{Yaml, comment};
 
-/// The lines of the file's opening comment that describe the `ringside_*` metrics. A store must export these metrics
-/// before the first group of rules can work.
+/// The lines of the generated file's opening comment that describe the `ringside_*` metrics. No real store exports these
+/// metrics yet, so they are a *template* for adding such metrics to a store.
 const TEMPLATE_METRICS: [&str; 11] = [
     "  ringside_reads_total            counter: reads that met their quorum",
     "  ringside_reads_stale_total      counter: those that missed an acknowledged write",
@@ -37,7 +37,7 @@ pub(super) struct Alert {
 }
 
 /// Returns the text of the rules file. It has one group of rules for the `ringside_*` metrics, and one group for the
-/// closest metrics that a real store exports.
+/// *proxy* metrics, which are the closest metrics that a real store exports.
 pub(super) fn rules_text(plan: &RulesPlan) -> String {
     let window = plan.window_text();
     let part = plan.part_text();
@@ -197,7 +197,7 @@ fn alert_rules(plan: &RulesPlan, target: &ExportedTarget, condition: &AlertCondi
         |threshold: &str| format!("{}\n> {threshold}", series.bad_share_query(ToOwned::to_owned));
     let mut rules = Vec::new();
     let (expression, held_for) = match condition.lasting {
-        // `AtOnce` tests the share of bad events over the whole window.
+        // `AtOnce` raises the alert as soon as the share of bad events over the whole window exceeds the limit.
         Lasting::AtOnce if condition.min_events > 0 => {
             let share = series.bad_share_query(over_window);
             let events = over_window(&series.events);
@@ -205,13 +205,14 @@ fn alert_rules(plan: &RulesPlan, target: &ExportedTarget, condition: &AlertCondi
         }
         Lasting::AtOnce => (format!("{}\n> {limit}", series.bad_share_query(over_window)), None),
         Lasting::Running { .. } => {
-            // Enough consecutive parts must exceed the limit. Prometheus starts the `for` timer at the end of the first
-            // such part, so the timer covers only the remaining parts.
+            // `Running` means that the share must exceed the limit in `parts_needed` consecutive parts. Prometheus starts
+            // the `for` timer at the end of the first such part, so the timer covers only the remaining parts.
             let held_for_ms = (condition.parts_needed - 1) * plan.part_ms();
             (part_exceeds_query(&limit), (held_for_ms > 0).then(|| duration(held_for_ms)))
         }
         Lasting::Within { .. } => {
-            // Enough parts anywhere in the window must exceed the limit. Record 1 or 0 for each part, and sum these.
+            // `Within` means that the share must exceed the limit in `parts_needed` parts anywhere in the window. Record
+            // 1 for each such part and 0 for any other part, and sum the recorded values.
             rules.push(Yaml::Map(vec![
                 ("record", Yaml::text("ringside:is_above_limit:bool")),
                 ("expr", Yaml::Block(part_exceeds_query(&format!("bool {limit}")))),

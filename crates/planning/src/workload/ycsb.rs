@@ -13,8 +13,8 @@ use ringside_lab::scenario::{Distribution, MAX_CLIENTS, MAX_RATE, Workload};
 const ZIPF_EXPONENT: f64 = 0.99;
 
 /// The share of operations that go to YCSB's most popular item. YCSB draws from a Zipf distribution over ten billion
-/// items, and then hashes each item to a key (`ScrambledZipfianGenerator`). The divisor is that distribution's
-/// normalising constant.
+/// items, and then hashes each item to a key (`ScrambledZipfianGenerator`). The divisor below is that
+/// distribution's normalising constant.
 const TOP_ITEM_SHARE: f64 = 1.0 / 26.469_028;
 
 /// The properties that Ringside understands. YCSB and its database bindings have many others.
@@ -189,7 +189,7 @@ pub(super) fn read(name: &str, text: &str) -> Result<ImportedWorkload, WorkloadE
         on: true,
         read_share: reads / (reads + puts),
         modify_share: share_of_puts(read_modify_writes),
-        // Rounding could otherwise push the sum of the two shares above 1.
+        // `min` keeps rounding errors from pushing `modify_share + insert_share` above 1.
         insert_share: share_of_puts(inserts).min(1.0 - share_of_puts(read_modify_writes)),
         distribution: properties.distribution()?,
         // In YCSB, all clients share all keys.

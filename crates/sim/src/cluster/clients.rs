@@ -5,7 +5,8 @@
 //! coordinates their requests and stores no keys.
 //!
 //! A client's *session* holds a *context* for each key: the writes that the client has seen, and that its next write
-//! replaces.
+//! replaces. A write that one of the user's clients has seen is *offered* to the others. An offered write enters a
+//! client's session only when that client is *informed* (see [`Cluster::inform`]).
 //!
 //! An *update* is an operation on a counter or a set. A [`Handling`] scripts the fate of one request's messages, such
 //! as "lost to C".
@@ -43,10 +44,10 @@ impl Cluster {
     /// Starts an operation of the user now, and returns its request ID. `value` is the value of a put, the amount by
     /// which a counter changes, or the member that is added to or removed from a set.
     ///
-    /// If `through` names a node, the request goes to that node only, and comes from the client at that node. Each node
-    /// has its own client with its own session, so two puts through two nodes are concurrent. If `through` is `None`,
-    /// the client chooses a coordinator, by default one of the key's replicas, and tries the next candidate if that
-    /// node is stopped.
+    /// If `coordinator` names a node, the request goes to that node only, and comes from the client at that node. Each
+    /// node has its own client with its own session, so two puts through two nodes are concurrent. If `coordinator` is
+    /// `None`, the client chooses a coordinator, by default one of the key's replicas, and tries the next candidate if
+    /// that node is stopped.
     ///
     /// # Errors
     ///
@@ -78,7 +79,7 @@ impl Cluster {
     }
 
     /// Starts an operation of one of the user's clients now, and returns its request ID. If the client is a person
-    /// with their own node, that node coordinates, unless `through` names another node.
+    /// with their own node, that node coordinates, unless `coordinator` names another node.
     ///
     /// # Errors
     ///
@@ -163,7 +164,7 @@ impl Cluster {
     }
 
     /// Writes an initial value to all replicas of a key without delay, and adds the write to every person's session.
-    /// The client at the key's first replica makes the write. For a counter or a set, the value is added.
+    /// The client at the key's first replica makes the write. For a counter or a set, the write is an `Add` of `value`.
     ///
     /// # Errors
     ///
@@ -199,9 +200,9 @@ impl Cluster {
         self.clients.is_writing(client, key)
     }
 
-    /// Informs the client at the node `through`, or [`ClientId::USER`] if `through` is `None`. That client learns of
-    /// the writes to `key` that the user's other clients have seen. It does not learn of a write that another client
-    /// saw while a cut link separated the two clients.
+    /// Tells one of the user's clients about the writes to `key` that the user's other clients have seen. The informed
+    /// client is the one at `client_node`, or [`ClientId::USER`] if `client_node` is `None`. It does not learn of a write
+    /// that another client saw while a cut link separated the two clients.
     ///
     /// This lets one user write through several nodes without creating siblings. Versions then conflict only if they
     /// were written at the same time or on two sides of a partition.
@@ -242,8 +243,7 @@ impl Cluster {
     }
 
     /// Offers the writes in `seen` to every client that the client `from` can reach. The possible receivers are the
-    /// clients at nodes and [`ClientId::USER`]. An offered write enters a client's session only at the next
-    /// [`Cluster::inform`].
+    /// clients at nodes and [`ClientId::USER`].
     fn share_writes(&mut self, from: ClientId, key: &Key, seen: &Context) {
         let clients: Vec<ClientId> = self.ids().map(ClientId::at).chain([ClientId::USER]).collect();
         for to in clients {
@@ -437,6 +437,7 @@ impl Cluster {
                 (self.preference_list(key), seed.child(id.0))
             }
             CoordinatorChoice::Any => (all_nodes(), seed.child(id.0)),
+            // `Apart` prefers the nodes that are not replicas of the key.
             CoordinatorChoice::Apart => {
                 let replicas = self.preference_list(key);
                 let mut others = all_nodes();
@@ -471,7 +472,7 @@ impl Cluster {
             Some((node, request)) if node.person().is_some() => self.coordinate(node, id, request),
             Some((node, request)) => {
                 let client = Endpoint::Client(ClientId::of(id));
-                // The 0 is the message's step number, which only messages between nodes need.
+                // The 0 is the message's sequence number, which only messages between nodes need.
                 self.send(id, 0, client, Endpoint::Node(node), Payload::Request(Box::new(request)));
             }
             None => self.finish_operation(id, Outcome::Refused),

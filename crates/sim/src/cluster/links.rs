@@ -1,7 +1,7 @@
 //! The changes that the simulator's caller can make to the network: to single links between nodes, or to all links.
 //!
-//! A link has one direction. A *cut* link loses all its messages. A *clogged* link holds them back until it is
-//! unclogged. An *impaired* link has an extra delay or its own loss rate.
+//! A link has one direction. A *cut* link loses all its messages. A *clogged* link holds its messages back until
+//! the link is unclogged. An *impaired* link has an extra delay or its own loss rate.
 
 use ringside_sorted::{SortedMap, SortedSet};
 
@@ -245,6 +245,7 @@ impl Cluster {
         let mut healed = links.to_vec();
         // `Network::heal_link` heals the link, and returns whether it was cut before.
         healed.retain(|&(from, to)| self.network.heal_link(from, to));
+        // The journal's name for healing only some links is `Intervention::Mend`.
         self.record_intervention(Intervention::Mend(healed));
     }
 

@@ -17,7 +17,7 @@ pub(super) struct Packet {
     pub(super) envelope: Envelope,
     pub(super) sent: Instant,
     pub(super) arrives: Instant,
-    /// The time since which the message is held, or `None` if it is moving.
+    /// The time since which the message has been held, or `None` if it is moving.
     pub(super) held_since: Option<Instant>,
     /// Whether the message is held by a clogged link, rather than by [`Cluster::hold`].
     pub(super) clogged: bool,
@@ -95,7 +95,7 @@ impl Packet {
         }
     }
 
-    /// Returns the fields that seed the message's random delay and loss.
+    /// Returns the fields that identify the message. They are the seed for its random delay and loss.
     pub(super) const fn identity(&self) -> Identity {
         let Envelope { kind, request, from, to, .. } = self.envelope;
         Identity { request, kind, from, to, step: self.step, is_duplicate: self.is_duplicate }
@@ -128,8 +128,8 @@ impl Cluster {
     pub(super) fn reply(&mut self, from: NodeId, request: RequestId, response: Response) {
         if from.person().is_some() {
             // The coordinator is the hidden node of a person, such as Ann in a typed example. That node stands for the
-            // client itself, so the client learns the outcome without a message.
-            // A typed example can specify that the reply is lost.
+            // client itself, so the client learns the outcome without a message. The example can still script the loss
+            // of the reply, and `handlings` holds such scripts by request.
             let is_lost = self.handlings.get(&request).is_some_and(|handling| handling.loses_reply);
             return self.finish_operation(
                 request,
@@ -141,7 +141,7 @@ impl Cluster {
     }
 
     /// Sends a message, and sends it a second time if the network duplicates it.
-    /// `step` tells apart messages with the same request, kind, sender and receiver.
+    /// `sequence_number` tells apart messages with the same request, kind, sender and receiver.
     pub(super) fn send(
         &mut self,
         request: RequestId,
@@ -157,7 +157,7 @@ impl Cluster {
         }
     }
 
-    /// Puts a message on its channel. If the channel duplicates the message, returns the payload for the duplicate.
+    /// Puts a message on its link. If the network duplicates the message, returns the payload for the duplicate.
     fn put_on_channel(&mut self, identity: Identity, payload: Payload) -> Option<Payload> {
         let Identity { request, kind, from, to, step, is_duplicate } = identity;
         let id = MessageId(self.messages_sent);

@@ -16,7 +16,7 @@ use super::error::{ExampleError, closest_match};
 use super::line::{Line, Token};
 use super::statement::{NewNode, ParsedLine, Statement};
 
-/// The number of nodes if the example has no `nodes` line. If the example sets a greater N, it gets N nodes.
+/// The number of nodes if the example has no `nodes` line. If such an example sets a greater N, the cluster has N nodes.
 const DEFAULT_NODES: u32 = 3;
 
 /// The nodes, people and keys that an example mentions.
@@ -63,7 +63,7 @@ impl Cast {
     fn add_initial_nodes(&mut self, lines: &[ParsedLine]) -> Result<(), ExampleError> {
         let mut count = DEFAULT_NODES;
         for ParsedLine { line, statement, .. } in lines {
-            // The token that sets `count`. If the count is out of range, the error points at this token.
+            // The token that sets `node_count`. If the count is out of range, the error points at this token.
             let count_token = match statement {
                 Statement::Nodes(nodes)
                     if let [NewNode { name, position: None }] = &nodes[..]

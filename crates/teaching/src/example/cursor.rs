@@ -232,7 +232,7 @@ impl<'line> TokenCursor<'line> {
     }
 
     /// Builds the error for a value of several words without quotes, as in `x = hello world`. `value` is the first word,
-    /// which has already been read. If no further word can belong to the value, the next token is reported as unknown.
+    /// which has already been read. If no further word can belong to the value, the next token is reported as unexpected.
     pub(super) fn missing_quotes_error(&self, value: &Token) -> ExampleError {
         let following_tokens = self.tokens.iter().take_while(|token| {
             !token.is_any_keyword(RESERVED_WORDS) || token.is_any_keyword("and")
@@ -244,7 +244,8 @@ impl<'line> TokenCursor<'line> {
         if value.kind == TokenKind::Quoted || end == value.end {
             return self.unexpected_word_error("");
         }
-        // The error names the first surplus word, but its fix replaces the whole value, from `value.start` to `end`.
+        // The error shows the value's second word, but the suggested fix replaces the whole value, from `value.start` to
+        // `end`.
         let surplus_word = Token {
             end,
             ..self.peek(0).filter(|token| token.is_text()).or(self.peek(1)).unwrap_or(value).clone()

@@ -73,7 +73,7 @@ pub(super) fn schedule(
         }
     }
     // Under last write wins, a write whose coordinator's clock is behind could lose against a starting value. So wait
-    // out the largest lag of any clock, which leaves the starting values with the oldest timestamps.
+    // for as long as the slowest clock is behind. Every later write then has a newer timestamp than the starting values.
     let clock_lags_us = lines.iter().map(|parsed| match parsed.statement {
         Statement::Clock(_, skew) if setup.store.versions.order == Order::LastWriteWins => {
             skew.0.min(0).unsigned_abs()

@@ -1,7 +1,7 @@
 //! The Find dialog, which searches for a run in which a certain event happens, such as a stale read.
 //!
-//! A web worker runs the current scenario with one seed after another. The condition to search for is a `Trigger`, the
-//! type that also tells a story at which event to show a step.
+//! A web worker runs the current scenario with one seed after another. The condition to search for is a `Trigger`,
+//! which describes a kind of event.
 
 use ringside_lab::Lab;
 use ringside_lab::guarantees::Invariant;
@@ -141,8 +141,8 @@ impl Find {
             }
             FindAnswer::NotFound => self.state.phase = FindPhase::NotFound,
             FindAnswer::Impossible(reason) => self.state.phase = FindPhase::Impossible(reason),
-            // The worker has model-checked a small cluster with the same settings. `run` is that cluster's shortest run
-            // that meets the condition.
+            // The worker has model-checked a small cluster with the same settings. `question` is what it gave the model
+            // checker to check, and `run` is that cluster's shortest run that meets the condition.
             FindAnswer::Shortest(question, run) => {
                 session.layout.dialog = None;
                 session.show_shortest_run(question, &run);
@@ -203,7 +203,7 @@ fn open_found(session: &mut Session, found: &Found) {
         Err(error) => return session.refuse(error.to_string()),
     };
     let has_commands = !session.lab().commands().is_empty();
-    // If the user gave commands, they have become events of the new scenario, which therefore counts as the user's own.
+    // Any commands that the user gave are now events of the new scenario, so that scenario counts as the user's own.
     let origin = if has_commands { Origin::Own } else { session.run.origin };
     if session.open_scenario(scenario, origin) {
         let Found { seed, at, caption, .. } = found;

@@ -89,8 +89,8 @@ pub fn log_up_to(viewer: &Viewer, number: u64) -> Rc<Vec<LogLine>> {
 
 impl Readings {
     /// Whether anything uses the readings. While time runs, only an open panel uses them. While the run is paused, the
-    /// readings are always needed: a screen reader reads the log, and the verdict can flag the shown answer as an
-    /// anomaly.
+    /// readings are always needed: a screen reader reads the log, and a check can find an anomaly in the operation
+    /// that is shown.
     fn are_needed(session: &Session) -> bool {
         !session.is_playing() || session.layout.panel.is_some()
     }

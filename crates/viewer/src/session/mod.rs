@@ -80,6 +80,7 @@ pub struct Session {
     pub(crate) playback: Playback,
     pub(crate) speed: SpeedChoice,
     pacing: Pacing,
+    /// The state of the controls for moving through virtual time.
     pub(crate) time: TimeState,
     /// The state of the cluster before the user moved to another time. The app compares it with the state after that
     /// move, to summarise what has changed.
@@ -103,7 +104,7 @@ pub struct Session {
     pub(crate) slide: Option<Slide>,
     /// The list of things to try, with those that the user has done.
     checklist: Checklist,
-    /// The notice that is shown, with its cause. The notice is removed when the cause ends.
+    /// The notice that is shown to the user, with its cause. The notice is removed once that cause no longer applies.
     notice: Option<(Notice, Cause)>,
     pub(crate) url_state: UrlState,
     last_shown: LastShown,
@@ -169,7 +170,7 @@ impl Session {
         if let Some(fragment) = session.environment.first_fragment() {
             session.post(RunMessage::Start(fragment.to_owned()));
         } else {
-            // The tag lets the app recognise this run after the browser's Back or a reload.
+            // Tag the browser's history entry, so that the app recognises this run after Back or a reload.
             session.tag_history_entry();
             session.report_startup_problems();
         }

@@ -21,7 +21,7 @@ use crate::state::view_params::Position;
 /// replaying within this time.
 const FIRST_REPLAY_MS: f64 = 250.0;
 
-/// A run with its branches.
+/// A run with its branches, which are alternative continuations of the run from some earlier moment.
 pub(crate) struct Run {
     /// The branch that is shown.
     pub(crate) timeline: Timeline,
@@ -117,10 +117,11 @@ impl Session {
         (previous, unfinished_replay)
     }
 
-    /// Adapts the user's choices, such as the selection and the form, to the run that has just replaced `previous`.
+    /// Adapts the user's choices, such as the selection and the request form, to the run that has just replaced
+    /// `previous`.
     fn reset_choices(&mut self, previous: &Run) {
-        // Replacing the run ends the lesson. The exception is a restart of the same scenario during the lesson's
-        // challenge (its graded exercise). `is_lesson_shown` is false during a challenge, so the lesson then stays.
+        // Replacing the run ends the lesson. The exception is a restart of the same scenario while the user works on
+        // the lesson's graded exercise. During that exercise, `is_lesson_shown` is false.
         let is_same_scenario = previous.scenario == self.run.scenario;
         if self.is_lesson_shown() || !is_same_scenario {
             self.set_lesson(None);
@@ -147,7 +148,7 @@ impl Session {
         self.form.value.reset(last_written_value.as_deref());
     }
 
-    /// Resets the person, the key and the value to the scenario's initial choices.
+    /// Resets the request form and the selection to their initial state for this scenario.
     pub(crate) fn reset_form(&mut self) {
         self.form = Form::default();
         self.selection = Selection::default();

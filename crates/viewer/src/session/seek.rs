@@ -28,6 +28,7 @@ const SLICE_EVENTS: u32 = 200;
 /// The goal of a seek.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Goal {
+    /// This virtual time.
     Moment(Instant),
     /// Just after the journal entry with this number, which was written at this time.
     Entry(u64, Instant),
@@ -40,6 +41,7 @@ pub(crate) enum Goal {
 /// The action to take when a seek reaches its goal.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Arrival {
+    /// Do nothing.
     Silent,
     /// Do nothing yet, because the user may still be holding the scrubber.
     Scrubbing,
@@ -53,7 +55,7 @@ pub(crate) enum Arrival {
     Select(RequestId),
     /// Explain the operation of this mark.
     Explain(Mark),
-    /// Show the story's step with this index, and start time if `should_play` is set.
+    /// Show the story's step with this index, and start playback if `should_play` is set.
     StoryStep {
         index: usize,
         should_play: bool,
@@ -65,7 +67,7 @@ pub(crate) struct Seek {
     goal: Goal,
     arrival: Arrival,
     began_ms: f64,
-    /// The run's time after the first step of the seek. Progress is measured from this time, because the first step may
+    /// The run's time after the first slice of work. Progress is measured from this time, because the first slice may
     /// rewind to a checkpoint.
     progress_origin: Option<Instant>,
     /// The operation to select or explain on arrival. A search sets it when it finds its landmark.
@@ -89,7 +91,7 @@ impl Seek {
         }
     }
 
-    /// Does one step of work. Returns whether the seek has ended.
+    /// Does one slice of work. Returns whether the seek has ended.
     fn step(&mut self, timeline: &mut Timeline) -> bool {
         let has_ended = match self.goal {
             Goal::Moment(to) => timeline.seek_slice(to),
@@ -128,7 +130,7 @@ impl Seek {
 }
 
 impl Session {
-    /// Starts a seek that the user has asked for. Any open story is suspended.
+    /// Starts a seek that the user has asked for. Any open story (a run that is narrated step by step) is suspended.
     pub(crate) fn seek_for_user(&mut self, goal: Goal, arrival: Arrival) {
         self.suspend_story();
         self.seek(goal, arrival);

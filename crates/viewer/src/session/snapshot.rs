@@ -31,7 +31,7 @@ pub(super) struct LastShown {
     /// The last scheduled command that was refused.
     refusal: Option<Refusal>,
     value_marks: Rc<ValueMarks>,
-    /// The timeline marks, counted by position for drawing on the time slider.
+    /// The ticks, which are the small symbols that show the timeline marks along the time slider.
     ticks: Rc<Ticks>,
     /// The inputs that `ticks` was computed from: the furthest moment that the run has reached, the number of timeline
     /// marks, and the journal entry number of the last mark.
@@ -39,8 +39,8 @@ pub(super) struct LastShown {
 }
 
 impl LastShown {
-    /// Forgets the previous run. `lab` is the new run, which may already have refused some scheduled commands. Its last
-    /// refusal is recorded as shown, so that only later refusals are reported to the user.
+    /// Forgets the previous run. `lab` is the new run, which may already have refused some scheduled commands. The
+    /// last refusal is recorded as shown, so that only later refusals are reported to the user.
     pub(super) fn forget_run(&mut self, lab: &Lab) {
         self.operation = None;
         self.refusal = lab.refusals().last().cloned();
@@ -88,7 +88,7 @@ impl Session {
         self.update_message_speed();
     }
 
-    /// Returns the run at the current moment, without the data that features add.
+    /// Returns a snapshot of the run at the current moment, without the data that features add.
     pub(crate) fn snapshot(&mut self) -> Snapshot {
         self.offered_by_view = None;
         let frame = self.selected_frame();
@@ -204,7 +204,7 @@ impl Session {
             }
         }
         let request = frame.operation.as_ref().map(|operation| operation.request);
-        // `is_update` is true only for changes to a counter or a set, whose values are worth repeating.
+        // Skip changes to a counter or a set (`is_update`), because repeating such a change, like adding 1, is useful.
         if request != self.last_shown.operation
             && let Some(value) = frame
                 .operation

@@ -141,7 +141,7 @@ fn scenario_buttons(runtime: &Runtime, scenario: &Rc<Scenario>, close: &Callback
         let scenario = scenario.clone();
         Callback::from(move |_: MouseEvent| {
             let name = files::name(&scenario, ".json");
-            // `read_when_finished` first completes any pending jump in time, so that the whole run is saved.
+            // Let any pending jump in time finish first, so that the whole run is saved.
             let saved_scenario = runtime.read_when_finished(|viewer| viewer.lab().to_scenario());
             match saved_scenario.check().map(|()| saved_scenario.to_json()) {
                 Ok(text) => {

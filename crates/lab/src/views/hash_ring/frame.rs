@@ -86,8 +86,8 @@ impl Lab {
     pub fn overdue_keys(&self) -> Vec<u32> {
         let mut overdue = vec![0; self.cluster().nodes().count()];
         for status in self.checker.metrics.key_statuses() {
-            // `debtors` lists the replicas that lack an acknowledged write. `since_us` is when the replica began to
-            // lack it.
+            // `debtors` lists each replica that has this key in its backlog, with the time since which the replica has
+            // lacked an acknowledged write.
             for (node, since_us) in status.debtors() {
                 overdue[node.index()] += u32::from(self.is_overdue(since_us));
             }

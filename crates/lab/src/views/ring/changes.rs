@@ -138,7 +138,7 @@ impl Lab {
             let seen = cluster.client_context(&replica_versions.key, person.client());
             replica_versions.newest.iter().all(|version| seen.contains(version.dot))
         };
-        // Below, `is_live` means that the key has a value.
+        // Below, `newest.is_live()` means that the key has a value and is not deleted.
         let detail = if self.is_fault_unnoticed() {
             text!("Not all nodes have noticed that yet.").to_owned()
         } else if self.does_every_node_watch_all_others() {

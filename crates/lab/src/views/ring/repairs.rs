@@ -68,7 +68,8 @@ impl Lab {
         let cluster = self.cluster();
         let replica_versions = self.replica_versions(&self.key(key));
         let can_deliver_hint = || {
-            // A hint can also be on a person's hidden node, which coordinates her requests in a typed example.
+            // In a typed example, each person has a hidden node that coordinates their requests and can keep hints too.
+            // `nodes_and_people` includes those hidden nodes.
             cluster.nodes_and_people().any(|view| {
                 let mut hints = view.disk.hints().of_key(&replica_versions.key);
                 view.up && hints.any(|(target, ..)| self.can_arrive(view.id, target))
@@ -84,7 +85,7 @@ impl Lab {
             })
         };
         let settings = cluster.settings();
-        // `holds_hints` is true if hints wait until the user asks for their delivery.
+        // `holds_hints` is true if the cluster holds back all hints until the user asks for their delivery.
         (settings.hints.on && !cluster.holds_hints() && can_deliver_hint())
             || (settings.anti_entropy.on && can_run_anti_entropy())
     }
@@ -122,8 +123,8 @@ impl Lab {
             else {
                 continue;
             };
-            // `lacks(a, b)`, used below, means that replica `a` lacks a version that replica `b` has.
             let is_about_key = key == Some(&replica_versions.key);
+            // `lacks(a, b)` means that replica `a` lacks a version that replica `b` has.
             let kind = match flight.kind {
                 MessageKind::Repair if is_about_key => RepairKind::ReadRepairSent,
                 MessageKind::ReadAnswer
@@ -186,8 +187,8 @@ impl Lab {
                     (RepairKind::HintKept, *node, *target)
                 }
                 // The replica has stored the hint, so the handoff counts as done. The same event occurs when a key
-                // moves to a new owner, so check that the sender has a hint. The sender keeps its hint until the
-                // acknowledgement arrives.
+                // moves to a new owner, so check that the sender has a hint. This check works because the sender keeps
+                // its hint until the acknowledgement arrives.
                 Event::AcceptedHandoff { key: event_key, from, .. }
                     if event_key == key && self.keeps_hint(*from, *node, key) =>
                 {

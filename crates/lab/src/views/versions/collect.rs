@@ -2,7 +2,8 @@
 //! shows which version descends from which.
 //!
 //! A version is identified by its *dot*, the unique ID of its write. An *actor* is a node that assigns dots. A vector
-//! clock has one entry for each actor. A version's *generation* is the length of its longest chain of ancestors.
+//! clock has one entry for each actor. A version's *past* is the set of writes that its writer had seen. A version's
+//! *generation* is the length of its longest chain of ancestors.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -143,7 +144,7 @@ fn collect_node_states<'lab>(lab: &'lab Lab, key: &Key) -> Vec<NodeKeyState<'lab
 /// Builds the lineage of a key, including which of its current versions `client` has not seen.
 pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
     let order = lab.run.cluster.settings().versions.order;
-    // `complete_since` is `None` if no event was dropped.
+    // Old events may have been dropped. `complete_since` is then the time from which all events are still recorded.
     let (complete_since, events) = lab.observers.lineages.history_of(key);
     let mut catalog = VersionCatalog::default();
     events.iter().for_each(|event| catalog.record_event(event));

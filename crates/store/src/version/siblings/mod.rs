@@ -1,10 +1,11 @@
 //! Sibling sets: the current versions of a key, none of which replaces another.
 //!
 //! Each version has a dot and a past. The dot identifies the write, by the coordinating node (the actor) and a counter.
-//! The past is the version's clock: the set of writes that its writer had seen, and that the version therefore replaces.
+//! The past, also called the version's clock, holds the writes that the version's writer had seen. The version
+//! *replaces* (or supersedes) those writes.
 //!
 //! With [`Order::Plain`] ("plain vectors"), versions have no individual past. All siblings of a key share one version
-//! vector, which is stored as the past of each of them.
+//! vector, which is stored as the past of every sibling.
 //!
 //! A key can also be a CRDT: a counter or a set. Such a key has a single version, which holds the CRDT's whole state.
 //! In the rest of this file, "set" always means a sibling set, and never that CRDT.
@@ -224,7 +225,7 @@ impl Siblings {
         other.iter().find(is_reused).map(|version| version.dot)
     }
 
-    /// Whether any value has expired at this wall-clock time.
+    /// Whether any value has expired by this wall-clock time.
     pub(crate) fn expires_by(&self, wall_time: Instant) -> bool {
         self.versions.iter().any(|version| version.expires_by(wall_time))
     }
@@ -308,8 +309,10 @@ impl Siblings {
     fn replaced_by(&self, others: &Self) -> Vec<bool> {
         let mut is_replaced = vec![false; self.len()];
         // A past consists of a version vector and of single dots beyond that vector. Merge all the vectors into one,
-        // and look up the single dots directly, so that each past is read only once. Skip a version whose past contains
-        // its own dot: it was written under plain vectors, so its past is a shared clock that also covers its siblings.
+        // and look up the single dots directly, so that each past is read only once.
+        //
+        // Skip a version whose past contains the version's own dot. Such a version was written under plain vectors, so
+        // its past is the shared clock, which also contains siblings that the version does not replace.
         let mut merged_vector = VersionVector::new();
         for other in others.iter().filter(|other| !other.past.contains(other.dot)) {
             merged_vector.merge(other.past.vector());

@@ -179,8 +179,8 @@ impl Diagram<'_> {
         }
     }
 
-    /// Draws the arrow of a message as far as it has travelled. It ends in an arrowhead if the message was delivered,
-    /// in a cross if it was lost, and in a pause sign if it is stalled.
+    /// Draws the arrow of a message as far as the message has travelled. The arrow ends in an arrowhead for a delivered
+    /// message, in a cross for a lost message, and in a pause sign for a stalled message.
     fn draw_arrow(&self, scene: &mut Scene, arrow: &Arrow) {
         let (from, to, progress) = self.arrow_geometry(arrow);
         let paint =
@@ -250,7 +250,7 @@ impl Diagram<'_> {
         // Draw the resting icons first, so that the moving icons can avoid them.
         ringside_sorted::sort_by_key(&mut icons, |(.., is_moving)| *is_moving);
         for (arrow, at, is_moving) in icons {
-            // A moving icon is hidden while it passes over a label or another message's icon, which also counts as text.
+            // A moving icon is hidden while it passes over a label or another icon. `scene.texts()` lists both.
             let area = Rect::square(at, 22.0);
             if !is_moving || scene.texts().all(|(_, text_area)| !text_area.overlaps(area)) {
                 scene.message_icon(self.marks, &arrow.contents, at);

@@ -155,7 +155,7 @@ impl Lab {
     /// Returns the reason why a read can miss the last write.
     fn why_reads_can_be_stale(&self, guarantee: &ReadGuarantee) -> Option<String> {
         match guarantee.strength() {
-            // The quorums overlap, and nothing undermines that.
+            // The quorums overlap, and no exception applies.
             Strength::Kept => None,
             // The quorums overlap, but an exception applies, such as a sloppy quorum.
             Strength::Broken => guarantee.reason(),
@@ -221,7 +221,7 @@ impl Lab {
 
     /// Whether every two read quorums share a replica.
     fn reads_overlap(&self, quorum: Quorum) -> bool {
-        // Without a placement there are no data centres, so a read quorum is any R replicas.
+        // A placement assigns replicas to data centres. Without a placement, a read quorum is any R replicas.
         let Some(placement) = self.run.cluster.placement() else {
             return 2 * quorum.r() > quorum.n();
         };
