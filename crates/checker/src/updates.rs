@@ -42,7 +42,7 @@ use crate::{Completion, History, Operation, OperationId};
 /// The result of checking the read-modify-writes of a history, which are called updates here.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UpdateReport<K> {
-    /// The number of read-modify-writes that succeeded.
+    /// The number of updates that succeeded.
     pub updates: u64,
     /// The number of updates that replaced a version which an earlier update had already replaced.
     pub conflicting: u64,
@@ -59,7 +59,7 @@ pub struct UpdateReport<K> {
     pub witness: Option<UpdateWitness<K>>,
 }
 
-/// Two read-modify-writes that replaced the same version.
+/// Two updates that replaced the same version.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UpdateWitness<K> {
     /// The key of both updates.
@@ -70,11 +70,11 @@ pub struct UpdateWitness<K> {
     pub why: String,
 }
 
-/// Finds the read-modify-writes that replaced the same version. `initial` is the initial value of every register.
+/// Finds the updates that replaced the same version. `initial` is the initial value of every key.
 ///
-/// `siblings` splits a read's result into its siblings, and returns an empty slice for a single value. If several
-/// writes wrote the same value, as deletes do, a read of that value is attributed to the write that had not yet been
-/// overwritten.
+/// `siblings` splits a read's result into its siblings, and returns an empty slice for a single value. Several writes
+/// may write the same value, as all deletes do. A read of such a value is attributed to the write that had not been
+/// overwritten by the time of the read.
 pub fn check<K: Ord + Clone, V: Ord + Display>(
     history: &History<K, V>,
     initial: &V,
@@ -175,7 +175,7 @@ impl<'history, V: Ord> ReplacedVersions<'history, V> {
     }
 
     /// Records that `update` replaced the versions with these `values`, and returns its conflict with earlier updates.
-    /// Given one of these values, `origin` returns the write from which the update read that value, if this is known.
+    /// For each value, `origin_of` returns its *origin*: the write that created the version, if that write is known.
     fn add(
         &mut self,
         update: OperationId,
@@ -189,7 +189,7 @@ impl<'history, V: Ord> ReplacedVersions<'history, V> {
             let origin = origin(value);
             let first_update = *updates_by_origin.entry(origin).or_insert(update);
             // Every delete writes the `initial` value, so a stale read of an old delete looks like a fresh read of a
-            // new delete. `origin` can therefore be wrong for that value: two updates with different origins may have
+            // new delete. The origin can therefore be wrong for that value: two updates with different origins may have
             // read the same version.
             let is_ambiguous = value == initial || updates_by_origin.contains_key(&None);
             if matches!(conflict, UpdateConflict::SameVersion(..)) {

@@ -54,7 +54,7 @@ impl Line {
 /// A threshold, drawn as a horizontal line.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Threshold {
-    /// The label. For example, `page above 5 s` marks the value above which an alert pages someone.
+    /// The text that labels the threshold in the chart, such as `page above 5 s` for an alert that pages an operator.
     pub name: String,
     /// The value at which the threshold lies.
     pub value: f64,
@@ -82,7 +82,7 @@ pub struct Point {
 pub struct PointSeries {
     /// The name of the series in the legend.
     pub name: String,
-    /// The stroke of the line with which these points are associated.
+    /// The stroke of the line that these points belong to, for example the line that predicts these measurements.
     pub stroke: Stroke,
     /// The points.
     pub points: Vec<Point>,
@@ -143,8 +143,8 @@ impl Plot {
         self.lines.iter().filter_map(describe_latest).collect::<Vec<_>>().join(", ")
     }
 
-    /// Builds a table with one row for each x value, but at most `max_rows` rows. The x values are treated as times, so
-    /// the last value comes first. All lines must have the same x values.
+    /// Builds a table with one row for each x value, but at most `max_rows` rows. The x values are treated as times,
+    /// and the newest row comes first. All lines must have the same x values.
     pub fn table(&self, max_rows: usize) -> Table {
         let names = self.lines.iter().map(|line| line.name.clone());
         let first_line_values = self.lines.first().map_or(&[][..], |line| &line.values);

@@ -116,7 +116,7 @@ pub(crate) struct Identity {
 }
 
 /// Labels that are passed to `Seed::child` to derive independent seeds from a message's seed. They start at 2^32, so
-/// that they cannot collide with `Identity::step`, which is also used as a label.
+/// that they cannot collide with `Identity::sequence_number`, which is also used as a label.
 const DUPLICATE_LABEL: u64 = 1 << 32;
 const DUPLICATION_DRAW_LABEL: u64 = 2 << 32;
 const REORDERING_DRAW_LABEL: u64 = 3 << 32;

@@ -116,7 +116,7 @@ impl ClusterView {
             .map_or(Duration::ZERO, |heartbeats| now.since(heartbeats.last_heard()))
     }
 
-    /// Returns the suspicion level of a peer, or zero if its heartbeats are not tracked.
+    /// Returns the suspicion level (phi) of a peer, or zero if its heartbeats are not tracked.
     pub(crate) fn phi(&self, peer: NodeId, now: Instant) -> f64 {
         self.peers.get(&peer).map_or(0.0, |heartbeats| heartbeats.phi(now))
     }

@@ -23,8 +23,8 @@ impl Node {
     /// its heartbeats from those before the crash.
     pub(crate) fn init_membership(&mut self) {
         let id = self.replica.id;
-        // The node has run before if its disk shows that it has begun a background task, or lists the ranges that it
-        // owns.
+        // The node has run before if its disk records a background task (`tasks` counts them), or the key ranges that
+        // the node holds.
         let has_run_before =
             self.replica.disk.tasks > 0 || self.replica.disk.held_positions.is_some();
         if has_run_before && let Some(own) = self.replica.disk.membership.get_mut(id) {
@@ -39,9 +39,9 @@ impl Node {
             self.cluster_view.suspects.clear();
             self.cluster_view.peers.clear();
         } else if self.cluster_view.next_round_at.is_none() {
-            // Wait for a random fraction of a period, so that the nodes do not all gossip at once. Rounds pass their
-            // number to `random_bits`, so `u64::MAX` gives bits that no round uses. The shift scales the bits to
-            // `0..period`.
+            // Wait for a random fraction of a period, so that the nodes do not all gossip at once. Each round passes
+            // its own number to `random_bits`, so passing `u64::MAX` gives bits that no round uses. The shift scales
+            // the bits to `0..period`.
             let random_bits = self.random_bits(u64::MAX);
             let period = self.config.settings.gossip.period;
             let wait_us = (u128::from(period.as_us()) * u128::from(random_bits)) >> 64;
@@ -95,7 +95,7 @@ impl Node {
         let Some(&to) = peers.get(((random_bits * peers.len() as u128) >> 64) as usize) else {
             return;
         };
-        // `cause` is a new ID for this exchange. The peer repeats it in its answer.
+        // The message carries this ID in its field `cause`, and the peer repeats the ID in its answer.
         let cause = self.replica.allocate_task_id();
         let members = self.replica.disk.membership.iter().copied().collect();
         let suspected = self.cluster_view.suspects.contains(&to);
@@ -116,7 +116,7 @@ impl Node {
     }
 
     /// Merges a peer's view, and answers with the entries of which this node has newer versions. If the peer suspects
-    /// this node (`suspected`), this node refutes the suspicion.
+    /// this node (`is_suspected`), this node refutes the suspicion.
     pub(crate) fn handle_gossip(
         &mut self,
         now: Instant,
@@ -154,7 +154,7 @@ impl Node {
         cause: RequestId,
         members: &[Member],
     ) {
-        // The peer is up to date only if it answers our latest gossip, and no status has changed since we sent it.
+        // The peer counts as informed only if it answers our latest gossip, and no status has changed since that gossip.
         let answers_latest_gossip =
             self.cluster_view.last_gossip == Some((cause, self.cluster_view.change_count));
         self.merge_members(now, members);
@@ -190,9 +190,10 @@ impl Node {
             let mut entry = *entry;
             if entry.node == self.replica.id {
                 if let Some(own) = self.replica.disk.membership.get_mut(entry.node) {
-                    // `entry` is a peer's entry about this node. Its counters can be ahead of those in `own` only if it
-                    // dates from before our disk was wiped. Raise our incarnation until `own` is at least as new. Then
-                    // copy our counters into `entry`, so that the merge below can change only our status.
+                    // `entry` is a peer's entry about this node. Its incarnation and heartbeat can be ahead of those
+                    // in `own` only if `entry` dates from before our disk was wiped. Raise our incarnation until `own`
+                    // is at least as new. Then copy both counters into `entry`, so that the merge below can change only
+                    // our status.
                     own.incarnation = own.incarnation.max(entry.incarnation);
                     if own.incarnation == entry.incarnation && entry.heartbeat > own.heartbeat {
                         own.begin_incarnation();
@@ -234,9 +235,9 @@ impl Node {
         }
     }
 
-    /// Begins to leave the cluster, on an administrator's command. The node has left once other nodes have fetched its
-    /// keys. The last node cannot leave. A node that is still joining leaves at once, because it has no keys to hand
-    /// over.
+    /// Begins to leave the cluster, on an administrator's command. The leave is complete once other nodes have fetched
+    /// this node's keys. The last node cannot leave. A node that is still joining leaves at once, because it has no keys
+    /// to hand over.
     pub fn leave(&mut self, now: Instant) {
         let id = self.replica.id;
         let normal_nodes = self.replica.disk.membership.nodes(|status| status == Status::Normal);

@@ -1,7 +1,8 @@
 //! Handoff: a node sends data that it should not keep to the node that should have it.
 //!
 //! There are two kinds. A *hint* is delivered to the replica that it was kept for. A *misplaced key* is a key that the
-//! node stores but does not replicate, for example after the ring has changed. It is sent to one of its owners.
+//! node stores but does not replicate, for example after the ring has changed. It is sent to one of the key's
+//! *owners*, which are its replicas on the current ring.
 
 use ringside_sorted::{SortedMap, SortedSet};
 
@@ -31,9 +32,9 @@ pub(crate) struct Handoffs {
     pending: SortedMap<RequestId, PendingHandoff>,
     /// The targets and keys of the pending handoffs, to avoid sending a key twice.
     in_flight: SortedSet<(NodeId, Key)>,
-    /// The rate limit for hints.
+    /// Enforces the rate limit for hints.
     hint_throttle: Throttle,
-    /// The rate limit for misplaced keys.
+    /// Enforces the rate limit for misplaced keys.
     key_throttle: Throttle,
     next_check: Option<Instant>,
 }
@@ -195,7 +196,7 @@ impl Node {
         );
     }
 
-    /// Hands over keys that other nodes own now, as fast as the throttle permits. This node drops a key only after one
+    /// Hands over keys that other nodes own now, as fast as the rate limit permits. This node drops a key only after one
     /// of the key's owners has acknowledged the handoff.
     fn hand_over_misplaced_keys(&mut self, now: Instant) {
         let n = self.config.quorum.n();
@@ -212,7 +213,7 @@ impl Node {
             return;
         };
         let mut misplaced: Vec<(NodeId, Key, Siblings)> = Vec::new();
-        // Collect no more keys than the throttle can grant at once. The other keys wait for the next check.
+        // Collect no more keys than the rate limit can grant at once. The other keys wait for the next check.
         let max_keys = self.config.settings.streaming.keys_per_second as usize;
         // The gaps are the parts of the ring that this node does not own.
         'gaps: for gap in own_positions.gaps() {
@@ -244,7 +245,7 @@ impl Node {
         siblings: Siblings,
         is_hint: bool,
     ) {
-        // `cause` identifies this handoff. The target repeats it in its acknowledgement.
+        // The message carries this ID in its field `cause`, and the target repeats the ID in its acknowledgement.
         let cause = self.replica.allocate_task_id();
         let timeout_us = self.config.request_timeout.as_us().saturating_mul(2);
         let deadline = now + Duration::from_us(timeout_us);

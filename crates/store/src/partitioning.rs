@@ -97,7 +97,7 @@ fn equal_partitions(nodes: &[NodeId], partition_count: u32) -> Vec<Token> {
     tokens.collect()
 }
 
-/// Returns the last ring position of a partition, if the 2^64 positions are divided into `partitions` equal parts.
+/// Returns a partition's last position, if the ring's 2^64 positions are divided into `partition_count` equal parts.
 const fn last_position(partition: u32, partition_count: u32) -> Position {
     let end = ((partition as u128 + 1) << 64) / partition_count as u128;
     (end - 1) as Position
@@ -220,9 +220,9 @@ impl Assignment {
         self.unassigned_count -= 1;
     }
 
-    /// Fixes the few partitions that are within `spacing` of another partition of the same owner. For each of them, it
-    /// tries to swap owners with each other partition in clockwise order, and keeps the first swap that leaves both
-    /// partitions correctly spaced.
+    /// Fixes the few partitions that are within `spacing` of another partition of the same owner. For each such
+    /// partition, this tries to swap owners with the following partitions in turn, and keeps the first swap that leaves
+    /// both partitions correctly spaced.
     fn fix_spacing(&mut self, spacing: usize) {
         let partition_count = self.owners.len();
         for partition in 0..partition_count {

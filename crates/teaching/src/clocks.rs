@@ -1,7 +1,7 @@
 //! The clock calculator: it compares two version vectors ("clocks") that a user has typed.
 //!
 //! It can also generate a scenario in which the store really writes two versions with these clocks. The scenario comes
-//! with a story, which is a list of captions that appear as the run reaches certain events.
+//! with a story, which is a list of *steps*. Each step shows a caption when the run reaches a certain event.
 
 use std::fmt::{self, Display};
 
@@ -197,8 +197,8 @@ impl Clocks {
             filler_count: 0,
         };
         let is_conflict = exclusive_writes.iter().all(|writes| !writes.is_empty());
-        // Without a conflict, one clock includes the other, so the last common write creates one of the two versions:
-        // the second version if the second clock has no exclusive writes, and otherwise the first version.
+        // Without a conflict, at least one clock has no exclusive writes, so the last common write creates its version.
+        // If the clocks are equal, that write gets the second value.
         let last_common_value =
             (!is_conflict).then(|| VALUES[usize::from(exclusive_writes[1].is_empty())]);
         schedule.push_writes(&counters(&common).collect::<Vec<_>>(), last_common_value);
@@ -240,6 +240,7 @@ impl Clocks {
                 (0, clock) => text!("The first version is written. Its clock is {clock}."),
                 (_, clock) => text!("The second version is written. Its clock is {clock}."),
             },
+            // `look` says what the app shows during the step.
             look: Look { view: Some(View::Versions), key: Some(KEY.to_owned()), nodes: Vec::new() },
             playback_time: None,
             stop: false,
@@ -320,7 +321,7 @@ impl ScheduleBuilder {
     }
 }
 
-/// Returns the writes that both clocks include: the smaller counter for each node.
+/// Returns the clock of the writes that both clocks include. It has the smaller counter for each node.
 fn common_ancestor(first: &VersionVector, second: &VersionVector) -> VersionVector {
     let mut common = VersionVector::new();
     for (actor, counter) in first.iter() {

@@ -1,7 +1,8 @@
 //! Messages: all inputs that the user or the browser can send to the viewer.
 //!
 //! The user makes each request as one of two people, Ann or Ben. A *mark* is a notable event on the timeline, such as a
-//! stale read. A *part* is a piece of the app's code that is downloaded on demand.
+//! stale read. A *part* is a piece of the app's code that is downloaded on demand. A *branch* is an alternative
+//! continuation of a run, which begins when the user rewinds the run and then acts differently.
 
 use ringside_lab::guarantees::{Invariant, Violation};
 use ringside_lab::staleness::Timescale;
@@ -47,7 +48,7 @@ pub enum Message {
     RequestThrough(Verb, NodeId),
     /// Like `Request`, but as Ben, who is on the other side of a partition.
     RequestAcrossPartition(Verb),
-    /// Executes a command. If the run was rewound, the command starts a new branch. Playback then starts, unless the
+    /// Executes a command. If the run was rewound, the command starts a new branch. Time then starts, unless the
     /// user has chosen a fixed speed.
     Command(Command),
     /// Partitions these nodes from the others. The two points define the line that the user has drawn across the ring.
@@ -57,7 +58,7 @@ pub enum Message {
     /// Switches a mechanism of the store on or off. Switching it on also switches on its prerequisites.
     SwitchMechanism(Mechanism, bool),
     /// Adds a node to the cluster. If necessary, the viewer first switches gossip on and adds keys, so that the join
-    /// has something to show. Those extra steps are left out in a lesson's graded challenge.
+    /// has something to show. The viewer skips these preparations in a challenge, which is a lesson's graded task.
     AddNode,
     /// Performs an action that the caption offers.
     TakeOffer(Offer),
@@ -111,7 +112,7 @@ pub enum Message {
     Merkle(MerkleMessage),
     /// Controls the Gossip view.
     Gossip(GossipMessage),
-    /// Controls the Twins view.
+    /// Controls the Twins view, which compares two runs side by side.
     Twins(TwinsMessage),
     /// Controls the Hash ring view.
     HashRing(HashRingMessage),
@@ -307,7 +308,7 @@ pub enum TimeMessage {
     ExplainAt(Mark),
     /// Shows the branch with this index, at the moment at which the user left it.
     SwitchBranch(usize),
-    /// Runs as fast as possible: to the end of the open challenge, or otherwise for a thousand reads.
+    /// Runs as fast as possible to collect measurements: to the end of the open challenge, or else for a thousand reads.
     RunToMeasure,
     /// Chooses the kind of mark that `ToNextMark` and `ToPreviousMark` seek to. `None` means any kind.
     SetMarkKind(Option<MarkKind>),
@@ -345,20 +346,20 @@ pub enum Shortcut {
         forward: bool,
     },
     /// The forward or back key of a presenter's remote. The key moves through the open lesson, story, example or tour.
-    /// If none is open, the forward key takes the caption's offered action, if any. Otherwise the key steps by the
-    /// chosen `Stride`.
+    /// If none of these is open, the key steps by the chosen `Stride`. As an exception, the forward key performs the
+    /// caption's offered action instead of stepping, if the caption offers one.
     RemoteKey {
         /// Whether the direction is forward.
         forward: bool,
     },
-    /// Moves to the next mark, or to the previous one.
+    /// Seeks to the next mark, or to the previous one.
     ToMark {
         /// Whether the direction is forward.
         forward: bool,
     },
-    /// Moves to the start of the run.
+    /// Seeks to the start of the run.
     ToStart,
-    /// Moves to the furthest moment of the run.
+    /// Seeks to the furthest moment of the run.
     ToEnd,
     /// Speeds time up.
     Faster,

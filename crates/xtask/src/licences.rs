@@ -1,8 +1,8 @@
-//! `cargo xtask licences`: collects the licence notices of all libraries in the app and in `ringside` into one file.
+//! `cargo xtask licences`: collects the licence notices of all libraries in the app and the `ringside` command.
 //!
-//! Licences such as MIT require their notice in every copy of the software. The generated file is committed, so that
-//! `ringside` can embed it even when it is built by a plain `cargo install`. `cargo xtask tidy` fails if the file does
-//! not match Cargo.lock.
+//! Licences such as MIT require their notice in every copy of the software. The notices go into one generated file.
+//! That file is committed, so that the command can embed it even in a build by a plain `cargo install`.
+//! `cargo xtask tidy` fails if the file does not match Cargo.lock.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
@@ -129,7 +129,7 @@ fn shipped_dependencies(metadata: &Value) -> Option<Vec<&Value>> {
         }
     }
     let mut shipped: Vec<&Value> = reached.into_iter().map(|id| packages[id]).collect();
-    // The packages of this workspace have no source, so this removes them.
+    // Remove the packages of this workspace, whose `source` field is null.
     shipped.retain(|package| package["source"].is_string());
     shipped.sort_by_key(|package| (package["name"].as_str(), package["version"].as_str()));
     Some(shipped)

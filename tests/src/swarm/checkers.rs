@@ -26,7 +26,7 @@ pub struct Checkers {
     transcript: Transcript,
     /// The exported history so far, in the format that `ringside check` reads.
     history: Vec<u8>,
-    /// The operations that have returned, in the order in which they returned.
+    /// The request IDs of the operations that have returned, in the order in which they returned.
     returned_requests: Vec<RequestId>,
 }
 
@@ -104,8 +104,8 @@ impl Checkers {
     }
 
     /// Checks that three sources agree on each session guarantee: the run's metrics, its invariants, and a check of the
-    /// exported history. If the run counts lost updates, the check of the history must also find updates that conflict
-    /// or are undecided.
+    /// exported history. If the run counts lost updates, the check of the history must also find read-modify-writes that
+    /// conflict or may conflict.
     fn check_agreement(&self, lab: &Lab, invariants: &[InvariantStatus]) -> Result<()> {
         // A history without any successful operation cannot be parsed, and there is nothing to check in it.
         let Ok(record) = read(&self.history) else { return Ok(()) };
@@ -174,7 +174,7 @@ const fn is_kept(finding: &Finding) -> Option<bool> {
 
 /// Checks that no invariant broke while it was guaranteed.
 ///
-/// An invariant has an `exception` whenever the settings or the faults do not guarantee it. An exception at any time
+/// An invariant has an `exception` while the settings or the faults suspend its guarantee. An exception at any time
 /// during the offending operation excuses a violation, and that operation began at most one client timeout before the
 /// violation. So this function replays the run and samples a few moments in that interval. It fails if the invariant
 /// has no exception at any of these moments.

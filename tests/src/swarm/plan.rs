@@ -30,7 +30,7 @@ mod stream {
 /// A random cluster and its faults, drawn from one seed.
 #[derive(Clone, Debug)]
 pub struct Plan {
-    /// The cluster, its settings and its workload. The scenario schedules no events, because the faults are in `steps`.
+    /// The cluster, its settings and its workload. The scenario schedules no events: the faults are in `commands`.
     pub scenario: Scenario,
     /// The commands, in order of time. The cluster may refuse a command, depending on its state.
     pub steps: Vec<(Instant, Command)>,
@@ -98,9 +98,8 @@ impl Plan {
             && hints_outlast_run
     }
 
-    /// Returns commands that end all faults and enable the mechanisms that make replicas converge. `nodes` is the
-    /// number of nodes. Every node gets a restart and a resume command, which are harmless if the node is already
-    /// running.
+    /// Returns commands that end all faults and enable the mechanisms that make replicas converge. Every node gets a
+    /// restart and a resume command, which are harmless if the node is already running.
     pub fn healing_commands(&self, node_count: u16) -> Vec<Command> {
         let mut settings = self.scenario.store.clone();
         settings.gossip.on = true;
@@ -266,8 +265,8 @@ fn draw_settings(draws: &mut Draws) -> Settings {
             draws,
             &[ReadRepair::Off, ReadRepair::Asynchronous, ReadRepair::Blocking],
         ),
-        // `holder` is the node that keeps a hint: a fallback (`StandIn`) or the coordinator. `count` says whether the
-        // acknowledgement of a hint counts towards W.
+        // `holder` is the node that keeps a hint: a fallback (`StandIn`) or the coordinator. `count` is a flag that
+        // says whether the acknowledgement of a hint counts towards W.
         hints: Hints {
             on: draws.happens(0.7),
             holder: one_of(draws, &[Holder::StandIn, Holder::Coordinator]),
@@ -369,8 +368,8 @@ fn draw_steps(draws: &mut Draws, mut node_count: u16, end: Instant) -> Vec<(Inst
             _ => steps.push((at, Command::Clock(draw_clock(draws, node)))),
         }
     }
-    // Drop the steps after the end; `healing_commands` ends any fault that is left. The sort is stable, so steps at the
-    // same instant stay in the order in which they were drawn.
+    // Drop the commands after `end`; `healing_commands` ends any fault that is left. The sort is stable, so commands at
+    // the same instant stay in the order in which they were drawn.
     steps.retain(|(at, _)| *at < end);
     steps.sort_by_key(|(at, _)| *at);
     steps

@@ -1,7 +1,7 @@
 //! Tests the model checker. If the model checker says that an anomaly never happens for some settings and requests,
 //! then no random run with those settings and requests may show the anomaly.
 //!
-//! Each seed draws a small cluster and a few requests. The cluster may have skewed clocks, a sloppy quorum, version
+//! Each seed generates a small cluster and a few requests. The cluster may have skewed clocks, a sloppy quorum, version
 //! vectors without dots, or linearizable registers. The requests run many times with random delays. The model checker
 //! is then asked only about the anomalies that some run has shown, because only those could contradict a "never".
 //!
@@ -157,7 +157,7 @@ fn draw_settings(draws: &mut Draws) -> Settings {
         settings.quorum.sloppy = true;
         settings.gossip.on = true;
         settings.hints.on = draws.below(4) > 0;
-        // `count` says whether a hint's acknowledgement counts towards W.
+        // `hints.count` is a flag that says whether a hint's acknowledgement counts towards W.
         settings.hints.count = draws.below(4) > 0;
     }
     settings

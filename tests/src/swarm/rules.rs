@@ -1,4 +1,4 @@
-//! The safety rules, which must hold under any faults. The swarm test checks them on many randomly generated runs.
+//! The safety rules, which must hold under any faults. The swarm test checks the rules on many random runs.
 //!
 //! An operation succeeds only with a quorum. A read returns only values that some client wrote. No sibling supersedes
 //! another. An acknowledged write survives, unless the run's faults or settings allow it to be lost.
@@ -220,8 +220,8 @@ impl Rules {
         }
     }
 
-    /// Checks that no sibling supersedes another under dotted version vectors, and that last write wins leaves at most
-    /// one version. `Order::Plain` is not checked, because all its siblings share one vector.
+    /// Checks that no sibling supersedes another under dotted version vectors, and that the last-write-wins rule
+    /// leaves at most one version. Nothing is checked under `Order::Plain`, where all siblings share one vector.
     fn check_siblings(&self, siblings: &Siblings) -> Result<()> {
         if self.order != Order::Dotted {
             let is_valid = self.order == Order::Plain || siblings.len() <= 1;
@@ -247,8 +247,8 @@ impl Rules {
     }
 
     /// Checks a cluster that has healed and converged. Its disks must hold only valid siblings and values. If
-    /// `must_keep_all_writes` is set, each acknowledged write must also be on some disk, or be superseded by a version
-    /// that is.
+    /// `must_keep_all_writes` is set, some disk must also hold each acknowledged write, or a version that supersedes
+    /// the write.
     ///
     /// # Errors
     ///

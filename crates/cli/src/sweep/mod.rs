@@ -107,7 +107,7 @@ fn plan(arguments: &Sweep) -> Result<PlannedSweep> {
     }
     let scenario = source.scenario_json()?;
     // Warn about events that are scheduled after the end of the run. The scenario may be invalid until `--vary` is
-    // applied, so ignore errors here. `PlannedSweep::new` below checks it with the varied values.
+    // applied, so ignore errors here. `PlannedSweep::new` below checks the scenario with the varied values.
     if let Ok(base) = Scenario::from_value(scenario.clone()) {
         let end =
             Instant::ZERO + arguments.until.map_or(base.duration, |until| until.max(base.duration));
@@ -132,8 +132,8 @@ fn plan(arguments: &Sweep) -> Result<PlannedSweep> {
     })
 }
 
-/// Writes and prints the results so far. `previously_finished` is the number of runs that had finished before this
-/// command started. `has_run_all_remaining` says whether this command completed all the runs that it had to do.
+/// Writes and prints the results so far. `previously_finished` is the number of cells that were finished before this
+/// command started. `has_run_all_remaining` says whether this command finished all the cells that it had to run.
 fn output_results(
     arguments: &Sweep,
     sweep: &PlannedSweep,

@@ -115,8 +115,9 @@ pub fn shortened_message(message: &str) -> String {
     shortened(&words.join(" "), 1_000)
 }
 
-/// Formats `part` as a share of `cases`: as `3 of 41` if there are fewer than 100 cases (`READS_FOR_A_RATE`), and
-/// otherwise as a percentage. With few cases, a percentage would suggest too much precision.
+/// Formats `part` as a share of `cases`: as `3 of 41` if there are fewer than 100 cases, and otherwise as a percentage.
+/// With few cases, a percentage would suggest too much precision. The limit of 100 is `READS_FOR_A_RATE`, the number
+/// of reads that an SLO needs for a meaningful rate of stale reads.
 pub fn share_of(part: u64, cases: u64) -> String {
     if cases < READS_FOR_A_RATE {
         return text!("{part} of {cases}");

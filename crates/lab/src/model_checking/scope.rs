@@ -26,7 +26,7 @@ pub struct Scope {
     pub faults: Vec<String>,
     /// The states in which the search begins.
     pub starting_states: Vec<String>,
-    /// The behaviours that an ordinary run can have, but the search does not cover.
+    /// The behaviours that an ordinary run can have, but that the search does not cover.
     pub left_out: Vec<String>,
 }
 
@@ -46,13 +46,14 @@ impl Scope {
         Self {
             operations: describe_operations(script),
             cluster,
+            // A crash may wipe a disk only in a search that looks for lost writes.
             faults: describe_faults(setup.faults, script.looks_for_lost_writes),
             starting_states: describe_starting_states(setup, script),
             left_out: describe_omissions(setup, script, question),
         }
     }
 
-    /// Adds to `left_out` the parts of a scenario that the search does not cover. `checked_requests` is the number of
+    /// Adds to `omissions` the parts of a scenario that the search does not cover. `checked_requests` is the number of
     /// the scenario's scheduled requests that are in the script.
     pub(super) fn add_scenario_omissions(&mut self, scenario: &Scenario, checked_requests: usize) {
         let commands = || scenario.events.iter().map(|event| &event.command);
@@ -175,7 +176,7 @@ fn describe_starting_states(setup: &ModelSetup, script: &Script) -> Vec<String> 
             "all writes are closer together than the clocks differ, or all are further apart"
         ));
     } else if setup.has_skew() && store.quorum.register {
-        // `register` means that keys are linearizable registers.
+        // With `quorum.register`, keys are linearizable registers.
         clauses.push(text!("the slowest and the fastest clock take part"));
     } else if setup.has_skew() {
         clauses.push(text!("the old value has the timestamp of the slowest or the fastest clock"));

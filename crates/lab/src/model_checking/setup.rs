@@ -52,8 +52,8 @@ impl ModelSetup {
         Self::of_frame(&frame, frame.quorum)
     }
 
-    /// Returns the setup that matches the settings in `frame`, a snapshot of a run for the views. N, R and W come from
-    /// `quorum` instead.
+    /// Returns the setup that matches the settings in `frame`, which is a snapshot of a run. N, R and W are taken from
+    /// `quorum` instead of `frame`.
     ///
     /// # Errors
     ///
@@ -91,8 +91,8 @@ impl ModelSetup {
             tokens: scenario_cluster.tokens.clone(),
             partitions: scenario_cluster.partitions,
             clocks: driftless_clocks
-                // Keep only the skewed clocks of cluster members. `person` is set for a person's hidden coordinator
-                // node.
+                // Keep only the skewed clocks of cluster members. A node with a `person` is not a member: it is a hidden
+                // node that only coordinates that person's requests.
                 .filter(|clock| clock.skew.0 != 0 && clock.node.person().is_none())
                 .collect(),
             ..setup.cluster
@@ -190,6 +190,7 @@ impl ModelSetup {
         };
         let extra_nodes =
             u16::from(needs_non_replica && script.looks_for_lost_writes && !store.quorum.register);
+        // Keep a node for each skewed clock, and one more node whose clock is correct.
         (cluster.n + extra_nodes).max(cluster.clocks.len() as u16 + 1).min(cluster.nodes)
     }
 }

@@ -1,5 +1,12 @@
 //! A run: a scenario with its seed, its cluster in virtual time, and the commands given to it.
 //!
+//! A command has one of two sources:
+//!
+//! - A *scheduled* command waits in the `Schedule` until its time. It is one of the scenario's events, or a command
+//!   that the user has *planned* for a later time.
+//! - A *user command* is executed as soon as the user gives it, and is recorded with its time. After the user *rewinds*
+//!   (goes back to an earlier time) or opens a link, the recorded commands are *replayed* as their times are reached.
+//!
 //! Observers only read a run, so they cannot change it. The same scenario, seed and commands give the same journal,
 //! however the time is divided into steps.
 
@@ -43,7 +50,7 @@ pub(crate) struct Run {
     pub(crate) regions: Option<Regions>,
     /// The time that a node takes per message, and the size of its mailbox.
     pub(crate) service: Service,
-    /// The scenario's commands and the user's planned commands that are still to be executed.
+    /// The scheduled commands that are still to be executed.
     pub(crate) schedule: Schedule,
     /// The translations of the English texts with which the journal describes planned and refused commands.
     pub(crate) journal_translations: JournalTranslations,
@@ -75,7 +82,7 @@ impl Run {
     /// Returns an error that names the invalid field of the scenario.
     pub(crate) fn open(scenario: Scenario) -> Result<Self, ScenarioError> {
         let config = scenario.to_config()?;
-        // Only the workload can still be invalid at this point. Scenario files call it `load`.
+        // Only the workload can still be invalid at this point. Scenario files call the workload `load`.
         let cluster =
             Cluster::new(config).map_err(|error| ScenarioError::new("load", error.reason()))?;
         let events = scenario.events.iter().map(|event| (event.at, event.command.clone()));
@@ -191,7 +198,7 @@ impl Run {
         &self.commands[..self.executed_count]
     }
 
-    /// The user's commands, including those in the future after a seek to the past.
+    /// The user's commands, including the future commands that are still to be replayed.
     pub(crate) fn all_commands(&self) -> &[(Instant, Command)] {
         &self.commands
     }

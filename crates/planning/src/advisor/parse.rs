@@ -170,7 +170,7 @@ fn parse_requirement(text: &str) -> Result<Vec<Requirement>, RequirementProblem>
             let percentile = parse_percentile(percentile_text)?;
             let within = parse_duration(duration_text)?;
             // Keep only the limit on reads if the text mentions only reads, and likewise for writes. If the text
-            // mentions both or neither, keep both limits. For this filter, each limit is paired with a flag that says
+            // mentions both or neither, keep both limits. So each limit is paired with a flag that says
             // whether the text mentions the opposite kind of operation.
             let candidates = [
                 (mentions_writes, Requirement::Read { percentile, within }),

@@ -129,7 +129,7 @@ fn parse_header(mut bytes: &[u8]) -> Option<(BucketLayout, Option<usize>, &[u8])
         return None;
     }
     // A histogram starts with the buckets that are one unit wide (see `BucketLayout`). Their number is
-    // `2 * 10^significant_digits`, rounded up to a power of two. That power of two is `2^(half_bits + 1)`.
+    // `2 * 10^significant_digits`, rounded up to a power of two. That power of two is `2^(group_bits + 1)`.
     let half_bits = (2 * 10_u64.pow(significant_digits)).next_power_of_two().ilog2() - 1;
     let layout = BucketLayout { unit_bits: lowest_discernible_value.ilog2(), half_bits };
     // Refuse a layout whose unit is so large that the bucket bounds could overflow.
@@ -143,9 +143,9 @@ fn take_bytes<const SIZE: usize>(bytes: &mut &[u8]) -> Option<[u8; SIZE]> {
     Some(*first)
 }
 
-/// The bucket layout of a histogram, which says what range of values each bucket covers. The first `2^(half_bits + 1)`
-/// buckets are one unit wide. The next `2^half_bits` buckets are two units wide, the next `2^half_bits` are four units
-/// wide, and so on. A unit is `2^unit_bits` recorded values wide.
+/// The bucket layout of a histogram, which says what range of values each bucket covers. The buckets come in groups
+/// of `2^group_bits`. In the first two groups, each bucket is one unit wide. In every further group, the buckets are
+/// twice as wide as in the group before. A unit spans `2^unit_bits` consecutive values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct BucketLayout {
     unit_bits: u32,

@@ -155,9 +155,9 @@ impl Latencies {
         else {
             return Err(LatencyProblem::CannotCombineDelays.into());
         };
-        // `describe_used_series` says which series are used, with one text for each kind of operation, such as `reads: READ`.
-        // If the joined series give a different number of texts than the two files did together, the files' own
-        // summaries no longer say what is used, so a note is added below.
+        // `describe_used_series` returns one description for each kind of operation, such as `reads: READ`. Joining the
+        // files can change the number of descriptions. In that case, the files' own summaries no longer say which
+        // series are used, so a note is added below.
         let mut separate_uses = parse_report::describe_used_series(series);
         separate_uses.extend(parse_report::describe_used_series(&other_series));
         series.extend(other_series);

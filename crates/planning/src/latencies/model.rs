@@ -78,7 +78,7 @@ pub struct Model {
     pub assumption: String,
     /// The delays.
     pub legs: Legs,
-    /// The round trips that the legs were derived from, or `None` if the legs were given directly.
+    /// The measured round trips that the legs were derived from, or `None` if the legs were given directly.
     pub(super) measured: Option<MeasuredTimes>,
 }
 
@@ -178,7 +178,7 @@ impl MeasuredTimes {
         read_kind: SeriesKind,
         write_kind: SeriesKind,
     ) -> Result<Option<Self>, LatencyProblem> {
-        // If no series names its operation, the times count as reads of whole operations, but not as local work.
+        // If the kind of every series is unknown, treat the series as `SeriesKind::Read`, but never as `LocalRead`.
         let is_unnamed = read_kind == SeriesKind::Read
             && series.iter().all(|series| series.kind == SeriesKind::Unknown);
         let reads =

@@ -103,7 +103,7 @@ fn row(
     std::iter::once(label.to_owned()).chain(runs.iter().flat_map(cells)).collect()
 }
 
-/// Returns the text that `cell` makes from the run's prediction, or an empty cell if there is no prediction or no text.
+/// Returns the text that `format_cell` makes from the run's prediction, or an empty cell if there is no such text.
 fn predicted_cell(run: &ReportedRun<'_>, cell: impl Fn(&Forecast) -> Option<String>) -> String {
     run.forecast.as_ref().ok().and_then(cell).unwrap_or_else(|| EMPTY_CELL.to_owned())
 }
@@ -162,8 +162,8 @@ fn caveats(run: &ReportedRun<'_>, prefix_run_name: bool) -> Vec<String> {
             measured_duration(duration(one_way_ms))
         ));
     }
-    // `by_quorum` has an entry for each (N, R, W) that the run has used. `by_quorum_since` is the time at which any
-    // other setting last changed.
+    // `by_quorum` has an entry for each (N, R, W) that the run has used. `by_quorum_since` is the time at which a
+    // setting other than N, R and W last changed.
     if lab.by_quorum().len() > 1 || lab.by_quorum_since() > ringside_store::Instant::ZERO {
         notes.push(
             "The settings changed during the run. Predictions and shares of fresh reads are for the \

@@ -15,7 +15,8 @@ use ringside_lab::format::{capitalised, describe_runbook_entry, indicator_name, 
 use ringside_lab::staleness::COMPRESSION;
 use ringside_staleness::slo::Timescale;
 
-/// A scenario's SLO targets in two forms: over Ringside's metrics, and over a production store's metrics.
+/// The input for exporting monitoring rules. It has a scenario's SLO targets in two forms: *template* targets use
+/// Ringside's metrics, and *proxy* targets use the closest metrics of a production store.
 #[derive(Clone, Debug)]
 pub(super) struct RulesPlan {
     /// The title of the scenario, on one line.
@@ -41,7 +42,7 @@ pub(super) struct ExportedTarget {
     pub(super) name: String,
     /// The target as text: `Staleness age, p95: at most 500 ms`.
     pub(super) title: String,
-    /// The indicator, in which an event is bad if it exceeds the target's limit.
+    /// The SLI that counts an event as bad if the event exceeds the target's limit.
     pub(super) sli: Sli,
     /// The share of bad events that the target allows.
     pub(super) allowed_share: f64,
@@ -55,7 +56,7 @@ pub(super) struct ExportedTarget {
 #[derive(Clone, Debug)]
 pub(super) struct AlertCondition {
     pub(super) severity: Severity,
-    /// The indicator, in which an event is bad if it exceeds the alert's limit. That limit may differ from the
+    /// The SLI that counts an event as bad if the event exceeds the alert's limit. That limit may differ from the
     /// target's.
     pub(super) sli: Sli,
     /// The largest share of bad events that raises no alert.
@@ -88,6 +89,7 @@ impl RulesPlan {
             let has_metric = |slo_target: &&SloTarget| {
                 store.is_none_or(|store| store.proxy_sli(slo_target.indicator).is_some())
             };
+            // `objectives` holds the SLO's targets.
             for slo_target in scenario.slo.objectives.iter().filter(has_metric) {
                 let base_name = slug(&indicator_name(slo_target.indicator));
                 let mut unique_name = base_name.clone();
@@ -168,21 +170,22 @@ impl ExportedTarget {
         let proxy = store.and_then(|store| store.proxy_sli(indicator));
         let sli_with_limit =
             |limit| proxy.clone().unwrap_or_else(|| Sli::from_template(indicator, limit));
+        // `rule.above` is the limit above which the alert is raised.
         let condition = |rule: AlertRule, severity| AlertCondition {
             severity,
             sli: sli_with_limit(rule.above),
             allowed_share: allowed_share(indicator, rule.above),
             lasting: rule.lasting,
             min_events: indicator.events_min(),
-            // If even all parts of the window are not enough, as for the condition "for more than a whole window", the
-            // value is `window_parts.count + 1`. `AtOnce` also gets that value, but does not use it.
+            // A condition such as "for more than a whole window" needs more parts than the window has, and gets the
+            // value `window_parts.count + 1`. `AtOnce` also gets that value, but does not use it.
             parts_needed: (1..=window_parts.count)
                 .find(|part_count| window_parts.are_enough(*part_count, rule.lasting))
                 .unwrap_or(window_parts.count + 1),
         };
         let warning = condition(slo_target.warning, Severity::Warning);
         let page = condition(slo_target.page, Severity::Page);
-        // A real store's metrics do not depend on a rule's limit, such as 500 ms of staleness. So the warning and the
+        // A real store's metrics do not depend on an alert's limit, such as 500 ms of staleness. So the warning and the
         // paging alert may end up with the same condition. In that case, only the paging alert is kept.
         let is_same = warning.sli == page.sli
             && warning.allowed_share.total_cmp(&page.allowed_share).is_eq()
@@ -209,7 +212,7 @@ impl ExportedTarget {
     }
 }
 
-/// Removes duplicate indicators, and keeps the remaining ones in order.
+/// Removes duplicate SLIs, and keeps the remaining ones in order.
 pub(super) fn distinct_slis<'a>(slis: impl Iterator<Item = &'a Sli>) -> Vec<&'a Sli> {
     let mut distinct: Vec<&Sli> = Vec::new();
     for sli in slis {

@@ -88,7 +88,7 @@ const PENDING_METRIC: &str = "ringside_writes_pending_age_seconds_bucket";
 /// age is above 500 ms exactly if more than 5% of the reads are more than 500 ms stale.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Sli {
-    /// A name such as `reads-stale-for-500-ms`. An SLI over a real store's metrics begins with the store's name.
+    /// A name such as `reads-stale-for-500-ms`. If the SLI uses a real store's metrics, the store's name comes first.
     pub(super) name: String,
     /// The noun for the events in descriptions: `reads`.
     pub(super) subject: &'static str,
@@ -98,15 +98,15 @@ pub(super) struct Sli {
     pub(super) bad_events: EventCount,
     /// All events.
     pub(super) all_events: EventCount,
-    /// For an SLI over a real store's metrics, which only approximate the indicator, a text that says what those
-    /// metrics miss. `None` for the `ringside_*` metrics, which measure the indicator exactly.
+    /// A text that says what the SLI fails to measure. It is set if the SLI uses a real store's metrics, which are only
+    /// an approximation (a *proxy*). It is `None` for the `ringside_*` metrics, which are exact.
     pub(super) proxy_caveat: Option<&'static str>,
 }
 
 impl Sli {
-    /// Creates the SLI over the `ringside_*` metrics, which are a template for what a store should export. For
-    /// staleness age and convergence, an event is bad if it exceeds `limit` milliseconds. The other indicators ignore
-    /// `limit`.
+    /// Creates the SLI for `indicator`, the quantity that an SLO target limits. The SLI uses the `ringside_*` metrics,
+    /// which are a template for what a store should export. For staleness age and convergence, an event is bad if it
+    /// exceeds `limit` milliseconds. The other indicators ignore `limit`.
     pub(super) fn from_template(indicator: Indicator, limit: f64) -> Self {
         let (name, subject, bad_predicate, bad_events, all_events) = match indicator {
             Indicator::StaleReadRate => (

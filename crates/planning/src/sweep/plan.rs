@@ -2,8 +2,8 @@
 //!
 //! A sweep runs one scenario with many settings and seeds. A *combination* is one value for each varied field of the
 //! scenario, and the *grid* is all combinations. A combination is *impossible* if it makes the scenario invalid, for
-//! example because R exceeds N. Each possible combination is a *row* of the results. A *cell* is one run: a combination
-//! with one seed.
+//! example because R exceeds N. Each possible combination is a *row* of the results. A *cell* is a single run (not a cell
+//! of a table): one combination with one seed.
 //!
 //! The cells can be divided into *shards* that run separately. A *shard file* has a header line with the plan, followed
 //! by a line for each finished cell.
@@ -78,10 +78,10 @@ pub(super) struct SweepHeader {
     pub(super) skip_impossible: bool,
 }
 
-/// A possible combination: a row of the table.
+/// A possible combination, which is one row of the results.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SweepCombination {
-    /// The number of the combination in the grid.
+    /// The index of the combination in the grid.
     pub grid_index: u32,
     /// The title of the combination's scenario.
     pub title: String,
@@ -373,18 +373,18 @@ impl Sweep {
         self.header.seeds
     }
 
-    /// Returns the number of cells. They are numbered from zero, row by row and within a row seed by seed.
+    /// Returns how many cells there are. They are numbered from zero, row by row and within a row seed by seed.
     pub fn cell_count(&self) -> u64 {
         self.rows.len() as u64 * u64::from(self.header.seeds)
     }
 
-    /// Returns the row and the seed of a cell.
+    /// Returns the row and the seed of the cell with this number.
     pub(super) fn row_and_seed(&self, cell: u64) -> (&SweepCombination, u64) {
         let seed_count = u64::from(self.header.seeds);
         (&self.rows[(cell / seed_count) as usize], self.header.first_seed + cell % seed_count)
     }
 
-    /// Returns the number of the cell of a combination and a seed, or `None` if the sweep has no such cell.
+    /// Finds the cell that runs a combination with `seed`. Returns its number, or `None` if the sweep has no such cell.
     pub(super) fn cell_number(&self, combination: u32, seed: u64) -> Option<u64> {
         let row_index =
             self.rows.binary_search_by_key(&combination, |row_index| row_index.grid_index).ok()?;

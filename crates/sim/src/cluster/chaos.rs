@@ -28,7 +28,7 @@ enum Undo {
     Slow { node: NodeId, previous: Duration, delay: Duration },
     /// Let messages flow again on the clogged link. The fields are the link's sender and receiver.
     Unclog(NodeId, NodeId),
-    /// The fault set the loss rate to `burst`. Restore `previous`, unless an intervention has changed the rate since.
+    /// The fault set the loss rate to `burst_rate`. Restore `previous`, unless an intervention has changed the rate.
     Loss { previous: f64, burst: f64 },
     /// Like `Loss`, for the duplication rate.
     Duplication { previous: f64, burst: f64 },
@@ -58,8 +58,8 @@ pub(super) struct Chaos {
 
 impl Cluster {
     /// Sets the intensity of chaos, from 0 to 1. A higher intensity causes more random faults, each of limited
-    /// duration. Zero ends the active faults and starts no more. Chaos never wipes a disk, and never stops the last
-    /// running node.
+    /// duration. Zero ends the active faults and starts no more. Chaos never wipes a disk, and never crashes or pauses
+    /// the last working node.
     pub fn set_chaos(&mut self, intensity: f64) {
         self.chaos.intensity = intensity;
         self.chaos.epoch += 1;
@@ -98,7 +98,7 @@ impl Cluster {
         self.schedule_fault();
         let nodes = self.ring().nodes().to_vec();
         let Some(planned) = plan_fault(self.chaos_seed(), ordinal, &nodes) else { return };
-        // A fault that fails or has no effect, for example because its node is already down, needs no end.
+        // A fault that fails or has no effect, for example because its node is already down, needs no `Undo`.
         if let Ok(Some(undo)) = self.apply_fault(ordinal, planned.fault) {
             self.chaos.active_faults.insert(ordinal, undo);
             self.queue.push(self.now + planned.duration, QueuedEvent::FaultEnd(ordinal));
@@ -227,7 +227,7 @@ impl Cluster {
         };
     }
 
-    /// Whether all nodes other than `node` are stopped or paused.
+    /// Whether all nodes other than `node` are down or paused.
     fn is_last_working_node(&self, node: NodeId) -> bool {
         self.ids().all(|other| other == node || !self.hosts[other].is_working())
     }

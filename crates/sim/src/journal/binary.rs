@@ -18,7 +18,7 @@ use crate::Endpoint;
 /// The minimum number of bytes by which a buffer grows.
 const MIN_GROWTH_BYTES: usize = 4_096;
 
-/// Bytes to be hashed. `memory` stays initialised beyond `length`, so a write is a plain copy that takes a few
+/// Bytes to be hashed. `memory` is longer than the part that is in use, so a write is a plain copy that takes a few
 /// instructions.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Buffer {
@@ -117,6 +117,8 @@ pub(super) fn write_entry(entry_number: u64, at: Instant, kind: &EntryKind, buff
 /// Appends an event's binary form to a buffer. The literals 1, 2, 3 and 5 below are the indices of the variants in
 /// [`Event`].
 fn write_event(event: &Event, buffer: &mut Buffer) {
+    // `have` is the number of answers that count so far, and `needed` is the size of the quorum. In `Stored` and
+    // `QuorumMet`, `siblings` is a number of versions.
     match event {
         Event::Stored { request, key, dot, changed, siblings } => {
             buffer.write_numbers([1, request.0]);

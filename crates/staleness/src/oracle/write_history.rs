@@ -1,8 +1,8 @@
 //! The acknowledged writes of one key, numbered from 1 in the order of their acknowledgement. The answer to a read is
 //! compared with these writes, to find the ones that the read missed.
 //!
-//! An answer (`S::Copy`) *has* a write if it contains the write or a version that replaces it. A write *vanishes* when
-//! its value is deleted or expires. To bound the memory, old writes are *forgotten*. Times are in microseconds.
+//! An answer (of type `S::Copy`) *has* a write if it contains the write or a version that replaces it. A write *vanishes*
+//! when its value is deleted or expires. To bound the memory, old writes are *forgotten*. Times are in microseconds.
 
 use smallvec::SmallVec;
 
@@ -55,7 +55,7 @@ pub(super) struct NewestWrite<W> {
 pub(super) struct MissedWrites {
     /// The version lag: the number of writes from the first missed write to the newest write, inclusive.
     pub(super) version_lag: u64,
-    /// The time at which the oldest missed write was acknowledged.
+    /// The time at which the first missed write was acknowledged.
     pub(super) since: u64,
 }
 
@@ -72,7 +72,7 @@ pub(super) struct Comparison {
 /// The acknowledged writes of one key. Only the most recent writes are remembered.
 #[derive(Clone, Debug)]
 pub(super) struct WriteHistory<S: StoreModel> {
-    /// The number of the newest write, which equals the total number of acknowledged writes.
+    /// The newest write's number, which also says how many writes were acknowledged.
     newest_number: u64,
     /// The time at which the coordinator of the newest write had its quorum.
     newest_committed_at: u64,
@@ -107,7 +107,7 @@ struct ComparedAnswer<S: StoreModel> {
     answer: S::Copy,
     /// The answer was compared with all writes up to this number.
     compared_up_to: u64,
-    /// The highest number among the compared writes that the answer has, or 0.
+    /// The number of the newest compared write that the answer has, or 0 if it has none.
     highest_included: u64,
 }
 
@@ -268,7 +268,7 @@ impl<S: StoreModel> WriteHistory<S> {
 
     /// Returns the earliest time by which every version in an answer had reached some client. Versions that no client
     /// knew before are recorded in `read_early` with the time `read_returned_at`.
-    /// `highest_included` is the highest number of a write that the answer has, or 0.
+    /// `highest_included` is the number of the newest write that the answer has, or 0 if it has none.
     fn record_answer_known_at(
         &mut self,
         answer: &S::Copy,
@@ -336,14 +336,14 @@ impl<S: StoreModel> WriteHistory<S> {
                 .find_map(|(number, entry)| (entry.vanishes_at <= read_began_at).then_some(number))
         };
         // If no remembered write has vanished but a forgotten write may have, assume that all forgotten writes have.
-        // The empty answer then does not count as missing them.
+        // The empty answer then does not count as missing the forgotten writes.
         let highest_forgotten =
             if self.has_forgotten_vanishing_write { forgotten_count } else { 0 };
         highest_remembered.unwrap_or(highest_forgotten.min(newest.number - 1))
     }
 
-    /// Returns the highest number, up to `limit`, of a remembered write that the answer has. If the answer has no
-    /// remembered write, returns the number of the newest forgotten write, or 0.
+    /// Among the remembered writes numbered up to `limit`, finds the newest that the answer has, and returns its number.
+    /// If the answer has none of these writes, returns the number of the newest forgotten write, or 0.
     fn highest_included_write(&mut self, answer: &S::Copy, limit: u64) -> u64 {
         let forgotten_count = self.forgotten_count();
         // Search the most recent `UNCACHED_DEPTH` writes directly, because most answers have one of them.
@@ -376,7 +376,7 @@ impl<S: StoreModel> WriteHistory<S> {
         highest_included.max(forgotten_count)
     }
 
-    /// Returns the highest number in `low + 1..=high` of a write that the answer has.
+    /// Among the writes numbered `low + 1..=high`, finds the newest that the answer has, and returns its number.
     fn highest_included_between(&self, answer: &S::Copy, low: u64, high: u64) -> Option<u64> {
         let has = |number: &u64| self.get(*number).is_some_and(|entry| S::has(answer, entry.write));
         (low + 1..=high).rev().find(has)
@@ -399,10 +399,10 @@ impl<S: StoreModel> WriteHistory<S> {
         }
     }
 
-    /// Describes the missed writes from number `first` to `newest`.
+    /// Describes the missed writes from number `first_missed` to `newest`.
     ///
-    /// The staleness counts from the acknowledgement of write `first`. That time is lost once the write is forgotten,
-    /// except for write 1. The acknowledgement time of `newest` is then used instead, which understates the staleness.
+    /// The staleness counts from the acknowledgement of the first missed write. If that write is forgotten and is not
+    /// write 1, the time is unknown. The acknowledgement time of `newest` is then used, which understates the staleness.
     fn missed_from(&self, first: u64, newest: &NewestWrite<S::Write>) -> MissedWrites {
         let since = match self.get(first) {
             Some(write) => write.acknowledged_at,

@@ -145,7 +145,7 @@ fn node_group(
         .filter(|_| spot.is_large);
     let class = classes!(
         "spot",
-        // A silent node is down or paused. `is_marked` highlights a node that is selected or that the caption is about.
+        // A silent node is down or paused. A highlighted node is selected, or is the topic of the caption.
         appearance.is_silent.then_some("is-silent"),
         appearance.is_marked.then_some("is-marked"),
         is_coordinator.then_some("is-asked"),
@@ -257,8 +257,8 @@ fn wrap_note(note: &str, max_length: usize) -> Vec<String> {
 }
 
 /// Renders the marks of up to three values side by side at height `y`, followed by a plus sign if there are more
-/// values. A caption below the marks gives the number of values. If there is only one value, the caption is that
-/// value's text, shortened to `max_length` characters. A value of `None` is a tombstone.
+/// values. A text below the marks gives the number of values. If there is only one value, the text is that
+/// value, shortened to `max_length` characters. A value of `None` is a tombstone.
 pub(super) fn value_marks(values: &[Option<String>], y: f64, max_length: usize) -> Html {
     let caption = match values {
         [] => return label("soft", 0.0, y + 10.0, text!("nothing").to_owned()),
@@ -287,12 +287,12 @@ pub(super) fn value_marks(values: &[Option<String>], y: f64, max_length: usize) 
     }
 }
 
-/// Renders the coloured shape that represents a value, or a tombstone for `None`.
+/// Renders a value's mark, or a tombstone for `None`.
 pub(super) fn mark(value: Option<&str>, x: f64, y: f64, size: f64) -> Html {
     let corner = svg_point(Point { x: x - size / 2.0, y: y - size / 2.0 });
     let (class, d) = value.map(mark_of).map_or(("is-deleted", Picture::Tombstone.path()), |mark| {
         (mark.hue.class(), mark.outline.path())
     });
-    // The shapes are defined in a square of 16 by 16 units.
+    // The outlines are defined in a square of 16 by 16 units.
     html! { <path class={classes!("shape", class)} {d} transform={format!("translate({corner}) scale({})", size / 16.0)} /> }
 }

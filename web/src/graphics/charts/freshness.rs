@@ -51,8 +51,8 @@ impl Freshness<'_> {
     }
 
     /// Returns the root mean square difference between the predicted and measured shares of fresh reads, from 0 to 1.
-    /// Each point is weighted by its number of reads. Returns `None` if no read was measured or a point has no
-    /// prediction.
+    /// Each point is weighted by its number of reads. Returns `None` if no read was measured or the forecast does not
+    /// cover a point.
     pub(crate) fn rms_error(&self) -> Option<f64> {
         let mut reads = 0.0;
         let mut weighted_squares = 0.0;
@@ -90,11 +90,11 @@ impl Freshness<'_> {
         }
     }
 
-    /// Builds the plot of stale reads. `name` labels the predicted line. `previous` is the name and the forecast of an
-    /// earlier prediction, which is drawn in grey.
+    /// Builds the plot of stale reads. `name` labels the forecast's line. `previous_forecast` is an earlier forecast
+    /// with its own label, which is drawn in grey.
     ///
-    /// `slowest_ms` is the time after which nearly all reads are fresh even with R = W = 1. The time axis depends only
-    /// on that value, so it does not move when R or W changes.
+    /// `worst_case_visibility_ms` is the time after which nearly all reads are fresh even with R = W = 1. The time axis
+    /// depends only on that value, so it does not move when R or W changes.
     pub(crate) fn plot(
         &self,
         name: &str,

@@ -5,7 +5,7 @@
 //! which would make the browser repeat its layout twenty times per chart.
 //!
 //! *Chart coordinates* are data values with the scale of their axis (linear or logarithmic) applied. `plotters` maps
-//! them linearly to device pixels.
+//! chart coordinates linearly to device pixels.
 
 use plotters::coord::Shift;
 use plotters::prelude::{

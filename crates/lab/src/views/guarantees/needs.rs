@@ -64,6 +64,7 @@ impl UnmetDependency {
         match self.fix {
             SettingFix::Fallbacks => {
                 (changed.gossip.on, changed.hints.on) = (true, true);
+                // `count` makes hints count towards W, and `Holder::StandIn` makes a fallback keep them.
                 (changed.hints.count, changed.hints.holder) = (true, Holder::StandIn);
             }
             SettingFix::Gossip => changed.gossip.on = true,
@@ -82,8 +83,8 @@ impl UnmetDependency {
 
 /// Lists the settings that are ineffective because another setting is missing, each at most once.
 ///
-/// `centres` says how reads and writes overlap across data centres, and is `None` without data centres. It is needed
-/// because consistency levels can make reads and writes overlap even if R + W is not above N.
+/// `centres` says how reads and writes overlap across data centres, and is `None` without data centres. This argument
+/// is needed because consistency levels can make reads and writes overlap even if R + W is not above N.
 pub fn unmet_dependencies(
     settings: &Settings,
     quorum: Quorum,

@@ -179,7 +179,8 @@ impl Lab {
         }
     }
 
-    /// Marks the replicas that have stored a write, or that took part in a read.
+    /// Sets the marks for `operation`. For a write, this marks the nodes that have stored it. For a read, see
+    /// `mark_read`.
     fn mark_operation(
         &self,
         operation: &OperationFrame,

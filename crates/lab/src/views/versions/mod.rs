@@ -52,9 +52,9 @@ pub struct Lineage {
     /// The stored versions from which no other stored version descends. There are several after concurrent writes, even
     /// if the store's merge rule keeps only one.
     pub heads: Vec<usize>,
-    /// The user's context for the key, as text.
+    /// The client's context for the key, as text. The client is the one that was passed to [`Lab::lineage`].
     pub seen_context: String,
-    /// The current versions that the user has not seen. The user's next write would not replace them.
+    /// The current versions that the client has not seen. The client's next write would not replace them.
     pub unseen_versions: Vec<usize>,
     /// The conflicts between the key's writes, and the writes that the last-write-wins rule drops or would drop.
     pub last_write_wins: LatestWins,
@@ -186,8 +186,9 @@ impl Lab {
 
     /// Returns the writes among `dots` that `client` has not seen, so that its next write would not replace them.
     ///
-    /// The user has one client at each node, and [`Command::Inform`](crate::Command::Inform) tells one of these clients
-    /// what the others have seen. A write also counts as seen if that command would tell `client` about it.
+    /// The user has one client at each node, and [`Command::Inform`](crate::Command::Inform) shares contexts among
+    /// these clients. So if `client` belongs to the user, a write also counts as seen if that command would add the
+    /// write to the context of `client`.
     pub fn unseen(&self, key: &str, client: ClientId, dots: &[Dot]) -> Vec<Dot> {
         let seen = self.run.cluster.informed_context(&self.key(key), client);
         dots.iter().copied().filter(|dot| !seen.contains(*dot)).collect()

@@ -1,6 +1,6 @@
 //! The advisor's form. The advisor predicts which choices of N, R and W meet an SLO, given the latencies of a system.
 //!
-//! The latencies come from a preset, from the network of the current run, or from a file of measurements. A web worker
+//! The latencies come from a preset, from the network of the current run, or from a file of measured times. A web worker
 //! reads the file and computes the advice, which is a table with one row for each choice. A job is a task for that worker.
 
 use std::rc::Rc;
@@ -36,7 +36,7 @@ pub enum Field {
     NodeCount,
     /// The unit of the times in the file; empty if the file states its unit.
     Unit,
-    /// The name of the series of measurements to read from the file; empty for all series.
+    /// The name of the series of times to read from the file; empty for all series. Jobs call this name the `tag`.
     SeriesName,
     /// The time of a round trip in the network; empty if it is not known.
     RoundTrip,
@@ -117,7 +117,7 @@ pub struct AdvisorState {
     selected_quorum: Option<Quorum>,
     /// The scenarios that the user has opened from rows of the advice, since the latencies last changed.
     opened_scenarios: Vec<Rc<Scenario>>,
-    /// The measurements from the runs of those scenarios, with one entry for each choice of N, R and W.
+    /// The results that were measured in the runs of `opened_scenarios`: one entry for each choice of N, R and W.
     measurements: Vec<QuorumFigures>,
 }
 
@@ -272,7 +272,7 @@ impl AdvisorState {
             Edit::UseLatencies(source, legs) => self.use_latencies(source, legs.into()),
             Edit::UseFile => self.use_file_latencies(),
             Edit::StoreFile(job, content) => {
-                // The location and the consistency level describe one file's measurements, so clear them for a new file.
+                // The fields `MeasuredAt` and `Level` apply to only one file, so clear them for a new file.
                 if self.file.as_ref().is_none_or(|file| !Rc::ptr_eq(&file.job.bytes, &job.bytes)) {
                     self.fields[Field::MeasuredAt as usize].clear();
                     self.fields[Field::Level as usize].clear();
@@ -348,7 +348,7 @@ impl AdvisorState {
 
     /// Records the measurements of a run, unless its latencies, workload or settings have changed since it began.
     pub(super) fn record_measurements(&mut self, lab: &Lab) {
-        // The measurements restart at each such change, so they start at zero only if there was none.
+        // `by_quorum_since` returns the time of the last such change, or zero if there was none.
         if lab.by_quorum_since().as_us() > 0 {
             return;
         }
