@@ -208,7 +208,8 @@ const TABLE: &[Row] = &[
              presenter\u{2019}s remote)"
         ),
         &[
-            // A `RemoteKey` is the presenter's "previous" or "next", while a `Step` moves by a single event.
+            // `RemoteKey` stands for the "previous" and "next" buttons of a presenter's remote. It differs from
+            // `Shortcut::Step`, which always moves by a single event.
             ("PageUp", NO_SHIFT, Shortcut::RemoteKey { forward: BACKWARD }),
             ("PageDown", NO_SHIFT, Shortcut::RemoteKey { forward: FORWARD }),
         ],

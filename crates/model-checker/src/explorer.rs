@@ -54,8 +54,8 @@ struct Origin {
     /// The index of the parent state in `Explorer::states`.
     parent: u32,
     step: CompactStep,
-    /// The state's sleep set: bit `i` is set if the search need not deliver `in_flight[i]` next, because it tries an
-    /// equivalent interleaving elsewhere.
+    /// The state's sleep set: bit `i` is set if the search need not deliver the message `State::in_flight[i]` next,
+    /// because an equivalent interleaving is tried elsewhere.
     sleep_set: u32,
 }
 
@@ -215,7 +215,7 @@ impl Explorer {
 
     /// Adds the state that a step has led to, and records its outcome if that is new.
     fn add_successor(&mut self, parent_state: &State, state: State, origin: Origin) {
-        // `ended` is the bit mask of the operations that have ended.
+        // The bit mask has one bit for each operation that has ended.
         let ended = self.space.histories.clients(state.history).ended;
         let ends_operation = ended != self.space.histories.clients(parent_state.history).ended;
         if ends_operation {
@@ -303,7 +303,7 @@ impl Explorer {
                 let operation = operation_of(message.cause()).into();
                 let message_ref =
                     MessageRef { from: *from, to: *to, kind, operation, earlier_match_count: 0 };
-                // `earlier` counts the previous messages with the same sender, receiver, kind and operation.
+                // Count the earlier messages with the same sender, receiver, kind and operation.
                 let earlier = messages
                     .iter()
                     .filter(|entry| MessageRef { earlier_match_count: 0, ..entry.1 } == message_ref)

@@ -2,6 +2,9 @@
 //!
 //! A *dot* is the unique name of a write: an *actor* (the node that numbered the write) and a counter. An *exchange* is
 //! one comparison of Merkle trees between two replicas. A *stream* transfers a range of keys to its new owner.
+//!
+//! Field names are part of the journal's format. Where an event counts answers, `have` is the count so far and `needed`
+//! is the quorum. `siblings` is either a set of versions or the number of versions, as each field's comment says.
 
 use serde::{Serialize, Serializer};
 
@@ -58,8 +61,8 @@ pub enum Event {
         have: u16,
         /// The number of acknowledgements that the write needs.
         needed: u16,
-        /// Whether the answer counts. It does not if its data centre has already given all the answers that the
-        /// consistency level needs.
+        /// Whether the acknowledgement counts towards the quorum. It does not if the replica's data centre has already
+        /// given all the acknowledgements that the consistency level needs.
         #[serde(skip_serializing_if = "is_true")]
         counts: bool,
     },
@@ -76,12 +79,12 @@ pub enum Event {
         have: u16,
         /// The number of answers that the read needs.
         needed: u16,
-        /// Whether the answer counts. It does not if its data centre has already given all the answers that the
-        /// consistency level needs.
+        /// Whether the answer counts towards the quorum. It does not if the replica's data centre has already given all
+        /// the answers that the consistency level needs.
         #[serde(skip_serializing_if = "is_true")]
         counts: bool,
     },
-    /// An answer or acknowledgement came after its operation had ended, or a second time.
+    /// An answer or acknowledgement was ignored, because its operation had ended or because it was a duplicate.
     Ignored {
         /// The request.
         request: RequestId,
@@ -138,8 +141,8 @@ pub enum Event {
         have: u16,
         /// The number of answers that the read needs.
         needed: u16,
-        /// Whether the answer counts. It does not if its data centre has already given all the answers that the
-        /// consistency level needs.
+        /// Whether the answer counts towards the quorum. It does not if the replica's data centre has already given all
+        /// the answers that the consistency level needs.
         #[serde(skip_serializing_if = "is_true")]
         counts: bool,
     },
@@ -179,7 +182,7 @@ pub enum Event {
     WritingBack {
         /// The request.
         request: RequestId,
-        /// The replicas that are sent their missing versions.
+        /// The replicas to which the coordinator sends the versions that they lack.
         asked: PreferenceList,
         /// The number of replicas that must hold the result.
         needed: u16,
@@ -201,9 +204,9 @@ pub enum Event {
         request: RequestId,
         /// The key.
         key: Key,
-        /// The replica that lacks them.
+        /// The replica that lacks versions.
         replica: NodeId,
-        /// The versions that it lacks.
+        /// The versions that the replica lacks.
         #[serde(serialize_with = "dots")]
         siblings: Siblings,
     },
@@ -226,7 +229,7 @@ pub enum Event {
         key: Key,
         /// The replica that the hint is for.
         target: NodeId,
-        /// The node that keeps it.
+        /// The node that keeps the hint.
         holder: NodeId,
         /// The reason.
         why: HintCause,
@@ -351,7 +354,7 @@ pub enum Event {
     ExchangeThrottled {
         /// The exchange.
         exchange: RequestId,
-        /// The number of keys that were left out.
+        /// The number of keys that are left for the next exchange.
         left: u32,
     },
     /// An exchange that the node had begun is over.
@@ -474,8 +477,8 @@ pub struct HashPair {
 }
 
 impl Event {
-    /// Returns the cause of the event: a client's request or a background task. Returns `None` if a timer or gossip
-    /// caused it.
+    /// Returns the ID of the client request or the background task that caused the event. Both kinds have a
+    /// `RequestId`. Returns `None` if a timer or gossip caused the event.
     pub const fn request(&self) -> Option<RequestId> {
         match self {
             Self::Coordinating { request, .. }

@@ -37,8 +37,8 @@ impl Replica {
         Self { id, disk, outputs, order, settings, clock, forest: None, recorded_changes: None }
     }
 
-    /// Returns all versions of a key that this node knows. With a sloppy quorum, they include the versions in the hints
-    /// that this node keeps for other replicas. Expired values are returned as tombstones.
+    /// Returns all versions of a key that this node knows. With a sloppy quorum, the result includes the versions in the
+    /// hints that this node keeps for other replicas. Expired values are returned as tombstones.
     pub(crate) fn read(&self, now: Instant, key: &Key) -> Siblings {
         let mut versions = self.disk.get(key).cloned().unwrap_or_default();
         if self.settings.quorum.sloppy && !self.disk.hints.is_empty() {
@@ -77,7 +77,7 @@ impl Replica {
         self.change_key(key, |disk| disk.storage.merge(key, versions, order))
     }
 
-    /// Runs `change`, which modifies `key` on the disk. Then updates the Merkle trees and `recorded_changes` to match.
+    /// Runs `modify`, which changes `key` on the disk. Then updates the Merkle trees and `recorded_changes` to match.
     pub(crate) fn change_key(
         &mut self,
         key: &Key,

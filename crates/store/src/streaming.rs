@@ -24,8 +24,8 @@ const CONCURRENT_FETCHES_MAX: usize = 4;
 /// A request for a part times out after this multiple of the timeout of client requests.
 const TIMEOUT_FACTOR: u64 = 4;
 /// The number of consecutive timeouts after which the node switches from one source to the next. The number is high
-/// because the first source is the best choice: it is the replica that hands the range over, and quorums on the old
-/// ring relied on its data.
+/// because the first source is the best choice. That source is the replica that hands the range over, so quorums on the
+/// old ring relied on its data.
 const TRIES_PER_SOURCE: u32 = 8;
 
 /// The progress of a range that a node is fetching, as it is reported to observers.
@@ -45,8 +45,8 @@ pub struct Fetch {
 pub(crate) struct FetchJob {
     /// The nodes that hold the range, in order of preference.
     pub(crate) sources: PreferenceList,
-    /// The number of timeouts, which encodes two things. `timeouts / TRIES_PER_SOURCE` selects the source, and
-    /// `timeouts % TRIES_PER_SOURCE` is the number of consecutive timeouts of that source.
+    /// The number of timeouts, which encodes two things. `timeouts / TIMEOUTS_PER_SOURCE` selects the source, and
+    /// `timeouts % TIMEOUTS_PER_SOURCE` is the number of consecutive timeouts of that source.
     timeouts: u32,
     /// The stream, if it has started.
     running: Option<RunningStream>,
@@ -93,7 +93,7 @@ pub(crate) struct Streams {
     /// The time at which the node next checks whether it can start fetches or finish its transition. It is `None` if
     /// there is no transition.
     pub(crate) next_check: Option<Instant>,
-    /// The earliest time at which this node repeats its notice to a leaving node. The notice lists the fetched ranges.
+    /// The earliest time at which this node may again tell a leaving node which ranges have been fetched.
     pub(crate) next_notice: Instant,
     /// The time at which the node last did streaming work. `next_timeout` uses it in place of the current time.
     pub(crate) last_active_at: Instant,
@@ -359,7 +359,7 @@ impl Node {
         let range = request.range;
         let n = self.config.quorum.n();
         let owned = self.replica.disk.held_positions.as_ref();
-        // `owned` holds the positions whose data this node has. `None` means that the ring has never changed.
+        // These are the positions whose data this node has. `None` means that the ring has never changed.
         owned.is_none_or(|owned| owned.covers(range))
             || self.cluster_view.ring().preference_list(range.end, n).contains(&request.from)
             || !self

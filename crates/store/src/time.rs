@@ -129,8 +129,8 @@ impl Clock {
         Instant(u64::try_from(wall.max(0)).unwrap_or(u64::MAX))
     }
 
-    /// Returns the first virtual time at which this clock shows `wall` or later. If it never does, the result is the
-    /// largest possible `Instant`.
+    /// Returns the first virtual time at which this clock shows `wall_time` or later. If it never does, the result is
+    /// the largest possible `Instant`.
     pub fn reaches(self, wall: Instant) -> Instant {
         if self.drift_ppm == 0 {
             let now = i128::from(wall.0) - i128::from(self.skew_us);

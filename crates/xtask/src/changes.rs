@@ -13,7 +13,7 @@ use crate::project::Project;
 /// The files that affect every build. If one of them has changed, every `affects_*` method returns `true`.
 const BUILD_SETTINGS: [&str; 4] = ["Cargo.toml", "Cargo.lock", "rust-toolchain.toml", ".cargo/"];
 
-/// The store, the simulator, and the crates and tests that check them.
+/// The core: the store, the simulator, their helper crates, and the crates and tests that check the store's behaviour.
 const CORE: [&str; 8] = [
     "crates/random/",
     "crates/sorted/",

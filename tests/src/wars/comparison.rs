@@ -1,5 +1,5 @@
 //! Predicts staleness and latency with WARS, the latency model of PBS, and compares the prediction with the
-//! measurements of a simulated cluster.
+//! measurements of a simulated cluster. WARS is named after its four delays: write, acknowledgement, read and response.
 //!
 //! "The paper" is Bailis et al., *Probabilistically Bounded Staleness for Practical Partial Quorums* (VLDB 2012).
 
@@ -67,8 +67,8 @@ pub struct Comparison {
 }
 
 impl Predicted {
-    /// Runs `trials` trials of the predictor, for reads that begin at each of `times_us` after a write has met its
-    /// quorum.
+    /// Runs `trial_count` trials of the predictor, for reads that begin at each of `times_us` after a write has met
+    /// its quorum.
     ///
     /// # Panics
     ///

@@ -11,7 +11,7 @@ use super::versions::{INITIAL, KeyOps, SessionOp, VersionId};
 use super::without_version_order::{OrderingRule, placeholder_write, rules};
 use crate::{History, OperationId};
 
-/// An edge in the graph of versions: `older` must come before `newer`, or be the same version.
+/// A constraint on the order of versions: `older` must come before `newer`, or be the same version.
 struct Constraint {
     older: VersionId,
     newer: VersionId,
@@ -115,8 +115,8 @@ fn list_constraints(ops: &[SessionOp], guarantee: Guarantee) -> Vec<Constraint> 
             edges.push(Constraint { older, newer, why: Reason::Cas(op.id) });
         }
     }
-    // `rules` returns the guarantee itself, and a second rule that is assumed to hold and that the guarantee could
-    // contradict: either monotonic reads, or the real-time order of writes (`WritesInRealTime`).
+    // `rules` returns two rules. One is the guarantee itself. The other is assumed to hold, and supplies the opposing
+    // constraints of a cycle. That rule is either monotonic reads, or the real-time order of writes.
     for rule in rules(guarantee) {
         let real_ops = ops.iter().map(|op| (*op, false));
         // If a read's value could come from several writes, `placeholder_write` makes up a single write whose time span
@@ -158,8 +158,8 @@ fn shortest_cycle<'edges>(
             && key_ops.certainly_differ(edge.older, edge.newer)
     };
     let cycles = edges.iter().filter(is_from_guarantee).filter_map(|first_edge| {
-        // Search breadth-first for a path from `first_edge.newer` back to `first_edge.older`. `reached_by` holds the edge
-        // by which the search first reached each version.
+        // Search breadth-first for a path from `first_constraint.newer` back to `first_constraint.older`. `reached_by`
+        // holds the constraint by which the search first reached each version.
         let mut reached_by: BTreeMap<VersionId, &Constraint> = BTreeMap::new();
         let mut frontier = vec![first_edge.newer];
         while !frontier.is_empty() && !reached_by.contains_key(&first_edge.older) {

@@ -1,6 +1,6 @@
-//! The answers of a run. An [`Answer`] is the result of a request that the user made or the scenario scheduled, with an
-//! explanation if the result is surprising. Requests of the background workload get no `Answer`. A `show` command,
-//! which lists the values of a key on each node, does get one.
+//! The answers of a run. An [`Answer`] is the result of a request that the user made or the scenario scheduled, with the
+//! reason if the result is surprising. Requests of the background workload get no `Answer`. A `show` command, which
+//! lists the values of a key on each node, does get one.
 //!
 //! ```
 //! use ringside_lab::answers::answers_of;
@@ -36,7 +36,7 @@ use crate::lab::Lab;
 use crate::observers::Interest;
 use crate::scenario::{Scenario, ScenarioError};
 
-/// The result of a request or of a `show` command, with its explanation.
+/// The result of a request or of a `show` command, with the reason for that result.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Answer {
     /// The line of the typed example that contains the command, if there is one.
@@ -51,7 +51,7 @@ pub struct Answer {
     pub subject: AnswerSubject,
     /// The result in a few words, such as `ok` or `v1 and v2`.
     pub summary: String,
-    /// An explanation of the result in whole sentences. It is empty if the result needs no explanation.
+    /// The reason for the result, in whole sentences. It is empty if the result is not surprising.
     pub reason: String,
 }
 
@@ -93,7 +93,7 @@ pub enum Status {
 }
 
 impl Answer {
-    /// Returns the request, or `None` for a `show`.
+    /// Returns the request with its result, or `None` for a `show` command.
     pub const fn request(&self) -> Option<&RequestResult> {
         match &self.subject {
             AnswerSubject::Request(result) => Some(result),

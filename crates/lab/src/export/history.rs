@@ -37,11 +37,11 @@ const EXPIRY_PROCESS: u64 = 1 << 16;
 /// - If a value has a time to live, process 65536 writes `null` at an unknown time after the put.
 /// - A read-modify-write is a read followed by a write. The write's `modifies` field names the read.
 /// - A result is `partial` if the read found a tombstone beside a value.
-/// - An operation normally reads or writes versions that include or replace every version that its client had seen
-///   before. If it does not, its result is `unordered`. A write that got no answer is `unordered` if its client had
-///   seen any version of the key.
+/// - A result is `unordered` if the client had already seen a version that the operation's versions neither include
+///   nor replace. If a write got no answer, its version is unknown, so the write counts as `unordered` if its client
+///   had seen any version of the key.
 ///
-/// A transcript does not keep the lines that it has written, only the state that it needs for later lines.
+/// A `Transcript` is only the writer. It keeps the state that it needs for later lines, but not the written lines.
 #[derive(Clone, Debug)]
 pub struct Transcript {
     next_operation_id: u32,
@@ -211,8 +211,8 @@ impl Transcript {
         }
     }
 
-    /// Records the versions that a client has received. Returns whether they include or replace every version that the
-    /// client had seen when its operation began.
+    /// Records the versions that a client has received. Returns whether `versions` include or replace every version
+    /// that the client had seen when its operation began.
     fn record_seen_versions(
         &mut self,
         request: RequestId,
@@ -221,7 +221,7 @@ impl Transcript {
     ) -> bool {
         let keeps_only_latest = self.keeps_only_latest;
         let is_replaced = |older: &Arc<Version>| {
-            // `SeenWrite` wraps a version with the rule that decides which versions replace it.
+            // `SeenWrite` pairs `older` with the rule that decides which versions replace it.
             let older = SeenWrite::new(older, keeps_only_latest);
             versions.iter().any(|version| older.is_replaced_by(version))
         };

@@ -39,7 +39,7 @@ pub struct Script {
     /// The value that all replicas hold and all clients have seen at the start, or `None` if the key is new.
     pub(super) initial_value: Option<&'static str>,
     pub(super) operations: Vec<ScriptedOperation>,
-    /// Whether the search also looks at what the disks hold, and lets a crash wipe a disk. This finds lost writes.
+    /// Whether the model checker also looks for lost writes. It then inspects the disks, and lets a crash wipe a disk.
     pub(super) looks_for_lost_writes: bool,
 }
 
@@ -56,8 +56,8 @@ impl Default for Script {
 
 impl Script {
     /// Builds a script from a scenario's scheduled requests. It picks the earliest three requests on one key that
-    /// together could show the question's anomaly, or fewer if the key has fewer. Returns `None` if no key has such
-    /// requests. `loses_disks` is true if a crash may wipe a disk.
+    /// together could show the anomaly that `question` asks about. If a key has only one or two requests, they are
+    /// tried together. Returns `None` if no key has suitable requests.
     pub(super) fn of_scenario(
         scenario: &Scenario,
         question: Question,
@@ -135,8 +135,7 @@ impl Script {
         self
     }
 
-    /// Makes the search look at what the disks hold as well as at what the clients see, and allows a crash to wipe a
-    /// disk.
+    /// Makes the model checker inspect the disks as well as the clients' results, and allows a crash to wipe a disk.
     #[must_use]
     pub const fn looking_for_lost_writes(mut self) -> Self {
         self.looks_for_lost_writes = true;

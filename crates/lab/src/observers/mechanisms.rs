@@ -41,16 +41,16 @@ struct DiskHintCounts {
     held: u64,
     /// The total number of hints that the disk has ever stored.
     kept: u64,
-    /// The total number of hints that the node turned into its own data, because their replica left the cluster.
+    /// The total number of hints that the node turned into its own data, because the intended replica left the cluster.
     adopted: u64,
 }
 
 /// Counters of hinted handoff. Every stored hint has been delivered, has expired, was dropped, or is still held.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct HintCounters {
-    /// Writes that were stored for an unavailable replica. Several writes to one key share one hint.
+    /// Writes that were stored in a hint for an unavailable replica.
     pub writes: u64,
-    /// Hints that were stored for an unavailable replica.
+    /// Hints that were stored. This can be less than `writes`, because several writes to one key share one hint.
     pub kept: u64,
     /// Writes that a node refused to store as a hint, because it held too many hints or the replica had been
     /// unavailable for too long.

@@ -35,7 +35,7 @@ pub(crate) struct TimedEvent {
 /// An event in the history of a key's versions.
 #[derive(Clone, Debug)]
 pub(crate) enum VersionEvent {
-    /// A node assigned a dot to a write.
+    /// A node assigned a dot to a write. A dot is the write's name, such as A2: a node and a counter.
     DotAssigned {
         /// The coordinator of the write.
         node: NodeId,
@@ -156,7 +156,7 @@ impl Observer for VersionLogs {
 
     fn record(&mut self, observation: &Observation) {
         match &observation.kind {
-            // The simulator reports `Copy` when the versions that a node holds of a key have changed.
+            // The simulator reports `Copy` when a node's versions of a key have changed.
             ObservationKind::Copy { node, key, siblings } => {
                 self.push_event(observation.at, key, VersionEvent::Held(*node, siblings.clone()));
             }

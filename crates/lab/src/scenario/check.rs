@@ -54,8 +54,8 @@ impl Scenario {
         check_length("title", &self.title, MAX_TEXT_BYTES)?;
         check_length("description", &self.description, MAX_TEXT_BYTES)?;
         check_positive("duration", self.duration)?;
-        // `within` prepends a field's name to the error's path. The names are spelled as in files, where the workload
-        // is `load` and an event's command is `do`.
+        // `within` prepends a field's name to the error's path. Fields are spelled as in scenario files, where the
+        // workload is `load` and an event's command is `do`.
         self.cluster.check().map_err(|error| error.within("cluster"))?;
         names::check(&self.names).map_err(|error| error.within("names"))?;
         self.check_keys().map_err(|error| error.within("keys"))?;
@@ -65,7 +65,7 @@ impl Scenario {
         check_settings(&self.store).map_err(|error| error.within("store"))?;
         self.network.check(self.cluster.nodes).map_err(|error| error.within("network"))?;
         // `legs` gives separate delays for the messages of writes and of reads. It may name a preset, and some presets
-        // define their own regions.
+        // define their own regions, which are groups of nodes with a longer delay between the groups.
         let regions = legs::effective_regions(self.network.legs.as_ref(), self.network.regions);
         self.cluster.check_placement(regions).map_err(|error| error.within("cluster"))?;
         self.workload.check().map_err(|error| error.within("load"))?;

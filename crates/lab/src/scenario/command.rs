@@ -187,15 +187,15 @@ pub enum Command {
         #[serde(default)]
         share: Option<f64>,
     },
-    /// Plan another command for later.
+    /// Schedule another command for later.
     Plan(Planned),
     /// Cancel a scheduled command by its number. The scenario's events are numbered first, from zero, and the commands
     /// of [`Command::Plan`] follow.
     Cancel(u32),
     /// Share what the user has seen of a key between the user's clients. The user has a separate client for each
     /// coordinator. The client for `through` learns the versions that the other clients have seen, so its next write
-    /// replaces those versions too. It does not learn a version that a client saw while the two clients were cut off
-    /// from each other.
+    /// replaces those versions too. A version is not shared if the other client saw it while cut off from the client
+    /// for `through`.
     Inform {
         /// The key.
         key: String,
@@ -281,7 +281,7 @@ impl Command {
     }
 
     /// Returns the number of nodes after the command, given the number before it. The number grows by one if the
-    /// command lets a new node join, or plans such a join.
+    /// command lets a new node join, or schedules such a join.
     pub(crate) fn node_count_after(&self, node_count: u16) -> u16 {
         match self {
             Self::Join(node) if node.0 == node_count => node_count.saturating_add(1).min(MAX_NODES),
@@ -300,7 +300,8 @@ impl Command {
         self.check_values(node_count).map_err(|error| error.within(self.name()))
     }
 
-    /// Does the checks of [`Command::check`]. Where the command has a single unnamed value, the field name is `""`.
+    /// Does the checks of [`Command::check`]. If a command has only one value, which has no name, an error gives `""`
+    /// as the name of the field.
     fn check_values(&self, node_count: u16) -> CheckResult {
         match self {
             Self::Deliver(receivers) => {
@@ -359,8 +360,7 @@ impl Command {
         }
     }
 
-    /// Checks the commands that name a key. Any other command that `check_values` passes here needs no check, and is
-    /// accepted.
+    /// Checks a command that names a key. Accepts every other command.
     fn check_key_command(&self, node_count: u16) -> CheckResult {
         self.request().map_or(Ok(()), |request| check_user_request(&request, node_count))?;
         match self {
@@ -379,8 +379,8 @@ impl Command {
 
     /// Describes the command in the imperative: `crash A`.
     ///
-    /// The journal contains the English description of each planned command. Changing these texts therefore changes the
-    /// digests of runs that plan commands.
+    /// The journal contains the English description of each command that a [`Command::Plan`] schedules. Changing these
+    /// texts therefore changes the digests of runs that use `Plan`.
     #[expect(clippy::too_many_lines, reason = "one arm for each command")]
     pub fn describe(&self) -> String {
         match self {

@@ -124,9 +124,10 @@ impl Timeline {
     /// Returns the number of the first journal entry that belongs to the present, which is where a backward search
     /// starts.
     ///
-    /// Directly after a seek to an entry, the present begins with the first entry of the simulator event that wrote the
-    /// sought entry. Otherwise it begins with the first entry that has the current time. If no entry has that time, the
-    /// result is the number that the next entry will get.
+    /// - If the user has just jumped to an entry (a *seek*), the present begins with the simulator event that wrote
+    ///   this entry. One event can write several entries, and the result is the first of them.
+    /// - Otherwise, the result is the first entry that has the current time.
+    /// - If no entry has the current time, the result is the number that the next entry will get.
     pub fn first_present_entry(&self) -> u64 {
         let entries_written = self.lab.entries_written();
         if let Some(last_seek) = self.current_seek() {

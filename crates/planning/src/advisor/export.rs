@@ -19,8 +19,8 @@ struct JsonRow<'a> {
     facts: QuorumFacts,
     /// Whether the choice meets the SLO.
     meets: bool,
-    /// `yes`, `no` or `not measured`. Unlike `meets`, this distinguishes a choice that misses the SLO from a choice
-    /// whose latencies were not measured in enough detail to decide.
+    /// `yes`, `no` or `not measured`. Unlike `meets_slo`, this distinguishes a choice that misses the SLO from a
+    /// choice whose latencies were not measured in enough detail to decide.
     verdict: &'static str,
     /// The figures with all replicas up.
     #[serde(flatten)]
@@ -122,9 +122,9 @@ impl Advice {
             }
         };
         all_up.iter().for_each(|(name, band)| add_band(name, *band));
-        // Repeat every figure for the case that `self.down` replicas are down. If operations would then fail, there
-        // are no such figures. The row still needs the columns, so their names come from `all_up` and their values are
-        // empty.
+        // Repeat every figure for the case that the given number of replicas is down. If operations would then fail,
+        // there are no such figures. The row still needs the columns, so the column names come from `all_up` and the
+        // values are empty.
         if self.down > 0 {
             for (index, (name, _)) in all_up.iter().enumerate() {
                 let band = with_nodes_down

@@ -103,9 +103,9 @@ impl Distribution {
     /// Creates a distribution from a table of percentiles. `percentiles` has pairs of a quantile from 0 to 1 and a
     /// time, in ascending order, such as `(0.99, 12.0)` for a p99 of 12 ms. Returns `None` if there are no pairs.
     ///
-    /// The tool that printed the table took each time from its own histogram, as the upper bound of a bucket.
-    /// `bucket_ratio` is the upper bound of such a bucket divided by its lower bound. With a ratio of 1.2, a p99 of 12
-    /// ms means that the true p99 is between 10 and 12 ms.
+    /// The tool that printed the table keeps a histogram, and has rounded each time up to the end of a bucket of that
+    /// histogram. `bucket_ratio` is the upper bound of such a bucket divided by its lower bound. With a ratio of 1.2,
+    /// a p99 of 12 ms means that the true p99 is between 10 and 12 ms.
     pub(super) fn from_percentiles(
         min_ms: f64,
         percentiles: &[(f64, f64)],
@@ -203,9 +203,9 @@ impl Distribution {
         [self.sample_with(|bucket, _, _| bucket.from_ms), self.sample_with(upper_bound)]
     }
 
-    /// Returns [`SAMPLE_COUNT`] samples at evenly spaced quantiles, in ascending order. The callback `time_ms` computes
-    /// each sample from three arguments: the sample's bucket, its position in that bucket from 0 to 1, and its
-    /// quantile.
+    /// Returns [`SAMPLE_COUNT`] samples at evenly spaced quantiles, in ascending order. The callback `compute_ms`
+    /// computes each sample from three arguments: the sample's bucket, its position in that bucket from 0 to 1, and
+    /// its quantile.
     fn sample_with(&self, time_ms: impl Fn(&Bucket, f64, f64) -> f64) -> Vec<f64> {
         let mut buckets = self.buckets.iter();
         let mut bucket = buckets.next();

@@ -21,9 +21,11 @@ const MIN_EQUAL_STEPS: usize = 4;
 /// A test of a scenario's Prometheus rules. The test contains the metrics of a run, and expects each alert at exactly
 /// the times at which Ringside's own SLO monitor had that alert active.
 ///
-/// Prometheus evaluates the rules once per *part* of the SLO's sliding window, such as once a minute for a one-hour
-/// window. The run is replayed from its beginning, and each of its seconds becomes one part in the test. So one minute
-/// of the run fills a one-hour window.
+/// The SLO's sliding window is divided into equal *parts*, such as the 60 minutes of a one-hour window. Prometheus
+/// evaluates the rules once per part.
+///
+/// The run is replayed from its beginning, and each of its seconds becomes one part in the test. So one minute of the
+/// run fills a one-hour window.
 ///
 /// ```
 /// use ringside_planning::rules::{RulesTest, Store};
@@ -315,12 +317,14 @@ impl RulesTest {
 
 /// Rescales an SLO so that one part of its window lasts one second of the replay.
 ///
-/// Each duration is divided by the uncompressed length of a part in seconds. It is then multiplied by `COMPRESSION`,
-/// because the replay's monitor divides every duration by that factor.
+/// Each duration is divided by the length in seconds that a part has in the original SLO. (`parts.part_s` is that length
+/// divided by `parts.compression`.) The result is multiplied by `COMPRESSION`, because the replay's monitor speeds up
+/// the SLO by dividing every duration by that factor.
 fn with_one_second_parts(slo: &Slo, parts: WindowParts) -> Slo {
     let uncompressed_part_s = parts.part_s as f64 * parts.compression;
     let scale_ms = |ms: f64| ms * COMPRESSION / uncompressed_part_s;
-    // `lasting` says how long a value must exceed the rule's limit before the alert is raised.
+    // `lasting` says how long a value must exceed the rule's limit before the alert is raised: for `ms` in
+    // total within the window (`Within`), or for `ms` without a break (`Running`).
     let scale_rule = |rule: AlertRule| AlertRule {
         lasting: match rule.lasting {
             Lasting::AtOnce => Lasting::AtOnce,

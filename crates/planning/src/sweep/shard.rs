@@ -4,8 +4,8 @@
 //! cells are numbered from zero. A *shard* is a subset of the cells that one process runs.
 //!
 //! A shard file has one JSON value per line. It begins with a *header*, which records the sweep's inputs and the
-//! version of the program. Each later line is a finished cell, a shard that was assigned to the file, or another
-//! header.
+//! version of the program. Each later line is a finished cell, another header, or the name of a shard (such as `2/4`)
+//! that was assigned to the process that wrote the file.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -30,7 +30,7 @@ impl Shard {
         cell_number % u64::from(self.count) == u64::from(self.number) - 1
     }
 
-    /// Returns the shard that contains `cell`, if the sweep is divided into `self.count` shards.
+    /// Returns the shard that contains a cell, if the sweep is divided into `self.count` shards.
     #[must_use]
     pub fn shard_of(self, cell_number: u64) -> Self {
         // The cast loses nothing, because the remainder is less than `count`, which is a `u32`.

@@ -5,8 +5,8 @@
 //! lineage. A clock has one *entry* for each *actor*, which is a node that has numbered writes.
 //!
 //! The cards are grouped into *generations*, each of which replaces the one before. The last generation has the
-//! *newest* versions. These are the current versions, plus any *lost* versions, which the store dropped although no
-//! later writer had seen them.
+//! *newest* versions: the *current* versions, which the store still has, and the *lost* versions. A version is lost if
+//! the store dropped it although no later writer had seen it.
 //!
 //! `ValueMarks` gives each value a colour and a shape. Methods named `try_*` draw only if there is room.
 
@@ -152,7 +152,7 @@ impl<'frame> Cards<'frame> {
         self.positions.iter().find(|(other, _)| *other == version).map(|(_, centre)| *centre)
     }
 
-    /// Returns the horizontal distance from the centre of a card to the centre of the clock entry `entries[column]`.
+    /// Returns the horizontal distance from the centre of a card to the centre of the clock entry in `column`.
     fn entry_offset(&self, column: usize) -> f64 {
         self.value_width - self.width() / 2.0 + (column as f64 + 0.5) * ENTRY_WIDTH
     }
@@ -294,7 +294,8 @@ impl<'frame> Cards<'frame> {
             scene.describe(&format!("{more}."));
             scene.text(Text::word(below, more).aligned(Align::End));
         }
-        // A version without `past` is known only by its dot, and is not counted.
+        // `past` lists the writes that a version replaces. If it is `None`, only the version's name (its dot) is known,
+        // and the version is not counted.
         let known_count = lineage.versions.iter().filter(|version| version.past.is_some()).count();
         let earlier = (known_count + lineage.omitted_count)
             .saturating_sub(self.positions.len() + hidden_newest);

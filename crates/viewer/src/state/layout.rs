@@ -18,7 +18,8 @@ const DEFAULT_CURVE_TIME_MS: f64 = 5.0;
 pub struct Layout {
     /// The open view.
     pub view: ViewKind,
-    /// The view that the user last chose. It differs from `view` if a story or a link has opened another view.
+    /// The view that the user last chose. It differs from `view` if another view was opened by a link, or
+    /// by a scenario's story (its guided sequence of steps).
     pub(crate) chosen_view: ViewKind,
     /// The open panel, if any.
     pub panel: Option<SidePanel>,
@@ -28,7 +29,7 @@ pub struct Layout {
     pub tab: Tab,
     /// The collapsible sections that are open.
     pub disclosures: Disclosures,
-    /// The groups of messages that are hidden, such as gossip or read repair.
+    /// The message families that are hidden. A family is a group of related messages, such as gossip or read repair.
     pub hidden_families: FamilySet,
     /// Whether SLOs are evaluated over their full time windows, or over windows that are short enough to watch in a
     /// lecture.

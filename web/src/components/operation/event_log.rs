@@ -24,7 +24,7 @@ pub(crate) struct EventLogProps {
     pub(crate) on_why: Callback<RequestId>,
     /// Called with a line's operation when the user selects it.
     pub(crate) on_select: Callback<RequestId>,
-    /// Takes a line number, and returns the recent lines up to that number. These can reach further back than `lines`.
+    /// Takes a line number, and returns the recent lines up to that number. The result can begin earlier than `lines`.
     pub(crate) fetch_lines_up_to: Callback<u64, Rc<Vec<LogLine>>>,
 }
 
@@ -99,8 +99,8 @@ pub(crate) fn EventLog(props: &EventLogProps) -> Html {
     }
 }
 
-/// Returns a Yew key for each line. A line keeps its key while the line is listed. A new line takes the key of a
-/// removed line, so Yew reuses the removed line's DOM elements, which is much cheaper than creating new elements.
+/// Returns a Yew key for each line. A line keeps its Yew key while the line is listed. A new line takes the Yew key of
+/// a removed line, so Yew reuses the removed line's DOM elements, which is much cheaper than creating new elements.
 #[hook]
 fn use_yew_keys(lines: &[LogLine]) -> Vec<u32> {
     let previous_keys = use_mut_ref(Vec::<(u64, u32)>::new);

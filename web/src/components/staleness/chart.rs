@@ -172,7 +172,7 @@ pub(super) fn use_visibility(canvas: &NodeRef) -> Visibility {
     let visibility = use_state(Visibility::default);
     let setter = visibility.setter();
     // Each of the two observers below updates one field, so each needs the current value of the other field. The
-    // callbacks read it from this cell. They cannot read `visibility`, because a captured state handle keeps its value
+    // callbacks read it from this cell. They cannot read `layout`, because a captured state handle keeps its value
     // from the first render.
     let latest_visibility = use_mut_ref(Visibility::default);
     use_effect_with(canvas.clone(), move |canvas| {

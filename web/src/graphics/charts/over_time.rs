@@ -66,7 +66,7 @@ pub(crate) static CHARTS: [TimeChart; 7] = [
             let reads = staleness.reads;
             let rate = format::share_of(stale, reads);
             // With few reads, `share_of` returns a text such as "3 of 41" instead of a percentage. The sentence already
-            // has those two numbers, so append `rate` only if it is a percentage.
+            // has those two numbers, so append `share_text` only if it is a percentage.
             if rate.ends_with('%') {
                 return text!("{stale} of {reads} reads so far were stale: {rate}.");
             }
@@ -117,8 +117,8 @@ pub(crate) static CHARTS: [TimeChart; 7] = [
         empty_text: NO_WRITES,
         plot: backlog,
         summary: |data| {
-            // `debt` is the repair backlog. It consists of (key, replica) `pairs`, one for each replica that is stale
-            // for a key. The rate of accrual counts the pairs that are added, and the rate of payoff those repaired.
+            // `debt` is the repair backlog. It has one (key, replica) pair for each replica that is stale for a key.
+            // `accrual_per_s` is the rate at which pairs are added, and `payoff_per_s` is the rate of their repair.
             let backlog = &data.measured.debt;
             count!(
                 backlog.pairs,
@@ -240,7 +240,8 @@ fn convergence(data: &ChartData<'_>) -> Plot {
 }
 
 /// Plots the repair backlog, which has a (key, replica) pair for each replica that is stale for a key. `debt` is the
-/// number of pairs at the end of a window. `accrued` counts the pairs added in the window, and `paid` those repaired.
+/// number of pairs at the end of a window. `accrued` counts the pairs that were added in the window, and `paid` counts
+/// the pairs that were repaired.
 fn backlog(data: &ChartData<'_>) -> Plot {
     let lines = vec![
         line(data, text!("backlog"), Stroke::Solid, |window| Some(window.debt as f64)),
@@ -315,7 +316,8 @@ fn y_values(lines: &[Line]) -> impl Iterator<Item = f64> {
 }
 
 /// Finds the first SLO whose indicator (the metric that it watches) matches, and returns its thresholds as computed by
-/// `to_thresholds`. Returns an empty list if no SLO matches.
+/// `to_thresholds`. Returns an empty list if no SLO matches. `objectives` has the status of each SLO, and a status's
+/// `objective` is the definition of that SLO.
 fn slo_thresholds(
     data: &ChartData<'_>,
     matches_indicator: impl Fn(&Indicator) -> bool,

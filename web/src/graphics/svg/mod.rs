@@ -71,7 +71,7 @@ pub(crate) async fn png(svg: &str) -> Option<Blob> {
 
 /// Builds SVG markup from DOM elements.
 struct SvgBuilder {
-    /// The bounds of the exported element on the screen. Their top left corner is the origin of the picture.
+    /// The bounds of the exported element on the screen. The top left corner is the origin of the picture.
     bounds: DomRect,
     /// The markup of the elements drawn so far.
     markup: String,

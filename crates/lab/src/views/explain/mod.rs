@@ -61,13 +61,13 @@ impl Lab {
             Some((entry, Outcome::Answered(Response::Found { siblings, .. }))) => {
                 let anomalies = self.checker.anomalies.for_request(request);
                 explanation.explain_read(&evidence, &frame, entry, &siblings, anomalies);
-                // This adds sentences only if the read missed versions that its client had already seen.
+                // This call adds sentences only if the read missed versions that its client had already seen.
                 explanation.explain_went_back(&evidence, anomalies, &siblings);
             }
             Some((entry, Outcome::Answered(Response::Stored { version }))) => {
                 explanation.explain_write(&evidence, &frame, entry, &version);
-                // The next two calls add sentences only if the write was later overwritten by a concurrent update or
-                // was lost.
+                // The next two calls add sentences only if a concurrent write later overwrote this write, or if this
+                // write was lost.
                 explanation
                     .explain_overwritten(self.checker.anomalies.for_request(request), &version);
                 explanation.explain_lost(
@@ -330,7 +330,7 @@ fn includes_write(returned_versions: &Siblings, write: &Version) -> bool {
         .any(|version| version.dot == write.dot || version.past.contains(write.dot))
 }
 
-/// Names a write by its value and its dot.
+/// Names a version by its value and its dot, the unique ID of the write, as in `blue (A2)`.
 fn version_name(version: &Version) -> String {
     match &version.value {
         Some(value) => format!("{value} ({})", version.dot),

@@ -44,7 +44,7 @@ pub enum Narration {
     WithoutRepairs,
 }
 
-/// The summary of a caption's subject that the app receives.
+/// The kind of a caption's subject. The app receives this in place of the whole `CaptionSubject`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Topic {
     /// The state of the replicas while nothing happens, or a change to the cluster that has no more specific topic.

@@ -84,7 +84,7 @@ impl<'log> Value<'log> {
     }
 }
 
-/// The origin of an operation in the register's history: a client's operation, or the expiry of a value.
+/// The source of an operation in the register's history: a client's operation, or the expiry of a value.
 #[derive(Clone, Copy)]
 enum OperationSource {
     /// The client operation at this index of `KeyHistory::operations`.
@@ -242,7 +242,7 @@ impl WitnessExplainer<'_, '_> {
         value.map_or_else(String::new, ToString::to_string)
     }
 
-    /// Explains a contradiction in a sentence. `count` is the number of operations in the witness.
+    /// Explains a contradiction in a sentence. `operation_count` is the size of the witness.
     fn explain(&self, contradiction: &Contradiction, count: usize) -> String {
         let name = |id: &OperationId| self.name(*id);
         match contradiction {
@@ -257,9 +257,11 @@ impl WitnessExplainer<'_, '_> {
             Contradiction::BeforeItsWrite { read, write } => {
                 text!("{one} ended before {other} began", one = name(read), other = name(write))
             }
-            // Two values must each have come before the other. The operations `first` and `then` put the value `one`
-            // before the value `other`. The operations `second` and `again` put `other` before `one`. `first` is `None`
-            // if `one` is the initial value.
+            // The history orders two values, `one` and `other`, in both ways. Each field is an operation that wrote or
+            // read one of these values:
+            // - `first` has the value `one`, and ended before `then` began, which has the value `other`.
+            // - `second` has the value `other`, and ended before `again` began, which has the value `one`.
+            // `first` is `None` if `one` is the initial value.
             Contradiction::TwoOrders { first, then, second, again } => {
                 let one = self.describe_value(*again);
                 let other = self.describe_value(*then);
@@ -278,7 +280,8 @@ impl WitnessExplainer<'_, '_> {
                     ),
                 }
             }
-            // `order` is the longest valid sequence of operations. `stuck` must come next, but cannot.
+            // `order` is the longest valid sequence of operations. `stuck` is the operation that would have to come
+            // next, but cannot.
             Contradiction::NoOrder { order, stuck } => {
                 let names: Vec<String> = order.iter().map(name).collect();
                 let last_written = order.iter().rev().find_map(|id| {

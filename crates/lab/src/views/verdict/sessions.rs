@@ -1,4 +1,5 @@
 //! Checks the four session guarantees on a key's history: the requests that clients made, and the answers they got.
+//! In this file, an *answer* is always the result that a client receives, not a replica's reply to a coordinator.
 //!
 //! A version *includes* itself and every version that it replaces. A *witness* is the pair of operations that proves a
 //! violation, and a [`Breach`] identifies the answer that revealed it. Operations are identified by their index in
@@ -99,7 +100,7 @@ pub(super) fn check(
             witness.operations.iter().map(|id| id.0 as usize).collect();
         let explanation = explain_violation(history, guarantee, &operation_indices);
         // The violation is revealed when a client sees the result of the witness's last operation. If
-        // `linearizability_breach` comes later, the violation is attributed to that answer instead.
+        // `linearizability_breach` has a later journal entry, the violation is attributed to that breach instead.
         let revealing_answer = operation_indices
             .last()
             .and_then(|last_index| first_answer_showing(history, *last_index, &seen_versions));

@@ -22,7 +22,7 @@ const LIMITS: SearchLimits = SearchLimits { steps: 500_000, memory_bytes: 32 << 
 const MODELS: [Model; 2] = [Model::Sequential, Model::Causal];
 /// The maximum number of operations in the picture.
 const MAX_CARDS: usize = 200;
-/// The maximum number of sentences that explain a verdict.
+/// The maximum number of notes, which are the sentences that justify a verdict.
 const MAX_NOTES: usize = 12;
 
 /// The picture of a history.
@@ -55,12 +55,12 @@ pub struct Card {
 /// A history with its verdicts.
 pub(super) struct HistorySlides {
     record: RecordedHistory,
-    /// A remark for the user, if the initial value of the keys had to be guessed.
+    /// A remark for the user, if the initial value of the keys had to be assumed.
     remark: Option<&'static str>,
     /// The verdicts, in the order of [`MODELS`].
     verdicts: [OrderingVerdict; 2],
     /// The slide that is shown. Slide 0 asks the audience whether the history is sequentially consistent, and slide 1
-    /// gives the answer. Slides 2 and 3 do the same for causal consistency. A history opens at slide 1, and a
+    /// gives the answer. Slides 2 and 3 do the same for causal consistency. The editor opens at slide 1, but a
     /// presentation begins at slide 0.
     slide: usize,
 }
@@ -116,7 +116,8 @@ impl HistorySlides {
         }
     }
 
-    /// Chooses which explanation to draw. An explanation is an order of operations that accounts for the values read.
+    /// Chooses which explanation to draw. An [`Explanation`] is not a text, but an order of operations that accounts for
+    /// the values read.
     ///
     /// Causal consistency has one explanation for each process. This returns the explanation for the process that is
     /// typed on `line`, or the first explanation if that process has none.

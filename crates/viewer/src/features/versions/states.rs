@@ -3,6 +3,7 @@
 //! Counters and sets are state-based CRDTs. A counter has totals for each *actor*, which is a node that has applied
 //! updates. A set tags each add with a *dot*, the unique name of a write, such as A2. The set also has a clock, which
 //! covers all dots that the set has seen.
+//!
 //! `Merge` holds the differing states of one key and the result of merging them.
 
 use std::rc::Rc;
@@ -72,8 +73,8 @@ impl Cell {
 pub(super) fn show(session: &mut Session, snapshot: &mut Snapshot, merge: &Merge) {
     let mut table = StatesFrame::new(merge);
     snapshot.view_caption = Some(caption(merge, &table));
-    // A story, or a lesson's question (`slide`), must not give the result away. Hide the result until some node holds
-    // the merged state.
+    // The table must not give the result away during a lesson's question (`slide`) or a story, which is a scenario's
+    // guided sequence of steps. So hide the result until some node holds the merged state.
     if (session.slide.is_some() || session.is_story_in_control()) && merge.result.nodes.is_empty() {
         table.result = None;
     }

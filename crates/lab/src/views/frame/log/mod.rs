@@ -82,7 +82,8 @@ impl Lab {
     ) -> Option<LogLine> {
         let mut line = entry_line(entry)?;
         if let EntryKind::Intervention(intervention) = &entry.kind {
-            // The journal describes planned and refused commands in English, so translate that part of the line.
+            // An intervention is a command or a fault. The journal describes scheduled and refused commands in English,
+            // so translate that part of the line.
             line.text = self.run.journal_translations.translate(intervention, line.text);
         }
         let EntryKind::Returned { request, outcome } = &entry.kind else { return Some(line) };
@@ -131,8 +132,8 @@ impl Lab {
     }
 }
 
-/// Returns the log line for an entry, or `None` if another line implies the entry. For example, the receiver's action
-/// implies that a message arrived.
+/// Returns the log line for an entry, or `None` if another line implies the entry. For example, a message's arrival
+/// gets no line, because the receiver's reaction has one.
 pub(crate) fn entry_line(entry: &Entry) -> Option<LogLine> {
     let (tone, text) = match &entry.kind {
         EntryKind::Invoked { request, operation, key, value, ttl } => {
