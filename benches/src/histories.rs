@@ -1,7 +1,8 @@
 //! Random input for the benchmarks of linearizability checkers.
 //!
 //! A history lists the invocations and returns of operations on a register. In the histories generated here, operations
-//! overlap and each takes effect at one instant, so the histories are linearizable.
+//! overlap and each takes effect at one instant, so the histories are linearizable. A [`RegisterRun`] holds such a
+//! history, and converts it to each checker's own type. `PeerHistory` is the type of the `todc_utils` crate.
 
 use ringside_lab::checker::{Call, History, register};
 use todc_utils::linearizability::history::{Action, History as PeerHistory};
@@ -44,7 +45,7 @@ pub(crate) struct RegisterRun {
 }
 
 /// How far a process has got with its current operation. `Done` means that the operation has taken effect, but has not
-/// returned yet. The number is an index into `RegisterRun::operations`.
+/// returned yet. The number is the operation's index in `RegisterRun::operations`.
 #[derive(Clone, Copy, Debug)]
 enum Stage {
     Idle,
@@ -53,9 +54,10 @@ enum Stage {
 }
 
 impl RegisterRun {
-    /// Simulates a register. At each step a random process advances by one stage: it invokes an operation, its
-    /// operation takes effect, or its operation returns. So on average, two thirds of the processes have an operation
-    /// in progress.
+    /// Simulates a register. `operations` and `processes` are the numbers of operations and of processes.
+    ///
+    /// At each step a random process advances by one stage: it invokes an operation, its operation takes effect, or its
+    /// operation returns. So on average, two thirds of the processes have an operation in progress.
     pub(crate) fn simulate(values: Values, operations: usize, processes: usize) -> Self {
         let mut run = Self::default();
         let mut rng = Rng(operations as u64 * 31 + processes as u64);
@@ -148,7 +150,8 @@ impl RegisterRun {
         let mut is_open = vec![false; self.operations.len()];
         let actions = self.events.iter().map(|&operation| {
             let (process, op) = self.operations[operation];
-            // The first event of an operation is its invocation, and the second is its return.
+            // The first event of an operation is its invocation, which sets `is_open`. So if `is_open` was already set,
+            // this event is the return.
             let returns = std::mem::replace(&mut is_open[operation], true);
             (process, if returns { Action::Response(op) } else { Action::Call(op) })
         });

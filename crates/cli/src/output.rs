@@ -134,7 +134,8 @@ pub(crate) fn print_run_json(lab: &Lab, answers: &[Answer]) -> Result<()> {
         requests: answers.iter().map(AnswerJson::of).collect(),
     };
     let mut summary = serde_json::to_value(&summary)?;
-    // `hint_queue` and `hints` both have figures about hinted handoff, so merge `hint_queue` into `hints`.
+    // The JSON has two objects about hinted handoff: `hint_queue` from `measured`, and `hints` from `report`. Merge
+    // `hint_queue` into `hints`.
     if let (Some(queue), Some(hints)) = (
         summary.as_object_mut().and_then(|fields| fields.remove("hint_queue")),
         summary["hints"].as_object_mut(),
@@ -323,14 +324,15 @@ fn slo_lines(lab: &Lab) -> Vec<String> {
         String::new(),
         format!("{title:<28} {:>11} {:>11} {:>11}  alert", "value", "target", "budget left"),
     ];
-    // `objectives` has a status for each of the SLO's targets. A status's `objective` is the definition of that target:
-    // what is measured (`indicator`), and the limit (`target`).
+    // `objectives` has a status for each of the SLO's targets. In a status, `objective.indicator` is what is measured,
+    // and `objective.target` is the limit on that measurement.
     for status in &slo_status.objectives {
         let indicator = status.objective.indicator;
         let format_value = |value: Option<f64>| {
             value.map_or("-".to_owned(), |value| indicator_value(indicator, value))
         };
-        // Show no error budget if there are too few reads to evaluate the stale read rate.
+        // Show no error budget if there are too few reads to evaluate the stale read rate. A negative share means that
+        // the budget is exceeded.
         let budget_left = status.budget_left.filter(|_| !status.has_few_reads());
         let budget = match budget_left {
             None => "-".to_owned(),

@@ -144,7 +144,8 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<()> {
     print_wrapped(&lines.join("\n"))
 }
 
-/// Returns the lines that say whether the quorums overlap, and how many replicas may be down.
+/// Returns the lines that say whether the quorums overlap, and how many replicas may be down while reads and writes
+/// still succeed.
 fn fact_lines(facts: &QuorumFacts, is_sloppy: bool) -> Vec<String> {
     let QuorumFacts {
         n, r, w, overlap, reads_survive, writes_survive, p_miss, writes_overlap, ..
@@ -230,7 +231,8 @@ fn stale_chances(facts: &QuorumFacts, arguments: &Quorum) -> Result<Vec<f64>> {
     let chosen_latencies = latency::read(&latency_arguments)?;
     chosen_latencies.print_notes();
     let chance = |model: Model| {
-        // `Wars` is the model of PBS. It predicts staleness from the delays of the four legs W, A, R and S.
+        // `Wars` predicts staleness with PBS, from four one-way delays: those of a write, its acknowledgement, a read
+        // and its answer.
         let wars =
             Wars::new(facts.n, facts.r, facts.w, chosen_latencies.models.reads_to, model.legs)
                 .map_err(|error| {

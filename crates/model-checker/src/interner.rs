@@ -1,5 +1,5 @@
-//! Interns node states and messages, so that a state of the search holds only their IDs. Also caches each node state's
-//! response to each input.
+//! Interns node states and messages, so that a state of the search holds only their IDs. Also caches the [`Effect`] of
+//! each input on each node state.
 //!
 //! Values are interned by their [`Fingerprint`]. Fingerprints are compared byte by byte, so a hash collision cannot
 //! merge two states.
@@ -79,7 +79,7 @@ pub(crate) struct Effect {
     pub(crate) node_state_id: u32,
     /// The IDs of the messages that the node sent.
     pub(crate) sent: SmallVec<[u32; 4]>,
-    /// The indices of the operations that end, with their answers.
+    /// The indices of the operations that end, with the answers that their clients get.
     pub(crate) answers: Vec<(u8, Answer)>,
     /// Whether the clock must advance, so that the next write gets a later timestamp. This is the case if the node
     /// wrote a new version and the store's behaviour depends on the timestamps of versions.
@@ -140,7 +140,8 @@ impl Interner {
     pub(crate) fn is_late_reply(&self, message_id: u32, node_state_ids: &[u32]) -> bool {
         use MessageKind::{DigestAnswer, ReadAnswer, RepairAck, WriteAck};
         let Envelope { to, message, .. } = self.envelope(message_id);
-        // The second condition tests the operation's bit in the receiver's `open_operations`.
+        // The second condition tests the operation's bit in the receiver's `coordinated_mask`. `message.cause()` is the
+        // ID of the request that the message belongs to.
         matches!(message.kind(), WriteAck | ReadAnswer | DigestAnswer | RepairAck)
             && self.node_states[node_state_ids[to.index()] as usize].open_operations
                 >> operation_of(message.cause())
@@ -196,8 +197,8 @@ impl Interner {
             }
         }
         // The node has written a new version if it both assigns a dot (the version's ID) and stores or sends a version.
-        // A dot alone does not prove a write. In register mode a put starts with a read, and the put already gets a dot
-        // when that read begins.
+        // A dot alone does not prove a write: if keys are linearizable registers, a put starts with a read, and already
+        // gets its dot when that read begins.
         let mut effect = Effect::default();
         let mut assigns_dot = false;
         let mut writes_version = false;

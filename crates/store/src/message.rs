@@ -2,7 +2,7 @@
 //!
 //! A message is caused either by a client's request or by a *background task*, which a node begins by itself. A
 //! background task is a gossip round, a handoff, an *exchange* (two replicas compare their Merkle trees), or a *stream*
-//! (a range of keys moves to its new owner).
+//! (a range of keys moves to its new owner). Requests and background tasks are both identified by a [`RequestId`].
 
 use crate::membership::Member;
 use crate::version::{Dot, Siblings};
@@ -104,17 +104,18 @@ pub enum Message {
         /// Whether the sender suspects that the receiver is down.
         suspected: bool,
     },
-    /// The peer answers gossip with its newer entries.
+    /// A peer answers gossip with the members about which it has newer information.
     GossipAnswer {
         /// The background task.
         cause: RequestId,
-        /// The entries that are newer than those in the gossip, or missing from it.
+        /// The members that the gossip lacked, or for which it had older information.
         members: Vec<Member>,
     },
     /// A replica sends the hashes of some subtrees of its Merkle trees. For each subtree whose hash differs, the
-    /// receiver answers with the hashes of the subtree's children, or with `TreeKeys` if the subtree is a leaf. If no
-    /// hash differs and the receiver began the exchange, the exchange ends. If no hash differs and the sender began it,
-    /// the receiver answers with an empty list.
+    /// receiver answers with the hashes of the subtree's children, or with `TreeKeys` if the subtree is a leaf.
+    ///
+    /// Only the node that began the exchange can end it. If no hash differs and the receiver is that node, the exchange
+    /// ends. If no hash differs and the receiver is the other node, it answers with an empty list.
     TreeHashes {
         /// The exchange.
         exchange: RequestId,
@@ -155,7 +156,7 @@ pub enum Message {
         range: Range,
         /// The last key that the sender has received, or `None` at the beginning. The answer continues after this key.
         after: Option<Key>,
-        /// Whether all keys have arrived, and nothing more is asked for.
+        /// Whether the sender has received all keys. The message then only reports that, and asks for nothing.
         done: bool,
     },
     /// A node answers a `StreamRequest` with the next keys of the range.
@@ -239,8 +240,8 @@ impl Message {
         }
     }
 
-    /// Returns a number that distinguishes this message from others with the same cause, kind, sender and receiver.
-    /// It is zero if there can be no such others.
+    /// Returns a number that distinguishes this message from others with the same cause, kind, sender and receiver. It
+    /// is the `step` field of a message that has one, the number of the `target` node for a hint, and otherwise zero.
     pub const fn step(&self) -> u32 {
         match self {
             Self::TreeHashes { step, .. }

@@ -9,7 +9,7 @@ use crate::crdt::Update;
 use crate::version::{Context, Siblings, Version};
 use crate::{Duration, Key, NodeId, Value};
 
-/// The kind of a request.
+/// The kind of a request. `Add`, `Subtract` and `Remove` are the kinds of [`Request::Update`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Operation {
@@ -110,7 +110,7 @@ impl Request {
 /// Options that override the configuration for one request.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct RequestOptions {
-    /// The number of answers that this request needs, or `None` to use the configured R, W or consistency level.
+    /// The number of replicas that must answer this request, or `None` to use the configured R, W or consistency level.
     pub quorum: Option<u16>,
     /// If `true`, the request's timeout does not start when the request arrives. The caller starts it later, by calling
     /// [`Node::start_timeout`](crate::Node::start_timeout).
@@ -143,8 +143,8 @@ pub enum UnavailableReason {
 pub enum Response {
     /// A read succeeded, because R replicas answered.
     Found {
-        /// The versions in all answers, merged: a version is left out if another version replaces it. The set is empty if
-        /// none of the replicas that answered has the key.
+        /// The versions that the replicas returned, merged: a version is left out if another version replaces it. The
+        /// set is empty if none of the replicas that answered has the key.
         #[serde(serialize_with = "crate::event::dots")]
         siblings: Siblings,
         /// The first replica to answer, not counting the coordinator itself. It is `None` if only the coordinator answered.

@@ -61,7 +61,7 @@ pub struct Ring {
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct RingPlacement {
     placement: Arc<Placement>,
-    /// The number of replicas that each data centre needs at the start of a walk, if all nodes are eligible.
+    /// The number of replicas that each data centre needs at the start of a walk that may choose any node of the ring.
     vacancies: Vacancies,
 }
 
@@ -157,7 +157,7 @@ impl Ring {
         list
     }
 
-    /// Returns the arc that contains a position, or `None` if the ring has no tokens.
+    /// Returns the arc (a [`Range`] of positions) that contains a position, or `None` if the ring has no tokens.
     pub fn arc_of(&self, position: Position) -> Option<Range> {
         let index = self.token_index_at_or_after(position);
         self.arc(if index == self.tokens.len() { 0 } else { index })

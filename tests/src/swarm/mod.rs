@@ -3,8 +3,8 @@
 //!
 //! Like the model checker Stateright, the swarm checks three kinds of property:
 //!
-//! - *Always*: no journal entry may break a rule in [`rules`], and the checks in [`accounts`], [`checkers`], [`proofs`]
-//!   (the tests of the model checker) and [`data_types`] must pass.
+//! - *Always*: no journal entry may break a rule in [`rules`], and the checks in [`accounts`] (an audit of the
+//!   metrics), [`checkers`], [`proofs`] (the tests of the model checker) and [`data_types`] must pass.
 //! - *Eventually*: after the faults, the cluster must reach [`quiescence`], which means that all replicas agree and no
 //!   repair is pending.
 //! - *Sometimes*: each rare situation (*case*) in [`sometimes`] must occur for at least one of many seeds. Otherwise
@@ -53,7 +53,7 @@ pub struct SeedReport {
 }
 
 /// Runs one seed, and passes each journal entry to `sink`. The checks in [`checkers`], [`proofs`] and [`data_types`]
-/// take as long as several runs, so they are made only if `runs_slow_checks` is true.
+/// take as long as several runs, so they are made only if `includes_slow_checks` is true.
 ///
 /// # Panics
 ///

@@ -47,8 +47,8 @@ pub(crate) struct Grade {
 
 /// A student's submission.
 struct Submission {
-    /// The student's name. If that is unknown, this is the file's name, or else the submission's number, counted from
-    /// 1.
+    /// The student's name. If the name is unknown, this is the name of the file that held the link, or else the
+    /// submission's number, counted from 1.
     name: String,
     /// `None` if the student's entry in the class list has no link.
     link: Option<String>,
@@ -128,7 +128,7 @@ fn collect_submissions(argument: &str, submissions: &mut Vec<Submission>) -> Res
         return Ok(());
     }
     let entries = class_list::read(&input::read_whole(path)?);
-    // A file with a single entry is probably named after its student, so the file's name serves for an unnamed entry.
+    // A file with a single entry is probably named after its student. If that entry has no name, use the file's name.
     let is_single_entry_file = entries.len() == 1 && !input::is_standard_stream(path);
     let file_stem = path
         .file_stem()

@@ -121,8 +121,8 @@ pub(super) fn find_correct_answers<'a>(
     let timed_story =
         scenario.time_story().with_context(lesson_name)?.context("the run has no story")?;
     let answer_question = |question: &'a Question| {
-        // Each choice has a condition on the run, and is correct if that condition holds. `answer.findings` says for
-        // each choice whether its condition holds, and the virtual time at which this became known.
+        // Each choice has a condition on the run, and is correct if that condition holds. `evaluation.findings` says
+        // for each choice whether its condition holds, and the virtual time at which this became known.
         let answer =
             question.ask(scenario.clone(), &timed_story).with_context(lesson_name)?.answer();
         let no_single_answer = || {

@@ -1,8 +1,9 @@
 //! Formats a prediction as a text table.
 //!
-//! Measured round trips can be split into the one-way delays of the four legs (W, A, R and S) in several ways. Each way
-//! is called an assumption. The table has one column for each assumption. Its last column is a range
-//! that covers the confidence intervals of all assumptions.
+//! An operation has four one-way delays, called *legs*: the write (W), its acknowledgement (A), the read (R) and its
+//! answer (S). Measured round trips can be split into these legs in several ways. Each way is called an *assumption*.
+//! The table has one column for each assumption. Its last column is a range that covers the confidence intervals of all
+//! assumptions.
 
 use ringside_lab::pbs::{self, CONFIDENCE, KStaleness, Point, Quantile};
 use ringside_planning::latencies;
@@ -14,7 +15,8 @@ pub(super) fn format_table(summary: &PredictionSummary<'_>) -> String {
     let PredictionSummary { latency_name: latency, reads_to, coordinator, seed, results, .. } =
         summary;
     let assumptions = results.all();
-    // If `read_level` is set, reads use a consistency level such as `LOCAL_QUORUM` in place of R.
+    // `summary.centres` has the settings for data centres. If its `read_level` is set, reads use a consistency level
+    // such as `LOCAL_QUORUM` in place of R.
     let replicas_asked = match reads_to {
         pbs::ReadsTo::All if summary.centres.read_level.is_some() => "all replicas that count",
         pbs::ReadsTo::All => "all replicas",
@@ -146,9 +148,9 @@ fn freshness_row(points: &[&Point]) -> String {
 
 /// Returns a row for each percentile of one predicted duration, such as the read latency.
 ///
-/// `select_quantiles` picks two lists of that duration's quantiles from a prediction. The first list has the quantiles
-/// whose values are known. The second list has the probabilities, such as 0.999, for whose quantiles the latency file
-/// has too little data. An unknown value is shown as `?`.
+/// `select_quantiles` picks two lists from a prediction. The first list has the duration's known quantiles. Each has a
+/// probability, such as 0.999 (the field `quantile`), and a value. The second list has the probabilities whose values
+/// are unknown, because the latency file has too little data. An unknown value is shown as `?`.
 fn percentile_rows(
     name: &str,
     assumptions: &[AssumptionResults],

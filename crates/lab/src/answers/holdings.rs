@@ -17,7 +17,7 @@ pub struct KeyHoldings {
     pub data_type: Option<DataType>,
     /// The replicas, in the order of the ring.
     pub replicas: Vec<NodeId>,
-    /// The values on every member of the cluster, in the order of the node IDs.
+    /// What each member of the cluster holds, in the order of the node IDs.
     pub nodes: Vec<NodeHolding>,
     /// The hints that nodes keep for this key.
     pub hints: Vec<Hint>,
@@ -138,8 +138,8 @@ pub(super) fn describe_clocks(lab: &Lab, key: &str) -> Vec<String> {
             || text!("the tombstone").to_owned(),
             |value| describe_value(value.as_str()),
         );
-        // The dot identifies the write itself, and `past` holds the writes that it replaces. `past` consists of a
-        // vector, plus any dots `beyond` that vector.
+        // The version's `dot` identifies the write that created it, and `past` holds the writes that the version
+        // replaces. `past` consists of a vector, plus any dots `beyond` that vector.
         let Dot { actor, counter } = version.dot;
         let mut clock = version.past.to_vector();
         // Only counters and sets have a `state`. Their versions are merged, so timestamps decide nothing for them.

@@ -23,7 +23,8 @@ use crate::scenario::{
     Clock, Cluster, Command, FORMAT, LatencyModel, Network, Scenario, Skew, Workload,
 };
 
-/// The time that a message takes, unless clock skew or gossip requires a shorter run.
+/// The time that a message takes when an interleaving is replayed, unless clock skew or gossip requires a shorter
+/// replay. See [`StartState::message_delay`].
 const DEFAULT_MESSAGE_DELAY: Duration = Duration::from_ms(10);
 /// A generous upper bound on the time that the replay of an interleaving takes, as a multiple of the message delay.
 const MAX_MESSAGE_DELAYS: u64 = 200;
@@ -213,8 +214,9 @@ impl StartState {
         NodeClass { role, id: id_matters.then_some(node) }
     }
 
-    /// Returns the symmetry class of each node. A class is identified by the index of its first node, so
-    /// interchangeable nodes get the same number.
+    /// Returns a number for each node, such that interchangeable nodes get the same number. Nodes are interchangeable
+    /// if they are on the same side of the partition and have the same `NodeClass`. The number is the index of the
+    /// first such node.
     pub(super) fn symmetry_classes(&self) -> Vec<usize> {
         let nodes = (0..self.cluster.nodes).map(NodeId);
         let classes: Vec<_> = nodes
@@ -239,7 +241,7 @@ impl StartState {
     }
 
     /// Returns the node that writes the initial value: the node with the slowest clock, or with the fastest clock if
-    /// `is_initial_value_ahead` is set.
+    /// `is_initial_writer_fastest` is set.
     fn initial_writer(&self) -> NodeId {
         let sign = if self.is_initial_value_ahead { -1 } else { 1 };
         self.ring_order
@@ -259,7 +261,7 @@ impl StartState {
         let two_gossip_rounds = self.store.gossip.on.then(|| 2 * self.store.gossip.period.as_us());
         let max_replay_us =
             gaps.filter(|gap| *gap > 0).chain(two_gossip_rounds).min().unwrap_or(u64::MAX);
-        // `& !1` makes the number even, because a replay advances in half delays.
+        // `& !1` makes the number even, because a replay advances time in steps of half a message delay.
         Duration::from_us(
             (max_replay_us / MAX_MESSAGE_DELAYS).clamp(2, DEFAULT_MESSAGE_DELAY.as_us()) & !1,
         )

@@ -36,8 +36,8 @@ pub enum Trigger {
     MissedOwnWrite(OperationFilter),
     /// A read returns siblings.
     Conflict(OperationFilter),
-    /// A lost write: a write is acknowledged and later dropped. Files spell this `lost_update`, but a lost update in
-    /// the usual sense is [`Trigger::Overwritten`].
+    /// A lost write: a write is acknowledged and later dropped. Files spell this trigger `lost_update` (or
+    /// `lost_write`). For a lost update in the usual sense, use [`Trigger::Overwritten`].
     #[serde(alias = "lost_write")]
     #[serde(rename = "lost_update")]
     #[strum(serialize = "lost_update")]
@@ -167,7 +167,8 @@ pub enum ClusterChange {
 }
 
 impl OperationFilter {
-    /// Whether an operation matches all fields of the filter except `value`.
+    /// Whether an operation matches all fields of the filter except `value`. `watched` is what the story has recorded
+    /// about the operation.
     fn matches_ignoring_value(&self, request: RequestId, watched: &WatchedOperation) -> bool {
         self.operation.is_none_or(|expected| expected == watched.operation)
             && self.key.as_ref().is_none_or(|expected| *expected == watched.key)
@@ -211,13 +212,13 @@ impl NodeFilter {
 }
 
 impl Trigger {
-    /// Returns the name of the condition as it is written in files.
+    /// Returns the name of the trigger as it is written in files.
     pub fn name(&self) -> &'static str {
         self.into()
     }
 
-    /// Whether a mark meets the condition. A mark is a notable event that an observer has found, such as a stale read
-    /// or an alert. `operation` is the operation that the mark is about, if any.
+    /// Whether a mark fires the trigger. A mark is a notable event that an observer has found, such as a stale read or
+    /// an alert. `watched` is the operation that the mark is about, if any.
     pub fn matches_mark(&self, mark: &Mark, operation: Option<&WatchedOperation>) -> bool {
         let filter = match (self, mark.kind) {
             (Self::StaleRead(filter), MarkKind::StaleRead)
@@ -233,7 +234,7 @@ impl Trigger {
         filter.matches_ignoring_value(request, operation)
     }
 
-    /// Whether a journal entry meets the condition. `operation` is the operation that the entry belongs to, if any.
+    /// Whether a journal entry fires the trigger. `watched` is the operation that the entry belongs to, if any.
     pub fn matches_entry(&self, entry: &Entry, operation: Option<&WatchedOperation>) -> bool {
         let request_key = operation.map(|operation| operation.key.as_str());
         match (&entry.kind, operation) {
@@ -257,7 +258,7 @@ impl Trigger {
         }
     }
 
-    /// Returns the condition's filter if the condition is about operations that end with this outcome.
+    /// Returns the trigger's filter if the trigger is about operations that end with this outcome.
     fn filter_for_outcome(&self, outcome: &Outcome) -> Option<&OperationFilter> {
         let live_version_count = match outcome {
             Outcome::Answered(Response::Found { siblings, .. }) => {
@@ -273,7 +274,7 @@ impl Trigger {
         }
     }
 
-    /// Whether a node's event meets the condition. `request_key` is the key of the operation that the event belongs to.
+    /// Whether a node's event fires the trigger. `request_key` is the key of the operation that the event belongs to.
     fn matches_event(&self, node: NodeId, event: &Event, request_key: Option<&str>) -> bool {
         let matches_filter =
             |filter: &NodeFilter, peer: Option<NodeId>, key: Option<&ringside_store::Key>| {

@@ -76,7 +76,7 @@ impl TwinSetting {
     /// Lists every setting with its current value in a run. `Latency` is left out if the run has custom delays for
     /// reads and writes instead of a preset.
     pub fn all_current(lab: &Lab) -> Vec<Self> {
-        // Only one value of each variant is needed, because `current` replaces the value.
+        // Only one value of each variant is needed, because `with_current_value` replaces the value.
         let one_of_each =
             all_values(1..=1, 1..=1).into_iter().filter_map(|values| values.first().copied());
         one_of_each.filter_map(|setting| setting.current(lab)).collect()
@@ -157,7 +157,7 @@ impl TwinSetting {
             Self::N(count) | Self::R(count) | Self::W(count) => count.to_string(),
             Self::Loss(share) => format!("{}%", (share * 1e4).round() / 1e2),
             Self::Latency(Some(preset)) => preset.name().to_owned(),
-            // The label is "not a replica", but existing URLs have this older spelling and must stay valid.
+            // The displayed value is "not a replica", but existing URLs have this older spelling and must stay valid.
             Self::Coordinator(CoordinatorChoice::Apart) => "no replica".to_owned(),
             _ => self.value_label().map(Label::english).unwrap_or_default().to_owned(),
         }
@@ -246,8 +246,9 @@ impl TwinSetting {
                 _,
             ) => return None,
             (Command::Plan(planned), _) => {
-                // `Cancel` refers to planned commands by number, so dropping a plan would shift the later numbers.
-                // Instead, plan a command without effect: the release of a message that does not exist.
+                // `Command::Plan` schedules another command for later. `Command::Cancel` refers to planned commands by
+                // number, so dropping one would shift the later numbers. If the planned command has to be dropped, plan
+                // a command without effect in its place: the release of a message that does not exist.
                 let no_op = Command::Release(MessageId(u64::MAX));
                 let command = self.adapt_command(&planned.command).unwrap_or(no_op);
                 Command::Plan(Planned { at: planned.at, command: Box::new(command) })

@@ -52,14 +52,14 @@ const OTHER_OPERATION_WORDS: [&str; 21] = [
 ];
 /// Words that name a write only if they are the whole name: `SET` is a write, but `result set` is not.
 const STANDALONE_WRITE_WORDS: [&str; 2] = ["set", "sets"];
-/// Words in the name of a metric that measures a node's local work. The order matters, because
-/// [`SeriesKind::from_name`] uses only the first two words of this list.
+/// Words in the name of a metric that measures a node's local work. Keep `local` and `replica` first, because
+/// [`SeriesKind::from_name`] uses only those two words.
 const LOCAL_WORDS: [&str; 8] =
     ["local", "replica", "table", "keyspace", "family", "columnfamily", "cf", "vnode"];
 /// The last words of the names of consistency levels, such as `quorum` in `LOCAL_QUORUM`.
 const LEVEL_WORDS: [&str; 7] = ["one", "two", "three", "quorum", "all", "any", "serial"];
-/// Words that are ignored in the name of an operation. cassandra-stress marks service times (latencies without queueing
-/// at the client) with `st`, and scylla-bench marks them with `raw`.
+/// Words that are ignored in a name. Among them are `st` and `raw`, with which cassandra-stress and scylla-bench mark
+/// service times (latencies without queueing at the client).
 pub(super) const FILLERS: [&str; 12] = [
     "latency",
     "latencies",
@@ -145,7 +145,7 @@ impl SeriesKind {
     }
 }
 
-/// Returns the words of a name in lower case, without consistency levels, units and fillers.
+/// Returns the words of a name in lower case, without consistency levels, units and [`IGNORED_WORDS`].
 fn significant_words(name: &str) -> Vec<String> {
     let mut significant: Vec<String> = Vec::new();
     for word in split_words(name).map(str::to_lowercase) {

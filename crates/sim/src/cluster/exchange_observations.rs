@@ -2,7 +2,7 @@
 //!
 //! An *observation* is a fact that the views need but the journal lacks: the size of a message, the versions that two
 //! nodes held when they compared a key, or the arrival of a heartbeat. Observations are recorded only after
-//! [`Cluster::watch`] has been called.
+//! [`Cluster::watch`] has been called. The *watched* failure detector is the one that is chosen to be observed.
 //!
 //! In an *exchange*, two nodes (its *ends*) compare their Merkle trees. A *bucket* is the set of keys under one leaf.
 
@@ -37,9 +37,9 @@ pub struct ExchangeBegun {
 /// A message that was sent as part of an exchange.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ExchangeSent {
-    /// The message without its content.
+    /// The message's envelope: everything except its content.
     pub message: Envelope,
-    /// The size of its content.
+    /// The size of the message's content.
     pub size: PayloadSize,
 }
 
@@ -66,8 +66,9 @@ pub(super) struct WatchedDetector {
 }
 
 impl Cluster {
-    /// Starts to observe the heartbeat statistics that one node keeps about one peer, in place of any earlier
-    /// node and peer. `None` stops observing. Does nothing before [`Cluster::watch`] has been called.
+    /// Chooses the failure detector to watch, replacing any earlier choice. The heartbeat statistics that the node
+    /// keeps about the peer are then observed. With `None`, no detector is watched. Does nothing before
+    /// [`Cluster::watch`] has been called.
     pub fn watch_detector(&mut self, node_and_peer: Option<(NodeId, NodeId)>) {
         let detector = node_and_peer.map(|node_and_peer| WatchedDetector {
             node_and_peer,
@@ -78,8 +79,8 @@ impl Cluster {
         }
     }
 
-    /// Returns the heartbeat statistics that the node `observer` currently keeps about `peer`, or `None` if the node is
-    /// stopped or does not expect heartbeats from that peer.
+    /// Returns the heartbeat statistics that `node` currently keeps about `peer`, or `None` if `node` is stopped or
+    /// does not expect heartbeats from that peer.
     pub fn heartbeat_stats(&self, (observer, peer): (NodeId, NodeId)) -> Option<HeartbeatStats> {
         self.hosts.get(observer).and_then(|host| host.node()?.heartbeat_stats(peer))
     }
@@ -151,7 +152,7 @@ impl Cluster {
     }
 
     /// Describes an exchange that has just begun. Also measures its buckets, if the budget of key visits (see
-    /// [`KEY_BUDGET_BASE`]) has enough left for all keys of both ends. A measurement uses up one visit per key.
+    /// [`INITIAL_VISIT_BUDGET`]) has enough left for all keys of both ends. A measurement uses up one visit per key.
     fn measure_exchange(&mut self, exchange: RequestId, ends: [NodeId; 2]) -> ExchangeBegun {
         let depth = self.config.settings.anti_entropy.depth;
         let initiator = self.hosts[ends[0]].node();

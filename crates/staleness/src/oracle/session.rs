@@ -8,6 +8,9 @@
 //! acknowledgements, even those that happen at the same virtual time.
 //!
 //! An *empty* answer has no versions, not even tombstones. An answer *without a value* is empty or has only tombstones.
+//!
+//! The type parameter `W`, like `S::Write`, is the ID of a write and of the version that the write created. `S::Copy`
+//! is a set of versions of one key. All times are in microseconds.
 
 use ringside_sorted::sort_few_by_key;
 use std::collections::BTreeMap;
@@ -48,7 +51,7 @@ impl SeenValue {
 pub(super) struct SeenVersion<W> {
     pub(super) write: W,
     /// The number of writes to the key that had been acknowledged when the read returned. If `write` is unacknowledged
-    /// or forgotten, it has no number in the history, and this count serves as an estimate.
+    /// or forgotten, it has no number in the history, and this count serves as an estimate of that number.
     pub(super) acknowledged_count: u64,
     /// The start time of the latest read that returned the version.
     pub(super) began: u64,
@@ -142,6 +145,9 @@ impl<W: Copy + PartialEq> OwnWrites<W> {
         // - `other` may have taken effect after `returned`.
         // - `other` was acknowledged before this read began.
         // - Some read began after `returned` was acknowledged, and found `other`.
+        //
+        // This read is a violation only while such a write has more accepted reads than `returned` has violating reads.
+        // That limit gives the bound `min(a, b)`.
         let is_newer = |other: &OrderedWrite<W>| {
             let may_be_last =
                 other.write != write && other.acknowledged_sequence > returned.invoked_sequence;
@@ -179,8 +185,8 @@ pub(super) struct ReadAnswer<'a, S: StoreModel> {
     /// For an empty answer, the highest number of a write that had vanished when the read began, or 0 if none had. The
     /// answer counts as including all writes up to that number. `None` if the answer is not empty.
     vanished_up_to: Option<u64>,
-    /// The cap on the estimated number of a write that the history has forgotten. It is `u64::MAX`, which means no cap,
-    /// if no write is forgotten.
+    /// The cap on the estimated number of a write that the history has forgotten (see
+    /// `SeenVersion::acknowledged_count`). It is `u64::MAX`, which means no cap, if no write is forgotten.
     estimated_number_cap: u64,
     /// The time at which the read began.
     began: u64,
@@ -200,8 +206,8 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
         known_at: u64,
     ) -> Self {
         let vanished_up_to = || newest.map_or(0, |newest| history.highest_vanished(newest, began));
-        // The number of a forgotten write is unknown. `includes` caps its estimate at this bound, so that forgetting a
-        // write does not make a correct answer look like a violation.
+        // The number of a forgotten write is unknown, so `includes` estimates it. The estimate is capped, so that
+        // forgetting a write does not make a correct answer look like a violation.
         let estimated_number_cap = match (history.forgotten_count(), newest) {
             (0, _) => u64::MAX,
             (forgotten_count, newest) => {
@@ -270,11 +276,11 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
         S::has_value(self.versions) && S::writes(self.versions).all(is_superseded)
     }
 
-    /// Whether the answer violates read-your-writes. It does if its versions were already known before the client's
-    /// latest write began, because they are then older than that write.
+    /// Whether the answer violates read-your-writes. It does if its versions had already reached some client before
+    /// this client's latest write began, because the versions are then older than that write.
     pub(super) fn missed_own(&self, state: &SessionState<S>) -> bool {
-        // `adjusted_start` normally returns `began` unchanged. For an answer without a value, it turns time 0 into 1,
-        // so that the key's initial empty state counts as older even than a write at time 0.
+        // `adjusted_start` normally returns `write_began_at` unchanged. For an answer without a value, it turns time 0
+        // into 1, so that the key's initial empty state counts as older even than a write at time 0.
         state
             .last_write_began
             .is_some_and(|began| self.known_at < adjusted_start::<S>(self.versions, began))
@@ -443,7 +449,7 @@ impl<S: StoreModel> SessionTable<S> {
     }
 
     /// Chooses the session to evict with the CLOCK algorithm, and returns its slot. The search goes round the slots,
-    /// clears each `used` bit, and stops at the first session whose bit was already clear.
+    /// clears each `is_recently_used` bit, and stops at the first session whose bit was already clear.
     fn choose_slot_to_evict(&mut self) -> usize {
         loop {
             let slot = self.next_candidate;

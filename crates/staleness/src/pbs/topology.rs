@@ -41,7 +41,7 @@ impl CoordinatorSite {
     }
 
     /// Returns the delay of a message between the coordinator and `replica`: zero if the replica is the coordinator,
-    /// `near_ms` if it is in the same region, and `near_ms + remote_ms` otherwise.
+    /// `same_region_ms` if both are in the same region, and `same_region_ms + remote_ms` otherwise.
     #[inline]
     pub(super) fn leg_ms(self, replica: usize, near_ms: f64, remote_ms: f64) -> f64 {
         // Multiply by 0 or 1, because branches here would be unpredictable.
@@ -115,7 +115,7 @@ impl KeyLayout {
         let has_local_replica = |site: &CoordinatorSite| site.near_mask != 0;
         if wars.needed().into_iter().any(Needed::is_local) {
             // A local consistency level needs a coordinator in a region with a replica. If no candidate is in such a
-            // region, assume an extra node without data in each replica's region.
+            // region, assume that each replica's region has an extra node that stores no data and can coordinate.
             if !sites.iter().any(has_local_replica) {
                 sites = region_masks
                     .iter()
@@ -133,7 +133,7 @@ impl KeyLayout {
         Self { cumulative_share, region_masks, sites, local_site_count }
     }
 
-    /// Lists the sites of the nodes that may coordinate. With `need_local`, only nodes in a region that has a
+    /// Lists the sites of the nodes that may coordinate. With `needs_local_replica`, only nodes in a region that has a
     /// replica are listed.
     fn sites(&self, need_local: bool) -> &[CoordinatorSite] {
         if need_local { &self.sites[..self.local_site_count] } else { &self.sites }
@@ -141,7 +141,7 @@ impl KeyLayout {
 }
 
 impl Topology {
-    /// Builds the topology from the settings of a prediction, which `Wars::new` has already validated.
+    /// Builds the topology from the settings of a prediction (`wars`), which `Wars::new` has already validated.
     pub(super) fn new(wars: &Wars, seed: Seed) -> Self {
         let legs = wars.legs();
         let n = wars.n();

@@ -45,7 +45,8 @@ pub(super) struct TrialOutcomes<'a> {
     pub(super) write_ms: &'a [f64],
 }
 
-/// The results of a block of trials for all R and W at once, in milliseconds.
+/// The results of a block of trials for all R and W at once, in milliseconds. They are *ranked*: the results for the
+/// quorum size k are at index k - 1.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct RankedOutcomes<'a> {
     /// For each R from 1, two columns: the latency of the read, and the smallest gap among its R answers.
@@ -70,7 +71,8 @@ pub(super) struct Trials {
     /// replicas. If answers are counted by region, this number is N, because the replicas to ask then differ between
     /// trials.
     asked_count: usize,
-    /// The answers that the read and the write wait for, if a consistency level counts answers by region.
+    /// The answers that the read and the write wait for, if a consistency level counts answers by region (that is, by
+    /// data centre).
     needed_by_region: Option<[Needed; 2]>,
     /// The distinct distributions of the legs.
     samplers: Vec<Sampler>,
@@ -127,8 +129,8 @@ impl Trials {
         let mut acks = vec![[[0.0; BLOCK_LEN]; 1]; self.n];
         let mut answers = vec![[[0.0; BLOCK_LEN]; 2]; self.n];
         for start in ordinals.clone().step_by(BLOCK_LEN) {
-            // The last block may extend past `ordinals.end`. Its extra trials are computed, but `count` leaves them
-            // out.
+            // The last block may extend past `ordinals.end`. Its extra trials are computed, but `trial_count` leaves
+            // them out.
             let sites = self.topology.affects_results().then(|| self.draw_sites(start));
             self.draw_legs(start, sites.as_deref(), &mut acks, &mut answers);
             if let Some(sites) = sites.filter(|_| self.asked_count < self.n) {
@@ -254,14 +256,14 @@ impl Trials {
         }
     }
 
-    /// Draws the sites of the write's and the read's coordinators for the block that begins with the ordinal `start`.
+    /// Draws the sites of the write's and the read's coordinators for the block that begins with `first_ordinal`.
     fn draw_sites(&self, start: u32) -> Vec<[CoordinatorSite; 2]> {
         let start = u64::from(start);
         (start..start + BLOCK_LEN as u64).map(|ordinal| self.topology.draw(ordinal)).collect()
     }
 
-    /// Draws the legs of all replicas for the block that begins with the ordinal `start`, and fills `acks` and
-    /// `answers`. `sites` is `None` if the coordinators' sites do not affect the delays.
+    /// Draws the legs of all replicas for the block that begins with `first_ordinal`, and fills `acks` and `answers`.
+    /// `sites` is `None` if the coordinators' sites do not affect the delays.
     fn draw_legs(
         &self,
         start: u32,
@@ -354,7 +356,7 @@ fn sort_smallest<const COLUMNS: usize>(
     &replicas[count - 1]
 }
 
-/// Swaps two replicas in the trial at `index`. `lower` must be less than `higher`.
+/// Swaps two replicas in the trial at `trial_index`. `lower` must be less than `higher`.
 fn swap_replicas<const COLUMNS: usize>(
     replicas: &mut [[Column; COLUMNS]],
     [lower, higher]: [usize; 2],

@@ -125,8 +125,9 @@ impl Meters {
         }
     }
 
-    /// Records the size of the repair backlog (the pairs of key and replica that need a repair) and the number of
-    /// hints. Call this after each event, so that the reported maxima include peaks within a second.
+    /// Records the current values of two gauges: the size of the repair backlog (the pairs of key and replica that need
+    /// a repair) and the number of hints. Call this after each event, so that the reported maxima include peaks within
+    /// a second.
     pub fn note_levels(&mut self, backlog: u64, hints: u64) {
         self.totals.update_peaks(backlog, hints);
     }
@@ -176,7 +177,8 @@ impl Meters {
         self.totals.measured(now_us, gauges, sessions, given_up)
     }
 
-    /// Returns the counts and histograms in a form that can be summed over several runs.
+    /// Returns the counts and histograms of the whole run, in a form that can be summed over several runs. ([`Tallies`]
+    /// is not a list of the per-second `Tally`.)
     pub fn tallies(&self, gauges: Gauges, sessions: &Sessions, given_up: u64) -> Tallies {
         self.totals.tallies(gauges, sessions, given_up)
     }
@@ -192,8 +194,8 @@ impl Meters {
         self.series.recent_seconds()
     }
 
-    /// Returns the status of the run against its SLO. The status is updated each time the SLO's sliding window
-    /// advances. Each such step is about a sixtieth of the window.
+    /// Returns the status of the run against its SLO. The SLO is evaluated over a sliding period, and the status is
+    /// updated each time that period has moved on by about a sixtieth of its length.
     pub fn slo_status(&self, timescale: Timescale) -> SloStatus {
         match timescale {
             Timescale::Full => self.full_watch.slo_status(&self.target_counts),

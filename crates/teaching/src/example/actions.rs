@@ -1,7 +1,8 @@
 //! Runs the actions of a typed example: turns each action into commands for the cluster, and waits for it to finish.
 //!
 //! The actions are the lines after the setup, such as `Ann reads x` or `crash C`. They run in groups: a group is one
-//! line together with the `meanwhile` lines after it, which start at the same time. A `Token` is a word of a line.
+//! line together with the `meanwhile` lines after it, which start at the same time. A `Token` is a word of a line. Each
+//! person has a *hidden node*, which stores no keys, and coordinates that person's requests by default.
 
 use ringside_lab::format::{configured_duration, first_few, list};
 use ringside_lab::scenario::{Clock, DetailedRequest, Skew};
@@ -323,8 +324,8 @@ impl<'script> ActionRunner<'script> {
             scheduler.command(Command::Heal)?;
         }
         // Each `Partition` command cuts one side off from all other nodes, so one side needs no command of its own.
-        // Skip the side with the most cluster nodes. If the other sides have only people, that side has all cluster
-        // nodes, and a command that names all cluster nodes would be refused.
+        // Skip the side with the most cluster nodes (hidden nodes do not count). That side may have all cluster nodes,
+        // and a command that names all of them would be refused.
         let count_nodes =
             |members: &[NodeId]| members.iter().filter(|node| node.person().is_none()).count();
         let largest_side =
@@ -430,12 +431,13 @@ fn describe_skew(node: NodeId, skew: Skew) -> String {
     }
 }
 
-/// Returns a person's number, starting at zero. The inner `person()` is always `Some` for the hidden node of a person.
+/// Returns a person's number, starting at zero. `NodeId::person` gives that number for the person's hidden node, so the
+/// default is never used.
 fn person_index(person: Person) -> usize {
     person.node().person().unwrap_or_default()
 }
 
-/// Lists the nodes of the cluster, and the hidden node that coordinates the requests of each person.
+/// Lists the nodes of the cluster, and the hidden node of each person.
 fn nodes_and_people(lab: &Lab) -> Vec<NodeId> {
     lab.cluster().nodes_and_people().map(|view| view.id).collect()
 }

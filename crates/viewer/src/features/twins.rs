@@ -29,7 +29,7 @@ use crate::{
 /// each holds the metrics of two runs.
 const FRAME_INTERVAL_MS: f64 = 200.0;
 
-/// The real time that the other run may use to catch up before a snapshot, in milliseconds.
+/// The real time that the other run may use to catch up before the app takes a `Snapshot` to draw, in milliseconds.
 const FOLLOW_BUDGET_MS: f64 = 12.0;
 
 /// The maximum virtual time that is searched for the next difference.
@@ -152,7 +152,7 @@ pub struct Twins {
     /// run to compare with.
     comparison: Option<Comparison>,
     frame: Rc<TwinsFrame>,
-    /// The real time at which `frame` was built, in milliseconds, or `None` if this comparison has no frame yet.
+    /// The real time at which `twins_frame` was built, in milliseconds, or `None` if this comparison has no frame yet.
     frame_built_ms: Option<f64>,
 }
 
@@ -163,7 +163,7 @@ struct Comparison {
     user_choice: Option<CompareWith>,
     /// The run to compare with: the user's choice, or a default.
     compare_with: CompareWith,
-    /// The other run, or the reason why it cannot be created.
+    /// The `Companion` that holds the other run, or the reason why that run cannot be created.
     other_run: Result<Companion, TwinError>,
     /// Whether the other run has caught up with the shown run.
     has_caught_up: bool,

@@ -1,5 +1,5 @@
-//! Value marks. A *mark* is the colour ([`Hue`]) and the shape ([`Outline`]) with which a stored value is drawn in
-//! every part of the app.
+//! Value marks. A *mark* is the colour and the shape with which a stored value is drawn in every part of the app. The
+//! code calls a colour a [`Hue`], and a shape an [`Outline`].
 //!
 //! Each value has a default mark that depends only on its text, so that it looks the same in every view and in every
 //! run. [`ValueMarks`] picks another mark if two values of one key would have the same shape. Shapes distinguish values
@@ -23,7 +23,7 @@ pub enum Hue {
     Teal,
 }
 
-/// The outline of a mark.
+/// The shape of a mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(missing_docs, reason = "each variant is the name of a shape")]
 pub enum Outline {
@@ -37,8 +37,8 @@ pub enum Outline {
     House,
 }
 
-/// The values that name a colour, each with its fixed mark. Every outline appears exactly once, so this table also
-/// serves as the list of all outlines.
+/// The values that name a colour, each with its fixed mark. Every shape appears exactly once, so this table also serves
+/// as the list of all shapes.
 const NAMED_COLOURS: [(&str, Hue, Outline); 8] = [
     ("blue", Blue, Outline::Circle),
     ("red", Red, Outline::Diamond),
@@ -50,7 +50,7 @@ const NAMED_COLOURS: [(&str, Hue, Outline); 8] = [
     ("teal", Teal, Outline::House),
 ];
 
-/// Other words for those colours. Such a value gets the colour that it names, but its outline comes from a hash of its
+/// Other words for those colours. Such a value gets the colour that it names, but its shape comes from a hash of its
 /// text.
 const SYNONYMS: [(&str, Hue); 12] = [
     ("azure", Blue),
@@ -77,7 +77,7 @@ pub struct ValueMark {
 }
 
 impl Hue {
-    /// All hues, in declaration order.
+    /// All colours, in declaration order.
     pub const ALL: [Self; 8] = [Blue, Red, Green, Yellow, Orange, Violet, Pink, Teal];
 
     /// Returns the CSS class that sets this colour and a matching text colour.
@@ -96,7 +96,7 @@ impl Hue {
 }
 
 impl Outline {
-    /// Returns the outline as an SVG path in a square of 16 units.
+    /// Returns the shape as an SVG path in a square of 16 units.
     pub const fn path(self) -> &'static str {
         match self {
             Self::Square => "M2.2 2.2h11.6v11.6H2.2z",
@@ -124,7 +124,7 @@ impl ValueMark {
         // Red signals a warning, so a value is red only if its text names that colour.
         let hues = [Blue, Green, Yellow, Orange, Violet, Pink, Teal];
         let hue = named_hue(word).unwrap_or(hues[hash % hues.len()]);
-        // Use higher bits of the hash to pick one of the eight outlines.
+        // Use higher bits of the hash to pick one of the eight shapes.
         Self { hue, outline: NAMED_COLOURS[hash / 8 % 8].2 }
     }
 }
@@ -215,14 +215,14 @@ fn named_hue(word: &str) -> Option<Hue> {
     named.chain(SYNONYMS).find(|(name, _)| *name == word).map(|(_, hue)| hue)
 }
 
-/// Returns the value that the form proposes after `value`.
+/// Returns the value that the request form proposes after `value`.
 pub fn proposed_after(value: &str) -> String {
     let next =
         PROPOSED_VALUES.iter().position(|other| *other == value).map_or(0, |index| index + 1);
     PROPOSED_VALUES[next % PROPOSED_VALUES.len()].to_owned()
 }
 
-/// Returns the value that the form proposes first.
+/// Returns the value that the request form proposes first.
 pub fn first_proposed() -> String {
     PROPOSED_VALUES[0].to_owned()
 }

@@ -1,9 +1,12 @@
 //! Advances the run in each animation frame. `Playback` says how: by playing, seeking, replaying a link or measuring.
 //!
 //! Time plays at a fixed speed or at the *automatic pace*, which shows interesting messages in slow motion and skips
-//! the time between them. The automatic pace divides the run into *stretches*: intervals that each have one speed. A
-//! *measurement* runs at full speed, without animation, to collect statistics. A *challenge* is the graded exercise of
-//! a lesson, and it has a time limit.
+//! the time between them. The automatic pace divides the run into *stretches*: intervals that each have one speed. The
+//! user's *tempo* setting makes the whole automatic pace faster or slower. To *follow* an operation is to select it, so
+//! that the views show it.
+//!
+//! A *measurement* runs at full speed, without animation, to collect statistics. A *challenge* is the graded exercise
+//! of a lesson, and it has a time limit.
 
 use ringside_lab::pace::{
     ExchangeWatcher, Follower, FollowerCue, Preview, Selection, Stretch, Watcher,
@@ -32,7 +35,7 @@ const MEASURED_READS: u64 = 1_000;
 /// The minimum real time for which an operation stays selected at a fixed speed, in milliseconds.
 const MIN_SELECTED_MS: f64 = 3_000.0;
 
-/// Messages are too fast to follow if their mean flight takes less real time than this, in milliseconds.
+/// Messages are too fast to watch if their mean flight takes less real time than this, in milliseconds.
 const TOO_FAST_MS: f64 = 60.0;
 
 /// Once messages count as too fast, `TOO_FAST_MS` is multiplied by this factor. Otherwise a speed near the limit would
@@ -44,7 +47,7 @@ const HYSTERESIS_FACTOR: f64 = 1.3;
 pub(super) struct Pacing {
     pub(super) fixed: FixedSpeed,
     pub(super) automatic: AutomaticPace,
-    /// Chooses the operations to show, and the stretches, in a run that changes without the user.
+    /// Chooses the operations to follow, and the stretches, in a run that changes without the user.
     follower: Follower,
     /// Chooses the stretches in a run in which only the user acts.
     key_watcher: Watcher,
@@ -54,7 +57,7 @@ pub(super) struct Pacing {
     is_fast_forwarding: bool,
     /// Whether time stops as soon as the user's last action has had all its effects on the selected key.
     pub(super) stops_at_rest: bool,
-    /// The unfinished search for the next operation to follow.
+    /// The unfinished search for the next operation to follow. The search runs ahead on a copy of the run.
     preview: Option<Box<Preview>>,
     /// The position of the run at the end of the last frame that was played at the automatic pace.
     last_position: Option<Position>,
@@ -114,7 +117,7 @@ impl Session {
 
     /// Plays one frame, at the pace that the open view and the chosen speed call for.
     fn play(&mut self, now_ms: f64, is_feature_busy: bool, deadline: &Deadline) {
-        // The editor of a typed example plays its lines itself.
+        // While a typed example is open, its editor advances the run instead.
         if self.example.is_some() {
             return;
         }
@@ -209,7 +212,7 @@ impl Session {
         let request = self.shown_operation();
         let mut has_time = true;
         while has_time {
-            // `next_step_to_rest` returns `None` once nothing more will happen to the key or the request.
+            // `next_change_before_rest` returns `None` once nothing more will happen to the key or the request.
             if self.pacing.stops_at_rest && self.lab().next_step_to_rest(&key, request).is_none() {
                 return self.set_playback(Playback::Paused);
             }
@@ -398,7 +401,7 @@ impl Session {
         }
     }
 
-    /// Whether the run plays too fast for the eye to follow a message. Captions and counters then update less often.
+    /// Whether the run plays too fast for the eye to watch a message. Captions and counters then update less often.
     pub(crate) const fn is_too_fast_to_follow(&self) -> bool {
         self.pacing.is_too_fast
             && matches!(self.playback, Playback::Playing | Playback::Measuring(_))
@@ -443,7 +446,7 @@ impl Session {
     }
 }
 
-/// Whether messages are too fast to follow, given the mean real time of their flights. If no message is in flight,
+/// Whether messages are too fast to watch, given the mean real time of their flights. If no message is in flight,
 /// `mean_ms` is `None` and the result stays `was_too_fast`.
 fn is_too_fast(was_too_fast: bool, mean_ms: Option<f64>) -> bool {
     let limit_ms = if was_too_fast { TOO_FAST_MS * HYSTERESIS_FACTOR } else { TOO_FAST_MS };

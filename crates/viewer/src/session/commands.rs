@@ -2,7 +2,8 @@
 //!
 //! The user acts as one of two *people*, Ann and Ben. During a partition they are on different sides. The *opening* is
 //! the scripted write and read that the app plays on a first visit. A *challenge* is the graded exercise of a lesson:
-//! it allows only some commands, and it has a time limit.
+//! it allows only some commands, and it has a time limit. At the *automatic pace*, the app chooses the playback speed
+//! and skips idle time.
 
 use ringside_lab::story::opening;
 use ringside_lab::{
@@ -146,7 +147,7 @@ impl Session {
         }
         if request.is_some() {
             self.select_own_operation();
-            // Pin the selection, or the next scheduled request would take over the caption.
+            // Keep this request selected. Otherwise the caption would switch to the next scheduled request.
             if !self.lab().requests_ahead().is_empty() {
                 self.selection.operation = request;
             }
@@ -165,7 +166,8 @@ impl Session {
         }
         if starts_time {
             self.set_playing(true);
-            // A challenge has a time limit, so time must not pass while the student thinks.
+            // A challenge has a time limit, so pause once the command has had its effect. Time must not pass while the
+            // user thinks.
             self.pacing.stops_at_rest = self.challenge.is_some();
         }
         Ok(request)
@@ -203,9 +205,8 @@ impl Session {
             }
         }
         if let Command::Ask { person, key, through, .. } = command {
-            // In a sloppy quorum, a fallback replaces a failed replica only once that replica is suspected. Skip ahead
-            // to the suspicion before sending the request. The automatic pace, which skips idle time, would go there
-            // anyway.
+            // In a sloppy quorum, a fallback replaces a failed replica only once that replica is suspected. So advance
+            // time to the suspicion before sending the request. The automatic pace would skip that idle time anyway.
             let is_sloppy = self.lab().cluster().settings().quorum.sloppy;
             if is_sloppy && self.can_skip_idle_time() && self.lab().is_fault_unnoticed() {
                 self.skip_to_suspicion();
@@ -217,7 +218,7 @@ impl Session {
     /// Whether a command makes a paused run play. Commands usually do so only at the automatic pace, because at a fixed
     /// speed the user decides when time runs.
     fn starts_time(&self, command: &Command) -> bool {
-        // Everything that happens in a challenge is graded, so time stays paused while the student changes settings.
+        // Everything that happens in a challenge is graded, so time stays paused while the user changes settings.
         let is_setting = matches!(
             command,
             Command::Quorum { .. } | Command::Levels { .. } | Command::Settings(_)
@@ -250,7 +251,7 @@ impl Session {
         })
     }
 
-    /// Goes to the moment at which the student takes over in the open challenge.
+    /// Goes to the moment at which the user takes over in the open challenge.
     pub(crate) fn go_to_challenge_start(&mut self) {
         let Some(challenge) = &self.challenge else { return };
         let start = Instant::ZERO + challenge.begins_at;
@@ -306,7 +307,8 @@ impl Session {
         Ok(request)
     }
 
-    /// Executes a command now, without the checks and notices of [`Session::act`]. It discards the run's future.
+    /// Executes a command now, without the checks and notices of [`Session::execute_user_command`]. It discards the
+    /// run's future.
     pub(crate) fn execute(&mut self, command: Command) -> Result<Option<RequestId>, CommandError> {
         let was_in_the_past = self.run.timeline.is_in_the_past();
         let ends_opening = was_in_the_past || !continues_opening(&command);
@@ -352,7 +354,8 @@ impl Session {
         } else {
             return;
         };
-        // `inform` fails only if `command` is invalid too. The caller executes `command` next, and reports that error.
+        // `inform_command` fails only if `command` is invalid too. The caller executes `command` next, and reports that
+        // error.
         _ = self.run.timeline.command(inform);
     }
 }

@@ -109,7 +109,8 @@ impl FileContent {
         }
     }
 
-    /// Whether the error in `models`, or any note, asks the user to check or provide this setting.
+    /// Whether the error in `models`, or any note, asks the user to check or provide `setting`. A `Setting` identifies
+    /// one of the options for reading a file, such as the unit or the tag.
     pub fn asks_about(&self, setting: Setting) -> bool {
         let question = self.models.as_ref().err().map(|error| error.setting);
         self.notes
@@ -135,9 +136,9 @@ impl FileJob {
                 summary: latencies.summary,
                 notes: latencies.notes,
             }),
-            // The user may be able to fix the error: either the error names a setting, or the user has set an option
-            // that could be wrong. Return the error as a question, so that the app keeps the file while the user
-            // changes options.
+            // The user may be able to fix the error: either the error names an option (`error.setting`), or the user
+            // has set an option that could be wrong. Return the error as a question, so that the app keeps the file
+            // while the user changes options.
             Err(error) if error.setting.is_some() || options != Options::default() => {
                 Ok(FileContent::with_question(error))
             }

@@ -99,8 +99,8 @@ pub(super) fn details(runtime: &Runtime, twins: &TwinsFrame, position: &Timeline
 fn comparison_selects(runtime: &Runtime, twins: &TwinsFrame, position: &TimelinePosition) -> Html {
     let option =
         |name: String, compare_with| (name, Message::from(TwinsMessage::Compare(compare_with)));
-    // Each entry of `twins.settings` lists the alternative values of one setting. Choosing a setting picks the first
-    // value.
+    // Each entry of `twins.alternative_settings` lists the alternative values of one setting. Choosing a setting picks
+    // the first value.
     let settings = twins.alternative_settings.iter().filter_map(|values| values.first());
     let mut comparison_options: Vec<_> = settings
         .map(|setting| option(setting.display_name().to_owned(), CompareWith::Setting(*setting)))
@@ -213,9 +213,9 @@ fn describe_missing_prerequisite(twins: &TwinsFrame, setting: TwinSetting) -> St
         .map_or_else(String::new, |dependency| format!(" {}", dependency.reason))
 }
 
-/// Describes the operations that are not compared, because only one of the runs has answered them. In each `Unpaired`,
-/// `open` counts the operations that are still in progress in the other run, and `alone` counts the operations that the
-/// other run never requested.
+/// Describes the operations that are not compared, because only one of the runs has answered them. Each `Unpaired` is
+/// about the operations that one run has answered: `in_progress` counts those that the other run still has in progress, and
+/// `never_requested` counts those that the other run never requested.
 fn describe_unpaired([this_run, other_run]: [Unpaired; 2], twin_name: &str) -> String {
     let mut parts = Vec::new();
     let mut add_if_nonzero =

@@ -344,7 +344,8 @@ impl Term {
             Self::R => describe_quorum(r),
             Self::W => describe_quorum(w),
             Self::Overlap => {
-                // Add the reason only if the strength is `Broken`: R + W > N, yet a read can miss the last write.
+                // `Strength::Broken` means that R + W > N, yet a read can miss the last write. Only that case needs a
+                // reason.
                 let reason = frame
                     .guarantee
                     .reason()

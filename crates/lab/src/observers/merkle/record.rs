@@ -31,7 +31,7 @@ pub(crate) struct ExchangeRecord {
     pub(crate) differing_key_count: u32,
     /// The number of keys that were postponed to a later exchange, because a node had reached its rate limit.
     pub(crate) deferred_key_count: u32,
-    /// The total number of hash pairs that are stored in `hash_comparisons`.
+    /// The total number of hash pairs that are kept in `hash_comparisons`.
     stored_pair_count: usize,
 }
 

@@ -71,7 +71,7 @@ pub(crate) struct MetricsObserver {
     last_alert_change: Instant,
     /// The end of the current second of virtual time, in microseconds.
     second_end_us: u64,
-    /// The metrics for testing alert rules, or `None` if this run tests no rules.
+    /// The metrics for testing a monitoring system's alerting rules, or `None` if this run tests no such rules.
     alert_metrics: Option<AlertMetrics>,
 }
 
@@ -80,7 +80,8 @@ pub(crate) struct MetricsObserver {
 pub(crate) struct FoundAnomaly {
     /// The time at which it was found.
     pub(crate) at: Instant,
-    /// The operation that has the anomaly, or `None` for the operation that has just ended.
+    /// The operation that has the anomaly. `None` stands for the read that has just ended, because the oracle's finding
+    /// on a read does not name its request.
     pub(crate) request: Option<RequestId>,
     pub(crate) anomaly: Anomaly,
 }
@@ -165,8 +166,8 @@ impl MetricsObserver {
     /// Evaluates the SLOs for each whole second that has ended by `at`. Returns whether any second has ended since the
     /// previous call.
     ///
-    /// The monitor's time otherwise advances only when a journal entry is passed to the oracle, and many entries are
-    /// not. Without this call, an alert would be delayed until the oracle next receives an entry.
+    /// Without this call, the monitor's time would advance only when the oracle is told of an event. Many journal
+    /// entries are of no interest to the oracle, so an alert could be delayed.
     pub(crate) fn evaluate_ended_seconds(&mut self, at: Instant) -> bool {
         let is_due = at.as_us() >= self.second_end_us;
         if is_due {

@@ -1,5 +1,7 @@
 //! Records the history of each key: its operations as the clients saw them. From a history, the consistency checkers
 //! compute a verdict, such as whether the key is linearizable.
+//!
+//! A *dot* identifies a write: it is a node's ID together with that node's counter.
 
 mod key_history;
 mod log;
@@ -27,8 +29,8 @@ const MAX_OPERATIONS_PER_KEY: u32 = 10_000;
 /// The maximum number of operations that are kept for all keys together. The purpose is to limit memory, so an answer
 /// with many siblings or long clocks counts as several operations.
 ///
-/// Once it is packed, an operation of the default workload takes about 30 bytes. It takes up to 90 bytes if it cannot
-/// refer back to the data of earlier operations.
+/// Once it is packed (see [`Histories`]), an operation of the default workload takes about 30 bytes. Packing avoids
+/// repeating the data of earlier operations, so an operation that shares no data with them takes up to 90 bytes.
 const MAX_OPERATIONS: u32 = 100_000;
 /// The number of operations by which the user's own requests may exceed `MAX_OPERATIONS`. The user then still gets
 /// verdicts after a long workload.
@@ -94,7 +96,7 @@ struct OpenOperation {
     has_client_given_up: bool,
 }
 
-/// The settings on which a verdict depends.
+/// The store settings on which a verdict depends.
 #[derive(Clone, Copy, Debug)]
 struct VerdictRules {
     /// Whether all values have a time to live.
@@ -310,8 +312,8 @@ impl Histories {
         self.push_record(at, request, key_index, kind);
     }
 
-    /// Switches to new settings. If they introduce a default time to live, the puts in progress may get it too, so each
-    /// of these puts gets a `TtlAdded` record.
+    /// Switches to new settings. If they introduce a default time to live, that default may also apply to the puts in
+    /// progress, so each of these puts gets a `TtlAdded` record.
     fn change_rules(&mut self, at: Instant, settings: &Settings) {
         let new_rules = VerdictRules::new(settings);
         let old_rules = std::mem::replace(&mut self.rules, new_rules);
@@ -339,7 +341,8 @@ pub(crate) const fn had_no_effect(outcome: &Outcome) -> bool {
     }
 }
 
-/// Returns how much a version's clock adds to `total_size`: one operation for every eight clock entries.
+/// Returns how much a version's clock (`version.past`) adds to `total_size`: one operation for every eight clock
+/// entries.
 fn clock_cost(version: &Version) -> u32 {
     // `beyond` lists the single dots that the clock has in addition to its vector.
     let clock_entry_count = version.past.vector().iter().count() + version.past.beyond().len();

@@ -27,7 +27,7 @@ const TIMEOUT_SHARE_THRESHOLD: f64 = 0.001;
 const MIN_WRITE_GAP_FACTOR: f64 = 20.0;
 /// The minimum number of nodes at the start of a layout that stay in ring order. The remaining nodes are sorted.
 const MIN_ORDERED_NODES: usize = 8;
-/// The maximum number of workload keys that are considered individually.
+/// The maximum number of workload keys whose popularity is computed. They are the most popular keys.
 const MAX_RANKED_KEYS: u32 = 1_000;
 
 /// The parameters of a run for the PBS model, with the caveats of a prediction.
@@ -117,7 +117,8 @@ impl Lab {
     /// Lists the distinct layouts of the keys, each with a weight that says how common it is.
     ///
     /// Only the first nodes of a layout can be replicas, so the order of the remaining nodes does not matter. The
-    /// remaining nodes are sorted by region, so that layouts which differ only in their order merge into one.
+    /// remaining nodes are sorted by region, so that layouts which differ only in the order of those nodes merge into
+    /// one.
     fn layouts(&self, regions: Regions) -> Vec<Layout> {
         let ordered_count = usize::from(self.run.cluster.quorum().n()).max(MIN_ORDERED_NODES);
         let mut weights: SortedMap<Vec<u16>, f64> = SortedMap::new();
@@ -256,7 +257,7 @@ impl Lab {
 /// Returns the caveats for network behaviour that the model ignores.
 fn network_caveats(channels: &Channels) -> Vec<String> {
     let mut caveats = Vec::new();
-    // `add_caveat` takes a share from 0 to 1, but passes a percentage to `describe`.
+    // `add_caveat` takes a share from 0 to 1, and converts it to a percentage for `describe`.
     let mut add_caveat = |share: f64, describe: fn(f64) -> String| {
         if share > 0.0 {
             caveats.push(describe(share * 100.0));
@@ -315,7 +316,7 @@ fn store_caveats(settings: &Settings) -> Vec<String> {
 }
 
 /// Returns the share of a workload's operations that goes to each key, most popular first, for at most
-/// [`MAX_RANKED_KEYS`] keys. A Zipf distribution over more keys is treated as if it had only that many keys, so the
+/// [`MAX_WEIGHTED_KEYS`] keys. A Zipf distribution over more keys is treated as if it had only that many keys, so the
 /// returned shares are too high.
 fn key_shares(workload: &Workload) -> Vec<f64> {
     let ranked_key_count = workload.keys.clamp(1, MAX_RANKED_KEYS);
@@ -335,11 +336,11 @@ fn key_shares(workload: &Workload) -> Vec<f64> {
     )
 }
 
-/// Estimates the probability that a round trip takes longer than `time`. Returns the higher of the figures for writes
+/// Estimates the probability that a round trip takes longer than `limit`. Returns the higher of the figures for writes
 /// and for reads.
 ///
-/// The estimate adds up the probabilities that one of the two legs alone takes that long. This is accurate if `time` is
-/// far above the usual delays, because a slow round trip is then almost always due to one slow leg.
+/// The estimate adds up the probabilities that one of the two legs alone takes that long. This is accurate if `limit`
+/// is far above the usual delays, because a slow round trip is then almost always due to one slow leg.
 fn round_trip_chance_above(legs: &Legs, time: Duration) -> f64 {
     let remaining_ms = time.as_ms() - 2.0 * legs.remote_ms;
     let chance_too_slow = |delay: &Delay| delay.chance_above(remaining_ms);

@@ -68,8 +68,8 @@ fn lagging_replicas(frame: &Frame, measured: &Measured) -> String {
         "# replica lacks an acknowledged write",
         "# replicas lack an acknowledged write"
     );
-    // When a write reaches its quorum, some replicas may not have acknowledged it yet. `replica_lag` counts those
-    // replicas.
+    // `replica_lag` is the number of replicas that have not yet acknowledged a write when that write reaches its
+    // quorum.
     let Some(mean) = measured.replica_lag.mean else { return lagging_text };
     let n = frame.quorum.n();
     let lag_at_success_text = text!("when a write succeeds, {mean:.1} of its {n} replicas lack it");

@@ -42,8 +42,8 @@ pub enum ExampleMessage {
     /// Opens the editor with the user's draft, or with the first starter example if there is no draft.
     Open,
     /// Opens the editor on the example that the current run was compiled from, or on the draft if the run has no
-    /// example. The number is the line to go to. That number is `u32::MAX` if a link gave no line, and the editor then
-    /// opens at the end of the text.
+    /// example. The value is the number of the line to go to. It is `u32::MAX` if the run's link names no line, and the
+    /// editor then opens at the end of the text.
     Resume(u32),
     /// Opens the text of a file, given the file's name and its text.
     OpenFile(String, String),
@@ -198,8 +198,9 @@ impl Editor {
         }
     }
 
-    /// Puts another text into the editor, and goes to the line with an error if there is one. Otherwise an example opens
-    /// at the last answer before its first question, or at its last answer if it has no question.
+    /// Puts another text into the editor on the app's behalf, and chooses the current line. If the text has an error,
+    /// that is the line with the error. Otherwise it is the line of the last answer before the example's first
+    /// question, or of the last answer if there is no question.
     fn replace_text(&mut self, session: &mut Session, text: &str) {
         self.revision += 1;
         // Start from the empty text, which is valid, so that the editor opens even if `text` has an error.

@@ -1,8 +1,8 @@
 //! Navigation: opening other runs, sharing the current run, and telling stories.
 //!
 //! A *story* plays a scenario step by step, with captions. The *opening* (module `opening`) is the scripted write and
-//! read that the app plays on a first visit. The guided tour uses the same scenario. Each run gets its own entry in the
-//! browser's history.
+//! read that the app plays on a first visit. The guided tour uses the same scenario as the opening. Each run gets its
+//! own entry in the browser's history.
 
 mod links;
 mod sharing;
@@ -38,7 +38,7 @@ pub enum RunMessage {
         entry: Option<HistoryEntry>,
     },
     /// Reports that the user has followed a link within the document, which has overwritten the URL's fragment. The run
-    /// continues, and the fragment is written again.
+    /// continues, and the app writes the run's link back into the fragment.
     AnchorFollowed,
     /// Opens a built-in scenario. Its story starts too, unless the user has chosen a fixed speed.
     OpenBuiltIn(BuiltIn),
@@ -185,7 +185,7 @@ impl Session {
         }
     }
 
-    /// Begins a built-in scenario that was just opened, either by telling its story or by starting time.
+    /// Begins a built-in scenario that was just opened, either by telling its story or by playing the run.
     fn begin_scenario(&mut self) {
         if self.starts_stories_automatically() && self.lesson.is_none() {
             self.tell_story();
@@ -207,7 +207,8 @@ impl Session {
         }
     }
 
-    /// Reopens the run's scenario, and shows `notice` with an Undo button. It does nothing if the run has not begun.
+    /// Reopens the run's scenario, and shows `notice_text` with an Undo button. It does nothing if the run has not
+    /// begun.
     fn reopen_scenario(&mut self, notice: &str) {
         self.complete_seek();
         if self.run.has_begun() {

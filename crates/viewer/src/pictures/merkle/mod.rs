@@ -1,8 +1,8 @@
 //! The picture of Merkle trees: two trees with their hashes, the keys that differ, and the bytes that were sent.
 //!
-//! An *exchange* is one round of anti-entropy between two replicas. `side` is 0 for the left replica's tree, and 1 for
-//! the right one. "Node" means a node of a tree. `ValueMarks` gives each stored value a colour and a shape. Methods
-//! named `try_*` draw only if there is room.
+//! An *exchange* is one round of anti-entropy between two replicas, its *ends*. `side` is 0 for the left replica's
+//! tree, and 1 for the right one. "Node" means a node of a tree. `ValueMarks` gives each stored value a colour and a
+//! shape. The `try_*` methods of `Scene` draw only if there is room.
 
 mod layout;
 
@@ -23,7 +23,7 @@ use layout::{BOX_HEIGHT, BOX_WIDTH, Below, Placed, Room};
 const TOP_MARGIN: f64 = 20.0;
 /// The height reserved below the last level, for the keys and for the two bars that compare byte counts.
 const BOTTOM_MARGIN: f64 = 150.0;
-/// The minimum height of a level, which fits a hash, a collapsed subtree and its key count.
+/// The minimum height of a row, which shows one level of a tree. It fits a hash, a collapsed subtree and its key count.
 const MIN_ROW_HEIGHT: f64 = 68.0;
 /// The distance from a leaf to its key.
 const KEY_OFFSET: f64 = 40.0;

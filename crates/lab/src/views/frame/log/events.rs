@@ -2,6 +2,9 @@
 //!
 //! Each description comes with a [`Tone`], which selects the line's icon and colour. The macros `text!` and `count!`
 //! translate and format a text. `count!` also chooses between singular and plural, and replaces `#` with the number.
+//!
+//! A *vote* is a replica's answer that the coordinator counts towards a quorum. In the events, `have` is the number of
+//! votes so far. A `dot`, such as A2, is the name of a write.
 
 use ringside_language::{count, text};
 use ringside_store::{Event, HintCause, NodeId, Status};
@@ -174,7 +177,8 @@ fn describe_hint(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     })
 }
 
-/// Describes a node's background work.
+/// Describes a node's background work. A *handoff* sends a key to `target`: either a hint (`hint: true`), or the node's
+/// own data for a key of which it is no longer a replica.
 fn describe_background(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     let text = match event {
         Event::HintsExpired { target, dropped, .. } => {
@@ -318,7 +322,7 @@ fn describe_stream(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     Some((Tone::Background, text))
 }
 
-/// Names the replica whose answer the coordinator counts.
+/// Names the replica that has voted, from the coordinator's point of view.
 fn voter_name(coordinator: NodeId, from: NodeId) -> String {
     if coordinator == from { text!("its own vote").to_owned() } else { from.to_string() }
 }

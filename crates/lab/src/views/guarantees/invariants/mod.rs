@@ -129,11 +129,11 @@ pub struct InvariantStatus {
 pub enum Finding {
     /// Nothing in the run so far contradicts the invariant.
     Holds,
-    /// The run broke the invariant. The value is the first event that did so.
+    /// The run broke the invariant. The `Violation` describes the first event that did so.
     Broken(Violation),
     /// The replicas of some keys differ now, which may be temporary.
     Differs {
-        /// The number of keys.
+        /// The number of keys whose replicas differ.
         keys: u64,
         /// One of those keys: the selected key if it is among them.
         key: String,
