@@ -40,15 +40,16 @@ fn entries(depth: u8) -> Vec<Entry> {
     (0..1 << depth).map(|_| (rng.bits(), rng.bits())).collect()
 }
 
-/// Returns the hashes of the random entries as bytes, which is the form of a leaf in `rs_merkle`.
+/// Returns the content hash of each random entry as bytes, which is the form of a leaf in `rs_merkle`.
 fn leaves(depth: u8) -> Vec<[u8; 8]> {
     entries(depth).into_iter().map(|(_, entry)| entry.to_le_bytes()).collect()
 }
 
-/// Compares building the tree over all entries; the reported time is per leaf.
+/// Compares the time that it takes to build the tree from all entries. The reported time is per leaf.
 fn build(depth: u8) -> Comparison {
     let what = format!("a leaf of 2^{depth}, the tree built whole");
     let count = 1 << depth;
+    // `what` is the comparison's label in the table of results, and `count` is the number of leaves.
     Comparison::new(GROUP, what, ROUNDS, {
         let entries = entries(depth);
         move || {
@@ -80,7 +81,7 @@ fn build(depth: u8) -> Comparison {
     })
 }
 
-/// Compares replacing one entry and computing the new hash of the root.
+/// Compares the time that it takes to replace one entry and to compute the new root hash.
 fn update(depth: u8) -> Comparison {
     let what = format!("one key changed in a tree of 2^{depth}");
     let count = 1 << depth;
@@ -104,7 +105,7 @@ fn update(depth: u8) -> Comparison {
         let mut leaves = leaves(depth);
         let mut rng = Rng(1);
         move || {
-            // `rs_merkle` cannot replace a leaf, so the tree is rebuilt.
+            // `rs_merkle` cannot replace a leaf, so the tree is rebuilt. That is slow, so a call changes only one key.
             leaves[(rng.bits() % count) as usize] = rng.bits().to_le_bytes();
             black_box(MerkleTree::<Xxh3>::from_leaves(&leaves).root());
             1
@@ -167,6 +168,7 @@ impl SearchHasher<8, u64> for IdentityHasher {
 /// The tree of the `merkle_search_tree` crate, with positions as keys and 8-byte digests.
 type SearchTree = MerkleSearchTree<[u8; 8], u64, IdentityHasher, 8>;
 
+/// Builds a `SearchTree` that maps each entry's position to its content hash.
 fn search_tree(entries: &[Entry]) -> SearchTree {
     let mut tree = Builder::default().with_hasher(IdentityHasher).build();
     for (position, entry) in entries {

@@ -166,8 +166,8 @@ fn collect_macro_texts(tokens: TokenStream, texts: &mut BTreeSet<String>) {
     }
 }
 
-/// Returns the translation key in a macro's arguments, which is the string literal number `index`, counted from 0. A
-/// text can have a context that distinguishes its meanings: `text!("Link" in "address")` has the key `Link [address]`.
+/// Returns the translation key in a macro's arguments, which is the string literal at `literal_index`. A text can
+/// have a context that distinguishes its meanings: `text!("Link" in "address")` has the key `Link [address]`.
 fn translation_key(input: TokenStream, index: usize) -> Option<String> {
     let literal = |token: &TokenTree| syn::parse2::<LitStr>(token.clone().into()).ok();
     let input: Vec<TokenTree> = input.into_iter().collect();

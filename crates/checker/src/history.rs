@@ -123,8 +123,8 @@ impl<K, V> History<K, V> {
     }
 
     /// Marks an operation as unordered. Normally, each version that a process reads or writes is at least as new as the
-    /// versions that the process saw before. For an unordered operation, the store may treat the version as older or as
-    /// concurrent. See [`Operation::is_unordered`].
+    /// versions that the process saw before. The version of an unordered operation may be older than those versions, or
+    /// concurrent with them. See [`Operation::is_unordered`].
     pub fn unordered(&mut self, id: OperationId) {
         self.operations[id.0 as usize].is_unordered = true;
     }

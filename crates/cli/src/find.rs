@@ -167,14 +167,13 @@ pub(crate) fn find(arguments: &Find) -> Result<ExitCode> {
 }
 
 /// Uses model checking to search every message interleaving of the scenario's scheduled requests for `condition`, and
-/// prints the result.
+/// prints the result. Search conditions have the same type as the triggers of a story's steps.
 fn find_by_model_checking(
     arguments: &Find,
     scenario: Scenario,
     condition: &Trigger,
 ) -> Result<ExitCode> {
-    // `Trigger` is the type of a search condition. A `Question` is one of the anomalies that model checking can look
-    // for.
+    // A `Question` is one of the anomalies that model checking can look for.
     let question = Question::of_moment(condition).context(
         "--orders: the condition must be stale-read, backward-read, missed-write, conflict or \
          lost-write, without a filter",
@@ -250,7 +249,7 @@ fn find_by_model_checking(
     ))
 }
 
-/// Simulates the scenario in the ordinary way, with its own seed, and returns whether the anomaly of `question` occurs.
+/// Simulates the scenario in the ordinary way, with its own seed, and returns whether `anomaly` occurs.
 /// The simulation stops after [`MAX_SIMULATED_SLICES`], so only the beginning of a very long run is examined.
 fn simulation_shows_anomaly(lab: &mut Lab, question: Question) -> bool {
     let end = Instant::ZERO + lab.scenario().duration;

@@ -60,8 +60,8 @@ impl Source<'_> {
 
     /// Returns the text if it is a link, whether it came from the command line or from a file.
     pub(crate) fn link(&self) -> Option<&str> {
-        // The last condition accepts a damaged link, so that the user gets an error about the link. That condition must
-        // exclude typed examples, because the `#` of a comment in an example looks like the start of a link's fragment.
+        // `has_link` also accepts a damaged link, so that the user gets an error about the link. Typed examples must be
+        // excluded there, because the `#` of a comment in an example looks like the start of a link's fragment.
         let is_link = !is_json_object(&self.text)
             && (self.is_argument
                 || Lab::open_link(&self.text).is_ok()

@@ -49,7 +49,7 @@ struct StoryOutput<'a> {
     suggestion: &'a str,
     /// The real time that the app takes to play the story at its default speed, or `None` if the scenario has no story.
     length_ms: Option<f64>,
-    /// A message about the step that never happened in the run, or `None` if all steps happened.
+    /// A message about the step that the run never reached, or `None` if the run reached all steps.
     #[serde(rename = "untold")]
     unreached: Option<String>,
 }

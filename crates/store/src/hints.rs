@@ -33,7 +33,7 @@ pub struct HintStore {
     total_kept: u64,
     /// The number of hints that were *adopted*: moved into the node's own storage, because they could not be delivered.
     total_adopted: u64,
-    /// The keys whose hints have changed since an observer last took this list, or `None` if changes are not
+    /// The keys whose hints have changed since an observer last emptied this list, or `None` if changes are not
     /// recorded.
     pub(crate) recorded_changes: Option<Vec<Key>>,
 }
@@ -181,7 +181,7 @@ impl HintStore {
         self.by_age.is_empty()
     }
 
-    /// The size of the hints in bytes: the names of their keys, and their values.
+    /// The size of the hints in bytes: the sum of the lengths of their keys and values.
     pub const fn bytes(&self) -> u64 {
         self.bytes
     }
@@ -209,7 +209,7 @@ impl HintStore {
     }
 }
 
-/// Returns the size of a hint in bytes: the name of its key, and its values.
+/// Returns the size of a hint in bytes: the sum of the lengths of its key and its values.
 fn size_bytes(key: &Key, siblings: &Siblings) -> u64 {
     let value_bytes: usize = siblings.values().map(|value| value.as_str().len()).sum();
     (key.name().len() + value_bytes) as u64

@@ -1,7 +1,8 @@
 //! The view model: everything that the app draws, as plain data.
 //!
 //! The user makes each request as one of two people, Ann or Ben. A *part* is a piece of the app's code that is
-//! downloaded on demand.
+//! downloaded on demand. A *seek* moves the run to another point of its timeline. A type whose name ends in `Frame`
+//! holds data to draw for one moment of the run.
 
 use std::rc::Rc;
 
@@ -108,7 +109,7 @@ impl ViewModel {
         self.guide == Some(Guide::Lesson)
     }
 
-    /// Whether the run is shown. It is hidden while a lesson asks an arithmetic question.
+    /// Whether the picture of the run is shown. It is hidden while a lesson asks an arithmetic question.
     pub fn has_picture(&self) -> bool {
         self.snapshot.lesson.as_ref().is_none_or(|lesson| lesson.has_picture)
     }
@@ -188,7 +189,7 @@ pub struct Snapshot {
     pub in_flight_count: usize,
     /// Whether the run keeps up with the chosen speed.
     pub pace: Pace,
-    /// The idle time that the automatic pace is skipping, or has skipped a moment ago.
+    /// The idle time that playback is skipping, or has skipped a moment ago, if the speed is set to automatic.
     pub skipped_time: Option<SkippedTime>,
     /// The position of the run on its timeline.
     pub position: TimelinePosition,

@@ -3,7 +3,8 @@
 //! The screen is updated in two ways. Building a new view model from a *snapshot* of the run is costly, and happens
 //! only a few times a second. A *paint* redraws only what moves, and can happen in every animation frame.
 //!
-//! A *part* is a piece of the app's code that is downloaded on demand. It may contain a `Feature`.
+//! A *part* is a piece of the app's code that is downloaded on demand. It may contain a `Feature`. A *seek* moves
+//! the run to another point of its timeline, and can take several frames.
 
 use std::any::Any;
 use std::rc::Rc;
@@ -241,9 +242,9 @@ impl Viewer {
         } else {
             if matches!(message, Message::Run(RunMessage::UrlChanged { .. })) {
                 self.session.url_state.is_navigation_pending = true;
-                // The user has navigated with the browser, so drop the queued messages that would open a run. They
-                // would add history entries on top of the entry that the user went to. Only `RunMessage::Start` is
-                // kept.
+                // The user has navigated with the browser, so drop the queued `RunMessage`s, except for `Start`. They
+                // would open runs, and so add entries to the browser's history on top of the entry that the user went
+                // to.
                 self.waiting_messages.retain(|earlier| match earlier {
                     Message::Run(earlier) => matches!(earlier, RunMessage::Start(_)),
                     _ => true,
@@ -303,7 +304,7 @@ impl Viewer {
         }
     }
 
-    /// Builds a new view model. During a seek it keeps the last snapshot, because intermediate states would flash by.
+    /// Builds a new view model. A seek keeps the last snapshot on screen, so that intermediate states do not flash by.
     fn rebuild_model(&mut self) {
         if !self.session.is_seeking() {
             for (_, feature) in &mut self.features {

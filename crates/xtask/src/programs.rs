@@ -22,8 +22,8 @@ pub(crate) struct Program {
     pub(crate) path_variable: &'static str,
     /// The executable names to look for on the PATH, in order of preference.
     executable_names: &'static [&'static str],
-    /// The usual install locations, which are tried if the program is not on the PATH. A leading `%WORKER_FILE_NAME%` stands for
-    /// the environment variable `WORKER_FILE_NAME`.
+    /// The usual install locations, which are tried if the program is not on the PATH. A path may start with an
+    /// environment variable, such as `%HOME%`.
     install_paths: &'static [&'static str],
     /// Other executables that must be on the PATH for this program to run.
     required_executables: &'static [&'static str],
@@ -201,8 +201,7 @@ fn is_yes(answer: &str) -> bool {
     !answer.is_empty() && matches!(answer.trim().to_lowercase().as_str(), "" | "y" | "yes")
 }
 
-/// Replaces a leading `%WORKER_FILE_NAME%` in a path by the value of the environment variable `WORKER_FILE_NAME`. Returns `None` if that
-/// variable is unset.
+/// Expands an environment variable at the start of a path, such as `%HOME%`. Returns `None` if that variable is unset.
 fn expand_variable(path: &str) -> Option<PathBuf> {
     let Some((name, rest)) = path.strip_prefix('%').and_then(|rest| rest.split_once('%')) else {
         return Some(Path::new(path).to_owned());

@@ -1,8 +1,8 @@
 //! Measures staleness in a simulated cluster, for comparison with WARS, the latency model of PBS.
 //!
 //! Each trial writes a new key. After the write has met its quorum, the trial reads the key once at each of the *read
-//! times*, which are the offsets in `times_us`. As WARS assumes, the cluster has no failures, no message loss and no
-//! read repair.
+//! times*, which are the offsets in `read_times_us`. As WARS assumes, the cluster has no failures, no message loss and
+//! no read repair.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
@@ -53,7 +53,7 @@ pub(super) const CENTRE_DELAY_MS: u16 = 30;
 pub struct Measured {
     /// The number of trials.
     pub trials: u32,
-    /// The number of fresh reads at each read time, in the order of `times_us`.
+    /// The number of fresh reads at each read time, in the order of `read_times_us`.
     pub fresh_counts: Vec<u32>,
     /// The latency of each read, in microseconds, ascending.
     pub reads_us: Vec<u64>,
@@ -63,7 +63,7 @@ pub struct Measured {
     pub handled_events: u64,
 }
 
-/// Runs `trials` trials. `times_us` lists the read times, in microseconds after the write has met its quorum.
+/// Runs the trials. `read_times_us` lists the read times, in microseconds after the write has met its quorum.
 ///
 /// # Panics
 ///
@@ -108,7 +108,7 @@ struct PendingOperation {
     began: Instant,
     /// The index of the key in `TrialBatch::keys`.
     key_index: u32,
-    /// For a read, the index of its read time in `times_us`. `None` for a write.
+    /// For a read, the index of its read time in `read_times_us`. `None` for a write.
     time_index: Option<usize>,
 }
 
@@ -120,7 +120,7 @@ struct TrialBatch<'setup> {
     draws: Draws,
     keys: Vec<Key>,
     pending: BTreeMap<RequestId, PendingOperation>,
-    /// The scheduled reads: the start time, the index of the key, and the index in `times_us`.
+    /// The scheduled reads: the start time, the index of the key, and the index in `read_times_us`.
     scheduled_reads: BinaryHeap<Reverse<(Instant, u32, usize)>>,
     /// The number of journal entries that `process_journal` has already processed.
     processed_entry_count: u64,

@@ -5,10 +5,11 @@
 //!
 //! At first there are two kinds of constraints: the steps of a process stay in order, and each write comes before the
 //! reads of its value. Then two rules are applied until they add nothing new. In the rules, `r` is a read that returned
-//! the value of the write `w`, and `v` is another write of the same key. The first rule is on the left:
+//! the value of the write `w`, and `v` is another write of the same key.
 //!
 //! ```text
-//!   v before r   ⇒   v before w          w before v   ⇒   r before v
+//!   first rule:    v before r   ⇒   v before w
+//!   second rule:   w before v   ⇒   r before v
 //! ```
 //!
 //! If the constraints form a cycle, no valid order exists. The absence of a cycle proves that a valid order exists in
@@ -22,7 +23,8 @@ use super::{Precedence, Why};
 use crate::register::Exhausted;
 use crate::register::limits::SearchBudget;
 
-/// A graph whose vertices are the steps of a problem, and whose edges say which step must precede which.
+/// A graph whose vertices are the steps of a problem, and whose edges say which step must precede which. An edge is
+/// reported to the user as a [`Precedence`].
 pub(super) struct Constraints<'problem> {
     pub(super) problem: &'problem Problem,
     /// For each step, the write that it read from, if that is known.
@@ -70,8 +72,8 @@ impl<'problem> Constraints<'problem> {
         Self { problem, sources, checked_process, successors, is_required }
     }
 
-    /// Whether the order must explain the value that a step reads, by making it the latest write. This is required if
-    /// the step is a read or a compare-and-set, and its process is being checked.
+    /// Whether a valid order must explain this step, which means that the step must read the latest write before it.
+    /// This applies if the step is a read or a compare-and-set, and its process is being checked.
     pub(super) fn must_explain(&self, index: usize) -> bool {
         let step = &self.problem.steps[index];
         step.reads.is_some()
@@ -114,7 +116,7 @@ impl<'problem> Constraints<'problem> {
         }
     }
 
-    /// Applies the first or the second rule to all reads. Returns whether any precedence was added.
+    /// Applies the first or the second rule to all reads. Returns whether any edge was added.
     fn apply_rule(
         &mut self,
         closure: &Closure,

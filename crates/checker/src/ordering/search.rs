@@ -25,11 +25,12 @@ struct Prefix<'search> {
     /// The unplaced steps whose predecessors are all placed. Each entry holds the time at which the step returned, and
     /// the step's index. The set is thus sorted by that time, and the search prefers the steps that returned earliest.
     ready: BTreeSet<(u32, usize)>,
-    /// For each value, the number of unplaced steps that are required and must read this value.
+    /// For each value, the number of unplaced steps that are required and must read this value (see `unplaced_required`).
     unplaced_reads: Vec<u32>,
     /// For each value, the number of unplaced steps that write this value.
     unplaced_writes: Vec<u32>,
-    /// The number of unplaced steps that are required. A write of unknown outcome may be optional.
+    /// The number of unplaced steps that are required, which means that a valid order must contain them. A write of
+    /// unknown outcome may be optional.
     unplaced_required: usize,
 }
 
@@ -126,7 +127,7 @@ impl<'search> Prefix<'search> {
         self.ready.iter().map(|(_, index)| *index).filter(move |&index| {
             let step = &self.constraints.problem.steps[index];
             let value = self.state[self.values_offset + step.key] as usize;
-            // `must_explain` is true if the step reads, and belongs to a process whose reads are being checked.
+            // A read is checked if it belongs to one of the processes whose reads the order must explain.
             let must_explain = self.constraints.must_explain(index);
             if step.writes.is_some() != wants_writes || (must_explain && step.reads != Some(value))
             {

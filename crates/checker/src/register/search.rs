@@ -104,7 +104,7 @@ struct Choice {
     taken_count: usize,
 }
 
-/// Among the updates that may come next and have the same effect, the update that returns first.
+/// The update that returns first, among the updates that may come next and have one particular effect.
 #[derive(Clone, Copy, Default)]
 struct FirstOfKind {
     /// The value of `Search::round` when this record was set. A record from an earlier round is out of date.
@@ -120,11 +120,11 @@ struct Search<'ops> {
     /// For each entry of the linked list, the next entry.
     next: Vec<usize>,
     previous: Vec<usize>,
-    /// For each operation, its kind: a number that identifies its effect, such as "write 1".
+    /// For each operation, a number that identifies its effect, such as "write 1".
     kind_of: Vec<usize>,
-    /// For each kind, the update that returns first among the updates that may come next.
+    /// For each effect ID, the update that returns first among the updates that may come next.
     first_of_kind: Vec<FirstOfKind>,
-    /// The number of calls of `begin_choice`. Increasing it invalidates all of `first_of_kind` without clearing it.
+    /// The number of calls of `begin_choice`. Increasing it invalidates all of `earliest_by_effect` at once.
     round: u64,
     /// For each operation, its index in `taken_certain` or in `taken_uncertain`.
     bit_index: Vec<usize>,
@@ -240,8 +240,8 @@ impl<'ops> Search<'ops> {
         SearchOutcome::Explained
     }
 
-    /// Prepares to choose the next update, by filling `first_of_kind`. Returns the first entry of the list, where the
-    /// scan for candidates starts.
+    /// Prepares to choose the next update, by filling `earliest_by_effect`. Returns the first entry of the list, where
+    /// the scan for candidates starts.
     fn begin_choice(&mut self) -> usize {
         self.round += 1;
         let mut entry = self.next[HEAD];

@@ -27,13 +27,13 @@ use super::versions::{KeyOps, SessionOp, VersionId};
 use super::{Guarantee, SessionWitness};
 use crate::{Completion, History, OperationId};
 
-/// An operation by which a session wrote or read a version. That version is a predecessor of the session's later
-/// writes.
+/// A write that is a predecessor of a session's later writes, with the operation by which the session wrote or read
+/// that write's version.
 #[derive(Clone, Copy)]
 struct Predecessor {
-    /// The position at which the operation returned. The version is a predecessor of the writes that begin later.
+    /// The position at which `operation` returned. `write` is a predecessor of the writes that begin later.
     returned: u32,
-    /// The position at which the write of the version began.
+    /// The position at which `write` began.
     write_invoked: u32,
     /// The operation that wrote or read the version.
     operation: OperationId,
@@ -41,7 +41,7 @@ struct Predecessor {
     write: OperationId,
 }
 
-/// A write that a session has seen from another session, together with the read that returned the write.
+/// A write of another session that a session has seen, together with the read that returned the write.
 #[derive(Clone, Copy)]
 struct SeenWrite {
     key_index: usize,
@@ -56,8 +56,8 @@ pub(super) struct AcrossKeysChecker<'keys, K> {
     guarantee: Guarantee,
     /// The write of each version of each key.
     writes_by_version: Vec<BTreeMap<VersionId, SessionOp>>,
-    /// For each session and key index, the operations that create predecessors, sorted by `returned`. Each entry
-    /// describes the newest version that the session had written or read by then.
+    /// For each session and key index, the predecessors, sorted by `returned`. Each entry holds the write of the
+    /// newest version that the session had written or read by that position.
     predecessors: BTreeMap<(u64, usize), Vec<Predecessor>>,
 }
 
@@ -158,7 +158,7 @@ impl<'keys, K: Display + Clone> AcrossKeysChecker<'keys, K> {
         None
     }
 
-    /// Checks the read `op` against a write that its session has seen. If `op` returned a version that is older than a
+    /// Checks `read` against a write that its session has seen. If `read` returned a version that is older than a
     /// predecessor of that write, returns the predecessor and the seen write.
     fn find_missed_predecessor(
         &self,
@@ -170,13 +170,13 @@ impl<'keys, K: Display + Clone> AcrossKeysChecker<'keys, K> {
         let ended_count = predecessors
             .partition_point(|predecessor| predecessor.returned < seen_write.write.invoked);
         let predecessor = predecessors[..ended_count].last()?;
-        // `op` read some version, and `write_span` is the interval in which that version was written. If several writes
-        // could have produced the version, `source_span` is set and covers all of those writes.
+        // `read` returned some version, and `write_span` is the interval in which that version was written. If several
+        // writes could have produced the version, `source_span` is set and covers all of those writes.
         let write_span = op.source_span.or(self.keys[key_index].1.write_spans[op.read? as usize])?;
         (write_span.end < predecessor.write_invoked).then_some((*predecessor, *seen_write))
     }
 
-    /// Builds the evidence for a violation: the operations involved, and a sentence that explains why `op` is wrong.
+    /// Builds the evidence for a violation: the operations involved, and a sentence that explains why `read` is wrong.
     fn build_witness<V: Display>(
         &self,
         history: &History<K, V>,

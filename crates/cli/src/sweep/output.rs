@@ -1,7 +1,7 @@
 //! Formats the results of a sweep as CSV, as a text table or as JSON.
 //!
-//! A sweep runs a scenario with many combinations of settings, and runs each combination with several seeds. One such
-//! run is called a cell of the sweep.
+//! A sweep runs a scenario with many combinations of settings, and runs each combination with several seeds. The runs
+//! form a grid of combinations and seeds, so names such as `FinishedCells` call a run a *cell*.
 
 use std::collections::BTreeSet;
 

@@ -1,7 +1,7 @@
-//! Replays an interleaving that the model checker's explorer has found, as an ordinary simulated run.
+//! Replays an interleaving that the model checker has found, as an ordinary simulated run.
 //!
-//! The explorer has no clock, and delivers messages in any order. To get the same order in the simulator, the replay
-//! holds each message between nodes halfway to its receiver, and releases the message at the step that delivers it.
+//! The model checker has no clock, and delivers messages in any order. To get the same order in the simulator, the
+//! replay holds each message between nodes halfway to its receiver, and releases it at the step that delivers it.
 
 use ringside_model_checker::{Answer, MessageRef, Run, RunStep};
 use ringside_sim::{
@@ -41,11 +41,11 @@ pub struct Replay {
 }
 
 impl Replay {
-    /// Replays an interleaving that the explorer found. `lab` must be in the starting state.
+    /// Replays an interleaving that the model checker found. `lab` must be in the starting state.
     ///
     /// # Errors
     ///
-    /// Fails if the cluster's answers differ from the answers that the explorer found.
+    /// Fails if the cluster's answers differ from the answers that the model checker found.
     pub(super) fn new(
         start: &StartState,
         lab: &Lab,
@@ -68,6 +68,7 @@ impl Replay {
             .operations
             .iter()
             .map(|operation| operation.as_ref().and_then(|(_, dots)| dots.clone()));
+        // The model checker ignores time, so any difference means that the result depends on timing.
         if applied.is_none() || !expected.eq(actual) {
             return Err(ModelCheckError::DependsOnTime);
         }
@@ -166,7 +167,7 @@ impl Replay {
     }
 
     /// Advances the run by `half_delays` times half a message delay. Background messages, such as gossip, are dropped,
-    /// because the explorer does not model them.
+    /// because the model checker does not model them.
     fn wait_half_delays(&mut self, half_delays: u8) {
         for _ in 0..half_delays {
             let background = self
@@ -205,7 +206,7 @@ impl Replay {
         self.lab.in_flight().filter(|message| message.held.is_some())
     }
 
-    /// Returns the simulator's ID of a message that the explorer refers to.
+    /// Returns the simulator's ID of a message that the model checker refers to.
     fn find_message(&self, wanted: MessageRef) -> Option<MessageId> {
         let request = self.operations[wanted.operation].as_ref()?.0;
         let identity =

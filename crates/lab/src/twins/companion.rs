@@ -40,7 +40,7 @@ pub struct Companion {
     /// The readers of the two journals: index 0 for the shown run, and index 1 for the companion.
     readers: [JournalReader; 2],
     comparison: Comparison,
-    /// The time of the latest entry that was compared.
+    /// The time of the latest journal entry that was compared.
     compared_until: Instant,
 }
 
@@ -77,7 +77,7 @@ impl Companion {
         &self.timeline
     }
 
-    /// Returns a copy of the companion's run, which the caller can advance to look ahead.
+    /// Returns a clone of the companion's run, which the caller can advance to look ahead.
     pub fn snapshot(&mut self) -> Lab {
         self.timeline.snapshot()
     }
@@ -93,7 +93,7 @@ impl Companion {
     /// caught up and nothing is left to compare; call again otherwise.
     pub fn follow(&mut self, shown: &Timeline) -> bool {
         self.sync_commands(shown);
-        // `seek_slice` does a bounded part of the seek, and returns whether the companion has reached `shown.now()`.
+        // `seek_slice` moves the companion a bounded distance towards `shown.now()`, and returns whether it has arrived.
         let has_caught_up = self.timeline.seek_slice(shown.now());
         let Self { timeline, readers, comparison, compared_until, .. } = self;
         let mut has_read_all = true;

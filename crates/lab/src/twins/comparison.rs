@@ -193,7 +193,7 @@ impl Comparison {
         }
     }
 
-    /// Returns the measurements of each run over the operations that have ended in both runs.
+    /// Returns each run's measurements. They cover only the operations that have ended in both runs.
     pub(super) fn paired_measurements(&self) -> [AnswerMeasurements; 2] {
         self.meters.each_ref().map(Meter::read)
     }

@@ -9,7 +9,8 @@ use ringside_lab::plot::{Line, Plot, PointSeries, Stroke};
 
 use super::escape::escape_markup;
 
-/// The line styles of a report's first and second run. `run_style` also uses the line style to look up a run's colour.
+/// The line styles of a report's first and second run. A series' stroke thus tells which run it belongs to, and so
+/// also decides its colour and its marker.
 pub(super) const RUN_STROKES: [Stroke; 2] = [Stroke::Solid, Stroke::Dashed];
 
 /// A plot with its title and description.

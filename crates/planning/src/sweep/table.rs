@@ -1,8 +1,10 @@
 //! Builds the table of a sweep's results.
 //!
-//! A sweep runs a scenario with every *combination* of values of some varied settings, and with several seeds. A
-//! [`Cell`] is one such run, not a cell of the table: the table's entries are called [`Field`]s. The table has one row
-//! for each combination, or one row for each run.
+//! A sweep runs a scenario with every *combination* of values of some varied settings, and with several seeds. The
+//! table has one row for each combination, or one row for each run, and its entries are called [`Field`]s.
+//!
+//! The type [`Cell`] is not a cell of the table. It holds the results of one run, and is named after the run's place in
+//! the grid of combinations and seeds.
 
 use std::fmt;
 
@@ -139,12 +141,12 @@ pub enum RowMode {
     Finished,
     /// One row for each combination with at least one finished run. The column `seeds` counts the finished runs.
     Begun,
-    /// One row for each finished cell.
+    /// One row for each finished run.
     EachSeed,
 }
 
 impl Sweep {
-    /// Makes the table of the finished cells.
+    /// Makes the table of the finished runs.
     pub fn table(&self, cells: &FinishedCells, mode: RowMode) -> SweepTable {
         let seed_count = u64::from(self.seed_count());
         let axes = self.grid().axes();
@@ -154,13 +156,13 @@ impl Sweep {
             columns.push("seed".into());
         }
         let mut rows = Vec::new();
-        // The cells of one combination have consecutive numbers.
+        // The runs of one combination have consecutive numbers.
         for (index, combination) in self.combinations().iter().enumerate() {
             let first_cell = index as u64 * seed_count;
             let finished: Vec<Cell> = (first_cell..first_cell + seed_count)
                 .filter_map(|number| cells.get(number))
                 .collect();
-            // Only one cell of each combination holds the PBS prediction.
+            // Only one run of each combination holds the PBS prediction.
             let predicted = finished.iter().find_map(|cell| cell.predicted.as_ref());
             // One entry for each table row of this combination. The seed is `Some` only if the row is a single run.
             let table_rows: Vec<(Option<u64>, CombinedRuns)> = match mode {

@@ -45,7 +45,7 @@ pub(super) struct WriteChain<S: StoreModel> {
     /// The writes that will vanish, as pairs of write number and time. Both the numbers and the times ascend. The pair
     /// `(7, t)` means that from time `t` on, an empty replica counts as having the writes up to number 7.
     vanishing: VecDeque<(u64, u64)>,
-    /// The write number up to which an empty replica currently counts as having the writes.
+    /// An empty replica currently counts as having every write whose number is at most this.
     vanished_up_to: u64,
 }
 
@@ -89,8 +89,8 @@ impl<S: StoreModel> WriteChain<S> {
         self.writes.push_back(write);
     }
 
-    /// Records that writes vanish at `at`. From then on, an empty replica counts as having the same writes of the chain
-    /// as `versions` has.
+    /// Records that the writes that `versions` has vanish at the time `at`. From then on, an empty replica counts as
+    /// having those writes.
     pub(super) fn schedule_vanishing(&mut self, versions: &S::Copy, at: u64) {
         let prefix_len = self.writes.partition_point(|pending| S::has(versions, pending.write));
         let Some(last) = prefix_len.checked_sub(1) else { return };
@@ -127,8 +127,8 @@ impl<S: StoreModel> WriteChain<S> {
     }
 
     /// Recounts the writes that the intended replica at `replica_index` has, given its current `versions`. `is_merge`
-    /// is whether these versions are the result of a merge. If so, the writes that the replica no longer has are marked
-    /// as `dropped`.
+    /// is whether these versions are the result of a merge. If so, `is_dropped` is set on the writes that the replica no
+    /// longer has.
     pub(super) fn update_replica(
         &mut self,
         replica_index: usize,
@@ -151,7 +151,7 @@ impl<S: StoreModel> WriteChain<S> {
         self.prefix_lengths[replica_index] = new_len as u32;
     }
 
-    /// Counts the writes that `versions` has, starting the search from `guess`.
+    /// Counts the writes that `versions` has. The search starts from `guess`, the most likely count.
     fn prefix_len(&self, versions: &S::Copy, guess: usize) -> usize {
         let writes = &self.writes;
         let len = self.writes.len();

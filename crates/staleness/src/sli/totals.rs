@@ -20,16 +20,16 @@ use crate::units::ms;
 
 /// The number of seconds over which the backlog's growth and repair rates are averaged.
 const RATE_WINDOW_S: u64 = 60;
-/// The number of buckets for replica lag: the number of replicas that had not acknowledged a write when it met its
-/// quorum. The last bucket also counts all greater lags.
+/// The number of buckets for replica lag. A write's replica lag is the number of replicas that had not acknowledged it
+/// when it met its quorum. The last bucket also counts all greater lags.
 const REPLICA_LAG_BUCKETS: usize = 8;
 
 /// Counts and histograms of the whole run.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Totals {
     /// The counts that can be summed over runs. The gauge fields are left empty here, and only the result of
-    /// `tallies()` has them filled in. The histograms of age, lag and convergence exclude zeros. The fields `ages`,
-    /// `version_lags` and `convergence` below count those zeros.
+    /// `tallies()` has them filled in. The histograms of age, lag and convergence exclude zeros. The next three
+    /// fields count those zeros.
     tallies: Tallies,
     ages: ZerosAndMax,
     version_lags: ZerosAndMax,

@@ -71,8 +71,8 @@ impl<'a> PendingWrites<'a> {
         self.total
     }
 
-    /// Counts the writes that are older than `limit_us`. Few writes are younger than that, so this counts the younger
-    /// writes and subtracts them from the total.
+    /// Counts the writes that are older than `limit_us`. The younger writes lie in only a few entries of `by_second`,
+    /// so it is faster to count those writes and subtract them from the total.
     fn count_older_than(&self, limit_us: u64) -> u64 {
         let first_young_second = self.end_s.saturating_sub(limit_us.div_ceil(SECOND_US));
         let young: u64 =
@@ -80,7 +80,7 @@ impl<'a> PendingWrites<'a> {
         self.total.saturating_sub(young)
     }
 
-    /// Lists ages in microseconds with their counts, oldest first.
+    /// Lists each age in microseconds, with the number of writes of that age, oldest first.
     fn oldest_first(self) -> impl Iterator<Item = (u64, u64)> + 'a {
         self.by_second.iter().map(move |(second, count)| {
             let age_s = self.end_s.saturating_sub(*second + 1);
@@ -147,7 +147,7 @@ impl TargetMeter {
 /// Converts a limit from milliseconds to microseconds, rounding down.
 fn whole_us(limit_ms: f64) -> u64 {
     let us = (limit_ms * 1_000.0) as u64;
-    // A rounding error may leave the product just below a whole number, so check whether the next number fits too.
+    // A rounding error may leave the product just below a whole number, so check whether `us + 1` is within the limit.
     if ms(us.saturating_add(1)) <= limit_ms { us.saturating_add(1) } else { us }
 }
 

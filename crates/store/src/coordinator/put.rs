@@ -1,6 +1,8 @@
 //! Coordination of puts and deletes.
 //!
-//! The key's replicas are also called its *primaries*. A *fallback* is another node, which keeps a hint for a primary.
+//! A *primary* is one of the N replicas on the key's preference list. A *fallback* is another node, which keeps a hint
+//! for a primary. The primary is the hint's `target`, and the fallback is its `holder`.
+//!
 //! In *register mode*, which makes keys linearizable, a put reads a quorum before it writes. An operation's `tally`
 //! records which nodes were asked and which have answered.
 
@@ -23,13 +25,13 @@ use crate::{
 struct Recipients {
     /// The nodes that are sent the write.
     asked: PreferenceList,
-    /// The fallbacks for the replicas that are believed to be down.
+    /// The fallbacks for the primaries that are believed to be down.
     fallbacks: SmallVec<[Fallback; 2]>,
     /// The acknowledgements that the write needs.
     needed: Needed,
 }
 
-/// A fallback: the node `holder` keeps a write as a hint for the replica `target`.
+/// A fallback: the node `holder` keeps a write as a hint for the primary `target`.
 #[derive(Clone, Copy, Debug)]
 struct Fallback {
     target: NodeId,
@@ -107,7 +109,7 @@ impl Node {
             self.config.settings.quorum.sloppy && self.config.settings.hints.count;
         operation.tally = Tally::new(needed);
         operation.tally.ask(&asked);
-        // A fallback in another data centre does not count, because reads do not ask it.
+        // A fallback outside its target's data centre does not count, because reads do not ask that fallback.
         let counts_towards_quorum = |fallback: &Fallback| {
             hints_count_towards_quorum && self.config.share_centre(fallback.target, fallback.holder)
         };
@@ -206,8 +208,8 @@ impl Node {
             Order::Plain => self.replica.disk.get(key).cloned().unwrap_or_default(),
             Order::Dotted | Order::LastWriteWins => Siblings::new(),
         };
-        // `put.write` creates the version and returns its rank. In register mode, the rank orders the write after all
-        // versions that the put's read found. In other modes, the rank is 0.
+        // `put.write` creates the version and returns its rank, a sequence number. In register mode, the rank orders the
+        // write after all versions that the put's read found. In other modes, the rank is 0.
         let rank = put.write(order, wall_time, &own_siblings);
         if rank > 0 {
             self.replica.emit(Event::Ranked { request, rank });
@@ -215,7 +217,7 @@ impl Node {
         put.to_write(request, key)
     }
 
-    /// Returns the nodes that a write is sent to, and the fallbacks for replicas that are believed to be down.
+    /// Returns the nodes that a write is sent to, and the fallbacks for primaries that are believed to be down.
     fn write_recipients(&mut self, now: Instant, operation: &Coordination) -> Recipients {
         let Coordination { request, key, .. } = operation;
         let n = self.config.quorum.n();
@@ -267,7 +269,7 @@ impl Node {
         recipients
     }
 
-    /// Chooses the node that keeps a hint for the replica `target`. If the settings say so, this is the coordinator.
+    /// Chooses the node that keeps a hint for the primary `target`. If the settings say so, this is the coordinator.
     /// Otherwise it is the next node on the ring that is up and not in `used_nodes`, preferably in the data centre of
     /// `target`. Returns `None` if no such node is left.
     fn hint_holder(&self, key: &Key, target: NodeId, used_nodes: &[NodeId]) -> Option<NodeId> {
@@ -313,7 +315,7 @@ impl Node {
         false
     }
 
-    /// Creates hints for the replicas that did not acknowledge a write before its deadline.
+    /// Creates hints for the primaries that did not acknowledge a write before its deadline.
     pub(super) fn hint_silent_replicas(&mut self, now: Instant, operation: &Coordination) {
         let Coordination { request, key, core: Core::Put(put), tally, .. } = operation else {
             return;

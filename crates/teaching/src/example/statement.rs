@@ -3,8 +3,8 @@
 //! An example begins with setup statements, such as `nodes A B C`. The statements after the setup are the example's
 //! actions, such as `Ann reads x`.
 //!
-//! A `Token` is a word or a punctuation mark. While a statement is parsed, `cursor.sample` holds a valid line of the
-//! same kind. Error messages show this sample to the user.
+//! A `Token` is a word or a punctuation mark. While a statement is parsed, `cursor.sample_line` holds a valid line of
+//! the same kind. Error messages show this sample to the user.
 
 use ringside_lab::Duration;
 use ringside_lab::crdt::DataType;

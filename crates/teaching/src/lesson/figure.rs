@@ -1,5 +1,5 @@
-//! The metrics of a run, called figures. A lesson uses them to find the correct answer to a question, or to score a
-//! challenge.
+//! Figures: numbers that are measured on a run. A lesson uses them to find the correct answer to a question, or to
+//! score a challenge.
 
 use ringside_language::text;
 use ringside_store::Ring;
@@ -8,7 +8,7 @@ use strum::{IntoStaticStr, VariantNames};
 
 use ringside_lab::Lab;
 
-/// A figure: one metric of a run. Counts and percentiles cover the whole run so far.
+/// A number that is measured on a run. Counts and percentiles cover the whole run so far.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr, VariantNames,
 )]

@@ -138,7 +138,7 @@ pub struct Challenge {
     pub allowed: Vec<String>,
     /// The goals, which must all be met.
     pub goals: Vec<Goal>,
-    /// The metric that scores a solution, if any. Lower values are better.
+    /// The measurement that scores a solution, if any. Lower values are better.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub score: Option<Figure>,
     /// Commands that meet the goals. These commands are the teacher's answer key, and prove that the challenge can
@@ -230,7 +230,9 @@ impl Challenge {
     pub fn allows(&self, command: &Command) -> bool {
         let is_allowed = |name: &str| self.allowed.iter().any(|allowed| allowed == name);
         match command {
+            // The two `Inform` commands give clients the causal context of a key.
             Command::Inform { .. } | Command::InformPeople { .. } | Command::Cancel(_) => true,
+            // `Plan` schedules another command for later.
             Command::Plan(planned) => self.allows(&planned.command),
             // `Command::Request` can set its own quorum and lose messages, so it is more powerful than a plain read or
             // write. The list must therefore name this command explicitly; allowing `put` or `get` is not enough.

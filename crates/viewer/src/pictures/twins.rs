@@ -1,5 +1,5 @@
-//! The picture of the Twins view, which compares two runs side by side. For each run (a `RunSnapshot`), it draws the ring with
-//! the selected operation, and the number of stale reads.
+//! The picture of the Twins view, which compares two runs side by side. For each run, it draws the ring with the
+//! selected operation, and the number of stale reads.
 //!
 //! `ValueMarks` gives each value a colour and a shape, and `Scene::describe` adds a sentence for screen readers.
 
@@ -45,6 +45,7 @@ pub(super) fn draw(frame: &TwinsFrame, marks: &ValueMarks, size: Size) -> Scene 
         let name = name_style.fit(&name, size.width / 2.0 - 10.0);
         scene.text(Text::new(name_style, centre.moved(0.0, -outer_radius - 16.0), name));
         draw_ring(&mut scene, side, marks, centre, outer_radius);
+        // Count only the reads that both runs have answered.
         let staleness = &side.answered_in_both.staleness;
         let [stale, reads] = [staleness.stale, staleness.reads].map(format::thousands);
         let figure = text!("{part} of {cases}", part = stale, cases = reads);
@@ -67,6 +68,7 @@ fn draw_ring(
     centre: Point,
     outer_radius: f64,
 ) {
+    // The holders are the nodes that hold the selected key.
     let holder_frames = &side.ring.holders;
     let holders: Vec<NodeId> = holder_frames.iter().map(|holder| holder.node).collect();
     let plan = ArrangementInput {
@@ -91,7 +93,7 @@ fn draw_ring(
         .map_or(0, |node| ring.arrangement.seat_of(node));
     let seat = ring.arrangement.seats[seat_index];
     let client = ring.to_scene(seat.centre);
-    // Draw a line from the client to each replica whose reply counted towards the read's quorum.
+    // Draw a line from the client to each holder whose reply counted towards the read's quorum.
     for holder in holder_frames.iter().filter(|holder| holder.is_read && answer.is_some()) {
         if let Some(replica) = ring.node(holder.node) {
             scene.line(Paint::Line, client, replica);
@@ -117,8 +119,8 @@ fn draw_ring(
     draw_answer(scene, answer, marks, client, (seat.radius * ring.scale).max(MIN_CLIENT_RADIUS));
 }
 
-/// Draws the values that a replica holds. A half circle on the left shows that the replica has the write, and a half
-/// circle on the right shows that the replica replied to the read.
+/// Draws the values that a node holds for the selected key. A half circle on the left shows that the node has the
+/// write, and a half circle on the right shows that the node replied to the read.
 fn draw_replica(
     scene: &mut Scene,
     holder: &HolderFrame,

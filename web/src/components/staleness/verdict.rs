@@ -91,7 +91,7 @@ fn linearizability_result(
         checked_text =
             text!("{checked} up to {time}", time = format::seconds(*at), checked = checked_text);
     }
-    // `is-page` is the CSS class of the most severe alerts, which page an operator.
+    // `is-page` is the CSS class of the most severe alerts. It is named after the alerts that go to an operator's pager.
     let (class, picture, text) = match verdict.linearizable {
         Some(true) => (
             "is-fine",

@@ -51,8 +51,8 @@ pub(super) fn why_unseen<'lab>(
     (text, vec![stored, later_began])
 }
 
-/// Returns the journal entry in which `node` stored the version of the request `write`, or `None` if there is no such
-/// entry.
+/// Returns the journal entry in which `node` stored the version that `write_request` wrote, or `None` if there is no
+/// such entry.
 pub(super) fn stored_entry<'lab>(
     evidence: &OperationEvidence<'lab>,
     node: NodeId,
@@ -64,7 +64,7 @@ pub(super) fn stored_entry<'lab>(
 }
 
 /// Explains why `node` did not have `version` just before the journal entry with the number `before_entry`. Pass
-/// `u64::MAX` to ask about the present. `write` is the request that wrote `version`.
+/// `u64::MAX` to ask about the present. `write_request` is the request that wrote `version`.
 pub(super) fn why_missing<'lab>(
     evidence: &OperationEvidence<'lab>,
     node: NodeId,
@@ -73,8 +73,8 @@ pub(super) fn why_missing<'lab>(
     before_entry: u64,
 ) -> Cause<'lab> {
     let write_name = version_name(version);
-    // Find the entry in which the write's message was last delivered or lost. Without one, use the message's first
-    // entry.
+    // Find the last entry that says that the write's message was delivered or lost. If there is no such entry, use the
+    // message's first entry.
     let mut message_entry: Option<&Entry> = None;
     for entry in evidence.messages_to(write, &WRITE_KINDS, node) {
         let is_delivered_or_lost =

@@ -2,7 +2,8 @@
 //!
 //! There are two kinds. The *curve* is the chance of a fresh read against the time since a write, for the run's own N,
 //! R and W. The *rows* fill the table of the Compare view, which has one row for each choice of N, R and W. `Wars` is
-//! the input of PBS: N, R and W, and the delays of the four message legs (write, acknowledgement, read and reply).
+//! the input of PBS: N, R and W, and the delays of the four message legs (write, acknowledgement, read and answer).
+//! A [`Forecast`] is the worker's result for the curve or for one row.
 
 use std::rc::Rc;
 
@@ -50,7 +51,7 @@ pub type ForecastResult = Result<Rc<Forecast>, WordedError>;
 /// The predictions received so far.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Predictions {
-    /// The staleness curve, or `None` until the first answer has arrived.
+    /// The curve, or `None` until the worker has answered for the first time.
     pub curve: Option<ForecastResult>,
     /// The N, R and W of the curve, once the curve has arrived.
     curve_quorum: Option<Quorum>,

@@ -214,7 +214,8 @@ impl Feature for Versions {
             !session.is_read_only() && !session.is_story_in_control() && !session.is_lesson_shown();
         let is_merging = self.merge.as_ref().is_some_and(Merge::is_under_way);
         frame.can_merge = frame.lineage.current.len() > 1 && can_user_act && !is_merging;
-        // While a lesson asks a question (`slide`), do not give away how the siblings are related.
+        // A `slide` replaces the caption with a text such as a lesson's question. Comparing the clocks could give away
+        // the answer.
         frame.compares_clocks = session.slide.is_none();
         let drawn_versions =
             frame.generations.iter().flatten().map(|index| &frame.lineage.versions[*index]);
