@@ -170,7 +170,8 @@ impl Popularity {
         match &self.shape {
             Shape::Uniform => draws.below(u64::from(key_count)) as u32,
             Shape::Zipf { cumulative, newest_first, .. } => {
-                // Pick a random point in the total weight, and find the rank whose weight covers that point.
+                // Pick a random number between zero and the total weight, and find the first rank whose running total
+                // reaches that number. Rank 0 is the most popular key.
                 let point = draws.unit() * cumulative.last().copied().unwrap_or_default();
                 let index = cumulative.partition_point(|&sum| sum < point);
                 let rank = (index as u32).min(key_count - 1);

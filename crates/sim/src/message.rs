@@ -18,22 +18,22 @@ use serde::{Deserialize, Serialize};
 pub struct ClientId(pub u16);
 
 impl ClientId {
-    /// The user, whose operations go to any suitable node.
+    /// The user. Any suitable node coordinates this client's requests.
     pub const USER: Self = Self(0);
 
-    /// Person 1, a client that is independent of the user: [`ClientId::USER`] and the clients at nodes tell each other
-    /// which writes they have seen, but person 1 is not told.
+    /// Person 1, a second client. It does not learn which writes the user has seen, whereas [`ClientId::USER`] and the
+    /// clients at nodes share that knowledge.
     pub const OTHER: Self = Self(0x3FFF);
 
-    /// Returns the client of the person with this number, which is below [`NodeId::MAX_PEOPLE`]. The first two are
-    /// [`ClientId::USER`] and [`ClientId::OTHER`].
+    /// Returns the client of the person with this number, which is below [`NodeId::MAX_PEOPLE`]. Person 0 is
+    /// [`ClientId::USER`], and person 1 is [`ClientId::OTHER`].
     pub const fn of_person(person: usize) -> Self {
         if person == 0 { Self::USER } else { Self(Self::BACKGROUND - person as u16) }
     }
 
     /// Returns the number of the person whose client this is, or `None` for any other client.
     pub const fn person(self) -> Option<usize> {
-        // Except for the user, person `p` has the ID `BACKGROUND - p`.
+        // Except for the user, person `p` has the ID `FIRST_BACKGROUND - p`.
         match Self::BACKGROUND.wrapping_sub(self.0) as usize {
             _ if self.0 == Self::USER.0 => Some(0),
             person @ 1..NodeId::MAX_PEOPLE => Some(person),
@@ -179,7 +179,7 @@ pub(crate) enum Payload {
 pub enum Contents {
     /// A value.
     Value(Value),
-    /// The values of the last two of several siblings.
+    /// Several siblings. Only the values of the last two are given.
     Siblings(Value, Value),
     /// A delete, or an answer without a value.
     NoValue,

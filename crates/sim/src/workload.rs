@@ -75,7 +75,7 @@ pub enum PopularKeys {
     },
 }
 
-/// One operation of the workload.
+/// An *arrival*: one operation of the workload.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Arrival {
     pub(crate) client: ClientId,
@@ -104,9 +104,9 @@ pub(crate) enum ArrivalKind {
 pub(crate) struct InsertedKeys {
     /// The number of inserts that have begun, which is also the number that the next inserted key gets.
     begun_count: u32,
-    /// Maps the ordinal of each unfinished insert (its position among the workload's operations) to the number of its
-    /// key among the inserted keys. A later insert gets a higher key number, so the first entry has the lowest key
-    /// number.
+    /// The inserts that have not ended. Each entry maps an insert's ordinal (its position among the workload's
+    /// operations) to the number of the key that it inserts. Inserted keys are numbered from 0 in the order in which
+    /// their inserts begin, so the first entry has the lowest key number.
     unfinished: BTreeMap<u64, u32>,
 }
 

@@ -34,7 +34,7 @@ use crate::{
 /// - **Outputs** are polled from the node. [`poll_output`](Self::poll_output) returns the next message, reply or event,
 ///   and [`poll_timeout`](Self::poll_timeout) returns when to call `handle_timeout` next.
 /// - **Inspection** methods read the node's state without affecting its behaviour: [`disk`](Self::disk),
-///   [`ring`](Self::ring), [`members`](Self::members), [`phi`](Self::phi), [`fetches`](Self::fetches) and others.
+///   [`ring`](Self::ring), [`members`](Self::members), [`phi`](Self::phi), [`tree`](Self::tree) and others.
 ///
 /// After [`Node::new`], and after each input that has a `now` parameter:
 ///
@@ -50,7 +50,7 @@ use crate::{
 #[derive(Clone, Debug)]
 pub struct Node {
     pub(crate) config: Config,
-    /// The node's disk, its wall clock and its queue of outputs.
+    /// The part of the node that acts as a replica. It holds the disk, the wall clock and the queue of outputs.
     pub(crate) replica: Replica,
     /// The operations that this node is coordinating.
     pub(crate) coordinations: HashTable<RequestId, Box<Coordination>>,
@@ -175,6 +175,8 @@ impl Node {
 
     /// Accepts a message from another node.
     pub fn handle_message(&mut self, now: Instant, from: NodeId, message: Message) {
+        // Several messages have these fields: `ack` asks for an acknowledgement, `cause` identifies the background task
+        // that the message belongs to, and `step` numbers the messages within an exchange or a stream.
         let replica = &mut self.replica;
         match message {
             Message::Write { request, key, dot, siblings } => {

@@ -116,8 +116,8 @@ impl Needed {
         self.answers_from([replicas, &[]]) == self.total()
     }
 
-    /// Returns the minimum number of replicas that a quorum for `self` and a quorum for `other` share. `replicas` is
-    /// the number of replicas in each data centre. If the result is zero or negative, the quorums may be disjoint.
+    /// Returns the minimum number of replicas that a quorum for `self` and a quorum for `other` share. If the result
+    /// is zero or negative, the quorums may be disjoint.
     pub fn overlap(&self, other: &Self, replicas: &[u16]) -> i32 {
         let shared = |(one, other, replica_count): (u16, u16, u16)| {
             i32::from(one) + i32::from(other) - i32::from(replica_count)
@@ -152,8 +152,9 @@ impl Needed {
         was_needed
     }
 
-    /// Returns how many of the needed answers the replicas in `lists` would provide. A data centre contributes at most
-    /// the number of answers that is needed from it. There are two lists so that callers need not concatenate them.
+    /// Returns how many of the needed answers the replicas in `lists` would provide. A group (see `needed_by_group`)
+    /// contributes at most the number of answers that is needed from it. There are two lists so that callers need not
+    /// concatenate them.
     fn answers_from(&self, lists: [&[NodeId]; 2]) -> u16 {
         let answers_in_group = |(group, needed): (usize, &u16)| {
             let count_in_group = |list: &[NodeId]| match self {
@@ -205,7 +206,7 @@ pub enum QuorumState {
 
 /// The count of distinct replicas that answered an operation.
 ///
-/// A replica counts once, however often it answers, and only if it was asked.
+/// Each replica has one vote: it counts once, however often it answers, and only if it was asked.
 #[derive(Clone, Debug)]
 pub struct Tally {
     needed: Needed,
@@ -287,8 +288,8 @@ impl Tally {
         }
     }
 
-    /// The number of distinct replicas that have answered. With a quorum per data centre, each data centre contributes
-    /// at most the number of answers that is needed from it.
+    /// The number of answers that the tally has so far, to compare with [`Tally::needed`]. With a quorum per data
+    /// centre, each data centre contributes at most the number of answers that is needed from it.
     pub fn have(&self) -> u16 {
         match &self.needed {
             Needed::Any(_) => self.answered.len() as u16,

@@ -1,7 +1,9 @@
 //! Storage of one node's keys: the versions of each key, and indices of the expiring values and the tombstones.
 //!
-//! A dot identifies a write of a key. It consists of an actor, which is the node that coordinated the write, and that
-//! actor's count of its writes to the key. A parameter called `wall` is a time on this node's wall clock.
+//! A dot identifies a write of a key. It consists of an actor, which is the node that coordinated the write, and a
+//! *dot counter*, which numbers that actor's writes to the key. Elsewhere, "a counter or a set" refers to a key's data
+//! type. A key is *live* if it has a value to read, and *dead* if it has only tombstones. A parameter called `wall` is a
+//! time on this node's wall clock.
 
 use std::collections::BTreeSet;
 use std::hash::{Hash, Hasher};
@@ -16,13 +18,13 @@ use crate::{HashTable, Instant, Key, Position, Range};
 #[derive(Clone, Debug, Default, Hash)]
 struct Record {
     siblings: Siblings,
-    /// The counter of the last dot that this node assigned to a write of this key. It cannot be derived from the
+    /// The last dot counter that this node assigned to a write of this key. It cannot be derived from the
     /// siblings, because a node may coordinate a write that it does not store, and it must never reuse a dot.
     last_counter: u64,
     /// If the key is a counter or a set: its state after the last update that this node made. The state has one entry
     /// for each updating node. This field is kept even if `siblings` is dropped, because this node may hand the key
-    /// over and later get it back. The node must then continue from its own old entry, or other replicas would ignore
-    /// its next updates.
+    /// over and later get it back. The node must then continue from its own old entry in the state, or other
+    /// replicas would ignore its next updates.
     last_update: Option<Arc<Version>>,
     /// The last known write time of each actor. Vector clock truncation uses it to drop the actors that wrote least
     /// recently. The list is empty if truncation is off.
@@ -33,7 +35,7 @@ struct Record {
 }
 
 impl Record {
-    /// Returns the dot of a new write. The caller must have incremented `last_counter` for that write.
+    /// Returns the dot of a new write. The caller must have incremented `last_dot_counter` for that write.
     #[inline]
     fn newest_dot(&self, actor: Actor, key: &Key) -> Dot {
         let dot = Dot { actor, counter: self.last_counter };
@@ -94,7 +96,7 @@ impl Storage {
     }
 
     /// Like [`Storage::next_dot`], but the new dot's counter is also greater than `clock_counter`. Callers pass the actor's
-    /// entry in the key's vector clock, which may be ahead of `last_counter`.
+    /// entry in the key's vector clock, which may be ahead of `last_dot_counter`.
     pub(crate) fn next_dot_above(&mut self, actor: Actor, key: &Key, clock_counter: u64) -> Dot {
         let record = self.record_or_insert(key);
         record.last_counter = record.last_counter.max(clock_counter) + 1;

@@ -1,8 +1,8 @@
 //! Does the same work as some `ringside` commands, but calls the libraries directly and prints no results.
 //! `cargo xtask bench` times both, to measure the overhead of the command line.
 //!
-//! `library list FOLDER` prints the name and the `ringside` arguments of each benchmark as JSON. `library WORKER_FILE_NAME FOLDER`
-//! does the work of the benchmark `WORKER_FILE_NAME`, and prints how many milliseconds it took. `FOLDER` holds the input files.
+//! `library list FOLDER` prints the name and the `ringside` arguments of each benchmark as JSON. `library NAME FOLDER`
+//! does the work of the benchmark `NAME`, and prints how many milliseconds it took. `FOLDER` holds the input files.
 
 #[cfg(not(target_arch = "wasm32"))]
 fn main() {

@@ -63,6 +63,7 @@ mod table {
         );
         println!("|---|---|---|---:|---:|---:|---:|---:|");
         rows.iter().for_each(|row| println!("{}", format_row(row)));
+        // `--points` asks for the data points of each curve. Elsewhere in this file, `_points` means percentage points.
         if arguments.points {
             rows.iter().for_each(print_details);
         }
@@ -133,7 +134,8 @@ mod table {
 
     fn measure_setup(arguments: &Arguments, setup: &Setup) -> Row {
         let read_times_us = times_us(setup);
-        // `arguments.predicted` is the predictor's number of trials, and `arguments.fewest` is the cluster's minimum.
+        // `arguments.predicted` is the number of trials that the predictor runs. `arguments.fewest` is the minimum
+        // number of trials that the cluster runs.
         let predicted = Predicted::new(setup, &read_times_us, arguments.predicted);
         // Run enough trials to bring the sampling noise down to `noise_points` percentage points.
         let trials = predicted.trials_for(arguments.noise_points).max(arguments.fewest);

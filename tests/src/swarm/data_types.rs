@@ -34,7 +34,7 @@ struct Update {
     /// The updates that the client had seen when it made this update. A remove from a set cancels only the adds in
     /// `seen`.
     seen: VersionVector,
-    /// The ID (node and counter) that the store gave the update, or `None` until the update has one.
+    /// The update's dot, which is the unique ID that the store gave it. `None` until the update has a dot.
     dot: Option<Dot>,
     /// The number of the journal entry that acknowledged the update.
     acknowledged_entry: Option<u64>,
@@ -52,7 +52,7 @@ struct Model {
     pending_reads: BTreeMap<RequestId, (Key, u64)>,
     /// The updates that each client has seen of each key. The `Option` says how the client learned of the updates:
     /// - `None`: by reading the key.
-    /// - `Some(member)`: from the acknowledgement of the client's own add of `member`.
+    /// - `Some(member)`: from the acknowledgement that the client got when it added `member` to the set.
     seen: BTreeMap<(ClientId, Key, Option<String>), VersionVector>,
     stale_read_count: u64,
 }
@@ -188,7 +188,7 @@ impl Model {
         }
     }
 
-    /// Returns the entry of `self.seen` for the client that made `request`, and creates the entry if it is missing.
+    /// Returns the vector in `self.seen` for the client that made `request`. Inserts an empty vector if there is none.
     fn client_seen_mut(
         &mut self,
         request: RequestId,
@@ -204,6 +204,7 @@ impl Model {
 
     /// Checks a healed cluster against the model: the number of stale reads, and the value and durability of each key.
     fn check(&self, lab: &Lab, plan: &Plan) -> Result<()> {
+        // The oracle is the lab's own detector of stale reads.
         let counted = lab.measured().staleness.stale;
         ensure!(
             counted == self.stale_read_count,

@@ -11,11 +11,11 @@ use crate::{Call, History, Operation, OperationId};
 /// A few operations on one key that cannot be linearized, whatever the other operations of the history are.
 ///
 /// Leaving out a write could make a correct read look wrong. So for each read in the witness, the witness also includes
-/// the writes that could have supplied the read's value. Among the writes of that value that began before the read
-/// ended, these are:
+/// the writes that could have supplied the read's value. A write of that value is a candidate if it began before the
+/// read ended. The witness includes:
 ///
-/// - the last write, and
-/// - every other write that was not certainly overwritten before the read began.
+/// - the last candidate, and
+/// - every other candidate, unless it was certainly overwritten before the read began.
 ///
 /// If the witness is minimal, removing any one operation leaves a linearizable set. A write is removed together with
 /// the operations that read its value.
@@ -66,7 +66,7 @@ pub enum Contradiction {
     },
     /// No order explains all results, and the contradiction cannot be reduced to two values.
     NoOrder {
-        /// The valid order of operations that got furthest before the search was stuck.
+        /// The longest valid order of operations that the search found before it got stuck.
         order: Vec<OperationId>,
         /// The operation that must come next but cannot, or `None` if the search reached a limit.
         stuck: Option<OperationId>,
@@ -216,7 +216,7 @@ impl<K: PartialEq, V: Ord + Display> WitnessExplainer<'_, K, V> {
         )
     }
 
-    /// Explains a [`Contradiction::NoOrder`], by searching for the order that gets furthest.
+    /// Explains a [`Contradiction::NoOrder`], by searching for the longest valid order.
     fn explain_no_order(
         &self,
         ops: &[RegisterOp],
@@ -228,6 +228,7 @@ impl<K: PartialEq, V: Ord + Display> WitnessExplainer<'_, K, V> {
             let why = format!("no order explains these {} operations", ops.len());
             return (Contradiction::NoOrder { order: Vec::new(), stuck: None }, why);
         };
+        // `furthest.position` is the position in the history of the return that the search could not get past.
         let stuck = ops.iter().find(|op| op.returned == furthest.position).map(|op| op.id);
         let order: Vec<OperationId> = furthest.order.iter().map(|op| op.id).collect();
         let last_written = order.iter().rev().find_map(|id| self.history.get(*id)?.call.written());

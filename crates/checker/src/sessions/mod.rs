@@ -27,9 +27,9 @@
 //!   - *Read your writes* and *monotonic reads* are checked against the order in which versions were written: of two
 //!     writes that did not overlap, the later write has the newer version.
 //!   - *Monotonic writes* and *writes follow reads* are claims about the order of writes, so their check cannot assume
-//!     that order. They are checked against the order in which each session read the versions, which is evidence only
-//!     if reads are monotonic. So a violation gives the weaker verdict [`GuaranteeVerdict::Contested`]: either this
-//!     guarantee or monotonic reads is broken.
+//!     that order. They are checked against the order in which each session read the versions, but that order is
+//!     reliable only if reads are monotonic. So a violation gives the weaker verdict [`GuaranteeVerdict::Contested`]:
+//!     either the guarantee being checked or monotonic reads is broken.
 //!
 //! A guarantee is broken if the constraints form a cycle through at least two versions, and one constraint in the cycle
 //! comes from the guarantee's row in the table. If there is no cycle, the store may still break the guarantee, but the
@@ -37,7 +37,7 @@
 //!
 //! The table is applied key by key. That is enough for read your writes and monotonic reads, because a read returns
 //! only one key. Monotonic writes and writes follow reads also order writes on different keys. So [`check`] also checks
-//! this rule: once a session has seen a write, it must see the writes on other keys that are ordered before that write.
+//! this rule: if write A is ordered before write B on another key, a session that has seen B must also see A.
 //!
 //! # Values that were written more than once
 //!
@@ -177,7 +177,7 @@ impl<K> SessionReport<K> {
             .map_or(&first.1, |(_, verdict)| verdict)
     }
 
-    /// Whether a guarantee is kept, or `None` if that is unknown.
+    /// Whether a guarantee is *kept*, or `None` if that is unknown. This is stricter than [`GuaranteeVerdict::Holds`].
     ///
     /// Read your writes and monotonic reads count as kept only if monotonic writes and writes follow reads hold too.
     /// The reason is that a contested verdict on a guarantee for writes may really be caused by a read that returned an
@@ -224,8 +224,8 @@ pub fn check<K: Ord + Clone + Display, V: Ord + Display>(
     check_with_siblings(history, initial, |_| &[])
 }
 
-/// Like [`check`], for a history whose reads may have returned siblings. `siblings` splits a read's result into its
-/// siblings, and returns an empty slice for a single value.
+/// Like [`check`], for a history whose reads may have returned siblings. `split_siblings` splits a read's result
+/// into its siblings, and returns an empty slice for a single value.
 pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
     history: &History<K, V>,
     initial: &V,
@@ -240,8 +240,8 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
         .map(|(key, ids)| (*key, build_key_ops(ids, SourceAssumption::Placeholder)))
         .collect();
     let register_report = OnceCell::new();
-    // A linearizable key keeps all four guarantees, which settles some otherwise undecided cases. That check is
-    // expensive, so it runs only on demand, and at most once.
+    // All four guarantees hold on a linearizable key, which settles some otherwise undecided cases. The linearizability
+    // check is expensive, so it runs only on demand, and at most once.
     let is_linearizable = |index: usize| {
         let check_registers = || register::check(history, initial, SearchLimits::default());
         register_report.get_or_init(check_registers).keys[index].verdict == Verdict::Linearizable

@@ -121,8 +121,8 @@ impl KeyOps {
             }
             let is_written = |value: &&V| writes_by_value.contains_key(value);
             // Whether the read can be matched to a write of its value. A value with a single write is always matched to
-            // that write. A value with several writes needs one that began before the read returned, and otherwise
-            // counts as never written.
+            // that write. If a value has several writes, at least one write must have begun before the read
+            // returned. Otherwise, the value counts as never written.
             let has_source = |(_, writes): &&(u32, Vec<Write>)| {
                 writes.len() == 1 || possible_sources(writes, &op).next().is_some()
             };
@@ -187,7 +187,7 @@ impl KeyOps {
         add_write(self, initial, Span { begin: 0, end: 0 });
         for &id in ids {
             let operation = &history.operations()[id.0 as usize];
-            // Skip an operation that certainly had no effect.
+            // `may_count` is `false` if the operation certainly had no effect, so that no check needs it.
             if !operation.may_count() {
                 continue;
             }

@@ -2,8 +2,8 @@
 //!
 //! An SLO sets a target for an *indicator*, which is a measurement such as the stale-read rate. Indicators are measured
 //! over a sliding *window* of time, which is divided into *parts*. An *alert rule* fires if an indicator is above a
-//! limit. Some rules fire at once, and others only when the indicator has been above the limit for some time. The
-//! *runbook* lists what an operator should then check.
+//! limit. Some rules fire at once, and others only when the indicator has been above the limit for some time.
+//! [`Lasting`] says how long a rule requires. The *runbook* lists what an operator should check when a rule fires.
 
 use ringside_language::{number, text};
 use ringside_staleness::slo::{AlertEnd, Indicator, Lasting, RunbookEntry, Severity, Standing};
@@ -111,7 +111,8 @@ pub fn describe_alert_end(end: &AlertEnd) -> String {
         // This kind of rule fires once the indicator has been above the limit for `ms` in total within the window.
         (Lasting::Within { ms }, _) => {
             let phrase = indicator_phrase(indicator);
-            // To suit a short run, the durations of all rules are divided by `compression`.
+            // Rules are written for real time. A simulated run is much shorter, so each rule's duration is divided by
+            // the factor `compression`.
             let needed = format_duration(ms / compression);
             let lasted = format_duration(above_ms);
             text!(

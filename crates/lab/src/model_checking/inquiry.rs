@@ -99,7 +99,7 @@ impl Inquiry {
         limits: Limits,
     ) -> Result<Self, ModelCheckError> {
         let (setup, script, checked_requests) =
-            // The last argument tells whether a disk can be lost, which requires a crash.
+            // The last argument tells whether a node can lose its disk. That can only happen in a crash.
             match Script::of_scenario(lab.scenario(), question, faults.crashes > 0) {
                 Some(script) => {
                     let checked_requests = script.operations.len();
@@ -297,6 +297,7 @@ impl ShortestRun {
             .push(Step { stop: true, ..story_step(self.at, format!("{}.", question.describe())) });
         story_steps[0].caption =
             [&self.start_description[..], &[story_steps[0].caption.clone()]].concat().join(" ");
+        // A story's `rules` are its conclusions: a sentence or two for the reader to remember.
         let rule = if self.is_shortest {
             text!("No run of these operations shows this in fewer steps.")
         } else {

@@ -43,7 +43,8 @@ impl Run {
             // These commands only ask for output. They do not change the cluster.
             Command::Show(_) | Command::ShowClocks(_) => {}
             // Both commands let clients learn of the key's versions without a read, so that their next writes replace
-            // those versions. The first informs one of the user's clients, and the second informs every person.
+            // those versions. `Inform` tells one of the user's clients. `InformPeople` tells every person, that is, every
+            // named client such as Ann.
             Command::Inform { key, through } => cluster.inform(&cluster.key(key), *through)?,
             Command::InformPeople { key } => cluster.inform_people(&cluster.key(key)),
             Command::Quorum { n, r, w } => {
@@ -105,8 +106,8 @@ impl Run {
         };
         let key = self.cluster.key(key);
         let value = value.map(Value::new);
-        // A `Command::Request` may have its own R or W, and faults such as lost messages. `handling` passes these to
-        // the cluster. A retry repeats the request without the faults.
+        // A `Command::Request` may have its own R or W, and faults such as lost messages. `detailed.handling()` returns
+        // these options in the form that the cluster takes. A retry repeats the request without the faults.
         let (request, retry_command) = if let Command::Request(detailed) = command {
             let request = self.cluster.request_with(
                 client,
@@ -116,6 +117,7 @@ impl Run {
                 through,
                 detailed.handling(),
             );
+            // Remember the smallest R and the smallest W that any request has set for itself.
             if let (Ok(_), Some(quorum)) = (&request, detailed.quorum) {
                 let min_quorum = if operation == Operation::Get {
                     &mut self.min_request_r

@@ -59,7 +59,7 @@ pub const FORMAT: u32 = 2;
 
 /// A scenario, in the form of its file. Every field has a default: see `defaults.rs`.
 // `remote = "Self"` turns the derived serde code into inherent functions. The trait implementations in `packed.rs` call
-// them for JSON files, and use a binary form for links.
+// them for JSON files, and use a binary form for the URLs that share a run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(remote = "Self", default, deny_unknown_fields)]
 pub struct Scenario {
@@ -99,8 +99,8 @@ pub struct Scenario {
     /// The story: a series of captions that narrate the run. `None` if the scenario has no story.
     ///
     /// A scenario file has the story in the field `story`. That field is read separately, so serde skips it here.
-    /// Built-in scenarios keep their stories in [`BuiltIn::story`]. Links do not contain the story, because the story
-    /// does not affect the run.
+    /// Built-in scenarios keep their stories in [`BuiltIn::story`]. The URL that shares a run does not contain the
+    /// story, because the story does not affect the run.
     #[serde(skip)]
     pub story: Option<Arc<Story>>,
 }
@@ -125,7 +125,7 @@ pub struct Cluster {
     /// The nodes' tokens, which are their positions on the ring: either the number of random tokens per node, 1 to 256,
     /// or one explicit position per node. Ignored if `partitions` is set.
     pub tokens: Tokens,
-    /// The number of equal-sized ranges into which the ring is divided. The nodes share these ranges evenly. The number
+    /// The number of ring partitions: equal-sized ranges of the ring, which the nodes share evenly. The number
     /// must be at least the number of nodes, and at most 4096. With `None`, `tokens` divides the ring.
     pub partitions: Option<u32>,
     /// The number of replicas of a key.
@@ -189,11 +189,11 @@ pub struct Network {
     pub duplication: f64,
     /// The share of messages between nodes that are delayed twice, so that later messages overtake them, from 0 to 1.
     pub reordering: f64,
-    /// The connections between two nodes that have their own latency model or loss rate.
+    /// The network links that have their own latency model or loss rate.
     pub links: Vec<Link>,
 }
 
-/// The network connection from one node to another, in one direction, with its own latency or loss rate.
+/// The network link from one node to another, in one direction, with its own latency or loss rate.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Link {

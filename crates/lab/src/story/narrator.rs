@@ -2,6 +2,9 @@
 //!
 //! The narrator decides when each step is shown and how fast virtual time runs in between. All real times in this file
 //! assume the default pace, at which the user has neither sped the story up nor slowed it down.
+//!
+//! A *gap* is the virtual time between one step's operation and the next step's operation. The run fast-forwards over
+//! gaps. Elsewhere, `Lab::pace` chooses a speed that suits what the user is watching, which an `Attention` names.
 
 use ringside_store::Instant;
 
@@ -14,7 +17,7 @@ use crate::story::pace::{Attention, Stretch, TimeConverter};
 const READING_BASE_MS: f64 = 1_200.0;
 /// The additional reading time for each word of a caption, in milliseconds.
 const READING_MS_PER_WORD: f64 = 240.0;
-/// The real time that it takes to fast-forward from one step's operation to the next step's, in milliseconds.
+/// The real time that it takes to fast-forward over a gap, in milliseconds.
 const GAP_MS: f64 = 1_200.0;
 /// The maximum real time between two calls of [`Narrator::cue`] in [`TimedStory::rehearse`], in milliseconds.
 const TICK_MS: f64 = 50.0;
@@ -100,7 +103,7 @@ impl Narrator {
             self.steps_shown += 1;
             return Cue::Show(self.steps_shown - 1);
         }
-        // From `follow_from` on, the next step's operation is in progress, so play it slowly enough to watch.
+        // From `slow_motion_from` on, the next step's operation is in progress, so play it slowly enough to watch.
         if now >= next_step.follow_from {
             // Let the user finish reading the caption before the run continues.
             if !is_caption_read {
@@ -135,8 +138,8 @@ fn reading_ms(caption: &str) -> f64 {
     READING_BASE_MS + READING_MS_PER_WORD * caption.split_whitespace().count() as f64
 }
 
-/// Returns the speed just after a step was shown. The run first plays the step's operation to its end, and then
-/// continues slowly or pauses until the caption has been read. Returns `None` once both are done.
+/// Returns how to advance the run just after a step was shown. The run first plays the step's operation to its end,
+/// and then continues slowly or pauses until the caption has been read. Returns `None` once both are done.
 fn stretch_after_step(shown_step: &TimedStep, is_caption_read: bool, lab: &Lab) -> Option<Stretch> {
     let running_request = shown_step.request.filter(|request| lab.is_under_way(*request));
     match running_request {

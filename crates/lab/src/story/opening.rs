@@ -16,7 +16,7 @@ use crate::scenario::{
 
 /// The key that the clients write and read.
 pub const KEY: &str = "colour";
-/// The values, in the order in which they are written.
+/// The values that the opening writes, in order. The app also proposes these values for the user's own writes.
 pub const PROPOSED_VALUES: [&str; 3] = ["blue", "yellow", "green"];
 /// The virtual time from which the run is shown. By then, all replicas have the first value.
 pub const SHOWN_FROM: Instant = Instant::from_us(200_000);
@@ -132,6 +132,7 @@ impl Opening {
                 lab.pace(Attention::Measurements).ending_by(self.last_operation_start),
             );
         }
+        // The opening's requests use the user's client, so `user_operations` lists them.
         let last_request = lab.observers.user_operations.last();
         // An operation has a deadline only while it is in progress. Play such an operation slowly enough to watch its
         // messages. `Attention::Secondary` is the speed for an operation that the user has not selected.
@@ -171,7 +172,8 @@ impl Opening {
         let command = Box::new(if is_write_next { put(self.planned_count / 2 + 1) } else { get });
         (self.planned_count, self.last_operation_start, self.idle_ms) =
             (self.planned_count + 1, now + PLANNING_DELAY, 0.0);
-        // Plan the request instead of sending it directly, so that the app does not treat it as an action of the user.
+        // Plan the request instead of sending it directly. The app would treat a direct request as one that the user
+        // made by hand.
         OpeningCue::Execute(Command::Plan(Planned {
             at: self.last_operation_start.since_start(),
             command,

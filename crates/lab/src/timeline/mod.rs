@@ -3,9 +3,9 @@
 //! A run depends only on its scenario, its seed and its commands, so its past does not have to be recorded. A seek
 //! replays the run from the nearest checkpoint (a saved earlier state), with the same commands at the same instants.
 //!
-//! A step executes one event of the simulator, and may write several journal entries. A long seek is split into short
-//! calls, called slices, so that the app stays responsive. A mark is a notable event, such as a fault or a stale read,
-//! that the app shows on its timeline.
+//! A *step* executes one event of the simulator, and may write several journal entries. A long seek is done in short
+//! *slices*, one per call, so that the app stays responsive. A *mark* is a notable event, such as a fault or a stale
+//! read, that the app shows on its timeline.
 
 mod checkpoints;
 mod diff;
@@ -62,7 +62,8 @@ pub struct Timeline {
     furthest: Instant,
     /// The marks of the run up to its furthest moment, oldest first.
     marks: VecDeque<Mark>,
-    /// The operations whose answers made a key's history non-linearizable, each with the violation and its explanation.
+    /// The operations whose answers made a key's history non-linearizable, each with the violation (a [`Breach`]) and a
+    /// text that explains the violation.
     breaches: SortedMap<RequestId, (Breach, String)>,
     /// The result of the last seek to an entry.
     last_seek: Option<EntrySeek>,
@@ -233,7 +234,7 @@ impl Timeline {
     }
 
     /// Returns the operation to show if none is selected: the operation of the latest mark between `since` and now, or
-    /// else the latest client operation. Returns `None` if the entries that the journal still keeps have no operation.
+    /// else the latest client operation. Returns `None` if the journal has none. (The journal drops old entries.)
     pub fn latest_operation(&self, since: Instant) -> Option<RequestId> {
         let now = self.now();
         let entries_written = self.lab.entries_written();
@@ -250,7 +251,7 @@ impl Timeline {
     }
 
     /// Of the client operations that have ended, returns the one that started last. If `key` is given, only operations
-    /// on that key count. Returns `None` if the entries that the journal still keeps have no such operation.
+    /// on that key count. Returns `None` if the journal has no such operation, or has already dropped its entries.
     pub fn latest_answered(&self, key: Option<&str>) -> Option<RequestId> {
         let mut answered = SortedSet::new();
         let entries = self.lab.journal(0..self.lab.entries_written());

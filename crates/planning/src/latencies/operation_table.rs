@@ -23,7 +23,7 @@ use super::{Format, Latencies, LatencyFileError, Options, Unit, columns, delay_t
 /// Words in the name of a latency column.
 const LATENCY_WORDS: [&str; 7] =
     ["latency", "latencies", "lat", "duration", "elapsed", "took", "rtt"];
-/// Headers of a column that says how many operations each row stands for. Such a column suggests a histogram.
+/// Names of a column that says how many operations each row stands for. Such a column suggests a histogram.
 const COUNT_HEADERS: [&str; 11] = [
     "operations",
     "ops",
@@ -53,11 +53,13 @@ pub(super) fn is_header(names: &[String]) -> bool {
 /// Whether most rows of a table have a cell that names a read or a write, such as `GET`. Always false if a column has
 /// one-way delays or summary statistics, because the table then has another format.
 pub(super) fn rows_name_operations(sheet: &Sheet) -> bool {
+    // Accept a header with any column names.
     let Some(header) = sheet.header(|_| true) else { return false };
     let is_for_other_format =
         |name: &String| delay_table::is_summary(name) || delay_table::is_leg(name);
     let rows: Vec<SheetRow> =
         sheet.rows().skip(header.rows_before_data).take(SAMPLE_ROWS).collect();
+    // A *plain* name means just "read" or "write".
     let operation_rows = rows
         .iter()
         .filter(|row| row.non_empty_cells().any(|(_, cell)| series::is_plain_name(cell)));
@@ -109,7 +111,7 @@ fn find_latency_columns<'a>(
     }
     let candidate_headers: Vec<String> =
         candidates.iter().map(|column| columns::name(names, *column)).collect();
-    // If the tag matches some of these headers, keep only those columns. `take` marks the tag as used.
+    // If the tag matches some of these names, keep only those columns. `take` marks the tag as used.
     if let Ok(selection) = Selection::new(tag, candidate_headers.iter().map(String::as_str))
         && tag.take().is_some()
     {
@@ -177,8 +179,8 @@ pub(super) fn read(
     let sample: Vec<SheetRow> = data_rows().take(SAMPLE_ROWS).collect();
     let (latency_columns, tag) = find_latency_columns(&names, &sample, options)?;
     let is_not_latency = |column: usize| !latency_columns.contains(&column);
-    // If there are several latency columns, their headers name the operations. The closure below then rules out every
-    // column as the operation column, so `operation_column` is `None`.
+    // If there are several latency columns, their names say which operation each holds. The closure below then rules
+    // out every column as the operation column, so `operation_column` is `None`.
     let operation_column = columns::find_operation_column(&names, &sample, |column| {
         latency_columns.len() == 1 && is_not_latency(column)
     });
@@ -246,7 +248,7 @@ pub(super) fn read(
     )
 }
 
-/// Fails if the table has headers, `names`, and the row has a cell to the right of the last header.
+/// Fails if the row has a cell to the right of the last named column. Always succeeds if there are no column `names`.
 fn check_cells_have_headers(row: &SheetRow, names: &[String]) -> Result<(), LatencyFileError> {
     if !names.is_empty()
         && let Some((_, cell)) = row.non_empty_cells().find(|(column, _)| *column >= names.len())

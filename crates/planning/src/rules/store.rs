@@ -1,7 +1,7 @@
 //! The production stores that monitoring rules can be exported for.
 //!
-//! An SLO's indicators, such as the rate of stale reads, are not measured by any of these stores. So this module picks
-//! a *proxy* for each indicator: the store's existing metrics that come closest.
+//! None of these stores measures an SLO's indicators, such as the rate of stale reads. So for each indicator, this
+//! module picks a *proxy*: those of the store's existing metrics that approximate the indicator best.
 
 use ringside_language::text;
 use ringside_staleness::slo::Indicator;

@@ -2,8 +2,8 @@
 //!
 //! A profile defines named queries. The command gives the *mix*: how often each operation runs, written as ratios such
 //! as `ops(insert=1,by_id=3)`. A profile often quotes its command in a comment, as Cassandra's own example does, so one
-//! text may hold both. The subcommands `read`, `write` and `mixed` need no profile. From the YAML, this module reads
-//! only the names of the queries and the first word of their CQL.
+//! text may hold both the profile and the command. The subcommands `read`, `write` and `mixed` need no profile. From
+//! the YAML, this module reads only the names of the queries and the first word of their CQL.
 
 use ringside_language::text;
 use ringside_random::Popularity;
@@ -58,7 +58,7 @@ pub fn required_profile_path(text: &str) -> Option<String> {
 }
 
 /// Reads a workload from the command in `text` that [`find_mix_command`] picks. The queries come from `profile`, or
-/// from `text` if no separate profile is given.
+/// from `text` if no separate profile is given. `name` becomes the name of the imported workload.
 pub(super) fn read(
     name: &str,
     text: &str,

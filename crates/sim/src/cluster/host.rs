@@ -29,7 +29,7 @@ pub(super) struct Host {
     pub(super) clock: Clock,
     /// Whether the settings changed while the node was paused. If so, the node gets them when it resumes.
     pub(super) has_missed_settings: bool,
-    /// What the observers last saw of the node. This field is updated only after `Cluster::watch` has been called.
+    /// The state of the node that was last reported to the observers. Reporting begins when `Cluster::watch` is called.
     pub(super) last_observed: LastObserved,
 }
 
@@ -99,7 +99,8 @@ pub struct NodeView<'a> {
     pub slow_by: Duration,
     /// The number of messages that wait in the node's mailbox.
     pub waiting: u32,
-    /// Whether the node is in the middle of handling a message. Handling is instant unless nodes have a service time.
+    /// Whether the node is in the middle of handling a message. This can be `true` only if handling a message is
+    /// configured to take time.
     pub serving: bool,
     /// The node's wall clock.
     pub clock: Clock,

@@ -209,6 +209,7 @@ impl<S: StoreModel> KeyState<S> {
         self.is_lost = false;
         let AcknowledgedWrite { acknowledged_at: at, vanishes_at: own_vanishing, .. } = write;
         let request = request.into();
+        // `overwrites` guards the write, which means that it watches whether the write gets overwritten.
         let guarded =
             GuardedWrite { write: write.write, number, request, vanishes_at: own_vanishing };
         self.overwrites.acknowledge(guarded, versions);
@@ -403,8 +404,8 @@ impl<S: StoreModel> KeyState<S> {
         }
     }
 
-    /// Removes the pending writes that have converged or are lost. Returns whether any write was lost according to
-    /// `remove_lost`, in which case the frontier has changed.
+    /// Removes the pending writes that have converged or are lost. Returns whether `remove_lost` found a lost write,
+    /// in which case the frontier has changed.
     fn remove_converged_and_lost(&mut self, at: u64, ledger: &mut Ledger) -> bool {
         if self.chains.iter().any(WriteChain::replicas_differ) && self.replicas_agree() {
             // Replicas with equal versions have the same writes, even if a truncated clock hides some of them. So
@@ -473,8 +474,9 @@ impl<S: StoreModel> KeyState<S> {
         found_any
     }
 
-    /// Removes the pending writes that are lost, and returns whether there were any. A write that no node has is lost
-    /// in two cases: an intended replica dropped it in a merge, or no hint has it either.
+    /// Removes the pending writes that are lost, and returns whether there were any. A write is lost if no node has
+    /// it and no hint has it. If an intended replica dropped the write in a merge, the write is lost even if a hint
+    /// still has it, as long as no node does.
     fn remove_lost(&mut self, ledger: &mut Ledger) -> bool {
         let non_replicas = &self.holders[self.n..];
         let is_lost = |pending: &PendingWrite<S::Write>| {

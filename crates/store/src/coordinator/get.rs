@@ -4,7 +4,9 @@
 //! that read too. In that mode, and with blocking read repair, a get also does a *write-back*: it sends its result to
 //! replicas that lack it, and replies only when enough replicas hold it.
 //!
-//! An operation's `tally` records which replicas were asked and which have answered.
+//! An operation's `tally` records which replicas were asked and which have answered, and `tally.have()` counts those
+//! answers. The operation's `core` is the state that is specific to a get or to a put. `self.replica` is the part of this
+//! node that stores keys and sends messages, and its `order` is the rule for which version replaces which.
 
 use super::get_core::GetCore;
 use super::{Coordination, Core};

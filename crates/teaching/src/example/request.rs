@@ -1,7 +1,8 @@
 //! Parses the request lines of a typed example, such as `Ann writes x = v1 via C, lost to A`.
 //!
 //! After its key and value, a request can have clauses, such as `via C` and `lost to A`. A `Token` is a word of the
-//! line. A set of alternative keywords is written as one space-separated string, such as `"via through"`.
+//! line. A set of alternative keywords is written as one space-separated string, such as `"via through"`. An *update*
+//! is an operation on a counter or a set: add, subtract or remove.
 
 use ringside_lab::Operation;
 use ringside_language::text;
@@ -95,7 +96,7 @@ pub(super) fn parse(
         let Some(next_word) = cursor.peek(0) else { return Ok(request) };
         if !parse_clause(cursor, &mut request)? {
             // If an unknown word directly follows the value of a write, as in `x = hello world`, the user has probably
-            // left out the quotes. But if the word resembles a clause keyword, treat it as a typing mistake.
+            // left out the quotes. But if the unknown word resembles a clause keyword, report a misspelt keyword.
             let is_misspelt =
                 closest_match(&next_word.text, &CLAUSE_KEYWORDS.split(' ').collect::<Vec<_>>())
                     .is_some();

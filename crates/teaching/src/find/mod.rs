@@ -31,8 +31,8 @@ pub const DEFAULT_SEED_COUNT: u32 = 1_000;
 pub struct Query {
     /// The scenario to search. Its story is replaced by a single step that waits for the condition.
     search_scenario: Scenario,
-    /// The scenario's own duration, before the `until` argument of [`Query::new`] replaced it. The link in a result
-    /// opens a run of this duration.
+    /// The duration of the scenario that was passed to [`Query::new`]. `search_scenario` may have another duration,
+    /// but the link in a result opens a run of the original duration.
     original_duration: Duration,
     condition: Trigger,
 }
@@ -230,7 +230,7 @@ impl Scan {
     }
 }
 
-/// Returns the scenario to search for a running lab: the lab's scenario, with the user's commands added as events.
+/// Returns a running lab's scenario for use in a [`Query`], with the user's commands added as events.
 pub fn scenario_of(lab: &Lab) -> Scenario {
     if lab.commands().is_empty() { lab.scenario().clone() } else { lab.to_scenario() }
 }

@@ -277,7 +277,8 @@ fn recent_gossip(lab: &Lab) -> Vec<(NodeId, NodeId)> {
 }
 
 /// Returns the action that the caption offers as a button, if any. The offers lead the user through crashing and
-/// restarting the subject. Each of these two is offered only once all nodes have noticed the subject's current state.
+/// restarting the subject. A crash is offered once all other nodes consider the subject up, and a restart once they all
+/// consider it down.
 fn offer(frame: &GossipFrame, lab: &Lab) -> Option<Offer> {
     let true_state = frame.peer_views.true_states[frame.subject.index()];
     let is_unanimous = |opinion| frame.nodes_with_opinion(opinion).len() == frame.opinions.len();

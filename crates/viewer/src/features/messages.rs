@@ -42,7 +42,7 @@ struct CacheKey {
     command_count: usize,
     has_ended: bool,
     anomaly_count: usize,
-    /// The number of the operation's hints. A coordinator may create a hint long after the operation's other messages
+    /// How many hints the operation has. A coordinator may create a hint long after the operation's other messages
     /// have arrived, and the hint adds messages.
     hint_count: usize,
 }
@@ -129,8 +129,8 @@ impl Feature for Messages {
         {
             session.assign_value_marks(snapshot, &carried_values(&sequence));
         }
-        // Use this view's caption only if the ring's caption does not describe an operation. Such a description
-        // explains more.
+        // If the ring's caption already explains the result of an operation (`ring.answer`), keep that caption, because
+        // it says more than this view's caption.
         if snapshot.ring.answer.is_none() {
             snapshot.view_caption = Some(caption(operation.as_ref()));
         }

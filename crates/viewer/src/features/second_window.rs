@@ -2,11 +2,11 @@
 //!
 //! Whenever a command changes the run, the first window sends the whole run as a link. Between commands it sends only
 //! its position in the run, because the same commands give the same run in both windows. It also sends the view and
-//! the caption.
+//! the text to show.
 //!
 //! Each message between the windows is a list of strings, the first of which names its kind. The second window sends
-//! `hello` and `bye`. The first window sends `run`, `time`, `view` and `slide`. A *slide* is the text that the second
-//! window shows: a caption, or a lesson's question.
+//! `hello` and `bye`. The first window sends `run`, `time` (its position), `view` and `slide`. A *slide* is the text
+//! that the second window shows: a caption, or a lesson's question.
 
 use ringside_lab::{Command, Instant, Lab};
 use ringside_language::text;

@@ -49,12 +49,13 @@ impl Session {
             let is_offered = stage == OpeningStage::Answered && is_stale;
             return Vec::from_iter(is_offered.then_some(Offer::ChangeR(r, r + 1)));
         }
+        // A sloppy quorum uses fallbacks only once the nodes suspect the failed node, so offer to skip to that time.
         if frame.guarantee.is_sloppy && self.lab().is_fault_unnoticed() && !self.skips_idle_time() {
             return vec![Offer::SkipToSuspicion];
         }
         match ring.topic {
-            // The app automatically selects the operations of a workload or of scheduled commands. The selected key
-            // would change before the user could click, so offer nothing.
+            // If a workload or scheduled commands are making requests, the app selects each request automatically. The
+            // selected key would then change before the user could click, so offer nothing.
             _ if self.selection_follows_run() && self.lab().has_own_activity() => Vec::new(),
             Topic::Repair(repair) if repair.kind.is_anti_entropy() => vec![Offer::CompareTrees],
             _ if self.is_at_rest(frame) => self.offers_at_rest(frame, ring),
@@ -72,7 +73,7 @@ impl Session {
         matches!(self.embedding(), Some(Embedding::ReadOnly | Embedding::SecondWindow))
     }
 
-    /// Adds the open view's actions to the caption, unless the caption already offers an action, such as a step of the
+    /// Adds the current view's offers to the caption, unless the caption already has an offer, such as a step of the
     /// tour.
     pub(crate) fn add_offers(&mut self, snapshot: &mut Snapshot, offers: Vec<Offer>) {
         if self.may_offer() && snapshot.offers.is_empty() && !self.run.timeline.is_in_the_past() {

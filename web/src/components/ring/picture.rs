@@ -76,7 +76,7 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
     let is_read_only =
         matches!(model.embedding, Some(Embedding::ReadOnly | Embedding::SecondWindow));
     let answer = snapshot.ring.answer.as_ref().filter(|_| model.embedding.is_none());
-    // A button over the client's circle (its seat) explains the answer that is shown there.
+    // A *seat* is the circle in which a client is drawn. A button over the seat explains the answer shown in it.
     let explainable_answer =
         answer.map(|answer| (answer.request, arrangement.seats[seat_of(&arrangement, answer)]));
     let menu = model

@@ -1,4 +1,6 @@
 //! Frames: snapshots of a run's state at one time, as plain data for the views.
+//!
+//! A *dot* identifies one write to a key, such as `A3`. A *vote* is a replica's answer to the coordinator.
 
 mod build;
 pub(crate) mod log;
@@ -73,7 +75,7 @@ pub struct Frame {
     pub settings: Settings,
     /// How evenly the ring is divided: the nodes' mean share divided by the largest share. 1 means equal shares.
     pub balance: f64,
-    /// The nodes, by number.
+    /// The nodes, in the order of their IDs.
     pub nodes: Vec<NodeFrame>,
     /// The network links that are cut, as pairs of sender and receiver.
     pub cuts: Vec<(NodeId, NodeId)>,
@@ -205,7 +207,7 @@ pub struct OperationFrame {
     pub replicas: Vec<ReplicaProgress>,
     /// The number of distinct replicas that must answer.
     pub needed: u16,
-    /// The replicas' answers (votes) that counted towards the quorum, oldest first. There are at most `needed`.
+    /// The votes that counted towards the quorum, oldest first. There are at most `needed`.
     pub counted_votes: Vec<CountedVote>,
     /// The time at which the coordinator decided the outcome, or `None` if it has not decided yet.
     pub decided_at: Option<Instant>,
@@ -221,7 +223,7 @@ pub struct OperationFrame {
     /// The operations just before and just after this one, to which the user can navigate. For one of the user's own
     /// operations, only the user's operations count.
     pub neighbours: [Option<RequestId>; 2],
-    /// The next timeout that applies to the operation, or `None` once the operation has ended.
+    /// The operation's next deadline, or `None` once the operation has ended.
     pub time_limit: Option<TimeLimit>,
 }
 
@@ -232,7 +234,7 @@ pub struct TimeLimit {
     pub waiter: Endpoint,
     /// The time of the deadline.
     pub at: Instant,
-    /// The total length of the timeout.
+    /// How long the waiter waits in total before it gives up.
     pub timeout: Duration,
 }
 

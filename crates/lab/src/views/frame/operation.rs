@@ -339,6 +339,8 @@ impl OperationFrame {
         {
             return describe_response_at_level(level, response, is_write);
         }
+        // The placeholder names are part of the translation keys. `lit` is the number of counted votes, and `stand_ins`
+        // are the fallbacks.
         match outcome {
             Outcome::Answered(Response::Stored { .. }) => match self.counted_fallbacks() {
                 0 => text!(
@@ -378,7 +380,8 @@ impl OperationFrame {
                     }
                 }
             }
-            // In a typed example, a person's hidden node can coordinate. That node acts as the client, so the text
+            // `Silence` means that the client got no answer in time. In a typed example, the coordinator can be a hidden
+            // node that belongs to the person who made the request. The app shows that node as the client, so the text
             // does not mention a separate client that timed out.
             Outcome::Silence if self.coordinator.is_some_and(|node| node.person().is_some()) => {
                 text!("no answer: the outcome is unknown").to_owned()

@@ -1,7 +1,8 @@
 //! The advisor predicts which choices of N, R and W meet an SLO, given the latencies of a system.
 //!
 //! The user fills in a form, and may open a file of measured latencies. A web worker reads the file and computes the
-//! advice, which is a table with one row for each choice. The user can then run a row, or compare it with the current run.
+//! advice, which is a table with one row for each choice. The user can then open a run with a row's N, R and W, or
+//! compare that row with the current run. A *job* is the input of one request to the worker.
 
 mod form;
 
@@ -140,7 +141,7 @@ impl Advisor {
     }
 
     /// Returns the selected row, and a scenario with that row's N, R and W and the chosen latencies. If the scenario
-    /// cannot be built, this method shows the reason in a notice and returns `None`.
+    /// cannot be built, this method shows the reason to the user and returns `None`.
     fn selected_row_and_scenario(
         &mut self,
         session: &mut Session,

@@ -1,7 +1,8 @@
 //! The Merkle trees view: an anti-entropy exchange that repairs a key, or the current trees of two replicas.
 //!
 //! An *exchange* is one round of anti-entropy, in which two replicas compare their Merkle trees. They have one pair of
-//! trees for each range of the ring that they share. Levels count from 0 at the root.
+//! trees for each range of the ring that they share. Levels count from 0 at the root. The playback can *follow*
+//! an exchange, which keeps that exchange in the view while it runs.
 
 mod caption;
 mod lost_write;
@@ -90,8 +91,8 @@ impl MerkleFrame {
 pub struct Merkle {
     chosen_exchange: Option<RequestId>,
     chosen_range: Option<usize>,
-    /// The last exchange that was shown before it had repaired anything, and the real time in milliseconds of the last
-    /// frame that showed it so. The repair animation starts at that time.
+    /// The exchange that was most recently drawn while it had not yet repaired anything, and the real time of that
+    /// drawing, in milliseconds. The repair animation starts at that time.
     unrepaired_exchange: Option<(RequestId, f64)>,
 }
 
@@ -227,8 +228,8 @@ impl Feature for Merkle {
             self.chosen_exchange = None;
             self.chosen_range = None;
         }
-        // Stop following an exchange that has ended. If this view is open at the automatic pace (`is_paced`), leave
-        // that to the playback, which first shows the exchange's result.
+        // Stop following an exchange that has ended. The exception is when this view is open and the speed is
+        // automatic: the playback then shows the exchange's result first, and stops following it afterwards.
         let is_paced = session.layout.view == ViewKind::Merkle && session.speed.is_automatic;
         let is_over = session
             .followed_exchange()
@@ -275,7 +276,7 @@ fn exchanges_of_story(session: &Session) -> impl Iterator<Item = RequestId> {
     let story = session.story.as_ref().filter(|story| story.is_in_control());
     let steps = story.and_then(|story| {
         let steps = &story.prepared.as_ref()?.timed_story.steps;
-        // `shown` is the index of the current step, so `+ 2` includes that step and the next.
+        // `last_shown_step` is an index, so `+ 2` includes that step and the next.
         Some(&steps[..steps.len().min(story.shown? + 2)])
     });
     let steps = steps.into_iter().flatten().rev();
