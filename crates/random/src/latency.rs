@@ -117,7 +117,7 @@ impl Latency {
             Self::Uniform { min_us, max_us } => {
                 min_us.saturating_add(draws.below(max_us.saturating_sub(*min_us).saturating_add(1)))
             }
-            // Inverse transform sampling. `unit` is uniform in (0, 1], so its logarithm is finite.
+            // Inverse transform sampling. `draws.unit()` is uniform in (0, 1], so its logarithm is finite.
             Self::Exponential { mean_us } => round_to_us(-mean_us * libm::log(draws.unit())),
             Self::Pareto { scale_us, shape } => {
                 round_to_us(scale_us * libm::pow(draws.unit(), -1.0 / shape))

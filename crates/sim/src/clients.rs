@@ -4,7 +4,8 @@
 //! seen, which its next write replaces.
 //!
 //! The user has several clients, one at each node. When one of these clients sees a write, the write is *offered* to
-//! the other clients. An offered write enters a client's session only when [`Clients::inform`] is called.
+//! the other clients. An offered write enters a client's session only when [`Clients::accept_offered_writes`] is
+//! called.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -65,8 +66,8 @@ pub(crate) struct Clients {
     deadlines: VecDeque<(Instant, RequestId)>,
     /// The session of each client for each key.
     sessions: HashTable<SessionKey, Session>,
-    /// The writes that were offered to each client, by key. Requests do not use them until [`Clients::inform`] adds
-    /// them to the client's session.
+    /// The writes that were offered to each client, by key. Requests do not use these writes until
+    /// [`Clients::accept_offered_writes`] adds them to the client's session.
     offered_writes: BTreeMap<(ClientId, Key), Context>,
     /// The number of requests that each of the user's clients has made.
     request_counts: BTreeMap<ClientId, u64>,
@@ -100,7 +101,8 @@ impl Clients {
         seen
     }
 
-    /// Returns the context that a client would have after [`Clients::inform`], without changing its session.
+    /// Returns the context that a client would have after [`Clients::accept_offered_writes`], without changing its
+    /// session.
     pub(crate) fn informed_context(&self, client: ClientId, key: &Key) -> Context {
         let mut seen = self.context(client, key);
         if let Some(offered) = self.offered_writes.get(&(client, key.clone())) {
@@ -118,7 +120,7 @@ impl Clients {
         Some(offered.clone())
     }
 
-    /// Offers the writes in `seen` to a client. They enter its session at the next [`Clients::inform`].
+    /// Offers the writes in `seen` to a client. They enter its session at the next [`Clients::accept_offered_writes`].
     pub(crate) fn offer_writes(&mut self, client: ClientId, key: &Key, seen: &Context) {
         self.offered_writes.entry((client, key.clone())).or_default().merge(seen);
     }
@@ -185,7 +187,8 @@ impl Clients {
         request: &Request,
         response: &Response,
     ) {
-        // A failure teaches the client nothing. Neither does a read that names no version and no fastest replica.
+        // A failure teaches the client nothing. Neither does a read that returns no version, unless the response names
+        // the replica that answered `first`.
         let fastest_replica = match response {
             Response::Found { siblings, first } if !siblings.is_empty() || first.is_some() => {
                 *first

@@ -10,14 +10,14 @@
 //! versions of the keys that differ:
 //!
 //! ```text
-//!   A   roots ───────────▶  B        only the paths to what differs are walked
+//!   A   roots ───────────▶  B        only subtrees whose hashes differ are visited
 //!   A   ◀─── their children  B
 //!   A   keys of buckets ─▶  B
-//!   A   ◀─ versions, wants   B        B sends what A lacks and asks for what it lacks itself
+//!   A   ◀─ versions, wants   B        B sends its versions of differing keys and asks for A's
 //!   A   versions ────────▶  B
 //! ```
 //!
-//! The responder keeps no state of the exchange.
+//! The responder, which is the other side, keeps no state of the exchange.
 
 use ringside_sorted::SortedMap;
 use std::collections::VecDeque;
@@ -217,8 +217,8 @@ impl Node {
     }
 
     /// A check for debug builds: rebuilds the tree of one range in `trees` from its keys, and returns the range if the
-    /// stored tree differs. Checking every tree would be slow, so only one range is checked. The node's count of
-    /// background tasks serves as its index, so that the choice varies from exchange to exchange.
+    /// stored tree differs. Checking every tree would be slow, so only one range is checked. The range is chosen by the
+    /// node's count of background tasks, so that the choice varies from exchange to exchange.
     fn find_stale_tree(&self, trees: &Trees) -> Option<Range> {
         let replica = &self.replica;
         let forest = replica.forest.as_ref()?;
@@ -260,8 +260,8 @@ impl Node {
         if their_trees.is_empty() {
             return self.end_exchange(now, exchange, true);
         }
-        // `own_work` returns the node that began the exchange. If that is this node but the exchange is no longer
-        // active, this is a late answer to an abandoned exchange, so ignore it.
+        // `exchange.own_work()` returns the node that began the exchange. If this node began the exchange, but the
+        // exchange is no longer active, the message is a late answer. Ignore it.
         if exchange.own_work() == Some(self.replica.id) && !is_initiator {
             return;
         }

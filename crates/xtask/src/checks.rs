@@ -112,7 +112,7 @@ pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
     if let Some(base) = &options.changed {
         let changes = Changes::since(&context.project, base)?;
         checks = affected_checks(checks, &changes);
-        // Some checks read the changes from the context later, to run fewer tests.
+        // Some checks later read the changes from the context, so that they can run fewer tests.
         context.set_changes(changes);
     }
     let programs: Vec<&Program> = checks.iter().flat_map(|check| check.programs).collect();
@@ -182,7 +182,8 @@ fn select_checks(names: &[String], all: bool) -> Result<Vec<Check>> {
         let known = known.join(", ");
         bail!("There is no check {unknown}. There are: {known}.");
     }
-    // Add the prerequisites. They come earlier in `CHECKS`, so one pass in reverse also finds their own prerequisites.
+    // Add the prerequisites. Each comes earlier in `CHECKS` than the check that needs it, so one pass in reverse also
+    // finds the prerequisites of prerequisites.
     for check in CHECKS.iter().rev().filter(|check| !check.prerequisites.is_empty()) {
         if wanted.contains(&check.name) {
             wanted.extend(check.prerequisites);
@@ -326,14 +327,16 @@ fn check_site(context: &Context) -> Result<()> {
 }
 
 fn check_browser(context: &Context) -> Result<()> {
-    // The content of the app is tested natively, so the smoke test is enough if only a library has changed.
+    // The texts and figures that the app shows come from libraries, which are tested natively. So the smoke test is
+    // enough if only a library has changed.
     let is_only_library = context.changes().is_some_and(|changes| !changes.affects_app());
     browser::playwright(context, "chromium", |playwright| {
         playwright.args(is_only_library.then_some("browser/smoke.spec.mjs"))
     })
 }
 
-/// Runs the smoke test in Chromium. The GitHub workflow requires this test to pass before it publishes the site.
+/// Runs the smoke test in Chromium. The test is in the folder `engines/`, because it runs in every browser engine. The
+/// GitHub workflow requires this test to pass before it publishes the site.
 fn check_smoke(context: &Context) -> Result<()> {
     browser::playwright(context, "chromium", |playwright| playwright.arg("engines/"))
 }

@@ -1,5 +1,5 @@
 //! Checks the bookkeeping of a run's metrics. Each total must equal the sum of its parts: for example, every message
-//! that was sent is delivered, dropped or still on its way. Also, a key that had an anomalous read must not be reported
+//! that was sent is delivered, lost or still on its way. Also, a key that had an anomalous read must not be reported
 //! as linearizable.
 
 use std::collections::BTreeMap;
@@ -48,10 +48,12 @@ impl MetricsAudit {
     fn totals(&self, lab: &Lab, report: &SummaryReport, measured: &Measured) -> [Total; 8] {
         let hints = &report.mechanisms.hints;
         let hint_queue = &measured.hint_queue;
-        // The repair backlog (`debt`) has a (key, replica) pair for each replica that is out of date for a key.
-        // `pairs` counts the pairs that it has now, `accrued` counts the pairs that were ever added, and `paid` counts
-        // the repaired pairs. `written_off` counts the pairs that no longer need a repair, for example because the
-        // write was lost.
+        // The repair backlog (`debt`) has a (key, replica) pair for each replica that is out of date for a key. Its
+        // fields count these pairs:
+        // - `accrued`: all pairs that ever entered the backlog.
+        // - `paid`: the pairs that were repaired.
+        // - `written_off`: the pairs that no longer need a repair, for example because the write was lost.
+        // - `pairs`: the pairs that are still in the backlog.
         let backlog = &measured.debt;
         let convergence = &measured.convergence_ms;
         let reads = &report.reads;

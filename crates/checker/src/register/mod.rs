@@ -13,8 +13,8 @@
 //!   time, but can decide only if all written values differ and there is no cas.
 //! - The *search* tries orders of the operations. It decides any history, unless it reaches its [`SearchLimits`] first.
 //!
-//! If the zone check cannot decide a key, it still runs on the values that were written only once. The search is needed
-//! only if this finds no violation.
+//! If the zone check cannot decide a key, it still looks for a violation among the values that were written only once.
+//! The search runs only if the zone check finds none.
 
 mod initial;
 pub(crate) mod limits;
@@ -184,8 +184,8 @@ fn decide(ops: &[RegisterOp], method: Method, budget: &mut SearchBudget) -> Deci
     }
 }
 
-/// Shrinks `suspects`, a set of operations that is not linearizable, to a smaller set that is still not linearizable.
-/// Also returns whether the result is known to be minimal. The flag is `false` if a search reached its limit.
+/// Shrinks `violating_ops`, a set of operations that is not linearizable, to a smaller such set. Also returns whether
+/// the result is known to be minimal, which it is not if a search reached its limit.
 fn minimise(
     all_updates: &UpdateIndex,
     suspects: &[RegisterOp],
@@ -214,8 +214,8 @@ fn minimise(
 /// Finds the shortest prefix of `ops` that is not linearizable, by binary search. `ops` itself must not be
 /// linearizable.
 ///
-/// Each prefix is extended with the source updates of its reads: the updates that wrote the values which were read. A
-/// violation in such an extended prefix remains in every longer prefix, which is why a binary search works.
+/// Each prefix is extended with all updates that wrote a value which the prefix reads. A violation in such an extended
+/// prefix remains in every longer prefix, which is why a binary search works.
 fn shortest_prefix(
     ops: &[RegisterOp],
     mut is_violating: impl FnMut(&[RegisterOp]) -> bool,

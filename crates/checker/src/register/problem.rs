@@ -165,9 +165,11 @@ impl UpdateIndex {
         }
     }
 
-    /// Returns the update that best explains the value that `op` observes. A subset that contains `op` must contain
-    /// this update too. Among the updates that wrote the value, it is the last to begin before `op` returned. If they
-    /// all began after `op` returned, it is the first to begin.
+    /// Returns the *source update* of `op`: the update that most likely supplied the value that `op` observes. A subset
+    /// that contains `op` must contain its source update too.
+    ///
+    /// The candidates are the updates that wrote the value. The source is the last candidate that began before `op`
+    /// returned. If no candidate began that early, the source is the first candidate.
     fn source_update(&self, op: &RegisterOp) -> Option<&RegisterOp> {
         let updates = self.updates.get(&op.effect.observed()?)?;
         let begun_count = updates.partition_point(|update| update.invoked < op.returned);
@@ -178,9 +180,9 @@ impl UpdateIndex {
 
 /// For each value, the updates that wrote it but are not in a subset, in the order of their invocations.
 ///
-/// Each entry is `(invoked, until)`. `invoked` is the position at which the omitted update began. By the position
-/// `until`, the omitted update and those of all earlier entries had certainly been overwritten by updates in the
-/// subset.
+/// Each entry is `(invoked, overwritten_at)`. `invoked` is the position at which the omitted update began. By the
+/// position `overwritten_at`, updates in the subset had certainly overwritten this omitted update and all earlier
+/// omitted updates of the same value.
 struct OmittedUpdates(BTreeMap<ValueId, Vec<(u32, u32)>>);
 
 impl OmittedUpdates {
@@ -212,8 +214,8 @@ impl OmittedUpdates {
         let updates = op.effect.observed().and_then(|value| self.0.get(&value));
         updates.is_some_and(|updates| {
             let begun_count = updates.partition_point(|(invoked, _)| *invoked < op.returned);
-            // Only updates that began before `op` returned can have supplied its value. It is enough to check the last
-            // of their entries, because that entry's `until` covers the earlier entries too.
+            // Only updates that began before `op` returned can have supplied the value. It is enough to check the last
+            // such update, because its `overwritten_at` covers the earlier updates too.
             begun_count.checked_sub(1).is_some_and(|index| updates[index].1 > op.invoked)
         })
     }

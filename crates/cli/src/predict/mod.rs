@@ -115,7 +115,8 @@ pub(crate) fn predict(arguments: &Predict) -> Result<()> {
     let run_prediction = |legs: Legs, times_ms: &[f64]| {
         let wars = Wars::new(n, r, w, reads_to, centres.place_replicas(legs))
             .map_err(|error| model_error(&error, arguments, latency_name))?;
-        // `centres.apply` sets the consistency levels. `cluster.apply` lets any node coordinate if `--nodes` is given.
+        // `centres.apply` sets the consistency levels. `arguments.cluster.apply` lets any node coordinate if `--nodes`
+        // is given.
         let wars = centres.apply(wars).with_coordinator(coordinator);
         let wars = arguments.cluster.apply(wars)?;
         let prediction = Prediction::new(wars, times_ms, seed)
@@ -189,9 +190,9 @@ fn describe_mean_delays(legs: &Legs) -> String {
     legs.map(describe_mean).join(", ")
 }
 
-/// Runs `trials` trials in batches on several threads. `empty_prediction` must not have run any trials yet. Each thread
-/// adds its trials to its own clone, and the clones are merged at the end. The result does not depend on which thread
-/// ran which batch.
+/// Runs `trial_count` trials in batches on several threads. `empty_prediction` must not have run any trials yet. Each
+/// thread adds its trials to its own clone of `empty_prediction`, and the clones are merged at the end. The result does
+/// not depend on which thread ran which batch.
 pub(crate) fn run_trials<T: Trials>(
     empty_prediction: T,
     trials: u32,

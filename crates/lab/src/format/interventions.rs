@@ -39,6 +39,7 @@ pub fn describe_intervention(intervention: &Intervention) -> String {
             text!("the network was cut: {links} blocked", links = describe_links(links))
         }
         Intervention::Heal => text!("the network healed: no link is blocked").to_owned(),
+        // Unlike `Heal`, this heals only the listed links.
         Intervention::Mend(links) => {
             text!("{links} healed", links = describe_links(links))
         }

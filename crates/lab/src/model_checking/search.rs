@@ -32,11 +32,12 @@ pub enum SearchProgress {
 
 /// A search for all outcomes of a script on a small cluster.
 ///
-/// There can be several starting states, such as different partitions, and each has its own breadth-first explorer. The
-/// explorer with the smallest depth always goes next, so the outcomes with the shortest runs are found first.
+/// There can be several starting states, such as different partitions. Each has its own subsearch, with a breadth-first
+/// explorer. The subsearch with the smallest depth always goes next, so the outcomes with the shortest runs are found
+/// first.
 ///
-/// If the explorers' total states or memory reach the [`Limits`], only the first explorer in the list is kept. That
-/// explorer continues until it finishes or reaches a limit on its own.
+/// If the total states or memory of all subsearches reach the [`Limits`], all but the first subsearch are abandoned.
+/// The first continues until it finishes or reaches a limit on its own.
 #[derive(Debug)]
 pub struct OutcomeSearch {
     setup: ModelSetup,
@@ -45,15 +46,15 @@ pub struct OutcomeSearch {
     /// The starting states that have no explorer yet, as a stack. It is `None` until the first call of `advance`.
     pending_starts: Option<Vec<StartState>>,
     searches: Vec<StartSearch>,
-    /// If some searches were abandoned at a limit, the depth up to which all runs had been checked by then.
+    /// If some subsearches were abandoned at a limit, the depth up to which all runs had been checked by then.
     abandoned_at_depth: Option<u32>,
-    /// The number of states that the ended searches explored.
+    /// The number of states that the ended subsearches explored.
     finished_states: u32,
-    /// The number of steps that the ended searches tried.
+    /// The number of steps that the ended subsearches tried.
     finished_steps: u64,
 }
 
-/// The search from one starting state.
+/// The part of the search that begins in one starting state.
 #[derive(Debug)]
 struct StartSearch {
     start: StartState,
@@ -98,7 +99,7 @@ impl OutcomeSearch {
     }
 
     /// Whether a run of `step_count` steps is known to be a shortest run to its outcome. Returns `false` if an
-    /// abandoned search might have found a shorter run.
+    /// abandoned subsearch might have found a shorter run.
     pub fn is_shortest(&self, step_count: u32) -> bool {
         self.abandoned_at_depth.is_none_or(|depth| step_count <= depth + 1)
     }
@@ -196,6 +197,7 @@ impl OutcomeSearch {
             timeout: MAX_CLIENT_WAIT,
             // Nodes of one class are interchangeable, so the explorer skips states that differ only by swapping them.
             classes: start.symmetry_classes(),
+            // To find lost writes, the contents of the disks must be part of each outcome.
             watches_disks: self.script.looks_for_lost_writes,
         }
     }

@@ -187,16 +187,17 @@ fn is_zero(share: &f64) -> bool {
     *share == 0.0
 }
 
-/// The binary form of a workload's `keys`, together with two fields that were added to the link format later.
+/// The part of a workload's binary form that holds `keys`. The two shares were added to the link format later, and are
+/// stored here so that older links stay valid.
 struct PackedKeys {
     key_count: u32,
     modify_share: f64,
     insert_share: f64,
 }
 
-/// Announces the two newer fields in a link. The layout is then: marker, `key_count`, `modify_share`, `insert_share`.
-/// If both shares are zero, only `key_count` is written, as in older links. No workload has zero keys, so the two
-/// layouts cannot be confused.
+/// The value that announces the two shares in a link. The layout is then: marker, `key_count`, `modify_share`,
+/// `insert_share`. If both shares are zero, only `key_count` is written, as in older links. No workload has zero keys,
+/// so the two layouts cannot be confused.
 const HAS_SHARES_MARKER: u32 = 0;
 
 impl Serialize for Workload {
@@ -260,7 +261,7 @@ impl<'de> Deserialize<'de> for PackedKeys {
     }
 }
 
-/// The visitor of the binary form of [`PackedKeys`].
+/// The visitor of the binary form of [`KeyCountAndShares`].
 struct PackedKeysVisitor;
 
 impl<'de> Visitor<'de> for PackedKeysVisitor {

@@ -1,6 +1,7 @@
 //! Describes the triggers of story steps in words, and derives triggers for a key or an invariant.
 //!
-//! A trigger is a [`Trigger`]: a time, or a condition on the events of a run, such as "a read is stale".
+//! A story is a list of steps that guides the user through a run. Each step waits for its [`Trigger`]: a time, or a
+//! condition on the events of the run, such as "a read is stale".
 
 use ringside_language::text;
 use ringside_store::Operation;
@@ -9,7 +10,7 @@ use super::{ClusterChange, NodeFilter, OperationFilter, Trigger};
 use crate::views::guarantees::Invariant;
 
 impl Trigger {
-    /// Returns this condition restricted to one key, or `None` if the condition is not about operations.
+    /// Returns this trigger restricted to one key, or `None` if the trigger is not about operations.
     pub fn restricted_to_key(&self, key: &str) -> Option<Self> {
         let mut restricted = self.clone();
         match &mut restricted {
@@ -28,7 +29,7 @@ impl Trigger {
         Some(restricted)
     }
 
-    /// Describes the condition as a clause: `a read of cart goes back in time`.
+    /// Describes the trigger as a clause: `a read of cart goes back in time`.
     pub fn describe(&self) -> String {
         let describe_operation = |filter| describe_operation_filter(filter, text!("an operation"));
         let describe_read = |filter| describe_operation_filter(filter, text!("a read"));
@@ -87,10 +88,11 @@ impl Trigger {
         }
     }
 
-    /// Describes a condition about an event at a node.
+    /// Describes a trigger that waits for an event at a node.
     fn describe_node_condition(&self) -> String {
-        // The preposition introduces the peer, as in "A keeps a hint for B". A colon is used where no preposition fits.
-        // In `text!("for" in "node")`, the part after `in` is only a context that selects the right translation.
+        // The preposition introduces the peer, the other node in the event: B in "A keeps a hint for B". A colon is
+        // used where no preposition fits. In `text!("for" in "node")`, the part after `in` is not printed. It only
+        // selects the right translation.
         let (filter, action, preposition) = match self {
             Self::HintKept(filter) => (filter, text!("keeps a hint"), text!("for" in "node")),
             Self::HintRefused(filter) => {

@@ -72,12 +72,14 @@ impl AdvisorSlo {
     /// out. Convergence times are left out, because they depend on repair, which predictions do not model.
     ///
     /// A target such as "the p95 of the staleness age is at most 500 ms" becomes `95% fresh after 500ms`. The converted
-    /// form is stricter: it considers only reads that begin 500 ms after a write. The original counts all reads, and
-    /// most reads begin longer after a write than that. A target for lost writes becomes `replicas >= 2`.
+    /// form is stricter, because it considers only reads that begin 500 ms after a write. The original counts all
+    /// reads, most of which begin later than that and so are more likely to be fresh.
+    ///
+    /// A target for lost writes becomes `replicas >= 2`.
     pub fn from_scenario_slo(slo: &Slo) -> (Option<Self>, Vec<Indicator>) {
         let mut requirements = Vec::new();
         let mut left_out = Vec::new();
-        // `objectives` is the list of the SLO's targets.
+        // `objectives` is the list of the SLO's targets. The field `target` of each is its numeric limit.
         for slo_target in &slo.objectives {
             let limit = slo_target.target;
             match slo_target.indicator {

@@ -26,7 +26,8 @@ pub enum Format {
     Prometheus,
     /// The raw output of the YCSB benchmark, with one line for each operation.
     Ycsb,
-    /// A JSON file: a response of the Prometheus API, a scenario, or the one-way delays of the legs W, A, R and S.
+    /// A JSON file: a response of the Prometheus API, a scenario, or the one-way delays of the four legs (a write, its
+    /// acknowledgement, a read and its answer).
     Json,
     /// A table of one-way delays.
     Delays,
@@ -92,9 +93,9 @@ impl Format {
         let lines: Vec<&str> = text.lines().take(DETECTION_LINES).map(str::trim).collect();
         let any_line = |matches: fn(&str) -> bool| lines.iter().any(|line| matches(line));
         if is_json(text) {
-            // `summaries::detect` recognises a summary report by its typical words, and returns an error. But a valid
-            // scenario may have the same words in its description. So that error applies only if no latencies can be
-            // read from the JSON.
+            // `summaries::detect` recognises a benchmark tool's summary report by its typical words, and then returns a
+            // problem. A valid scenario may have the same words in its description, so report the problem only if no
+            // latencies can be read from the JSON.
             let is_readable = || read_json_latencies("", text, &Options::default()).is_ok();
             return summaries::detect(&lines)
                 .filter(|_| !is_readable())
@@ -133,9 +134,9 @@ impl Format {
     fn detect_table(sheet: &Sheet) -> Vec<Self> {
         let delay_header = sheet.header(delay_table::is_header);
         let operation_header = sheet.header(operation_table::is_header);
-        // The single word `ms` is a valid header for a table of delays. But directly below the header of a table of
-        // operations, such a row only gives the column's unit. The row then counts as the last line of the upper
-        // header, so the data begins at the same row for both headers.
+        // A row with the single word `ms` is a valid header for a table of delays. But directly below the header of a
+        // table of operations, such a row only gives a column's unit, and `operation_header` includes it as its last
+        // line. This case shows in both headers having the same `rows_before_data`.
         let is_unit_row = |header: &SheetHeader| {
             operation_header.as_ref().is_some_and(|above| {
                 above.line < header.line && above.rows_before_data == header.rows_before_data

@@ -37,7 +37,8 @@ pub(super) struct ParseReport {
     /// The columns, series and rows that were left out.
     pub(super) left_out: Vec<String>,
     units: Vec<(Unit, UnitSource)>,
-    /// Whether any time had no unit from the file or from the user. Such a time was read as if it were in milliseconds.
+    /// Whether some time had no unit, neither from the file nor from the user. Such a time is provisionally read as
+    /// milliseconds, and `into_latencies` then returns an error that asks for the unit.
     pub(super) lacks_unit: bool,
 }
 
@@ -138,7 +139,8 @@ impl ParseReport {
         })
     }
 
-    /// Returns the one-line summary. `used_series` has texts such as `reads: READ`; see [`describe_used_series`].
+    /// Returns the one-line summary. `series_descriptions` are texts such as `reads: READ`; see
+    /// [`describe_used_series`].
     pub(super) fn summary(&self, format_description: &str, used_series: Vec<String>) -> String {
         let units = self
             .units

@@ -162,8 +162,8 @@ pub(super) fn read(
     }
     let latency_columns = SortedSet::from_unsorted(cells.iter().map(|cell| cell.column));
     let name_columns = NameColumns::new(&headers, &rows, &numeric_columns, &cells);
-    // A long table with a column of operation names should have only one latency column. If it has several latency
-    // columns, the user must choose one, or give a tag, which selects series by name.
+    // A long table with a column of operation names should have only one latency column. If it has several, the user
+    // must choose one, or give a *tag*: a text that selects series by name.
     if name_columns.operation.is_some()
         && percentile_column.is_some()
         && latency_columns.len() > 1
@@ -298,8 +298,8 @@ impl NameColumns {
         has_one_latency_column: bool,
     ) -> (String, SeriesKind) {
         let operation = self.operation.map_or("", |column| cell.row.cell(column));
-        // Leave the heading out of the name if it adds nothing: the row names the operation, and the only latency
-        // column has a neutral heading such as `latency`.
+        // Leave the column's `name_part` out of the name if it adds nothing: the row names the operation, and the only
+        // latency column has a neutral header such as `latency`.
         let needs_heading = operation.is_empty()
             || !has_one_latency_column
             || SeriesKind::from_name(&cell.heading) != SeriesKind::Unknown;

@@ -68,12 +68,13 @@ enum QueuedEvent {
     Message(Packet),
     /// A node's timeout is due.
     Wake(NodeId),
-    /// The workload's next operation arrives. It is skipped if `epoch` is no longer the current `workload_epoch`.
+    /// The workload's next operation is due. It is skipped if `epoch` is no longer the current `workload_epoch`.
     Arrival { epoch: u64 },
     /// A client's operation exceeds its timeout.
     ClientDeadline,
-    /// A node has spent the time that it needs to process a message, and now handles the message. `turn` identifies
-    /// that period of work, so that the event can be ignored if the node was stopped or paused in the meantime.
+    /// A node has spent the time that it needs to process a message, and now handles the message. `turn` is a serial
+    /// number for that period of work, so that the event can be ignored if the node was stopped or paused in the
+    /// meantime.
     Served { node: NodeId, turn: u64 },
     /// The next step of the swizzle with this ID is due. A swizzle isolates nodes one after another, and reconnects
     /// them in another order.
@@ -116,7 +117,7 @@ pub struct Cluster {
     /// The messages that are held back, either by an intervention or because their link is clogged (blocked without
     /// loss).
     held_messages: SortedMap<MessageId, Packet>,
-    /// The scripted fates of the messages of individual requests, such as "lost to C".
+    /// The special settings of individual requests, such as a request's own quorum size or "lost to C".
     handlings: SortedMap<RequestId, Handling>,
     /// The number of messages sent so far, which is also the id of the next message.
     messages_sent: u64,
@@ -131,7 +132,7 @@ pub struct Cluster {
     client_wake_at: Option<Instant>,
     /// The generator of the workload's operations, or `None` if the workload is off.
     workload: Option<Arrivals>,
-    /// The number of times that the workload was set. An arrival from an earlier epoch is skipped.
+    /// The number of times that the workload was set. A `WorkloadOperation` event from an earlier epoch is skipped.
     workload_epoch: u64,
     /// The number of workload operations started so far.
     arrival_count: u64,
@@ -271,17 +272,17 @@ impl Cluster {
         &mut self.journal
     }
 
-    /// Returns the nodes of the cluster in the order of their IDs, without the people's own nodes.
+    /// Returns the nodes of the cluster in the order of their IDs, without the people's hidden nodes.
     pub fn nodes(&self) -> impl Iterator<Item = NodeView<'_>> {
         (0..).map(NodeId).zip(&self.hosts.members).map(|(id, host)| host.view(id))
     }
 
-    /// Returns a node of the cluster or of a person, or `None` if there is no such node.
+    /// Returns a member of the cluster or a person's hidden node, or `None` if there is no such node.
     pub fn node(&self, id: NodeId) -> Option<NodeView<'_>> {
         Some(self.hosts.get(id)?.view(id))
     }
 
-    /// Returns the nodes of the cluster, followed by the people's own nodes.
+    /// Returns the nodes of the cluster, followed by the people's hidden nodes.
     pub fn nodes_and_people(&self) -> impl Iterator<Item = NodeView<'_>> {
         self.hosts.ids().into_iter().map(|id| self.hosts[id].view(id))
     }

@@ -147,7 +147,7 @@ pub enum Loss {
     /// The receiver is stopped.
     Down,
     /// The message was dropped on purpose: by [`Cluster::drop_message`](crate::Cluster::drop_message), or because the
-    /// [`Handling`](crate::Handling) of its request said so.
+    /// special settings of its request ([`Handling`](crate::Handling)) say that the message is lost.
     #[serde(rename = "hand")]
     Dropped,
     /// The receiver's mailbox is full.
@@ -161,8 +161,8 @@ impl EntryKind {
         self.task().filter(|request| !ClientId::of(*request).is_background())
     }
 
-    /// Like [`Self::request`], but also returns the ID of a background task, such as an anti-entropy exchange. Returns
-    /// `None` if the entry belongs to neither an operation nor a task.
+    /// Returns the ID of the client's request or of the background task that the entry belongs to, or `None` if it
+    /// belongs to neither. A background task, such as an anti-entropy exchange, also has a `RequestId`.
     pub fn task(&self) -> Option<RequestId> {
         match self {
             Self::Invoked { request, .. } | Self::Returned { request, .. } => Some(*request),
@@ -253,7 +253,7 @@ impl Journal {
         self.filter = Some(is_kept);
     }
 
-    /// The message counts of the whole run, including entries that were dropped.
+    /// The message counts of the whole run, including the messages whose entries are no longer stored.
     pub const fn messages(&self) -> &MessageCounts {
         &self.message_counts
     }

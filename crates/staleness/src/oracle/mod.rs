@@ -24,8 +24,8 @@
 //! - A read breaks a session guarantee if the answer lacks a version that the same client had written or read in an
 //!   earlier operation. That operation counts only if it was invoked after the answer became known. If an answer was
 //!   known before the client began a write, the answer always counts as lacking that write, whatever the store's clocks
-//!   say. If the client's own writes overlapped, any of them may be the last, but the client's reads must agree on
-//!   which.
+//!   say. If several of the client's own writes overlapped, any of these writes may have taken effect last, but all of
+//!   the client's reads must agree on which write that was.
 //! - A read of a counter or a set is stale if it lacks any update that was acknowledged before it began. It breaks a
 //!   session guarantee if it lacks an update that its client had made or read.
 //! - A write *vanishes* when its value is deleted or expires. If write number 5 had vanished when a read began, an
@@ -35,17 +35,17 @@
 //!
 //! - The *frontier* of a key is the set of its acknowledged writes that no other acknowledged write replaces.
 //! - An acknowledged write is *pending* until all intended replicas have it at the same time. It has then *converged*.
-//!   An empty replica counts as having a write B that has vanished, and also any write A that B replaces. The rule for
-//!   A applies only if B was acknowledged after A, or was in the frontier when A was acknowledged.
+//!   An empty replica counts as having any write V that has vanished. It also counts as having a write X that V replaces,
+//!   provided that V was acknowledged after X, or that V was in the frontier when X was acknowledged.
 //! - A pair of key and intended replica *diverges* while the replica lacks a write of the frontier. The divergent pairs
 //!   are the *repair backlog*. A pair is *written off* when it leaves the backlog although the replica received
 //!   nothing, for example because no node and no hint has the missing write any more.
 //! - A writer *had seen* a write X if its client had already received X, in the answer to a read or in the
 //!   acknowledgement of its own write. This is transitive: receiving a version also counts as seeing everything that
 //!   the version's writer had seen. The store's clocks are not consulted.
-//! - A pending write is *lost* if no node has it and, in addition, either no hint has it or an intended replica dropped
-//!   it in a merge. A write that had converged is lost when the last disk that has it is wiped. A write is also lost
-//!   when the store replaces it although the write's [`WriteOrder`] does not allow that.
+//! - A pending write is *lost* if no node stores it any more, and either no hint has the write or an intended replica
+//!   dropped the write in a merge. A write that had converged is lost when the last disk that has it is wiped. A write
+//!   is also lost when the store replaces it although the write's [`WriteOrder`] does not allow that.
 //!
 //! # Cost
 //!
@@ -266,8 +266,9 @@ impl<S: StoreModel> Oracle<S> {
         self.keys[key_index as usize].overwrites.causality.receive_without_read(client, is_learned);
     }
 
-    /// Records the name that a coordinator has given to the write of a request. The request may already have ended for
-    /// its client. This must be called before any node holds the write.
+    /// Records the name that a coordinator has given to the write of a request. The name (`S::Announced`) identifies
+    /// the write before it is acknowledged. This method must be called before any node holds the write, and may be
+    /// called after the request has ended for its client.
     pub fn named(&mut self, request: S::Request, key: &S::Key, write: S::Announced) {
         let key_index = self.intern_key(key);
         self.keys[key_index as usize].overwrites.causality.set_name(request.into(), write);
@@ -320,8 +321,9 @@ impl<S: StoreModel> Oracle<S> {
             }
             state.overwrites.causality.set_name(request.into(), S::announced(write));
             state.overwrites.causality.receive(client, versions);
-            // Record from when an answer without a value may be correct: at any time for a value that expires, and from
-            // now on for a delete. If the write was expected to vanish but does not, undo the `begin` in `invoked`.
+            // Record when an answer without a value may be correct: at any time for a value that expires, and from now
+            // on for a delete. If the write was expected to vanish but does not, undo the call of
+            // `vanishing_writes.begin` that `Self::invoked` made.
             match vanishes_at {
                 Some(_) if S::has_value(versions) => {
                     state.history.vanishing_writes.may_vanish_at_any_time();
@@ -403,7 +405,7 @@ impl<S: StoreModel> Oracle<S> {
         self.ledger.findings.push(Finding::Fixed);
     }
 
-    /// Returns the gauges as of the last call: the current repair backlog, pending writes and hints.
+    /// Returns the gauges as of the last call: the current repair backlog (the field `debt`), pending writes and hints.
     pub fn gauges(&self) -> Gauges {
         Gauges {
             debt: self.ledger.backlog,
@@ -443,8 +445,8 @@ impl<S: StoreModel> Oracle<S> {
     /// Measures how stale a read is, and updates its client's session.
     fn check_read(&mut self, at: u64, operation: &OpenOperation<S>, answer: &S::Copy) -> Read {
         let OpenOperation { key_index, client, start, sequence, newest, .. } = operation;
-        // `went_back` is a violation of monotonic reads, and `missed_own` is a violation of read-your-writes. Only
-        // counters and sets have `updates`.
+        // Only counters and sets have `updates`. In the result, `missed` describes the writes that a stale read missed,
+        // `went_back` is a violation of monotonic reads, and `missed_own` is a violation of read-your-writes.
         let Lacking { missed, went_back, missed_own } =
             match &mut self.keys[*key_index as usize].updates {
                 Some(updates) => updates.read(

@@ -40,7 +40,7 @@ pub(super) struct GuardedWrite<W> {
 
 /// The state of a guarded write.
 enum Fate {
-    /// A node has the write, or may have it.
+    /// A node still has the write, or it is too early to tell whether the write was overwritten.
     Kept,
     /// The write is gone for another reason: a writer who had seen it replaced it, its value was deleted or expired, or
     /// the disks that held it were wiped. It needs no further checks here.
@@ -161,8 +161,8 @@ impl<S: StoreModel> Overwrites<S> {
     /// sets of the key's replicas, and `S::has` must be true for each of them. `invoked_at` is the time at which the
     /// write was invoked.
     ///
-    /// `pasts` is a cache with one entry for each version set: the writes that the writers of the set's versions had
-    /// seen. Pass an empty vector at first, and reuse it for further calls with the same `version_sets`.
+    /// `pasts` is a cache with one [`Past`] for each version set. A set's past is the writes that the writers of its
+    /// versions had seen. Pass an empty vector at first, and reuse it for further calls with the same `version_sets`.
     pub(super) fn is_wrongly_replaced<'a>(
         &self,
         write: S::Write,
@@ -175,8 +175,8 @@ impl<S: StoreModel> Overwrites<S> {
         S::Copy: 'a,
     {
         match S::order(write) {
-            // A `Causal` write is checked by `pop_overwritten` instead, because it may come back as a sibling while any
-            // node has it. A `Merged` write updates a counter or a set, and is never replaced.
+            // A `Causal` write is checked by `pop_overwritten` instead, because the write may come back as a sibling as
+            // long as any node has it. A `Merged` write updates a counter or a set, and is never replaced.
             WriteOrder::Causal | WriteOrder::Merged => false,
             _ if version_sets.clone().all(|versions| contains::<S>(versions, write)) => false,
             WriteOrder::Linearized => {

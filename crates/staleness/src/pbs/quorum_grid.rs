@@ -1,7 +1,8 @@
 //! Predictions of staleness and latency for every combination of R and W at one N.
 //!
-//! A *trial* simulates one write and one read after it, with random message delays. A trial's number is its *ordinal*.
-//! Its *threshold* is the time after the write's acknowledgement from which a read is fresh.
+//! A *trial* simulates one write and one read after it, with random message delays. Trials are numbered, and a trial's
+//! number is called its *ordinal*. A trial's *threshold* is the time after the write's acknowledgement from which a
+//! read is fresh.
 
 use std::ops::Range;
 
@@ -23,14 +24,15 @@ type CoarseHistogram = DelayHistogram<COARSE>;
 /// down. If it matters which replicas are down, each trial chooses them at random.
 ///
 /// A trial depends only on the seed and its ordinal, so trials can run in any batches and on any threads, and be
-/// merged. The shares of fresh reads exactly match single predictions with the same seed. The quantiles come from
-/// coarser histograms and match to within 0.8%.
+/// merged. The probabilities of fresh reads exactly match single predictions with the same seed. The quantiles come
+/// from coarser histograms and match to within 0.8%.
 ///
 /// Each histogram takes 26 KB. A grid has one for each R, one for each W, and one for each pair in which reads can be
 /// stale. That makes 0.9 MB at N = 7.
 #[derive(Clone, Debug)]
 pub struct QuorumGrid {
-    /// The settings and message delays of the WARS model. Its R and W are not used.
+    /// N and the message delays of the WARS model, which is named after the four legs: write, acknowledgement, read and
+    /// response. The quorum sizes in `wars` are not used.
     wars: Wars,
     /// The number of replicas that answer.
     up_count: u16,
@@ -79,8 +81,8 @@ impl QuorumPair {
 }
 
 impl QuorumGrid {
-    /// Creates a grid for a model with `down` replicas down. The model's R and W are ignored. `times_ms` are the times
-    /// after the write's acknowledgement at which to predict fresh reads. No trial has run yet: call
+    /// Creates a grid for a model with `down_count` replicas down. The model's R and W are ignored. `times_ms` are the
+    /// times after the write's acknowledgement at which to predict fresh reads. No trial has run yet: call
     /// [`QuorumGrid::run`].
     ///
     /// # Errors
@@ -197,7 +199,7 @@ impl QuorumGrid {
     }
 
     /// Returns t-visibility in milliseconds: the time after a write's acknowledgement from which a read is fresh with
-    /// probability `share` (from 0 to 1).
+    /// the given `probability` (from 0 to 1).
     pub fn t_visibility_ms(&self, r: u16, w: u16, share: f64) -> Option<f64> {
         let trials = self.trial_count_if_reachable(r.max(w))?;
         Some(self.pair(r, w).map_or(0.0, |pair| quantile_ms(&pair.thresholds, trials, share)))

@@ -42,7 +42,7 @@ impl Range {
         f64::midpoint(self.start, self.end)
     }
 
-    /// Whether the position `turn` lies in the range, allowing for wrap-around.
+    /// Whether a position lies in the range, allowing for wrap-around.
     pub(crate) fn contains(self, turn: f64) -> bool {
         (turn - self.start).rem_euclid(1.0) <= self.end - self.start
     }
@@ -71,7 +71,7 @@ pub struct HashRingFrame {
 }
 
 impl HashRingFrame {
-    /// Converts a fraction of a full turn to a position in the scenario's units. Returns `None` unless the scenario
+    /// Converts a position from a fraction of a full turn to the scenario's units. Returns `None` unless the scenario
     /// places the tokens explicitly.
     pub(crate) fn to_scenario_units(&self, turn: f64) -> Option<u32> {
         // Add 1e-6 before truncating, so that a rounding error such as 24.9999999 still gives 25.

@@ -2,7 +2,8 @@
 //!
 //! A *mark* is one notable event on the timeline, such as a stale read. A *landmark* is a kind of event that a step
 //! searches for, such as the end of an operation. A *seek* moves the run to another point in time: its `Goal` says
-//! where to go, and its `Arrival` says what to do there.
+//! where to go, and its `Arrival` says what to do there. A *branch* is an alternative continuation of the run, which
+//! arises when the user gives a command at an earlier time.
 
 use ringside_lab::guarantees::{Invariant, Violation};
 use ringside_lab::timeline::{Column, Landmark, Mark, MarkKind};
@@ -65,8 +66,8 @@ impl Session {
         }
     }
 
-    /// Sets the speed that the user has chosen, and stores it for later visits. An open story will no longer restore
-    /// the earlier speed when it ends.
+    /// Sets the speed that the user has chosen, and stores it for later visits. A story (a scripted run with captions)
+    /// normally restores the previous speed when it ends, but the user's choice cancels that.
     pub(super) fn set_speed(&mut self, speed: SpeedChoice) {
         self.speed = speed;
         self.pacing.restart();
@@ -101,6 +102,7 @@ impl Session {
         let timeline = &self.run.timeline;
         let search_limit = timeline.now() + STEP_SEARCH_TIME;
         let goal = match landmark {
+            // Search only the entries before the present moment, so that a landmark just reached is not found again.
             _ if !forward => Goal::LandmarkBefore(landmark, timeline.first_present_entry()),
             Landmark::AnyEnd => Goal::NextLandmark(landmark, timeline.furthest().max(search_limit)),
             // Even an operation that times out sends its last messages soon afterwards, so there is no need to search

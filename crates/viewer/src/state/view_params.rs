@@ -12,7 +12,8 @@
 //! built-in scenario. A URL without parameters is valid, and an unknown parameter is ignored.
 //!
 //! The `lens` parameter names the open view. `at` is the position in the run: the virtual time in microseconds, and the
-//! number of journal entries. `twin=R~2` compares the run with its *twin*, the same run with one setting changed.
+//! number of journal entries. `twin=R~2` compares the run with its *twin*, the same run with one setting changed: here,
+//! R is 2.
 
 use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Instant, RequestId};

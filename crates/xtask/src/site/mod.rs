@@ -45,7 +45,7 @@ impl Profile {
     pub(crate) const SHIPPED: Self = Self { name: "page", is_split: true };
     /// Optimised for download size, but not split into parts.
     pub(crate) const UNSPLIT: Self = Self { name: "page", is_split: false };
-    /// The profile for a browser on the same machine. The app runs as fast as with `SHIPPED` and compiles faster, but
+    /// The profile for a browser on the same machine. The app runs as fast as with `PUBLISHED` and compiles faster, but
     /// it is larger.
     pub(crate) const SERVED: Self = Self { name: "served", is_split: false };
     /// Fast to recompile after a change, but slow to run.
@@ -129,8 +129,8 @@ fn compile(context: &Context, profile: Profile) -> Result<()> {
     })
 }
 
-/// Writes the site to `dist`: index.html, the files that index.html refers to, the service worker, and the program. The
-/// name of the program's folder contains a hash of the program, so browsers can cache that folder forever.
+/// Writes the site to `site_folder`: index.html, the files that index.html refers to, the service worker, and the
+/// program. The name of the program's folder contains a hash of the program, so browsers can cache that folder forever.
 fn write_site(context: &Context, program_folder: &Path, dist: &Path) -> Result<()> {
     recreate_folder(dist)?;
     let mut hasher = DefaultHasher::new();

@@ -26,7 +26,7 @@ use crate::runtime::{Runtime, use_runtime};
 const NETWORK_CHOICE: &str = "network";
 const FILE_CHOICE: &str = "file";
 
-/// The props of `LatencyChoice`.
+/// The props of `LatencySelector`.
 #[derive(PartialEq, Properties)]
 pub(super) struct LatencyChoiceProps {
     /// The advisor's state.

@@ -20,6 +20,7 @@ use crate::runtime::Runtime;
 /// results. Clicking a row applies its N, R and W to the run.
 pub(super) fn full_table(runtime: &Runtime, model: &ViewModel) -> Html {
     let details = model.snapshot.readings.details.as_ref();
+    // `proofs` holds the results of model checking.
     let model_checks = &model.snapshot.proofs;
     let current_quorum = model.snapshot.frame.quorum;
     let guarantee_for = |quorum| details.and_then(|details| details.guarantee(quorum));
@@ -109,7 +110,7 @@ fn describe_quorum(quorum: Quorum, guarantee: &ReadGuarantee) -> String {
     sentences.join(" ")
 }
 
-/// Explains where the figures come from. The measurements were last reset at `since`.
+/// Explains where the figures come from. The measurements were last reset at `measured_since`.
 fn legend(measured_since: Instant) -> String {
     let since = if measured_since > Instant::ZERO {
         text!(
@@ -125,8 +126,9 @@ fn legend(measured_since: Instant) -> String {
     )
 }
 
-/// Returns the cell that says whether every read sees the last write. `Broken` means that R + W > N but an exception
-/// applies now, and `Absent` means that the quorums are too small to always overlap.
+/// Returns the cell that says whether every read sees the last write. `Broken` means that R + W > N, but that an
+/// exception, such as a sloppy quorum, currently lets a read miss the write. `Absent` means that the quorums are too
+/// small to always overlap.
 fn guarantee_cell(strength: Option<Strength>) -> Cell {
     // The numbers are the sort keys of the cells. A figure of `None` is shown as a dash.
     match strength {

@@ -1,5 +1,5 @@
 //! Draws the *marks* of a run, which are its notable events: faults, anomalies and alerts. They appear as rows of small
-//! shapes above the scrubber, the slider that moves through time. The shape that is drawn for a mark is a *tick*.
+//! shapes above the scrubber, the slider that moves through time. The CSS classes call such a shape a tick.
 
 use std::rc::Rc;
 
@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 use crate::browser::resize_observer::ResizeWatcher;
 
-/// The props of `TickRows`.
+/// The props of `MarkRows`.
 #[derive(PartialEq, Properties)]
 pub(crate) struct TickRowsProps {
     /// The marks to draw, counted by kind for each interval of the timeline.
@@ -176,6 +176,7 @@ fn describe_count(kind: MarkKind, number: u64) -> String {
         MarkKind::MissedOwnWrite => count!(number, "# missed own write", "# missed own writes"),
         MarkKind::Conflict => count!(number, "# conflict", "# conflicts"),
         MarkKind::LostWrite => count!(number, "# lost write", "# lost writes"),
+        // A lost update is a write that was overwritten by a client that had read the same version.
         MarkKind::Overwritten => count!(number, "# lost update", "# lost updates"),
         MarkKind::Failure => count!(number, "# failed operation", "# failed operations"),
         MarkKind::Alert => count!(number, "# alert", "# alerts"),

@@ -37,7 +37,7 @@ const CONTROL_CONTAINER_SELECTOR: &str = "label, .stepper, .setting, .panel-head
 /// The props of `Explainer`.
 #[derive(PartialEq, Properties)]
 pub(crate) struct ExplainerProps {
-    /// The latest snapshot of the run. Some explanations quote the run's current settings from it.
+    /// The latest snapshot of the run. Some explanations quote the run's current settings.
     pub(crate) snapshot: Rc<Snapshot>,
 }
 
@@ -77,7 +77,8 @@ enum FocusMove {
     Last,
 }
 
-/// The visible explanation, and the input state that decides when to show or hide an explanation.
+/// The visible explanation, and the input state that decides when to show or hide an explanation. The tooltip that
+/// displays an explanation is a `Tip`.
 #[derive(Default)]
 struct ExplainerState {
     snapshot: RefCell<Option<Rc<Snapshot>>>,
@@ -196,7 +197,8 @@ impl ExplainerState {
         self.timer.replace(Some(timer));
     }
 
-    /// Hides the explanation when the user clicks or taps outside the tooltip, which may cover what the user wants next.
+    /// Hides the explanation when the user clicks or taps outside the tooltip, because the tooltip may cover something
+    /// that the user needs next.
     fn on_pointer_down(self: &Rc<Self>, event: &Event) {
         let Some(mouse) = event.dyn_ref::<MouseEvent>() else { return };
         self.pointer_position.set((mouse.client_x(), mouse.client_y()));
@@ -217,8 +219,9 @@ impl ExplainerState {
         self.dismissed_term.replace(dismissed_term);
     }
 
-    /// Explains a term that was clicked or tapped. A mouse click on a control only activates the control. A finger
-    /// cannot hover, so a tap on a term inside a control explains the term and does not activate the control.
+    /// Explains a term that was clicked or tapped. On a control, a mouse click only activates the control. A finger
+    /// cannot hover, so a tap must be able to open the explanation: a tap on a term inside a control explains the term
+    /// and does not activate the control.
     fn on_click(self: &Rc<Self>, event: &Event) {
         let Some(target) = target_element(event) else { return };
         let Ok(Some(term_element)) = target.closest(TERM_SELECTOR) else { return };

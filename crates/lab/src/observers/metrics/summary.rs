@@ -201,7 +201,7 @@ pub struct RingReport {
 }
 
 /// The numbers of messages. Each map has the name of a message kind as its key. Messages that were sent, but neither
-/// delivered nor dropped, are still in flight.
+/// delivered nor lost, are still in flight.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct MessageReport {
     /// The number of messages that were sent.

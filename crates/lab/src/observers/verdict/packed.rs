@@ -108,6 +108,7 @@ enum PackedKind<'text> {
         operation: Operation,
         value: Option<&'text str>,
         has_ttl: bool,
+        /// Whether the store resolved conflicts by last write wins at the time of the request.
         latest_wins: bool,
     },
     TtlAdded(OperationRef),
@@ -136,6 +137,7 @@ enum VersionRef<'text> {
     Recent(u32),
     /// A version that is not among the recent versions, with its data.
     New {
+        /// The unique ID of the write.
         dot: Dot,
         past: PackedContext,
         /// The version's position in the order of writes if the key is a linearizable register, or else zero.
@@ -149,7 +151,7 @@ enum VersionRef<'text> {
     },
 }
 
-/// The packed form of a version's context: the clock that lists the writes that the version replaces.
+/// The packed form of a version's context (`Version::past`): the clock that lists the writes that the version replaces.
 #[derive(Serialize, Deserialize)]
 enum PackedContext {
     /// The change of each counter from the vector of the last version in `DeltaCodec::versions`. This is used if the
@@ -384,7 +386,8 @@ impl DeltaCodec {
 
     fn encode_context(&self, new_context: &Context) -> PackedContext {
         let last_context = self.versions.last().map(|version| &version.past);
-        // Deltas can describe only a vector, so the context must have no dots outside its vector (`beyond`).
+        // Deltas can describe only a vector, so the context must have no dots outside its vector. `beyond` returns
+        // those dots.
         let base = last_context.filter(|last_context| {
             let [base_actors, actors] = [last_context, new_context]
                 .map(|context| context.vector().iter().map(|(actor, _)| actor));

@@ -51,9 +51,9 @@ pub enum FollowerCue {
 pub enum Selection {
     /// The follower chooses: it selects each highlight in turn.
     Following,
-    /// The user has made a selection, so highlights are played faster. The field holds the user's selected operation,
-    /// or a repair of the selected key, if there is one. While that request is in progress, it is played instead of the
-    /// highlights.
+    /// The user has made a selection, so highlights are played faster. The field holds the request ID of the user's
+    /// selected operation, or of a repair of the selected key, if there is one. While that request is in progress, it
+    /// is played instead of the highlights.
     ByUser(Option<RequestId>),
 }
 
@@ -112,13 +112,13 @@ impl Follower {
         }
     }
 
-    /// Adds real time that has passed, in milliseconds. The caller scales it if the user has changed the playback
-    /// speed.
+    /// Adds real time that has passed, in milliseconds. If the user has changed the playback speed, the caller must
+    /// scale `real_ms` accordingly.
     pub fn add_elapsed(&mut self, real_ms: f64) {
         self.result_shown_ms += real_ms;
     }
 
-    /// Returns the instruction for the current state of the run. After [`FollowerCue::Run`], call
+    /// Returns the instruction for the current state of the run. After [`FollowerCue::Play`], call
     /// [`Follower::add_elapsed`] with the real time that has passed, and then call this again.
     pub fn cue(&mut self, lab: &Lab, selection: Selection) -> FollowerCue {
         let now = lab.now();
@@ -188,7 +188,8 @@ impl Follower {
         };
     }
 
-    /// Returns the speed at which the whole gap up to `until` takes `FAST_FORWARD_MS` of real time.
+    /// Returns a stretch that ends at `until`, with a speed at which the whole fast-forward takes `FAST_FORWARD_MS` of
+    /// real time.
     fn fast_forward(&mut self, now: Instant, until: Instant) -> Stretch {
         let gap_start = *self.gap_start.get_or_insert(now);
         let us_per_ms = until.since(gap_start).as_us().max(1) as f64 / FAST_FORWARD_MS;

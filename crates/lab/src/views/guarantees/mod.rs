@@ -36,7 +36,7 @@ pub struct ReadGuarantee {
     /// R + W - N. At zero or below, a read quorum can miss a write quorum entirely.
     pub shared: i32,
     /// The reasons why a read can miss the last write although the quorums overlap. Empty if there are no such reasons,
-    /// or if `shared` is zero or below.
+    /// or if `overlap` is zero or below.
     pub exceptions: Vec<Exception>,
     /// Whether ranges of the ring are moving to other nodes, because a node joins or leaves.
     pub are_ranges_moving: bool,
@@ -207,7 +207,8 @@ impl Lab {
     pub fn guarantee(&self) -> ReadGuarantee {
         let quorum = self.run.cluster.quorum();
         let has_levels = self.run.cluster.levels() != Levels::default();
-        // Without data centres (no placement), a level is just a number of answers, so R and W describe it fully.
+        // Without data centres there is no `placement`. A level is then just a number of answers, so R and W describe
+        // it fully.
         let Some(placement) = self.run.cluster.placement().filter(|_| has_levels) else {
             return ReadGuarantee { has_levels, ..self.guarantee_under(quorum) };
         };
@@ -228,7 +229,7 @@ impl Lab {
         self.guarantee_for_overlap(shared, quorum, &[Needed::Any(quorum.r())])
     }
 
-    /// Builds the guarantee for quorums that share `shared` replicas. `read_needs` says which answers a read needs.
+    /// Builds the guarantee for quorums that share `overlap` replicas. `read_needs` says which answers a read needs.
     /// That can depend on the data centre of the read's coordinator, so there may be several entries.
     fn guarantee_for_overlap(
         &self,

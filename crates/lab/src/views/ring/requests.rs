@@ -64,8 +64,8 @@ impl RequestContext<'_> {
             }
             Some(_) => self.write_caption(),
         };
-        // If a fallback's vote counted, `detail` already says so, and is kept. The repair would only describe that
-        // fallback's hint, which is less useful.
+        // If a fallback's vote counted, `detail` already says so, and is kept. In that case the repair is only the
+        // storing of that fallback's hint, which is less useful to describe.
         if let Some(repair) = repair
             && self.voters(|request_kind| request_kind == ReplicaRequest::Hint).is_empty()
         {
@@ -98,7 +98,7 @@ impl RequestContext<'_> {
         let (headline, quorum_size) =
             match (operation.operation, operation.value.as_deref().map(shorten)) {
                 (Operation::Get, _) => (text!("{who} reads."), quorum.r()),
-                // An update changes a counter or a set.
+                // An update is an operation that changes a counter or a set.
                 (update, Some(value)) if update.is_update() => (
                     format!("{}.", update_clause(&who, update, &value, &shorten(&operation.key))),
                     quorum.w(),
@@ -199,8 +199,8 @@ impl RequestContext<'_> {
         } else if !siblings.is_empty() {
             let value = list_values(siblings.into_iter());
             text!("Its writer had not seen {value}, so they are siblings.")
-        // The client's previous operation read several siblings, so this write replaces them.
         } else if self.earlier_operations.last_read.values().count() > 1 {
+            // The client's previous operation read several siblings, so this write replaces them.
             text!(
                 "One version replaces the siblings {value}.",
                 value = list_sibling_values(&self.earlier_operations.last_read)
@@ -284,7 +284,7 @@ impl RequestContext<'_> {
             };
             return Caption::new(text!("The read gets siblings: {value}."), detail);
         }
-        // The read returned a value whose write had failed. `is_live` is false if there are only tombstones.
+        // Check whether the read returned a value whose write had failed. `is_live` ignores tombstones.
         if self.earlier_operations.returned_failed_versions.is_live() {
             return Caption::new(
                 text!("The read gets {value}, from the write that failed."),

@@ -62,11 +62,13 @@ pub struct Verdict {
     pub unknown_reason: Option<String>,
     /// The operations that prove that the key is not linearizable, or `None` if no violation was found.
     pub witness: Option<WitnessFrame>,
-    /// The answer that first made the history non-linearizable, or `None` if no violation was found.
+    /// The client's answer that first made the history non-linearizable, or `None` if no violation was found. A
+    /// [`Breach`] locates an answer in the run.
     pub broken_by: Option<Breach>,
     /// The verdicts on the session guarantees. Empty if the key's history was not kept.
     pub sessions: Vec<SessionVerdict>,
-    /// A note for the user, if the user's requests went through several nodes and so count as several clients.
+    /// A note that tells the user that their requests count as several clients, because the requests went through
+    /// several nodes. It is `None` if they count as one client.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[serde(rename = "clients")]
     pub clients_note: Option<&'static str>,
@@ -127,7 +129,7 @@ impl Lab {
     /// that limit is reached, the verdict is also unknown for every key without a history.
     ///
     /// The cost grows with the number of operations, so the app should call this at most once a second. The verdict
-    /// stays the same as long as [`Lab::history_length`] does.
+    /// stays the same as long as [`Lab::history_revision`] does.
     pub fn verdict(&self, key: &str) -> Option<Verdict> {
         if self.key(key).data_type().is_some() {
             let why = text!(
@@ -156,8 +158,8 @@ impl Lab {
     /// Returns a number that grows whenever a key's history grows, so that a caller can tell when to check the key
     /// again.
     ///
-    /// The number is the sum of the key's stored records (several per operation) and of its operations that were left
-    /// out because a limit was reached. It is zero for an unknown key.
+    /// The number is not a count of operations. It counts the stored records, of which each operation has several, plus
+    /// the operations that were left out because a limit was reached. It is zero for an unknown key.
     pub fn history_length(&self, key: &str) -> u64 {
         self.observers.histories.revision(&self.key(key))
     }

@@ -41,7 +41,7 @@ const NON_LATENCY_WORDS: [&str; 7] = ["gc", "bytes", "size", "rows", "count", "c
 
 /// The label by which `ScyllaDB` distinguishes client requests from its own background work.
 const SCYLLA_GROUP_LABEL: &str = "scheduling_group_name";
-/// For client requests, the value of `SCYLLA_GROUP_LABEL` begins with one of these prefixes.
+/// For client requests, the value of `SCYLLA_SCHEDULING_LABEL` begins with one of these prefixes.
 const SCYLLA_CLIENT_GROUPS: [&str; 3] = ["statement", "sl:", "service_level"];
 
 /// The tolerance for rounding errors in a sum of rates.
@@ -192,7 +192,8 @@ impl<'a> Candidate<'a> {
 
 /// Keeps only the most suitable histograms, because several may cover the same operations, and returns the others.
 ///
-/// For each drawback in order, it removes the candidates that have it, unless all remaining candidates have it.
+/// Goes through a list of drawbacks in order. The candidates with a drawback are removed, unless no candidate would
+/// remain.
 fn remove_less_suitable<'a>(candidates: &mut Vec<Candidate<'a>>) -> Vec<Candidate<'a>> {
     let drawbacks: [fn(&Candidate<'_>) -> bool; 5] = [
         |candidate| candidate.kind == SeriesKind::Unknown,
@@ -221,7 +222,7 @@ fn latencies_from_histograms(
 ) -> Result<Latencies, LatencyFileError> {
     let names: Vec<String> =
         histograms.keys().map(|(metric, labels)| promql_name(metric, labels)).collect();
-    // The user's tag, if there is one, selects histograms by their metric or their labels.
+    // `options.tag` is a filter that the user may give. It selects histograms by their metric or their labels.
     let selection = Selection::new(options.tag.as_deref(), names.iter().map(String::as_str))?;
     let selected = histograms.iter().zip(&names).filter(|(_, name)| selection.contains(name));
     let mut candidates: Vec<Candidate<'_>> = selected
@@ -258,8 +259,8 @@ fn latencies_from_histograms(
             None if metric.starts_with("scylla_") => {
                 options.resolve_unit_or(Unit::Microseconds, None)?
             }
-            // A short suffix may not be a unit at all: `latency_us` could mean the United States. So the suffix is only
-            // a default, which the user's unit overrides.
+            // A metric's name may end in a unit's symbol by accident: `latency_us` could mean the United States. So
+            // that unit is only a default, which the user's unit overrides.
             Some(unit) if split_words(metric).last() == Some(unit.symbol()) => {
                 options.resolve_unit_or(unit, None)?
             }

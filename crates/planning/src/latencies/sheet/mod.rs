@@ -91,7 +91,7 @@ impl Sheet {
     pub(super) fn rows(&self) -> impl Iterator<Item = SheetRow> {
         let mut reader = ReaderBuilder::new();
         reader.has_headers(false).flexible(true).delimiter(self.separator);
-        // `flatten` drops no errors: reading cannot fail, because the text is in memory and rows may differ in length.
+        // `flatten` would drop errors, but there are none: the text is in memory, and rows may differ in length.
         let records = reader.from_reader(self.table.as_bytes()).into_records().flatten();
         let to_row = |cells: StringRecord| {
             let index = cells.position().map_or(0, |position| position.line() - 1);
@@ -114,7 +114,7 @@ impl Sheet {
         };
         let candidate_rows =
             (0..rows_before_numbers).filter(|index| !has_number(*index) && has_number(index + 1));
-        // Each candidate row gives up to three possible headers, which are tried in this order: `with_units`,
+        // Each candidate row gives up to three possible headers, which are tried in this order: `header_with_units`,
         // `earlier_header`, and the row itself.
         let headers = candidate_rows.flat_map(|index| {
             let is_unit = |cell: &str| {

@@ -1,7 +1,8 @@
 //! Lessons: their runs, their questions, and the grading of their challenges.
 //!
 //! A lesson has up to four sections, in this order: its *goal*; one or more *runs*, which each play a story and ask
-//! questions; the *rules* that sum up what was shown; and a *challenge*, in which the student acts and is graded.
+//! questions; the *rules* that sum up what was shown; and a *challenge*, in which the student acts and is graded. A
+//! *story* is a sequence of steps, each with a caption.
 
 mod progress;
 mod quiz;
@@ -183,7 +184,7 @@ impl Lessons {
         is_open
     }
 
-    /// Begins the lesson's run with this index. If the lesson has no further run, it goes to the rules section.
+    /// Begins the lesson's run with this index, or goes to the rules section if there is no such run.
     fn begin_run(
         &mut self,
         session: &mut Session,
@@ -240,8 +241,9 @@ impl Lessons {
         }
     }
 
-    /// Takes the next step in the lesson's run with this index. Returns the index of a run that the caller must begin:
-    /// the next run if this one is over, or this run again if its story was closed. Otherwise it returns `None`.
+    /// Performs the main button's action in the lesson's run with this index. Returns the index of a run that the
+    /// caller must begin: the next run if this run is over, or this run again if its story was closed. Otherwise
+    /// returns `None`.
     fn next_in_run(
         &mut self,
         session: &mut Session,
@@ -254,7 +256,7 @@ impl Lessons {
         let quiz = self.quiz.as_mut()?;
         let questions = &lesson.runs[index].questions;
         let is_story_over = session.story.as_ref().is_some_and(StoryState::is_at_end);
-        // `neighbour(true)` is the position after the current one. The flag of `go_in_story` says whether to play on.
+        // `neighbour(true)` is the story position after the current one.
         let next_story_position = session.story.as_ref().and_then(|story| story.neighbour(true));
         match quiz.progress.stage {
             Some(QuestionStage::Think) => quiz.progress.apply(Event::ShowChoices),
@@ -281,6 +283,7 @@ impl Lessons {
             }
             None if session.story.is_none() => return Some(index),
             None if is_story_over => return Some(index + 1),
+            // The flag says whether to continue playing from the new position.
             None => session.go_in_story(next_story_position?, true),
         }
         None
@@ -297,7 +300,8 @@ impl Lessons {
         if session.is_challenge_over() {
             self.begin_grading(session, should_copy_link);
         } else {
-            // Measuring plays the run at full speed to the end of the challenge. `update` then begins the grading.
+            // `start_measurement` plays the run at full speed to the end of the challenge. `update` then begins the
+            // grading.
             session.start_measurement();
             self.grade_at_end = Some(should_copy_link);
         }

@@ -1,8 +1,10 @@
 //! The two charts of the last minute, "Over time" and "SLOs", and their captions.
 //!
 //! A chart is a stack of *strips*, each of which plots one quantity with a point for each second. A `Window` holds the
-//! measurements of one second. A *mark* is a label on the time axis for a change to the cluster. The app calls each
-//! target of the SLO (in `objectives`) simply an SLO. Its *indicator* is the quantity that it limits.
+//! measurements of one second. A *mark* is a label on the time axis for a change to the cluster.
+//!
+//! An *SLO* is one entry of `SloStatus::objectives`. It consists of an *indicator*, which is a measured quantity, and a
+//! *target*, which is the limit for that quantity.
 
 use ringside_lab::axis::{Scale, Unit};
 use ringside_lab::format::{indicator_name, indicator_value};
@@ -21,8 +23,8 @@ use crate::{Mechanism, format};
 /// stale reads are rare.
 const CAPTION_SECONDS: usize = 5;
 
-/// The caption ignores seconds that begin within this many milliseconds after a change to the cluster, because requests
-/// from before the change may still be ending.
+/// The caption ignores each one-second `Window` that begins within this many milliseconds after a change to the
+/// cluster, because requests from before the change may still be ending.
 const SETTLING_MS: f64 = 250.0;
 
 /// Two changes of N, R or W share one mark if they are less than this many milliseconds apart.
@@ -211,7 +213,7 @@ fn marks(lab: &Lab, chart_start: Instant) -> Vec<Mark> {
                 format::quorum_label(before, after)
             }
             ClusterChange::Settings(before, after) => {
-                // If several mechanisms were switched at once, the label names the first in this order.
+                // If several mechanisms were switched at once, the label names only the first one that `find` reaches.
                 let mut mechanisms = Mechanism::MAIN.into_iter().rev().chain([Mechanism::Gossip]);
                 match mechanisms.find(|mechanism| mechanism.is_on(before) != mechanism.is_on(after))
                 {

@@ -81,7 +81,7 @@ pub struct ArrangementInput<'view> {
     pub holders: &'view [NodeId],
     /// Whether the groups are the sides of a partition, with Ann on the first and Ben on the second.
     pub is_partitioned: bool,
-    /// Two points on the line that the user drew to partition the ring, or `None` if she drew no line.
+    /// Two points on the line that the user drew to partition the ring, or `None` if no line was drawn.
     pub drawn_line: Option<[Point; 2]>,
 }
 
@@ -96,7 +96,7 @@ impl Arrangement {
         };
         let piece_starts: Vec<usize> = (0..node_count).filter(begins_piece).collect();
         let mut arrangement = Self::default();
-        // For each node, the offset by which its piece is moved away from the other pieces.
+        // For each node, the vector by which its piece is moved away from the other pieces.
         let mut shifts = vec![Point::default(); node_count];
         // Exactly two pieces are separated by one straight line. More pieces each move outwards, with a radial line in
         // each gap.
@@ -136,8 +136,8 @@ impl Arrangement {
         arrangement
     }
 
-    /// Fills `spots`. Holders are drawn large. If the ring is crowded, they are placed on a smaller circle inside the
-    /// ring.
+    /// Fills `spots`. Holders are drawn large. If the ring is crowded, the holders are placed on a smaller circle
+    /// inside the ring.
     fn place_nodes(
         &mut self,
         ArrangementInput { grouped_nodes, holders, .. }: ArrangementInput<'_>,
@@ -181,7 +181,8 @@ impl Arrangement {
 
     /// Returns the path of a message between the edges of two circles, or `None` if a node is not in the picture.
     pub fn message_path(&self, from: Endpoint, to: Endpoint) -> Option<MessagePath> {
-        // In a typed example, a person can have a hidden node of her own. `shown` replaces that node with the person.
+        // In a typed example, a hidden node coordinates each person's requests. `shown` replaces such a node with the
+        // person's client.
         let from = from.shown();
         let to = to.shown();
         // Returns the centre and radius of the circle at `end`. If `end` is a client, its circle is the seat on the
@@ -205,8 +206,8 @@ impl Arrangement {
         if !matches!((from, to), (Endpoint::Node(_), Endpoint::Node(_))) {
             return Some(path_through(middle));
         }
-        // A path between two nodes bends outwards, around the seats. The two directions bend by different amounts, so
-        // that a request and its reply do not overlap.
+        // A path between two nodes curves around the seats. The two directions bend by different amounts, so that a
+        // request and its reply do not overlap.
         let distance_from_centre = middle.distance(Point::default());
         // The direction of the bend is from the origin towards `middle`. For diametrically opposite nodes, `middle` is
         // the origin itself, so bend at a right angle to the line between the nodes.
@@ -217,7 +218,8 @@ impl Arrangement {
         };
         let direction_offset = if from < to { 0.0 } else { 44.0 };
         // The distance of the control point from the origin. The curve's midpoint lies halfway between `middle` and the
-        // control point. The value before `.max` therefore puts that midpoint 26 units outside a central seat.
+        // control point, so the first term puts that midpoint 26 units outside a central seat. The second term is a
+        // lower limit, which keeps the curve between two nearby nodes from bending far inwards.
         let preferred_distance =
             (2.0 * (CLIENT_RADIUS + 26.0) - distance_from_centre).max(0.7 * distance_from_centre);
         let bent_path = |distance: f64| {
