@@ -108,7 +108,7 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode> {
     let latency_labels: Vec<String> = latency_labels.collect();
     let mut deployment = Deployment::new(latencies.models);
     (deployment.write_every, deployment.nodes) = (arguments.write_every, arguments.cluster.nodes);
-    // The choice of coordinator for a read: the same node as for the preceding write, or any node.
+    // `through` says which node coordinates a read: the same node as for the preceding write, or any node.
     deployment.through = arguments.cluster.through();
     deployment.value_bytes = arguments.value_bytes;
     let max_replicas = deployment.max_replicas().clamp(1, MAX_REPLICAS);
@@ -254,8 +254,8 @@ fn table_lines(advice: &Advice) -> Vec<String> {
     rows.truncate(MAX_TABLE_ROWS + 1);
     let column_width = |column: usize| rows.iter().map(|row| row[column].len()).max().unwrap_or(0);
     let widths: Vec<usize> = (0..rows[0].len()).map(column_width).collect();
-    // The normal gap before a column is two spaces, but N, R and W have gaps of one space. So the sum overstates the
-    // table's width by three characters, and the limit is raised by as much.
+    // The sum counts a gap of two spaces before every column, but the columns N, R and W have gaps of one space. Adding
+    // 3 to the terminal's width makes up for this.
     let is_too_wide = widths.iter().map(|width| width + 2).sum::<usize>() > TERMINAL_WIDTH + 3;
     let format_row = |row: &Vec<String>| {
         let cells = row.iter().zip(&widths).enumerate().map(|(column, (cell, width))| {

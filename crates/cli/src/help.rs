@@ -9,7 +9,7 @@ use ringside_teaching::find::condition_names;
 use crate::arguments::Arguments;
 use crate::terminal::MAX_LINE_WIDTH;
 
-/// The parts of one command's help that clap cannot derive.
+/// A *topic* holds the parts of one subcommand's help that clap cannot derive. `name` is the subcommand's name.
 pub(crate) struct Topic {
     pub(crate) name: &'static str,
     /// Two example command lines. A test runs the examples of all commands in one folder, in the order of [`GROUPS`],

@@ -137,7 +137,7 @@ pub struct ReplicaLag {
     pub writes: Vec<u64>,
 }
 
-/// The repair backlog: the pairs of key and replica in which the replica lacks a current acknowledged write.
+/// The repair backlog: the divergent pairs of key and replica.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Backlog {
     /// The current number of divergent pairs.
@@ -246,9 +246,9 @@ pub struct Window {
     pub failed: u64,
     /// Writes that met their quorum.
     pub writes: u64,
-    /// The latency of reads: median, 99% and 99.9%.
+    /// The latency of reads: p50, p99 and p99.9.
     pub read_ms: [Option<f64>; 3],
-    /// The latency of writes: median, 99% and 99.9%.
+    /// The latency of writes: p50, p99 and p99.9.
     pub write_ms: [Option<f64>; 3],
 }
 

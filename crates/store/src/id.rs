@@ -41,7 +41,7 @@ impl NodeId {
         Self(Self::FIRST_PERSON + person as u16)
     }
 
-    /// Returns the number of the person whose node this is, or `None` for a node of the cluster.
+    /// Returns the number of the person whose node this is, or `None` for a member.
     pub const fn person(self) -> Option<usize> {
         // For a member, the subtraction wraps around to a large number, which fails the test below.
         let person = self.0.wrapping_sub(Self::FIRST_PERSON) as usize;
@@ -72,8 +72,8 @@ impl NodeId {
 
 impl fmt::Display for NodeId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // Display uses the names that this thread has set for texts shown to the user. Serialization and parsing use a
-        // separate set: the names of the current file.
+        // There are two sets of node names. `Names::of_texts` gives the names that this thread shows to the user.
+        // `Names::of_file` gives the names in the file that is being read or written, for serialization and parsing.
         f.pad(&Names::of_texts(|names| names.of(*self)))
     }
 }
@@ -160,13 +160,14 @@ impl RequestId {
     /// The bit that marks a background task, within the upper 16 bits of its id.
     pub const BACKGROUND: u16 = 0x4000;
 
-    /// Returns the id of a node's background task number `ordinal`.
+    /// Returns the id of a background task of `node`.
     pub(crate) const fn background(node: NodeId, generation: u16, ordinal: u64) -> Self {
         let upper_bits = (Self::BACKGROUND | node.0) as u64;
         Self(upper_bits << 48 | (generation as u64) << 32 | (ordinal & 0xFFFF_FFFF))
     }
 
-    /// Returns the node that began this background task, or `None` if the id belongs to a client's request.
+    /// If this id belongs to a background task (a node's *own work*), returns the node that began the task. Returns
+    /// `None` if the id belongs to a client's request.
     pub const fn own_work(self) -> Option<NodeId> {
         let upper_bits = (self.0 >> 48) as u16;
         // Compare the top two bits.

@@ -66,8 +66,8 @@ impl Invocation {
         self.quiet_env(name, value)
     }
 
-    /// Sets an environment variable, but leaves it out of the echo. Use this if the command can be repeated by hand
-    /// without the variable.
+    /// Sets an environment variable, but leaves it out of the echo. Use this for a variable that a user would not need
+    /// in order to repeat the command by hand.
     pub(crate) fn quiet_env(mut self, name: &str, value: impl AsRef<OsStr>) -> Self {
         self.command.env(name, value);
         self
@@ -145,7 +145,7 @@ impl Invocation {
         self.check_status(status, advice)
     }
 
-    /// Runs a cargo build, and shows its progress in the bar `progress`, which concurrent builds share. Without a
+    /// Runs a cargo build, and shows its progress in `progress`, a bar that concurrent builds share. Without a
     /// terminal, this is the same as [`Invocation::run`].
     ///
     /// # Errors

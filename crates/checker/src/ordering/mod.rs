@@ -122,10 +122,11 @@ pub enum Why {
     ProgramOrder,
     /// The later operation returns the value that the earlier operation wrote.
     ReadsFrom,
-    /// Both operations are writes. The read with this ID comes after `earlier`, but returns the value of `later`. So
-    /// `later` must have overwritten `earlier`.
+    /// Both operations are writes, and the value of `later` is still read after `earlier`: the read with this ID comes
+    /// after `earlier`, but returns the value of `later`. So `later` must have overwritten `earlier`.
     StillRead(OperationId),
-    /// `earlier` reads a value that `later` overwrites, so the read must come first.
+    /// `earlier` is a read, and `later` is a write that replaces the value that `earlier` returned. The value was not
+    /// yet replaced when it was read, so the read must come first.
     NotYetReplaced,
 }
 

@@ -18,9 +18,8 @@ struct OpenOperation {
     key: Datum,
     line: u32,
     time: Option<Time>,
-    /// The value of `HistoryBuilder::latest_ended_invocation` when this invocation was read: the start time and the
-    /// line of an operation that the file lists as already ended. If this operation ends before that start time, the
-    /// order of the lines contradicts the timestamps.
+    /// The start time and the line of the latest-starting operation that had already ended when this invocation was
+    /// read. If this operation ends before that start time, the order of the lines contradicts the timestamps.
     preceding_invocation: Option<(Time, u32)>,
 }
 
@@ -227,7 +226,7 @@ impl HistoryBuilder {
         Ok(())
     }
 
-    /// Records that `write` is the second half of a read-modify-write. `read` is the file's ID of the first half.
+    /// Records that `write` is the second half of a read-modify-write. `read_id` is the file's ID of the first half.
     fn link_to_read(&mut self, write: OperationId, read: &Datum) -> Result<(), String> {
         if let Some(read_operation) = self.operations_by_file_id.get(read) {
             // `History::modifies` links the write to the read only if they form a valid read-modify-write. The check

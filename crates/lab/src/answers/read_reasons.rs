@@ -1,4 +1,5 @@
-//! Explains why a read returned its result.
+//! Explains why a read returned its result. An *answer* is what one replica sends to the coordinator, and the *result*
+//! is what the client gets.
 //!
 //! The run's checker has already found the read's anomalies, such as staleness. This file finds the writes that caused
 //! the result, and describes them. Each `explain_*` method returns a sentence, or `None` if its case does not apply.
@@ -39,7 +40,7 @@ impl<'run> ReadExplainer<'run> {
         result: &'run Siblings,
         earlier_requests: &'run [&'run RequestRecord],
     ) -> Self {
-        // `record.frame()` is the state of the request at the time when the client got its result.
+        // `read.frame()` is the state of the request at the time when the client got its result.
         let voters = record.frame().counted_votes.iter().map(|vote| vote.node).collect();
         Self { record, result, earlier_requests, voters, result_context: result.context() }
     }
@@ -145,8 +146,9 @@ impl<'run> ReadExplainer<'run> {
     fn result_includes(&self, version: &Version) -> bool {
         let is_last_write_wins = self.record.order == Some(Order::LastWriteWins);
         match self.result.iter().next() {
-            // Under last write wins, or in a linearizable register (`rank > 0`), a key keeps only the version that
-            // sorts last, so compare the sort keys. Counters and sets, which have a `state`, are merged instead.
+            // Under last write wins, a key keeps only the version that sorts last, so compare the versions' places in
+            // that order. The same goes for a linearizable register, whose versions have `rank > 0`. It does not go for
+            // counters and sets, whose versions have a `state` and are merged.
             Some(found) if found.state.is_none() && (is_last_write_wins || found.rank > 0) => {
                 found.last_write_rank() >= version.last_write_rank()
             }
@@ -181,7 +183,7 @@ impl<'run> ReadExplainer<'run> {
             .iter()
             .rev()
             .filter(|other| other.has_ended_by(self.record.invoked));
-        // Only a successful read has `found` any versions.
+        // `found()` returns the result of a successful read, and `None` for any other request.
         ended_requests.filter(|other| other.found().is_some()).take(MAX_COMPARED_READS).find_map(|earlier_read| {
             let newer = earlier_read.found()?.iter().find(|version| !self.result_includes(version))?;
             Some(text!(
@@ -207,8 +209,8 @@ impl<'run> ReadExplainer<'run> {
         let is_retry = ClientId::of(later.request) == ClientId::of(earlier.request)
             && later.value == earlier.value;
         Some(match later.value.as_ref().map(|value| describe_value(value.as_str())) {
-            // Siblings prove that one writer had not seen the other write only if the store uses dotted version
-            // vectors. In any other case, just say what the clocks show.
+            // With dotted version vectors, siblings prove that one writer had not seen the other write. With other
+            // kinds of clock they do not, so just say what the clocks show.
             _ if later.order != Some(Order::Dotted) => {
                 text!(
                     "Siblings: the clock of {write} does not cover the clock of {other}.",
@@ -239,8 +241,7 @@ impl<'run> ReadExplainer<'run> {
         })
     }
 
-    /// Under last write wins, names an acknowledged write that was dropped, although the writer of the winning version
-    /// had not seen it.
+    /// Names an acknowledged write that last write wins dropped in favour of a concurrent write.
     fn explain_dropped_write(&self) -> Option<String> {
         let winning_version = self
             .result

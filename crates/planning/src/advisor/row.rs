@@ -56,8 +56,8 @@ pub struct FreshAfter {
     pub share: Band,
 }
 
-/// The percentiles of a time in milliseconds. A percentile is `None` if it depends on latencies above the highest
-/// percentile that was measured.
+/// The percentiles of a time in milliseconds, each as a [`Band`]. A percentile is `None` if predicting it needs more of
+/// the latency tail than was measured.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct PercentileBands {
     /// The median.
@@ -69,8 +69,8 @@ pub struct PercentileBands {
     pub p99_9: Option<Band>,
 }
 
-/// The range of a predicted figure. Measured latencies do not determine the one-way delays exactly, so the advisor
-/// tries several latency models, and the range covers all of them. If the delays are known exactly, `low` equals
+/// A *band* is the range of a predicted figure. Measured latencies do not determine the one-way delays exactly, so the
+/// advisor tries several latency models, and the band covers all of them. If the delays are known exactly, `low` equals
 /// `high`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Band {
@@ -103,12 +103,12 @@ pub enum Failure {
         /// The number of replicas that are down when the requirement is missed, which may be zero.
         down: u16,
     },
-    /// A requirement cannot be decided, because it depends on times above the highest measured percentile.
+    /// A requirement cannot be decided, because it depends on latencies above the highest measured percentile.
     #[serde(rename = "Unknown")]
     Undecided {
         /// The requirement that cannot be decided.
         requirement: Requirement,
-        /// The range of the predicted value, in the same unit as for `Missed`.
+        /// The predicted value, in the same unit as for `Missed`.
         value: Band,
         /// The number of replicas that are down in the undecided case, which may be zero.
         down: u16,

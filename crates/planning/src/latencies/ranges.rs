@@ -1,18 +1,19 @@
-//! Computes a lower and an upper bound for each predicted figure.
+//! Computes the *range* of each predicted figure: its lower and its upper bound.
 //!
 //! A latency file gives its times as histogram buckets or percentiles. That leaves two things unknown: where each time
 //! lies within its bucket, and how slow the *unmeasured* times above the highest percentile are. A prediction draws its
-//! four one-way delays (`Legs`) from *samples*, which are estimates of the true times. To get bounds, several
-//! predictions are run with different samples.
+//! one-way delays from *samples*, which are estimates of the true times. There are four such delays, the *legs*: a
+//! write (`w`), its acknowledgement (`a`), a read (`r`) and its answer (`s`). To get bounds, several predictions are
+//! run with different samples.
 //!
 //! Slower round trips to the replicas never make an operation faster. So an operation's latency lies between two
 //! predictions: one with every round trip at the lower end of its bucket, and one with every round trip at the upper
 //! end. If the upper prediction depends on an unmeasured time, the latency has no upper bound.
 //!
-//! That method does not work for freshness, because a slower write makes a read less likely to be fresh, but a slower
-//! read is more likely to be fresh. So freshness is predicted twice: with the unmeasured writes as fast as possible,
-//! and as slow as possible. The bounds are then widened to allow for the unknown positions within the buckets. For
-//! example, if a true time may be 20% above its sample, the bounds also cover delays that are all 20% longer.
+//! That method does not work for freshness, because slower writes make reads less fresh, but slower reads make them
+//! fresher. So freshness is predicted twice: with the unmeasured writes (the *tail*) as fast as possible, and as slow
+//! as possible. The bounds are then widened to allow for the unknown positions within the buckets. For example, if a
+//! true time may be 20% above its sample, the bounds also cover delays that are all 20% longer.
 
 use ringside_staleness::pbs::{Delay, Legs, Quantile};
 
@@ -23,7 +24,8 @@ use super::model::{MeasuredTimes, Model};
 const REFERENCE_QUANTILES: [f64; 3] = [0.5, 0.95, 0.99];
 /// A time after which every read is fresh, in milliseconds: eleven days.
 const FOREVER_MS: f64 = 1e9;
-/// The sampling error that is tolerated in a predicted quantile, in standard deviations; see [`ModelRangePlan::time`].
+/// The sampling error that is tolerated in a predicted quantile, in standard deviations; see
+/// [`ModelRangePlan::time_range`].
 const SLACK_DEVIATIONS: f64 = 3.0;
 
 /// The kinds of time that are predicted.
@@ -73,7 +75,7 @@ pub(crate) struct RangePlan {
     pub(crate) models: Vec<ModelRangePlan>,
 }
 
-/// The inputs for one model's ranges. A prediction is identified by its index in [`RangePlan::legs`]. The `results`
+/// The inputs for one model's ranges. A prediction is identified by its index in [`RangePlan::leg_sets`]. The `results`
 /// argument of each method must list the predictions in that same order.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct ModelRangePlan {
@@ -128,7 +130,7 @@ impl RangePlan {
         }
     }
 
-    /// Returns the index of these legs in [`Self::legs`], and adds them if they are new.
+    /// Returns the index of these legs in [`Self::leg_sets`], and adds them if they are new.
     pub(super) fn intern(&mut self, legs: Legs) -> usize {
         self.legs.iter().position(|other| *other == legs).unwrap_or_else(|| {
             self.legs.push(legs);

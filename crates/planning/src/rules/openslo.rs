@@ -13,7 +13,8 @@ use super::sli::{EventCount, Sli};
 use super::yaml::{Yaml, comment};
 use ringside_lab::format::capitalised;
 
-/// The name of the recipient of all alerts. It is a placeholder that users replace with their own recipient.
+/// The name of the recipient of all alerts, which `OpenSLO` calls a notification target. It is a placeholder that users
+/// replace with their own recipient.
 const NOTIFICATION_TARGET: &str = "on-call";
 
 /// The maximum length of an object's title, in characters.
@@ -172,9 +173,12 @@ fn alert_policy_object(
     condition: &AlertCondition,
 ) -> Yaml {
     let severity = severity_label(condition.severity);
-    // `AtOnce` tests the whole SLO window. The window is divided into equal parts, such as an hour into minutes. The
-    // other conditions look back over one part, and must hold for `ms`. `scaled_ms` shortens `ms` if the export
-    // uses a compressed timescale.
+    // The SLO window is divided into equal parts, such as an hour into minutes. `lasting` says how long a violation
+    // must last to raise the alert:
+    // - `AtOnce`: no minimum time. The condition looks back over the whole window.
+    // - `Within` (`ms` in total) and `Running` (`ms` without a break): the condition looks back over one part.
+    //   `OpenSLO` can only require an unbroken time, so both are exported alike.
+    // `scaled_ms` shortens `ms` if the export uses a compressed timescale.
     let (lookback_ms, alert_after_ms) = match condition.lasting {
         Lasting::AtOnce => (plan.window_ms(), None),
         Lasting::Within { ms } | Lasting::Running { ms } => {

@@ -20,16 +20,16 @@ use crate::ClientId;
 pub struct Observation {
     /// The number of the next journal entry: the observation was made just before that entry.
     pub before: u64,
-    /// Its virtual time.
+    /// The virtual time of the observation.
     pub at: Instant,
-    /// Its kind and data.
+    /// What was observed.
     pub kind: ObservationKind,
 }
 
 /// The kind of an observation, with its data.
 #[derive(Clone, Debug)]
 pub enum ObservationKind {
-    /// The versions that a node stores for a key changed.
+    /// A node's copy of a key changed: the node now stores different versions of the key.
     Copy {
         /// The node.
         node: NodeId,
@@ -38,17 +38,17 @@ pub enum ObservationKind {
         /// The versions that it holds now; empty if it has forgotten the key.
         siblings: Siblings,
     },
-    /// A node's hints for a key changed.
+    /// The versions in a node's hints for one key changed. `Hints` reports the totals over all keys.
     Hinted {
         /// The node.
         node: NodeId,
         /// The key.
         key: Key,
-        /// The versions in all hints that the node keeps for the key; empty if there are no such hints.
+        /// The versions in all hints that the node holds for the key; empty if there are no such hints.
         siblings: Siblings,
     },
-    /// A coordinator assigned a dot, the unique ID of a version, to a write. This observation comes before any replica
-    /// stores the write.
+    /// A coordinator named a write: it assigned the write a dot, the unique ID of a version. This observation comes
+    /// before any replica stores the write.
     Named {
         /// The write's request.
         request: RequestId,
@@ -57,12 +57,13 @@ pub enum ObservationKind {
         /// The write's dot.
         dot: Dot,
     },
-    /// The write that was just invoked replaces exactly these versions, instead of all versions that its client has
-    /// seen. This happens for a read-modify-write, and for a blind write, which replaces no version.
+    /// The write that was just invoked has an explicit *basis*: the versions that it replaces. Normally a write
+    /// replaces all versions that its client has seen. But a read-modify-write replaces only the versions that its read
+    /// returned, and a blind write replaces none.
     Basis {
         /// The write.
         request: RequestId,
-        /// The versions.
+        /// The versions that the write replaces.
         siblings: Siblings,
     },
     /// A client is about to send an update of a counter or a set.
@@ -74,7 +75,7 @@ pub enum ObservationKind {
         /// The update.
         update: Box<Update>,
     },
-    /// A client learned of writes from other clients.
+    /// A client was told about writes by other clients.
     Told {
         /// The client.
         client: ClientId,
@@ -85,17 +86,17 @@ pub enum ObservationKind {
     },
     /// A node lost its disk, with all its keys and hints.
     Wiped(NodeId),
-    /// The number or the size of the hints that a node keeps changed.
+    /// The number or the total size of the hints that a node holds changed.
     Hints {
         /// The node.
         node: NodeId,
-        /// The number of hints.
+        /// The number of hints that the node holds now.
         held: u32,
         /// Their size in bytes.
         bytes: u64,
         /// The time at which the oldest one was stored.
         oldest: Option<Instant>,
-        /// The number of hints that the node has stored so far, including those that it no longer holds.
+        /// A running total: the number of hints that the node has ever stored, including those that it no longer holds.
         kept: u64,
         /// The number of hints that the node has stored as its own data, because the replica that they were meant for
         /// left the cluster.
@@ -114,8 +115,8 @@ pub enum ObservationKind {
     ExchangeSent(ExchangeSent),
     /// A replica found that its peer holds other versions of a key.
     KeyDiffers(Box<DifferingKey>),
-    /// The heartbeat statistics of the watched failure detector changed. They are `None` if the detector no longer
-    /// tracks the peer, or if its node is stopped.
+    /// The heartbeat statistics of the watched failure detector changed. The watched detector is one node's detector
+    /// for one peer. The statistics are `None` if that node is stopped or no longer tracks the peer.
     Detector(Option<HeartbeatStats>),
 }
 

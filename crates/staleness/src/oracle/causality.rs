@@ -14,7 +14,12 @@
 //! Edges point to older vertices only. A write is *open* while the oracle may still have to check whether that write
 //! was lost. The oracle asks only about open writes, so all vertices before the oldest open write are forgotten.
 //!
-//! `S::Copy` is a set of versions of the key, such as the answer to a read.
+//! The graph is generic over a model of the store, `S`, which supplies these types:
+//!
+//! - `S::Copy` is a set of versions of the key, such as the result of a read.
+//! - `S::Write` identifies the write that created a version.
+//! - `S::Announced` is a write's *name*, which its coordinator announces. `S::announced` returns the name of an
+//!   `S::Write`.
 
 use std::collections::VecDeque;
 
@@ -37,7 +42,7 @@ pub(super) struct Causality<S: StoreModel> {
     first_id: u64,
     /// The value of `first_id` when forgotten vertices were last removed from `ids_by_name` and `received`.
     cleaned_at_id: u64,
-    /// The vertex ID of each write, keyed by the name (`S::Announced`) that the coordinator gave to the write.
+    /// The vertex ID of each write, keyed by the write's name.
     ids_by_name: SortedMap<S::Announced, u64>,
     /// For each client, the vertex IDs of the writes that it has received, in ascending order.
     received: SortedMap<S::Client, VertexIds>,
@@ -114,7 +119,7 @@ impl<S: StoreModel> Causality<S> {
         }
     }
 
-    /// Records that a client has received versions: the answer to its read, or its own acknowledged write.
+    /// Records that a client has received versions: the result of its read, or its own acknowledged write.
     pub(super) fn receive(&mut self, client: S::Client, versions: &S::Copy) {
         let ids = self.vertex_ids(versions).collect();
         self.add_received(client, &ids);
@@ -198,7 +203,7 @@ impl<S: StoreModel> Causality<S> {
         }
     }
 
-    /// Forgets the vertices before the oldest open write, and the oldest vertices beyond `VERTICES_MAX`.
+    /// Forgets the vertices before the oldest open write, and the oldest vertices beyond `MAX_VERTICES`.
     fn forget_old_vertices(&mut self) {
         while let Some(oldest) = self.vertices.front()
             && (!oldest.is_open || self.vertices.len() > VERTICES_MAX)

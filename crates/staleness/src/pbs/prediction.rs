@@ -65,8 +65,9 @@ pub struct Prediction {
 
 /// The requested times, with extra counts that make the share of fresh reads exact at each time.
 ///
-/// A requested time usually falls inside a bucket of the histogram of thresholds. The histogram then gives the number
-/// of thresholds in all earlier buckets, but cannot tell how many in that bucket lie before the time.
+/// A requested time usually falls inside a bucket of the histogram of thresholds. The histogram gives the number of
+/// thresholds in all earlier buckets. But it cannot tell how many thresholds in the time's own bucket lie before the
+/// time.
 #[derive(Clone, Debug)]
 struct Times {
     /// The times, without duplicates.
@@ -188,8 +189,8 @@ impl Prediction {
         self.completed_trials.count()
     }
 
-    /// Returns the probability of a fresh read at each time, in ascending order of time, or nothing before the first
-    /// trial. The underlying counts are exact.
+    /// Returns the probability of a fresh read at each time, in ascending order of time. Bailis et al. call a fresh
+    /// read *consistent*. The list is empty before the first trial. The underlying counts are exact.
     pub fn p_consistent(&self) -> Vec<Point> {
         let trials = self.trials();
         if trials == 0 {

@@ -5,8 +5,8 @@
 //! from each replica, its *legs*: the write (W), its acknowledgement (A), the read (R) and its answer (S). In the rest
 //! of this file, a capital R or W is the size of a quorum, and not a leg.
 //!
-//! A *region* is a data centre. A [`Layout`](super::Layout) lists the region of each node, in ring order starting from
-//! a key, so its first N nodes are the key's replicas. Layouts are optional.
+//! A *region* is a data centre. A [`Layout`](super::Layout) lists the region of each node. It lists the nodes in ring
+//! order, starting from a key's position, so the first N nodes are that key's replicas. Layouts are optional.
 
 use serde::{Deserialize, Serialize};
 
@@ -32,11 +32,11 @@ pub enum ReadsTo {
 /// The nodes from which the coordinators of a write and a read are drawn.
 ///
 /// A coordinator that is a replica needs no message to ask itself, so its own legs take no time. If each replica is in
-/// a different region, all the other replicas are remote from such a coordinator.
+/// a different region, the messages between such a coordinator and every other replica cross regions.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Coordinator {
-    /// A node that is not a replica of the key, as in the published model (Bailis et al., section 4.2).
+    /// A node apart from the key's replicas, as in the published model (Bailis et al., section 4.2).
     #[default]
     Apart,
     /// One of the N replicas, drawn independently for each write and each read.
@@ -121,7 +121,7 @@ pub enum WarsError {
         /// The number of replicas.
         n: u16,
     },
-    /// The delays of a leg are invalid.
+    /// A field of [`Legs`] is invalid: the delays of a leg, the extra delay between regions, or the layouts.
     Leg {
         /// The invalid field: `w`, `a`, `r`, `s`, `remote_ms` or `layouts`.
         field: &'static str,
@@ -170,9 +170,9 @@ impl Wars {
     /// Models a cluster of `nodes` nodes, at least N, any of which can coordinate. `through` says whether a write and
     /// the read after it use the same coordinator.
     ///
-    /// This also makes the requests that a read sends to its replicas arrive in the order in which they were sent, as
-    /// on real connections. The model imposes no such order on writes, because their measured delays already
-    /// include the wait for earlier messages.
+    /// This also makes a read's requests reach the replicas in the order in which the requests were sent, as on real
+    /// connections. The model imposes no such order on writes, because the measured delays of writes already include
+    /// the wait for earlier messages.
     #[must_use]
     pub const fn with_cluster(mut self, nodes: u16, through: Through) -> Self {
         self.coordinator = Coordinator::Any { nodes };

@@ -14,8 +14,9 @@ const LAST_BIN: usize = 32 * BINS_PER_OCTAVE - 1;
 /// allocates no memory. Only the octaves between the shortest and the longest delay are stored, which takes at most 8
 /// KB.
 ///
-/// The totals of a whole run use the more precise [`Histogram`](crate::Histogram) instead. That type would take twice
-/// as much memory at a precision of two significant digits, and ten times as much at three.
+/// The totals of a whole run use the more precise [`Histogram`](crate::Histogram) instead. `Histogram` is too large for
+/// the windows: with two significant digits it takes twice as much memory as `Bins`, and with three it takes ten times
+/// as much.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Bins {
     zero_count: u64,
@@ -67,10 +68,10 @@ const fn bin_of(us: u64) -> usize {
     if bin < LAST_BIN { bin } else { LAST_BIN }
 }
 
-/// Returns the middle of a bin, in microseconds.
+/// Returns the midpoint of a bin, in microseconds.
 const fn middle_us(bin: usize) -> u64 {
-    // Undo `bin_of`: restore the shift and the leading bits. The bin is `1 << shift` wide, so add half of
-    // that.
+    // Undo `bin_of`: restore the shift and the leading bits, which give the bin's lower bound. Then add half of the
+    // bin's width, which is `1 << shift`.
     let shift = (bin / BINS_PER_OCTAVE).saturating_sub(1);
     let leading_bits = (bin - shift * BINS_PER_OCTAVE) as u64;
     (leading_bits << shift) + ((1 << shift) >> 1)
@@ -164,9 +165,11 @@ impl Bins {
             .then(|| self.nth_longest_us(count - rank(quantile, count) + 1, std::iter::empty()))
     }
 
-    /// Returns the `n`th longest delay among the recorded delays and `others`, where `n = 1` is the longest. `others`
-    /// yields pairs of a positive delay and its count, longest first. Returns 0 if there are fewer than `n` positive
+    /// Returns the `n`th longest delay, where `n = 1` is the longest. Returns 0 if there are fewer than `n` positive
     /// delays.
+    ///
+    /// `others` has further delays to count along with the recorded ones. It yields pairs of a positive delay and its
+    /// count, longest first.
     pub(crate) fn nth_longest_us(&self, n: u64, others: impl Iterator<Item = (u64, u64)>) -> u64 {
         let mut remaining = n;
         let mut others = others.peekable();

@@ -1,10 +1,12 @@
 //! The data types that define a service level objective (SLO) for staleness, and that report how well a run meets the
 //! SLO.
 //!
-//! An SLO has several *targets*. Each target limits one *indicator*, such as the share of stale reads, over a sliding
-//! window. Each target also has two *alert rules*: one raises a warning, and one pages the operator. A rule is *broken*
-//! while its condition for an alert holds. The window is divided into about sixty *parts*, and slides by one part at a
-//! time. Some fields say `objective` where this text says target: stored files depend on that spelling.
+//! An SLO has several *targets*. Each target sets a maximum for one *indicator*, such as the share of stale reads, over
+//! a sliding window. Each target also has two *alert rules*: one raises a warning, and one pages the operator. A rule
+//! is *broken* while its condition for an alert holds. The window is divided into about sixty *parts*, and slides by
+//! one part at a time.
+//!
+//! Fields named `objective` or `objectives` refer to targets. They keep those names because stored files use them.
 
 mod alerts;
 mod check;
@@ -67,7 +69,7 @@ pub struct SloTarget {
 #[deprecated(note = "renamed to `SloTarget`")]
 pub type Objective = SloTarget;
 
-/// The service level indicator that a target limits.
+/// A service level indicator: the quantity that a target measures.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Indicator {
@@ -94,7 +96,7 @@ pub enum Indicator {
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct AlertRule {
-    /// The limit that the indicator must exceed.
+    /// The *limit*: the value that the indicator must exceed to raise the alert. It may differ from the target value.
     pub above: f64,
     /// How long the indicator must exceed the limit.
     pub lasting: Lasting,
@@ -106,14 +108,15 @@ pub struct AlertRule {
 pub enum Lasting {
     /// The alert is raised as soon as the indicator over the whole window exceeds the limit.
     AtOnce,
-    /// The alert is raised once the indicator has been above the limit for a total of `ms` within the window. The
-    /// indicator is measured for each part of the window, and the bad parts need not be consecutive.
+    /// A total time within the window. The alert is raised once the indicator has been above the limit for `ms` in
+    /// total. The indicator is measured for each part of the window, and the parts above the limit need not be
+    /// consecutive.
     Within {
         /// The time in milliseconds.
         ms: f64,
     },
-    /// The alert is raised once the indicator has been above the limit for longer than `ms` without interruption. The
-    /// indicator is measured for each part of the window.
+    /// A running (unbroken) time. The alert is raised once the indicator has been above the limit for longer than `ms`
+    /// without interruption. The indicator is measured for each part of the window.
     Running {
         /// The time in milliseconds.
         ms: f64,
@@ -198,12 +201,12 @@ pub struct TargetStatus {
     /// The share of the window's error budget that is left: 1 if none is spent, 0 if all is spent, and negative if it
     /// is overspent. `None` if nothing was measured.
     pub budget_left: Option<f64>,
-    /// The number of reads or writes in the window that count towards the target.
+    /// The number of *events* in the window: the reads or writes that count towards the target.
     pub events: u64,
     /// The number of these events that were bad: stale, lost, or above the target value.
     pub bad: u64,
-    /// The number of reads or writes that are too recent to have been evaluated, and so are not in `events`. They will
-    /// count once the current part of the window ends.
+    /// The number of reads or writes that have not been evaluated yet, and so are not in `events`. They are evaluated
+    /// when the current part of the window ends.
     pub unjudged: u64,
 }
 
@@ -229,7 +232,7 @@ pub struct Alert {
     pub value: f64,
     /// The worst value of the indicator during the alert.
     pub worst: f64,
-    /// The reason why the alert ended, or `None` while it lasts.
+    /// The measurements that explain why the alert ended, or `None` while it lasts.
     #[serde(skip)]
     pub ended_by: Option<AlertEnd>,
 }

@@ -2,7 +2,11 @@
 //!
 //! Each target of the SLO limits one *indicator*, such as the share of stale reads. A target has two alert rules: rule
 //! 0 warns, and rule 1 pages the operator. The input consists of *findings*, which an observer of the run reports for
-//! each read and write. An acknowledged write is *pending* until all its replicas have it.
+//! each read and write. The reads or writes that count towards a target are its *events*. An acknowledged write is
+//! *pending* until all its replicas have it.
+//!
+//! A target's *meter* ([`TargetMeter`]) turns findings into counts. A *span* ([`Span`]) holds a target's measurements
+//! over some period: either one part of the window, or the whole window.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -21,10 +25,9 @@ use crate::sli::Bins;
 ///   ...| 1 s | 1 s | 1 s |    ...     | 1 s | 1 s | 1 s   | open: 1 s |
 ///                                                         ^ evaluated when a part ends
 /// ```
-///
-/// [`WindowParts`] gives the number of parts and the length of each.
 #[derive(Clone, Debug)]
 pub(crate) struct SloWatch {
+    /// The number of parts, the length of each, and the compression factor.
     timing: WindowParts,
     /// The time at which the open part ends, in seconds.
     open_part_end_s: u64,
@@ -59,7 +62,7 @@ impl WindowPart {
         self.convergence.add(convergence);
     }
 
-    /// Returns the measurements for the SLO target at index `target_index`.
+    /// Returns the span of the SLO target at index `target_index`.
     fn span<'a>(
         &'a self,
         target_index: usize,
@@ -96,7 +99,7 @@ struct TargetTrack {
     /// them.
     counts: TargetCounts,
     state: Severity,
-    /// The time at which the target entered `state`.
+    /// The time at which `severity` last changed.
     since_ms: f64,
 }
 
@@ -207,7 +210,7 @@ impl SloWatch {
         }
     }
 
-    /// Returns how often an alert began or ended.
+    /// Returns the number of times that an alert has begun or ended.
     pub(crate) const fn alert_changes(&self) -> u64 {
         self.alerts.changes()
     }
@@ -274,7 +277,8 @@ impl TargetTrack {
         let rules =
             [(self.slo_target.warning, Severity::Warning), (self.slo_target.page, Severity::Page)];
         for (rule_index, (rule, severity)) in rules.into_iter().enumerate() {
-            // `are_enough` returns whether the given number of parts covers the duration that the rule requires.
+            // `Within` requires a total time above the limit, and `Running` an unbroken time. `are_enough` returns
+            // whether the given number of parts covers that time.
             let is_broken = match rule.lasting {
                 Lasting::AtOnce => has_enough_events && window_span.exceeds_rule_limit(rule_index),
                 Lasting::Within { .. } => {
@@ -331,7 +335,8 @@ impl TargetTrack {
         }
     }
 
-    /// Returns the target's status. `unevaluated` is the number of reads or writes that are not in a closed part yet.
+    /// Returns the target's status. `open_events` is the number of events that are not in a closed part yet. The status
+    /// calls them `unjudged`.
     fn status(&self, unevaluated: u64) -> TargetStatus {
         // An event is bad if it exceeds the target's own limit, which comes first in `over_limit`.
         let TargetCounts { events, over_limit: [bad, ..] } = self.counts;

@@ -3,6 +3,9 @@
 //! An operation (a [`Coordination`]) has a `tally`, which records the replicas that were asked and those that have
 //! answered. The client gets its reply as soon as the quorum is met. But the operation stays open until every replica
 //! that was asked has answered, or until the timeout, so that late answers can still cause read repairs.
+//!
+//! The `replica` field of a [`Node`] is the part that holds the node's own data and queues its output, so events and
+//! responses go through that field.
 
 use super::get::send_repairs;
 use super::{Coordination, Core};
@@ -98,9 +101,9 @@ impl Node {
         });
     }
 
-    /// Handles an answer from the replica `from` by running `step` on the request's operation. The operation is taken
-    /// out of `coordinations` for the call, so that `step` can also borrow the node. If the operation has ended, this
-    /// only emits `Event::Ignored`.
+    /// Runs `handle_answer` on the request's operation, for an answer from the replica `from`. The operation is taken
+    /// out of `coordinations` for the call, so that `handle_answer` can also borrow the node. If the operation has
+    /// ended, this only emits `Event::Ignored`.
     pub(super) fn with_operation(
         &mut self,
         request: RequestId,
@@ -114,7 +117,8 @@ impl Node {
         self.keep_if_unfinished(operation);
     }
 
-    /// Puts an operation back into the table of operations in progress, unless it has ended.
+    /// Puts an operation back into `coordinations`, the table of operations in progress, unless the operation has
+    /// ended.
     pub(super) fn keep_if_unfinished(&mut self, operation: Box<Coordination>) {
         if operation.is_over {
             debug_assert!(
@@ -135,7 +139,8 @@ impl Node {
                 return self.fail(operation, UnavailableReason::TooFewNodes);
             }
             (QuorumState::Met, Core::Get(_)) => self.finish_get(now, operation),
-            // To make a key linearizable, a put can read a quorum first. That read is complete, so the put now writes.
+            // If a key must be linearizable, a put first reads from a quorum. That read is complete, so the put now
+            // writes.
             (QuorumState::Met, Core::Put(put)) if put.is_reading() => {
                 return self.send_write(now, operation);
             }
@@ -191,7 +196,7 @@ impl Node {
 }
 
 impl Replica {
-    /// Responds to a client, and emits an event that says whether the quorum was met.
+    /// Sends the response of `operation` with `respond`, after emitting an event that says whether the quorum was met.
     pub(super) fn reply(&mut self, operation: &Coordination, response: Response) {
         let request = operation.request;
         // This is normally `operation.tally`. If a get had to write its result back before replying, it is the tally of

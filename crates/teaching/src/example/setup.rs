@@ -184,7 +184,8 @@ fn declare_types(
             _ => continue,
         };
         let data_type = scenario.data_type(&cast.key_spelling(key));
-        // A read, a delete or a bare `likes is a counter` has no value. Use "0", which is a valid amount and member.
+        // A read, a delete or a bare `likes is a counter` has no value. Use "0", which is valid both as an amount for a
+        // counter and as a member of a set.
         let value = values.first().map_or("0", |value| &value.text);
         // `Update::of` is called only for its check that the operation and the value suit the key's type.
         if let Err(error) = Update::of(data_type, operation, value) {
@@ -353,8 +354,8 @@ impl RingLayout {
             at: (0..ring_size).step_by(NODE_SPACING as usize).collect(),
         };
         while ring_tokens.at.len() < cast.names.nodes.len() {
-            // Compare the arcs by length, and then by where they end. The arc that ends at position 0 is the last one
-            // clockwise, so the comparison uses `end - 1` modulo the ring's size.
+            // Compare the arcs by length, and then by where they end. An arc that ends at position 0 must count as the
+            // last one clockwise. So compare `end - 1` modulo the ring's size, which maps 0 to the highest position.
             let arcs = ring_tokens.at.iter().map(|end| {
                 (
                     arc_before(&ring_tokens.at, ring_size, *end),
@@ -417,8 +418,8 @@ impl RingLayout {
         ringside_sorted::sort_by_key(&mut clockwise, |node| {
             (positions[node.index()] + ring_size - first_position) % ring_size
         });
-        // If the requested replicas follow each other on the ring, a position is enough. Put the key a little before the
-        // first replica: one third of the way back to the preceding node.
+        // If the requested replicas follow each other on the ring, the key only needs a suitable position. Put the key
+        // a little before the first replica: one third of the way back to the preceding node.
         if clockwise.starts_with(&replicas) {
             let position = (first_position + ring_size
                 - arc_before(positions, *ring_size, first_position) / 3)

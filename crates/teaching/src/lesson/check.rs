@@ -26,7 +26,7 @@ const MAX_TEXT_BYTES: usize = 2_000;
 /// The maximum length of a lesson's name, in bytes.
 const MAX_NAME_BYTES: usize = 60;
 
-/// A problem that [`Lesson::examine`] finds in a lesson, with the path of the field at fault.
+/// A defect that [`Lesson::examine`] finds in a lesson, with the path of the field at fault.
 pub type Flaw = ScenarioError;
 
 /// The result of examining a lesson.
@@ -36,12 +36,12 @@ pub struct Report {
     pub questions: usize,
     /// The real time that all stories take at the default speed, in milliseconds. Pauses at questions are not counted.
     pub stories_ms: f64,
-    /// The problems that were found.
+    /// The flaws that were found.
     pub flaws: Vec<Flaw>,
 }
 
 impl Lesson {
-    /// Parses and checks a lesson from the text of its file.
+    /// Parses a lesson from the text of its file, and checks its fields. [`Lesson::examine`] goes further, and runs it.
     ///
     /// # Errors
     ///
@@ -126,7 +126,8 @@ impl Lesson {
             report.stories_ms += timed_story.rehearse(Lab::open(scenario.clone())?).length_ms;
             for question in &run.questions {
                 let path = format!("{path}.{}", question.id);
-                // Each choice has a condition. `ask` returns a trial: a run that finds out which conditions hold.
+                // Each choice has a condition. `ask` returns a trial: a run that finds out which conditions hold. The
+                // trial's answer has one finding for each choice.
                 match question.ask(scenario.clone(), &timed_story) {
                     Ok(trial) => {
                         let answer = trial.answer();
@@ -135,7 +136,7 @@ impl Lesson {
                                 .filter(|(_, finding)| finding.holds)
                                 .map(|(choice, _)| choice.id.as_str())
                                 .collect();
-                        // `explains` is the ID of the choice that the lesson's text presents as correct.
+                        // `explained_choice_id` names the choice that the lesson's text presents as correct.
                         if correct_ids != [question.explains.as_str()] {
                             let correct_choices = if correct_ids.is_empty() {
                                 "none".to_owned()
@@ -225,7 +226,8 @@ impl Lesson {
         let missing = required_keys.iter().filter(|key| self.text.find(key).is_none());
         let mut flaws: Vec<Flaw> = missing.map(|key| flaw(key, "is missing")).collect();
         for key in self.text.keys() {
-            // Keys such as `rule.2` are entries of numbered lists, which may have any length. They never count as unused.
+            // Keys such as `rule.2` are entries of numbered lists, which may have any length. Such keys never count as
+            // unused.
             let is_numbered =
                 ["rule.", "note.", "wrong."].iter().any(|prefix| key.starts_with(prefix));
             if !is_numbered && !required_keys.contains(key) {
@@ -266,7 +268,6 @@ impl super::LessonRun {
                 |error: ScenarioError| error.within(format!("questions[{index}]"));
             let fail =
                 |path: &str, reason: &str| Err(within_question(ScenarioError::new(path, reason)));
-            // `after` is the number of the story step after which a question is asked.
             let previous_step = index.checked_sub(1).map(|previous| self.questions[previous].after);
             if question.after == 0
                 || previous_step.is_some_and(|previous_step| previous_step >= question.after)
@@ -277,7 +278,6 @@ impl super::LessonRun {
                 return fail("after", reason);
             }
             let next_step = self.questions.get(index + 1).map_or(u16::MAX, |next| next.after);
-            // `shown_by` is the number of the story step that shows the answer.
             if question.shown_by.is_some_and(|step| step < question.after || step > next_step) {
                 let reason =
                     text!("must be between this question's step and the next question's step");
@@ -286,7 +286,6 @@ impl super::LessonRun {
             if question.choices.len() < 2 || question.choices.len() > 6 {
                 return fail("choices", text!("a question needs 2 to 6 choices"));
             }
-            // `explains` is the ID of the choice that the lesson's text presents as correct.
             if !question.choices.iter().any(|choice| choice.id == question.explains) {
                 return fail("explains", text!("is not one of the choices"));
             }

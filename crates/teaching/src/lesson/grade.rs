@@ -1,7 +1,8 @@
-//! Grades a student's attempt at a lesson's challenge, in which the student gives commands to meet some criteria.
+//! Grades a student's attempt at a lesson's challenge, in which the student gives commands to meet some goals.
 //!
 //! The student hands in a link, which contains the scenario, the commands and the time that the run had reached. The
-//! grader replays that run, and checks each criterion.
+//! grader replays that run, and checks each *criterion*. Every goal is a criterion. There are up to two more: the run
+//! must last long enough, and it must use only the allowed commands.
 
 use std::sync::Arc;
 
@@ -39,7 +40,8 @@ pub fn challenge_lesson_name(value: &str) -> Option<&str> {
 pub struct Grading {
     /// The verdict on each criterion, in order.
     pub verdicts: Vec<CriterionVerdict>,
-    /// The figure that scores the attempt, as text with its name and value, or `None` if the challenge has no score.
+    /// The attempt's score, as text with the name and the value of the scored quantity. `None` if the challenge has no
+    /// score.
     pub score: Option<String>,
 }
 
@@ -176,7 +178,7 @@ impl Grader {
         self.trial.advance(max_entries)
     }
 
-    /// Returns the grade. Call this after [`Self::advance`] has returned `true`.
+    /// Returns the result of the grading. Call this after [`Self::advance`] has returned `true`.
     ///
     /// The criteria are, in order: only allowed commands were used (if the challenge restricts them), the run lasted long
     /// enough, and each goal of the challenge is met.
@@ -216,8 +218,8 @@ impl Grader {
             at: finding.at,
         }));
         let score = challenge.score.map(|figure| {
-            // Only `Figure::RingMoved` uses the initial placement of replicas. An empty placement is passed here, so
-            // a score that uses `RingMoved` is always 0.
+            // A `Figure` is a quantity that is measured on the run. Only `Figure::RingMoved` uses the initial placement
+            // of replicas. An empty placement is passed here, so a score that uses `RingMoved` is always 0.
             let value = figure.value(trial.lab(), &Placement::default());
             let value = value.map_or_else(
                 || text!("unknown").to_owned(),

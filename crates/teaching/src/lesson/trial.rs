@@ -3,6 +3,9 @@
 //! A trial decides which choice of a question is correct, and whether the goals of a challenge are met. A condition is
 //! a tree of `All`, `Any` and `Not`. The trial collects evidence for each leaf, and at the end combines the evidence
 //! into one `Finding` per condition.
+//!
+//! A *figure* is a quantity that is measured on the run, such as the share of stale reads. `Condition::Figure` requires
+//! a figure to be within bounds.
 
 use ringside_sim::{Entry, EntryKind, Outcome};
 use ringside_store::{Duration, Instant, NodeId, RequestId, Response};
@@ -22,7 +25,7 @@ use ringside_lab::story::{Trigger, WatchedOperation, WatchedOperations};
 
 /// The approximate number of journal entries that are collected before they are examined.
 const ENTRIES_PER_SLICE: u64 = 2_000;
-/// The virtual time between two samples of the metrics that `Condition::Figure` refers to.
+/// The virtual time between two samples of the figures.
 const SAMPLE_INTERVAL: Duration = Duration::from_ms(1_000);
 
 /// A run that evaluates conditions over the time interval from `from` to `until`. It advances in slices, so that the
@@ -37,7 +40,7 @@ pub struct Trial {
     watched_operations: WatchedOperations,
     from: Instant,
     until: Instant,
-    /// The next time at which to sample the metrics, or `None` if no condition uses a metric.
+    /// The next time at which to sample the figures, or `None` if no condition uses a figure.
     next_sample_at: Option<Instant>,
     /// The placement of replicas at `from`, or `None` until the run has reached that time.
     initial_placement: Option<Placement>,
@@ -47,9 +50,11 @@ pub struct Trial {
 #[derive(Debug)]
 struct Leaf {
     condition: Condition,
-    /// The time that the finding will report, or `None` while there is no evidence. For `Happens` and `Never`, it is
-    /// the time of the first matching event. For `Returns`, it is the time of the latest matching read. For `Figure`,
-    /// it is the time since which the metric has been out of bounds.
+    /// The time that the finding will report, or `None` while there is no evidence. It depends on the condition:
+    ///
+    /// - `Happens` and `Never`: the time of the first matching event.
+    /// - `Returns`: the time of the latest matching read.
+    /// - `Figure`: the time since which the figure has been out of bounds.
     evidence_at: Option<Instant>,
     /// The values of the latest matching read, for a `Condition::Returns`.
     last_read_values: Option<Vec<String>>,
@@ -139,7 +144,8 @@ impl Trial {
         }
     }
 
-    /// Runs to the end, and returns the findings for all conditions.
+    /// Runs to the end, and returns the answer to the question that the trial was made for: the findings for all
+    /// conditions.
     pub fn answer(mut self) -> Answer {
         while !self.advance(u64::MAX) {}
         Answer { findings: self.findings() }
@@ -185,8 +191,8 @@ impl Trial {
         }
     }
 
-    /// Samples the metric of each `Condition::Figure`. While a metric is out of bounds, `evidence_at` holds the time at
-    /// which it left the bounds. When the metric is within bounds again, `evidence_at` is cleared.
+    /// Samples the figure of each `Condition::Figure`. While a figure is out of bounds, `evidence_at` holds the time at
+    /// which it left the bounds. When the figure is within bounds again, `evidence_at` is cleared.
     fn sample_metrics(&mut self, now: Instant) {
         let (lab, Some(initial_placement)) = (&self.lab, &self.initial_placement) else { return };
         for leaf in &mut self.leaves {
@@ -255,7 +261,7 @@ impl Trial {
 }
 
 impl Leaf {
-    /// Returns the description of the event that the condition waits for, if it is a `Happens` or a `Never`.
+    /// Returns the trigger of a `Happens` or a `Never` condition, which describes the event to look for.
     const fn moment(&self) -> Option<&Trigger> {
         match &self.condition {
             Condition::Happens(moment) | Condition::Never(moment) => Some(moment),
@@ -263,7 +269,7 @@ impl Leaf {
         }
     }
 
-    /// Records a journal entry as evidence, if it is the first matching event or the answer to a matching read.
+    /// Records a journal entry as evidence, if it is the first matching event or the result of a matching read.
     fn examine(
         &mut self,
         entry: &Entry,

@@ -73,7 +73,8 @@ pub(super) fn draw(frame: &HashRingFrame, snapshot: &Snapshot, size: Size) -> Sc
         (None, Some(key)) => draw_walk(&mut scene, frame, key, band),
         (None, None) => {}
     }
-    // If the scenario places the tokens explicitly, label each token with its position.
+    // `single_tokens` has the angle of each node's token, if the nodes have one token each. If the scenario gives the
+    // tokens explicit positions, label each token with its position.
     for (_, turn) in &frame.single_tokens {
         if let Some(position) = frame.to_scenario_units(*turn) {
             band.try_label(&mut scene, *turn, Text::note(centre, position.to_string()));

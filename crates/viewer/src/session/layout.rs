@@ -1,6 +1,7 @@
 //! Opens and closes views, panels and dialogs, and loads the code that they need.
 //!
-//! A `Part` is a piece of the app's code that is downloaded on demand. A `Disclosure` is a collapsible section.
+//! A `Part` is a piece of the app's code that is downloaded on demand. A `Disclosure` is a collapsible section. A
+//! *family* is a group of network messages, such as gossip. *Stage* is the display mode for projectors.
 
 use std::rc::Rc;
 
@@ -85,8 +86,8 @@ impl Session {
         if panel != Some(SidePanel::Operation) && self.time.explanation.is_some() {
             self.close_explanation();
         }
-        // The browser stores which disclosures are open, but not which panel. So record the state of the Mechanisms
-        // panel as a disclosure, which makes the panel reopen at the next visit.
+        // The app saves the open disclosures for the next visit, but not the open panel. So save the state of the
+        // Mechanisms panel as a disclosure, which makes the panel reopen at the next visit.
         let shows_mechanisms = panel == Some(SidePanel::Mechanisms);
         if self.layout.disclosures.is_open(Disclosure::Mechanisms) != shows_mechanisms {
             self.toggle_disclosure(Disclosure::Mechanisms);
@@ -108,7 +109,7 @@ impl Session {
 
     /// Goes to a position in a lesson, or ends the lesson for `None`.
     pub(crate) fn set_lesson(&mut self, position: Option<LessonPosition>) {
-        // A lesson closes the editor of a typed example.
+        // Starting a lesson closes any typed example that is open.
         self.example.take_if(|_| position.is_some());
         self.lesson = position;
         // Clear the lesson's graded exercise (`challenge`) and its open question (`slide`). The lessons feature sets
@@ -123,8 +124,8 @@ impl Session {
         self.lesson.as_ref().is_some_and(LessonPosition::fills_side_column)
     }
 
-    /// Returns the kind of display to lay the app out for. Stage is the mode for projectors, which the second window
-    /// (`Embedding::SecondWindow`) always uses.
+    /// Returns the kind of display to lay the app out for. The second window (`Embedding::SecondWindow`) always uses
+    /// Stage.
     pub(crate) fn presentation(&self) -> Presentation {
         match self.embedding() {
             Some(Embedding::Acting | Embedding::ReadOnly) => Presentation::Embedded,

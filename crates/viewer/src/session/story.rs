@@ -14,7 +14,8 @@ use crate::state::layout::StalenessChart;
 use crate::state::story::{Phase, PreparedStory, StoryState};
 use crate::state::view::ViewKind;
 
-/// While a workload runs, later steps stop showing a selected operation once it is this old, in virtual time.
+/// A selected operation normally stays on screen in later steps of the story. While a workload runs, the operation is
+/// replaced once it is this old, in virtual time.
 const MAX_SHOWN_OPERATION_AGE: Duration = Duration::from_ms(2_000);
 
 impl Session {
@@ -63,8 +64,8 @@ impl Session {
         }
     }
 
-    /// Closes the story and stops time. The run stays where it is, and the selection goes back to following the run's
-    /// latest operations.
+    /// Ends the story like `end_story`, and also stops time. The run stays where it is, and the selection goes back to
+    /// following the run's latest operations.
     pub(crate) fn close_story(&mut self) {
         self.complete_seek();
         self.end_story();

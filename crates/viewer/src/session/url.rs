@@ -26,8 +26,8 @@ pub(crate) struct UrlState {
     pub(crate) fragment: Option<String>,
     /// The language that the app is about to be reloaded in, if any.
     pub(crate) next_language: Option<Language>,
-    /// The view parameters and the run's furthest moment as they were last saved in the URL. It is `None` if the URL is
-    /// outdated for another reason, such as a new command or another run.
+    /// The view parameters and the furthest moment that the run had reached, as last saved in the URL. `None` forces a
+    /// new save, for example after a new command or when another run is opened.
     saved: Option<(ViewParams, Instant)>,
     /// The real times at which the URL was recently written, in milliseconds, oldest first. They are used to stay below
     /// the browser's rate limit.
@@ -96,9 +96,10 @@ impl Session {
             view: Some(self.layout.view),
             key: self.selection.shown_key().map(str::to_owned),
             operation: self.selection.operation,
+            // The twin is a second simulation of the run, in which one setting differs.
             twin: match self.compare_with {
                 Some(CompareWith::Setting(setting)) => Some(setting),
-                // The other choices compare with a second run, which a URL cannot hold.
+                // The other choices compare with a separate run, which a URL cannot hold.
                 _ => None,
             },
             speed: Some(self.speed),

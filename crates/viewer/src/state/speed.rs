@@ -110,7 +110,7 @@ impl Speed {
     }
 }
 
-/// The factor by which the automatic pace is sped up or slowed down, as an index into `TEMPO_FACTORS`.
+/// The *tempo*: the factor by which the automatic pace is sped up or slowed down, as an index into `TEMPO_FACTORS`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Tempo(u8);
 
@@ -258,8 +258,8 @@ impl SpeedChoice {
         Some(Self { tempo: Tempo(index as u8), ..default_choice })
     }
 
-    /// Takes the mode of `other`, and its speed in that mode. The speed of the unused mode stays as it is in `self`.
-    /// For example, adopting `auto~2` sets `tempo` to 2× and leaves `fixed` unchanged.
+    /// Returns `self` with the mode of `other`, and with `other`'s speed for that mode. The speed of the unused mode is
+    /// kept. For example, adopting `auto~2` sets `tempo` to 2× and leaves `fixed` unchanged.
     #[must_use]
     pub const fn adopt(self, other: Self) -> Self {
         if other.is_automatic {

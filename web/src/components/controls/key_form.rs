@@ -20,14 +20,14 @@ pub(crate) struct KeyFormProps {
     pub(crate) node_count: usize,
     /// The current values of the form's fields.
     pub(crate) form: RequestForm,
-    /// The key that was selected before the user selected an operation on a different key. (Selecting an operation also
-    /// selects its key.) A button offers to go back to this key.
+    /// Selecting an operation also selects its key. If that changed the selection, this is the key that was selected
+    /// before, and a button offers to go back to it.
     pub(crate) previous_key: Option<String>,
     /// The client that will send the next write, and the versions of the key that this client has read. The write
     /// replaces those versions.
     #[prop_or_default]
     pub(crate) client_reads: Option<ClientReads>,
-    /// The store's default expiry time, or `None` if values never expire by default.
+    /// The store's default time to live (TTL), or `None` if values never expire by default.
     pub(crate) default_ttl: Option<Duration>,
 }
 
@@ -38,17 +38,17 @@ const AUTOMATIC: &str = "";
 const FIRST_PERSON: &str = "you";
 const SECOND_PERSON: &str = "other";
 
-/// The option value that uses the store's default expiry time.
+/// The option value that uses the store's default TTL.
 const DEFAULT_TTL: &str = "0";
 
-/// The expiry times to choose from, in seconds.
+/// The TTLs to choose from, in seconds.
 const TTL_CHOICES_S: [u64; 7] = [1, 2, 5, 10, 30, 60, 3_600];
 
 /// The maximum numbers of characters in a key and in a value, so that both fit on the screen.
 const MAX_KEY_LENGTH: usize = 64;
 const MAX_VALUE_LENGTH: usize = 200;
 
-/// A form with a key, a value, an expiry time, a coordinator and a delete button. Pressing Enter writes the value.
+/// A form with a key, a value, a TTL, a coordinator and a delete button. Pressing Enter writes the value.
 #[component]
 pub(crate) fn KeyForm(props: &KeyFormProps) -> Html {
     let runtime = use_runtime();
@@ -82,7 +82,7 @@ pub(crate) fn KeyForm(props: &KeyFormProps) -> Html {
                 // A mark is the coloured shape that represents this value in the views.
                 <TextField label={text!("Value")} shows_mark=true text={value.clone()} max_length={MAX_VALUE_LENGTH}
                     placeholder={text!("empty")} on_text={on_text_input(&runtime, FormMessage::SetValue)} />
-                // `data_type` is set only for counters and sets. The form offers no expiry time for such keys.
+                // `data_type` is set only for counters and sets. The form offers no TTL for such keys.
                 if props.form.data_type.is_none() {
                     { expiry_select(&runtime, props) }
                 }
@@ -97,7 +97,7 @@ pub(crate) fn KeyForm(props: &KeyFormProps) -> Html {
                 </div>
                 <div class="asker">
                     { person_select(&runtime, props) }
-                    // `Writer` says which versions the next write will replace.
+                    // The `Writer` component shows which versions the next write will replace.
                     <Writer client_reads={props.client_reads.clone()} />
                 </div>
             </form>
@@ -139,7 +139,7 @@ fn person_select(runtime: &Runtime, props: &KeyFormProps) -> Html {
 fn coordinator_select(runtime: &Runtime, props: &KeyFormProps) -> Html {
     let runtime = runtime.clone();
     let on_choose = Callback::from(move |text: String| {
-        // `AUTOMATIC` is not a node's name, so it parses to `None`.
+        // `AUTOMATIC_OPTION` is not a node's name, so it parses to `None`.
         runtime.send(FormMessage::SetCoordinator(text.parse().ok()));
     });
     let mut choices = vec![Choice::new(AUTOMATIC, text!("Automatic"))];
@@ -154,11 +154,11 @@ fn coordinator_select(runtime: &Runtime, props: &KeyFormProps) -> Html {
     }
 }
 
-/// Renders the selector for the expiry time.
+/// Renders the selector for the TTL.
 fn expiry_select(runtime: &Runtime, props: &KeyFormProps) -> Html {
     let runtime = runtime.clone();
     let on_choose = Callback::from(move |text: String| {
-        // `DEFAULT_TTL` is zero, so it becomes `None`.
+        // `DEFAULT_TTL_OPTION` is zero, so it becomes `None`.
         let seconds = text.parse().ok().filter(|seconds| *seconds > 0);
         runtime.send(FormMessage::SetTtl(seconds.map(Duration::from_secs)));
     });

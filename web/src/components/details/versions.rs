@@ -91,8 +91,8 @@ fn version_row(lineage: &Lineage, index: usize) -> Vec<String> {
     ]
 }
 
-/// Renders the form that resolves siblings. Each sibling has a button that makes its value replace all siblings, and a
-/// text field takes a value that the user has merged by hand.
+/// Renders the form that resolves siblings. Each sibling has a button that replaces all siblings with that sibling's
+/// value. The form also has a text field for a value that the user has merged by hand.
 fn resolve_siblings_form(runtime: &Runtime, lineage: &Lineage) -> Html {
     let keep_button = |index: &usize| {
         let message = VersionsMessage::Replace(lineage.versions[*index].value.clone());
@@ -150,9 +150,10 @@ fn describe_recording_start(lineage: &Lineage) -> String {
     sentences.join(" ")
 }
 
-/// Describes two kinds of lost writes: those that last write wins would have dropped, and those that the store really
-/// dropped although no later writer had seen them. The text follows the label "Last write wins: ", so it starts in
-/// lower case.
+/// Describes two kinds of lost writes. The first kind is hypothetical: writes that last write wins would have dropped.
+/// The second kind is real: writes that the store dropped although no later writer had seen them.
+///
+/// The text follows the label "Last write wins: ", so it starts in lower case.
 fn describe_lost_writes(lineage: &Lineage) -> String {
     let list_writes = |dropped: &[Dropped]| {
         let value_label = |value: &Option<String>| {

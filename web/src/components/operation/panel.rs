@@ -27,8 +27,8 @@ pub(crate) struct OperationPanelProps {
     pub(crate) now: Instant,
     /// Whether `operation` was selected explicitly. If not, it is the latest operation that the user sent.
     pub(crate) selected: bool,
-    /// Whether the app selects operations automatically as the run plays. While a story (a guided walk through a
-    /// scenario) controls the selection, this is `None`, and the Follow button is hidden.
+    /// Whether the selection follows the run: the app selects operations automatically as the run plays. While a story
+    /// (a guided walk through a scenario) controls the selection, this is `None`, and the Follow button is hidden.
     pub(crate) follows: Option<bool>,
     /// Whether the run is playing.
     pub(crate) playing: bool,
@@ -156,7 +156,7 @@ fn why_button(runtime: &Runtime, request: RequestId) -> Html {
 
 /// Renders how many replicas were asked, and how many answered in time, late or never.
 fn vote_counts(operation: &OperationFrame) -> Html {
-    // A node that was asked to keep a hint is counted only if its acknowledgement was a vote, in time or late.
+    // Include a node that was asked to keep a hint only if its acknowledgement was a vote, whether in time or late.
     let is_voter = |replica: &&ReplicaProgress| {
         replica.request_kind != ReplicaRequest::Hint
             || matches!(replica.vote, Vote::Counted(_) | Vote::Late(_))

@@ -24,16 +24,16 @@ use crate::lab::Lab;
 const FOLLOWED_MESSAGE_MS: f64 = 2_000.0;
 /// The real time in which a message of the followed operation travels between a client and a node, in milliseconds.
 const CLIENT_MESSAGE_MS: f64 = 1_000.0;
-/// The minimum real time that any message's flight takes, in milliseconds. A lost message is visible for only half of
+/// The minimum real time that a message's flight takes, in milliseconds. A lost message is visible for only half of
 /// that time, because it disappears halfway.
 const MIN_MESSAGE_MS: f64 = 1_000.0;
-/// The target real time for the flight of a message that does not belong to the followed operation, in milliseconds. If
-/// several messages are in flight, the target applies to the message with the median flight time. `MIN_MESSAGE_MS`
-/// takes priority over this target.
+/// The real time in which any other message should travel, in milliseconds. If several messages are in flight, the
+/// speed is chosen so that the median flight takes this long. `MIN_FLIGHT_MS` takes priority, and can make the flight
+/// longer.
 const OTHER_MESSAGE_MS: f64 = 800.0;
 /// The real time that a whole request timeout takes while the followed operation waits, in milliseconds.
 const TIMEOUT_PLAYBACK_MS: f64 = 3_000.0;
-/// The real time that it takes to skip a period without messages, in milliseconds.
+/// The real time that it takes to skip a *gap*, a period without messages, in milliseconds.
 const GAP_PLAYBACK_MS: f64 = 400.0;
 /// Real-time speed, in virtual microseconds per real millisecond. It is used for charts and when nothing is scheduled.
 const REAL_TIME_US_PER_MS: f64 = 1_000.0;
@@ -41,11 +41,12 @@ const REAL_TIME_US_PER_MS: f64 = 1_000.0;
 /// What the user is watching, which determines the speed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Attention {
-    /// The messages of one operation or background task, until all have arrived. After that, any messages.
+    /// The messages of one operation or background task. Once all of them have arrived, this acts like
+    /// [`Attention::Messages`].
     Operation(RequestId),
     /// Like [`Attention::Operation`], but faster, because the operation is not the one that the user has selected.
     Secondary(RequestId),
-    /// Any messages.
+    /// Whichever messages are in flight.
     Messages,
     /// Charts of measurements. They fill only as time passes, so the run plays at real-time speed.
     Measurements,
@@ -190,7 +191,7 @@ impl Lab {
     /// Returns the pace that shows these messages until the first of them arrives, or `None` if there are no messages.
     ///
     /// Each message has an ideal speed, at which its flight takes `real_ms(message)`. The result is the median of these
-    /// speeds, lowered if necessary so that every flight takes at least `MIN_MESSAGE_MS`.
+    /// speeds, lowered if necessary so that every flight takes at least `MIN_FLIGHT_MS`.
     fn pace_for_messages(
         &self,
         messages: impl Iterator<Item = InFlight>,

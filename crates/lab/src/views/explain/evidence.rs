@@ -17,8 +17,8 @@ pub(super) struct OperationEvidence<'lab> {
     own_entries: Vec<&'lab Entry>,
     /// All entries that the journal still has, oldest first.
     journal: Vec<&'lab Entry>,
-    /// The entries of all commands and random faults that changed the cluster. An observer keeps the latest 20,000 of
-    /// these entries, even after the journal has dropped them.
+    /// The entries of the *interventions*: the commands and random faults that changed the cluster. An observer keeps
+    /// the latest 20,000 of these entries, even after the journal has dropped them.
     interventions: Vec<&'lab Entry>,
 }
 
@@ -49,7 +49,8 @@ impl<'lab> OperationEvidence<'lab> {
         self.own_entries[0]
     }
 
-    /// Returns the request that an entry belongs to. Defaults to the request of the operation being explained.
+    /// Returns the request that an entry belongs to. If the entry belongs to no request, returns the request of the
+    /// operation being explained.
     pub(super) fn request_of(&self, entry: &Entry) -> RequestId {
         entry.kind.request().unwrap_or(self.request)
     }
@@ -157,8 +158,8 @@ impl<'lab> OperationEvidence<'lab> {
         })
     }
 
-    /// Returns the entries about certain messages of `request`, oldest first. A message counts if its kind is in
-    /// `kinds` and its receiver is the node `to`.
+    /// Returns the entries about the messages of `request` that were sent to the node `to`, oldest first. Only messages
+    /// whose kind is in `kinds` count.
     pub(super) fn messages_to(
         &self,
         request: RequestId,

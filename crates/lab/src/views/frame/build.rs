@@ -1,4 +1,7 @@
 //! Builds frames. A [`Frame`] is a snapshot of a run's state at one time, as plain data for the views.
+//!
+//! The run's *schedule* holds the *planned commands*, which will be executed later. They are the scenario's events and
+//! the commands that the user has planned.
 
 use ringside_sorted::SortedSet;
 
@@ -105,15 +108,14 @@ impl Lab {
             .collect()
     }
 
-    /// Whether the run changes without the user: it has a workload, scheduled commands or random faults.
+    /// Whether the run changes without the user: it has a workload, planned commands or random faults.
     pub fn has_own_activity(&self) -> bool {
         self.run.workload.on
             || self.run.schedule.next_at().is_some()
             || self.run.cluster.chaos() > 0.0
     }
 
-    /// Returns the schedule's ID numbers of the writes, reads and deletes that the scenario or the user has planned for
-    /// later.
+    /// Returns the numbers that the schedule has given to the planned writes, reads and deletes.
     pub fn requests_ahead(&self) -> Vec<u32> {
         let requests = self.run.schedule.iter().filter(|due| due.command.request().is_some());
         requests.map(|due| due.number).collect()
@@ -129,7 +131,7 @@ impl Lab {
 
     fn node_frame(&self, view: &NodeView<'_>) -> NodeFrame {
         let wall_us = view.clock.wall(self.now()).as_us().cast_signed();
-        // `view.node` is the running node, and is `None` while the node is down. Such a node suspects nobody.
+        // `view.node` is the running node. It is `None` while the node is down, so a node that is down suspects nobody.
         let members = view.node.into_iter().flat_map(Node::members);
         let suspected = members.filter(|member| {
             let is_believed_up = view.node.is_some_and(|node| node.believes_up(member.node));
@@ -202,7 +204,7 @@ impl Lab {
         Some(frame)
     }
 
-    /// Returns the next timeout of an operation in progress, which is either the coordinator's or the client's.
+    /// Returns the next time limit of an operation in progress: either the coordinator's timeout or the client's.
     fn time_limit(&self, request: RequestId) -> Option<TimeLimit> {
         let (waiter, at) = self.run.cluster.deadline(request)?;
         let timeout = match waiter {

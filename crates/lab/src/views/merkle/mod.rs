@@ -23,7 +23,7 @@ use crate::views::frame::{FULL_TURN, VersionFrame, version_frames};
 pub struct ExchangeSummary {
     /// The request ID of the exchange.
     pub id: RequestId,
-    /// The initiator and its peer.
+    /// The two nodes: the initiator and its peer.
     pub nodes: [NodeId; 2],
     /// The time at which the exchange began.
     pub began: Instant,
@@ -144,8 +144,8 @@ impl Lab {
 
     /// Returns an exchange with the trees of one of its ranges, or `None` if the exchange is no longer kept.
     ///
-    /// `range` is the index of the range. If it is `None` or out of bounds, the first range that differs is selected,
-    /// or else the range with the most keys.
+    /// `requested_range` is the index of the range. If it is `None` or out of bounds, the first range that differs is
+    /// selected, or else the range with the most keys.
     pub fn exchange(&self, exchange: RequestId, range: Option<usize>) -> Option<ExchangeFrame> {
         let record = self.observers.exchanges.find(exchange)?;
         let start = &record.begun;
@@ -157,7 +157,7 @@ impl Lab {
         };
         let keys = differing_keys(self, record);
         let ranges = start.ranges.iter().enumerate().map(|(index, range)| {
-            // `compared` maps tree nodes to the hashes of both ends. Tree node 1 is the root.
+            // `compared` maps the number of each compared tree node to its hashes at both ends. Number 1 is the root.
             let roots_differ = record.compared(*range).get(&1).map(|[a, b]| a != b);
             range_summary(*range, index, &bucket_sizes, roots_differ, &keys)
         });
@@ -259,8 +259,8 @@ fn differing_keys(lab: &Lab, record: &ExchangeRecord) -> Vec<DifferingKeyFrame> 
         let position = differing_key.key.position();
         let range = start.ranges.iter().position(|range| range.contains(position))?;
         let mut held = [0, 1].map(|end| version_frames(&differing_key.held[end]));
-        // `differing_key.held` starts with the versions of the node that found the difference (`by`). The frame must
-        // start with the initiator's versions.
+        // `differing_key.held` starts with the versions of the node that found the difference, `differing_key.by`. The
+        // frame must start with the initiator's versions.
         if differing_key.by != start.ends[0] {
             held.swap(0, 1);
         }

@@ -23,9 +23,9 @@ use super::selection::Selection;
 use super::series::{self, Series, SeriesKind};
 use super::{Format, Latencies, LatencyFileError, Options, Unit};
 
-/// A year in seconds. An interval's timestamp counts either from 1970 or from the log's start. The timestamp is first
-/// read as counting from 1970. If that puts the interval more than a year before the log's start, the timestamp is
-/// taken to count from the log's start instead. `HdrHistogram`'s Java reader uses the same rule.
+/// A year in seconds, which is used to guess whether timestamps count from 1970 or from the log's start. If counting
+/// from 1970 would put an interval more than a year before the log's start, the timestamps count from the log's start.
+/// `HdrHistogram`'s Java reader uses the same rule.
 const YEAR_S: f64 = 365.0 * 86_400.0;
 /// The start of the comment line in which the YCSB benchmark names the operation of a log. YCSB records microseconds.
 const YCSB_COMMENT: &str = "[Logging for: ";
@@ -69,7 +69,7 @@ fn ycsb_operation(comment: &str) -> Option<&str> {
 /// One data line of a log.
 struct Interval<'text> {
     tag: &'text str,
-    /// The timestamp of the interval's beginning, which counts from [`Log::base_s`].
+    /// The timestamp of the interval's beginning, which counts from [`LogReader::base_s`].
     time_s: f64,
     length_s: f64,
     /// The histogram, still encoded in Base64.
@@ -119,7 +119,8 @@ pub(super) fn read(
     for (line_number, line) in (1..).zip(text.lines()) {
         log.read_line(line_number, line).map_err(|problem| problem.at_line(line_number))?;
     }
-    // Redundant tags are left out of the result, so pass an empty list for them and save the work of decoding.
+    // Redundant tags are left out of the result. Use an empty list of histograms for each such tag, to save the work of
+    // decoding.
     let histograms = log
         .by_tag
         .iter()
@@ -139,7 +140,8 @@ struct Log<'text> {
     base_s: Option<f64>,
     /// The end of the latest interval, in seconds after the log's start.
     end_s: f64,
-    /// The program that wrote the log, as one of [`YCSB_COMMENT`], [`STRESS_COMMENT`] and [`JHICCUP_COMMENT`].
+    /// The comment that identifies the program that wrote the log: [`YCSB_COMMENT`], [`STRESS_COMMENT`] or
+    /// [`JHICCUP_COMMENT`].
     program: Option<&'static str>,
     /// The operation that the latest YCSB comment named. It serves as the tag of intervals that have no tag. A file
     /// that consists of several logs joined together can name several operations.
@@ -254,9 +256,10 @@ impl<'text> Log<'text> {
             };
             return Err(problem.into());
         };
-        // A log does not state its unit, so the unit comes from the user or from the program that wrote the log. The
-        // raw numbers in `unscaled` serve two purposes. `resolve_unit_or` uses them to reject a default unit that gives
-        // implausibly short latencies. The error about a missing unit shows their median.
+        // A log does not state its unit, so the unit comes from the user or from the program that wrote the log.
+        // `unscaled` has the numbers as they were logged, and serves two purposes:
+        // - `resolve_unit_or` rejects a default unit that would make these numbers implausibly short latencies.
+        // - If there is no unit at all, the error message shows the median of these numbers.
         // The `true` tells `Distribution::new` that the weights of the buckets are counts of operations.
         let raw_buckets = sums.iter().flatten().flat_map(|sum| sum.buckets(1.0));
         let unscaled = Distribution::new(raw_buckets.collect(), true);

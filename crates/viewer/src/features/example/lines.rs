@@ -24,7 +24,7 @@ const VIRTUAL_US_PER_REAL_MS: f64 = 0.3;
 /// The maximum real time that counts for one animation frame, in milliseconds, so that a stall does not skip ahead.
 const MAX_FRAME_MS: f64 = 100.0;
 
-/// The lines of an example with their answers.
+/// Plays the lines of an example, and holds their answers.
 pub(super) struct Lines {
     steps: Vec<ExampleStep>,
     /// The time at which the setup lines, such as `x = v0`, have taken effect.
@@ -54,7 +54,7 @@ impl Lines {
             Command::Preload { key, .. } => Some(key.clone()),
             _ => None,
         });
-        // `answers_of` runs the whole example. `in_texts` makes the answers use the example's names for nodes and people.
+        // `answers_of` runs the whole example. Within `in_texts`, texts use the example's names for nodes and people.
         let Ok(answers) = scenario.names.clone().in_texts(|| answers_of(scenario)) else {
             unreachable!("an example's scenario was validated when it was compiled");
         };
@@ -124,7 +124,7 @@ impl Lines {
             .iter()
             .rev()
             .filter(|answer| Some(&answer.key) == key && !self.is_hidden(answer.at));
-        // Show the latest requests for this key, up to `MAX_SHOWN_REQUESTS`. The oldest of these slots is reserved for
+        // Show the latest requests for this key, up to `MAX_SHOWN_REQUESTS`. If that many are shown, the oldest must be
         // a write, so that the diagram still shows a write after many reads have followed it.
         let mut requests: Vec<RequestId> = Vec::new();
         for result in key_answers.filter_map(Answer::request) {
@@ -135,7 +135,8 @@ impl Lines {
                 requests.insert(0, result.request);
             }
         }
-        // Stop selecting keys automatically as the run goes on, because the example chooses the key.
+        // By default the selection follows the run, and so changes its key. Stop that, because the example chooses the
+        // key.
         session.selection.stop_following();
         if let Some(key) = key {
             session.selection.key.clone_from(key);
@@ -297,7 +298,8 @@ impl Lines {
             .take(12)
             .map(String::as_str)
             .collect();
-        // The pictures tell values apart by shapes. Give distinct shapes to the key's first values.
+        // The pictures tell values apart by their marks, which are shapes. Give distinct marks to the key's first
+        // values.
         session.assign_value_marks(snapshot, &values);
         for answer in self.answers.iter().filter(|answer| !frame.is_presenting || answer.at <= now)
         {
@@ -353,8 +355,8 @@ impl Lines {
                 ended_answers.take(2).map(Answer::sentence).collect::<Vec<_>>().join(" "),
             );
         };
-        // The Ring view has its own caption, which counts the votes for one request. Reuse that text if it is about this
-        // line's request.
+        // The Ring view has its own caption, which counts the replicas' votes towards the quorum of one request. Reuse
+        // that text if it is about this line's request.
         let is_shown_on_ring = snapshot.ring.answer.as_ref().map(|ring_answer| ring_answer.request)
             == answer.request().map(|result| result.request);
         let votes_text = if is_shown_on_ring && answer.request().is_some() {

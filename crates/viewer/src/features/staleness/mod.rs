@@ -37,8 +37,8 @@ const READING_INTERVAL_MS: f64 = 400.0;
 /// that time.
 const LIVE_CHART_INTERVAL_MS: f64 = 100.0;
 
-/// The staleness measurements at one moment. `PartialEq` compares only `number`, because the contents are too large to
-/// compare on every render.
+/// The staleness measurements at one moment. `PartialEq` compares only `serial_number`, because the contents are too
+/// large to compare on every render.
 #[derive(Clone, Debug, Default)]
 pub struct StalenessReadings {
     /// A serial number, which increases with each new set of readings.
@@ -85,8 +85,10 @@ impl Details {
 /// A cached live chart with its caption, and the inputs that it was built from.
 #[derive(Debug)]
 struct LiveChart {
+    /// The chart's data: one horizontal strip for each plotted quantity.
     strips: Rc<Strips>,
     caption: Caption,
+    /// How far the run had got when the chart was built.
     position: Position,
     chart_choice: (StalenessChart, Timescale),
     /// The real time at which the chart was built, in milliseconds.
@@ -97,8 +99,7 @@ struct LiveChart {
 #[derive(Debug, Default)]
 pub struct Staleness {
     readings: Rc<StalenessReadings>,
-    /// The run's position and the SLOs' timescale when the latest readings were taken, or `None` if the readings are
-    /// outdated.
+    /// How far the run had got and the SLOs' timescale, as of the latest readings. `None` if the readings are outdated.
     readings_inputs: Option<(Position, Timescale)>,
     /// The real time of the latest readings, in milliseconds.
     readings_taken_ms: f64,
