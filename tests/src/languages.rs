@@ -33,7 +33,7 @@ pub struct TranslationProblems {
     /// The keys in the language file that match no text any more.
     pub unused: Vec<String>,
     /// The texts whose translation has an unknown placeholder, or a different number of `{}` placeholders.
-    pub damaged: Vec<String>,
+    pub wrong_placeholders: Vec<String>,
 }
 
 impl Texts {
@@ -75,7 +75,7 @@ impl Texts {
         let missing = self.0.iter().filter(|text| !translations.contains_key(*text));
         let unused =
             translations.keys().filter(|text| !self.0.contains(*text) && !is_plural_variant(text));
-        let damaged = translations.iter().filter(|(text, translation)| {
+        let wrong_placeholders = translations.iter().filter(|(text, translation)| {
             let expected = placeholders(text);
             // An empty name is a positional placeholder, `{}`. A translation must keep all of these, but it may leave
             // out named placeholders.
@@ -86,7 +86,7 @@ impl Texts {
         TranslationProblems {
             missing: missing.cloned().collect(),
             unused: unused.cloned().collect(),
-            damaged: damaged.map(|(text, _)| text.clone()).collect(),
+            wrong_placeholders: wrong_placeholders.map(|(text, _)| text.clone()).collect(),
         }
     }
 }
@@ -159,8 +159,8 @@ fn collect_macro_texts(tokens: TokenStream, texts: &mut BTreeSet<String>) {
         let text_macro = MACROS
             .into_iter()
             .find(|(macro_name, _)| is_macro && name.as_deref() == Some(macro_name));
-        if let Some((_, index)) = text_macro {
-            texts.extend(translation_key(group.stream(), index));
+        if let Some((_, literal_index)) = text_macro {
+            texts.extend(translation_key(group.stream(), literal_index));
         }
         collect_macro_texts(group.stream(), texts);
     }
@@ -168,12 +168,12 @@ fn collect_macro_texts(tokens: TokenStream, texts: &mut BTreeSet<String>) {
 
 /// Returns the translation key in a macro's arguments, which is the string literal at `literal_index`. A text can
 /// have a context that distinguishes its meanings: `text!("Link" in "address")` has the key `Link [address]`.
-fn translation_key(input: TokenStream, index: usize) -> Option<String> {
+fn translation_key(input: TokenStream, literal_index: usize) -> Option<String> {
     let literal = |token: &TokenTree| syn::parse2::<LitStr>(token.clone().into()).ok();
     let input: Vec<TokenTree> = input.into_iter().collect();
     let literals =
         input.iter().enumerate().filter_map(|(position, token)| Some((position, literal(token)?)));
-    let (position, text) = literals.into_iter().nth(index)?;
+    let (position, text) = literals.into_iter().nth(literal_index)?;
     let context = input.get(position + 1).filter(|token| token.to_string() == "in");
     let context = context.and_then(|_| literal(input.get(position + 2)?));
     Some(

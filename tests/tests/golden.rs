@@ -128,7 +128,7 @@ fn mechanisms() -> ringside_lab::Digest {
         Command::Leave(NodeId(6)),
         Command::Swizzle { nodes: vec![NodeId(0), NodeId(4)], every: Duration::from_ms(300) },
         Command::Isolate(NodeId(2)),
-        Command::Remove { node: NodeId(2), by: None },
+        Command::Remove { node: NodeId(2), notified_node: None },
         Command::Chaos(0.8),
         Command::Coordinator(CoordinatorChoice::Any),
         Command::Heal,

@@ -27,7 +27,7 @@ fn a_new_text_an_old_one_and_a_lost_value_are_named() {
         TranslationProblems {
             missing: listed("Save"),
             unused: listed("Load"),
-            damaged: listed("{node} is down")
+            wrong_placeholders: listed("{node} is down")
         }
     );
 }

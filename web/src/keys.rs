@@ -408,7 +408,7 @@ pub(crate) fn rows(group: Group) -> impl Iterator<Item = &'static Row> {
 
 /// Finds the global shortcut for a key, in the table or among the keys that open views. Returns `None` if there is
 /// none.
-pub(crate) fn shortcut(key: &str, shift: bool) -> Option<Shortcut> {
+pub(crate) fn global_shortcut(key: &str, shift: bool) -> Option<Shortcut> {
     let binding = TABLE.iter().find_map(|row| match row.bindings {
         Bindings::Global(bindings) => {
             bindings.iter().find(|binding| (binding.0, binding.1) == (key, shift))
@@ -523,7 +523,7 @@ mod tests {
             if let Bindings::Global(bindings) = row.bindings {
                 for (key, shift, shortcut) in bindings {
                     assert!(seen.insert((*key, *shift)), "{key} has two actions");
-                    assert_eq!(super::shortcut(key, *shift), Some(*shortcut));
+                    assert_eq!(super::global_shortcut(key, *shift), Some(*shortcut));
                     assert!(
                         ViewKind::from_shortcut_key(key).is_none(),
                         "{key} leads to a lens as well"
@@ -543,10 +543,13 @@ mod tests {
         }
         for view in ViewKind::ALL {
             let key = view.shortcut_key().to_string();
-            assert_eq!(shortcut(&key, true), Some(Shortcut::ShowView(view)));
-            assert_eq!(shortcut(&key.to_ascii_lowercase(), false), Some(Shortcut::ShowView(view)));
+            assert_eq!(global_shortcut(&key, true), Some(Shortcut::ShowView(view)));
+            assert_eq!(
+                global_shortcut(&key.to_ascii_lowercase(), false),
+                Some(Shortcut::ShowView(view))
+            );
         }
-        assert_eq!(shortcut("F5", false), None);
+        assert_eq!(global_shortcut("F5", false), None);
         assert_eq!(scoped_action(KeyScope::Panel, "Home"), None);
     }
 

@@ -4,7 +4,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use gloo::events::{EventListener, EventListenerOptions};
-use ringside_viewer::state::layout::Presentation;
+use ringside_viewer::state::layout::DisplayMode;
 use ringside_viewer::{Message, Shortcut, ViewModel};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
@@ -20,7 +20,7 @@ pub(crate) fn use_shortcuts(runtime: &Runtime) {
     use_effect_with(runtime.clone(), |runtime| {
         // In an embedded run, the keys belong to the surrounding web page.
         let listeners =
-            (runtime.model().presentation != Presentation::Embedded).then(|| listen(runtime));
+            (runtime.model().presentation != DisplayMode::Embedded).then(|| listen(runtime));
         move || drop(listeners)
     });
 }
@@ -88,8 +88,8 @@ fn press(event: &KeyboardEvent, runtime: &Runtime, led: bool) {
     }
     let key = letter.unwrap_or_else(|| event.key());
     let on_stage =
-        if model.presentation == Presentation::Stage { keys::stage_shortcut(&key) } else { None };
-    let Some(shortcut) = on_stage.or_else(|| keys::shortcut(&key, event.shift_key())) else {
+        if model.presentation == DisplayMode::Stage { keys::stage_shortcut(&key) } else { None };
+    let Some(shortcut) = on_stage.or_else(|| keys::global_shortcut(&key, event.shift_key())) else {
         return;
     };
     event.prevent_default();
@@ -134,7 +134,9 @@ fn is_taken(event: &KeyboardEvent, model: &ViewModel, led: bool) -> bool {
         " " => (written_in.to_owned(), false),
         "ArrowLeft" | "ArrowRight" => (format!("{typed_into}, {moved_in}"), false),
         // These keys do nothing in a field of one line, and a remote has no others.
-        "PageUp" | "PageDown" if model.uses_remote_keys() => ("textarea, select".to_owned(), false),
+        "PageUp" | "PageDown" if model.captures_presenter_keys() => {
+            ("textarea, select".to_owned(), false)
+        }
         "PageUp" | "PageDown" => {
             (format!("{typed_into}, {moved_in}"), !model.layout.key_settings.remote)
         }

@@ -81,7 +81,7 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
     siblings: impl Fn(&V) -> &[V],
 ) -> UpdateReport<K> {
     let operations = history.operations();
-    let value_read = |id: OperationId| operations[id.0 as usize].call.observed();
+    let result_of = |id: OperationId| operations[id.0 as usize].call.observed();
     let mut report = UpdateReport {
         updates: 0,
         conflicting: 0,
@@ -109,14 +109,14 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
         let mut replaced = ReplacedVersions::new();
         for (write, read) in updates {
             report.updates += 1;
-            let Some(value) = value_read(read) else { continue };
-            let read_values = match siblings(value) {
-                [] => std::slice::from_ref(value),
+            let Some(read_result) = result_of(read) else { continue };
+            let read_values = match siblings(read_result) {
+                [] => std::slice::from_ref(read_result),
                 several => several,
             };
-            let origin = |read_value| origins.find(read_value, &operations[read.0 as usize]);
+            let origin_of = |read_value| origins.find(read_value, &operations[read.0 as usize]);
             let (earlier_write, replaced_value) =
-                match replaced.add(write, read_values, initial, origin) {
+                match replaced.add(write, read_values, initial, origin_of) {
                     UpdateConflict::SameVersion(earlier_write, replaced_value) => {
                         (earlier_write, replaced_value)
                     }
@@ -181,12 +181,12 @@ impl<'history, V: Ord> ReplacedVersions<'history, V> {
         update: OperationId,
         values: &'history [V],
         initial: &V,
-        origin: impl Fn(&'history V) -> Option<WriteNumber>,
+        origin_of: impl Fn(&'history V) -> Option<WriteNumber>,
     ) -> UpdateConflict<'history, V> {
         let mut conflict = UpdateConflict::NoConflict;
         for value in values {
             let updates_by_origin = self.0.entry(value).or_default();
-            let origin = origin(value);
+            let origin = origin_of(value);
             let first_update = *updates_by_origin.entry(origin).or_insert(update);
             // Every delete writes the `initial` value, so a stale read of an old delete looks like a fresh read of a
             // new delete. The origin can therefore be wrong for that value: two updates with different origins may have

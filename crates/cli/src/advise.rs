@@ -109,7 +109,7 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode> {
     let mut deployment = Deployment::new(latencies.models);
     (deployment.write_every, deployment.nodes) = (arguments.write_every, arguments.cluster.nodes);
     // `through` says which node coordinates a read: the same node as for the preceding write, or any node.
-    deployment.through = arguments.cluster.through();
+    deployment.coordinator_relation = arguments.cluster.through();
     deployment.value_bytes = arguments.value_bytes;
     let max_replicas = deployment.max_replicas().clamp(1, MAX_REPLICAS);
     let n_range = arguments.n.clone().unwrap_or(1..=max_replicas);
@@ -184,7 +184,7 @@ const LEGEND: [&str; 3] = [
 /// latency preset or files, followed by the assumption of each latency model.
 fn format_advice(advice: &Advice, latency_labels: &[String], arguments: &Advise) -> String {
     let passing_count = advice.passing_count();
-    let down_note = match advice.down {
+    let down_note = match advice.replicas_down {
         0 => String::new(),
         down => format!(", also with {} down", count(down, "node")),
     };

@@ -23,7 +23,7 @@ use crate::invariants::Invariants;
 use crate::latency::LatencyArguments;
 use crate::lesson::{LessonArguments, ListArguments};
 use crate::man::ManPages;
-use crate::quorum::Quorum;
+use crate::quorum::QuorumArguments;
 use crate::report::Report;
 use crate::sweep::{Merge, Sweep};
 use crate::tell::Tell;
@@ -60,7 +60,7 @@ pub(crate) enum CliCommand {
     /// Compare two vector clocks
     Clock(Clock),
     /// Show what a choice of N, R and W guarantees
-    Quorum(Quorum),
+    Quorum(QuorumArguments),
     /// List the built-in lessons
     Lessons(ListArguments),
     /// Check a lesson, or print its guide or handout
@@ -110,8 +110,8 @@ impl ChosenRun {
     /// Returns the scenario argument and the value of `--workload` as paths. Either may be a built-in name instead of a
     /// file.
     pub(crate) fn input_paths(&self) -> Vec<&Path> {
-        let files = [Some(&self.scenario), self.workload.as_ref()];
-        files.into_iter().flatten().map(Path::new).collect()
+        let arguments = [Some(&self.scenario), self.workload.as_ref()];
+        arguments.into_iter().flatten().map(Path::new).collect()
     }
 }
 

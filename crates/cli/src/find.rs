@@ -99,7 +99,8 @@ struct SearchSummary {
     /// A description of the condition.
     condition: String,
     /// The number of seeds that were searched. If a seed met the condition, the count ends with that seed.
-    searched: u64,
+    #[serde(rename = "searched")]
+    searched_count: u64,
     found: Option<FoundRun>,
 }
 
@@ -138,30 +139,35 @@ pub(crate) fn find(arguments: &Find) -> Result<ExitCode> {
     let seed_count = u64::from(arguments.seeds);
     let result = search(&query, first_seed, seed_count, threads, &stop);
     let condition_text = query.condition().describe();
-    let (found, searched) = match result.map_err(|error| source.locate_error(&error))? {
+    let (found, searched_count) = match result.map_err(|error| source.locate_error(&error))? {
         SearchResult::Found(found) => {
             // Seeds wrap around after `u64::MAX`.
-            let searched = found.seed.wrapping_sub(first_seed) + 1;
-            (Some(found), searched)
+            let searched_count = found.seed.wrapping_sub(first_seed) + 1;
+            (Some(found), searched_count)
         }
         SearchResult::NotFound => (None, seed_count),
-        SearchResult::Stopped(searched) => {
-            let progress = format!("{searched} of {seed_count} seeds were searched");
+        SearchResult::Stopped(searched_count) => {
+            let progress = format!("{searched_count} of {seed_count} seeds were searched");
             note(&format!("interrupted: {progress}, and none had a run in which {condition_text}"));
             return Ok(ExitCode::from(STOPPED));
         }
     };
     let is_found = found.is_some();
     if arguments.json {
-        let summary =
-            SearchSummary { condition: condition_text, searched, found: found.map(FoundRun::from) };
+        let summary = SearchSummary {
+            condition: condition_text,
+            searched_count,
+            found: found.map(FoundRun::from),
+        };
         print_json(&summary)?;
     } else if let Some(found) = found {
         let Found { seed, at, caption, .. } = &found;
         print_wrapped(&format!("seed {seed}, at {at}: {caption}\n{}", found.url_fragment()))?;
         explain_link();
     } else {
-        note(&format!("found no run in which {condition_text}: {searched} seeds were searched"));
+        note(&format!(
+            "found no run in which {condition_text}: {searched_count} seeds were searched"
+        ));
     }
     Ok(if is_found { ExitCode::SUCCESS } else { ExitCode::from(EXIT_NOT_FOUND) })
 }
@@ -174,15 +180,15 @@ fn find_by_model_checking(
     condition: &Trigger,
 ) -> Result<ExitCode> {
     // A `Question` is one of the anomalies that model checking can look for.
-    let question = Question::of_moment(condition).context(
+    let anomaly = Question::from_condition(condition).context(
         "--orders: the condition must be stale-read, backward-read, missed-write, conflict or \
          lost-write, without a filter",
     )?;
     let mut lab = Lab::open(scenario)?;
     let options = &arguments.options;
     // An `Inquiry` is the search for one anomaly. Its `script` lists the operations whose messages are interleaved.
-    let (checked_operations, answer) =
-        match Inquiry::of_scenario(&lab, question, options.faults(), options.limits()) {
+    let (checked_operations, result) =
+        match Inquiry::of_scenario(&lab, anomaly, options.faults(), options.limits()) {
             Ok(inquiry) => {
                 let script = inquiry.script();
                 let operations: Vec<String> =
@@ -196,23 +202,23 @@ fn find_by_model_checking(
         };
     // Model checking leaves out parts of the scenario, so it can miss an anomaly that an ordinary simulation shows.
     // "Never" would then be misleading, so report that model checking cannot answer.
-    let answer = match answer {
-        ModelCheckResult::Never { scope, .. } if simulation_shows_anomaly(&mut lab, question) => {
+    let result = match result {
+        ModelCheckResult::Never { scope, .. } if simulation_shows_anomaly(&mut lab, anomaly) => {
             ModelCheckResult::Unsupported(format!(
                 "No interleaving of {checked_operations} shows it, but the scenario\u{2019}s own run does. Model checking left out: {}.",
-                scope.left_out.join("; ")
+                scope.omissions.join("; ")
             ))
         }
         other => other,
     };
-    match &answer {
+    match &result {
         _ if arguments.json => {
-            let summary = ModelCheckSummary::from(&answer);
+            let summary = ModelCheckSummary::from(&result);
             print_json(
                 &serde_json::json!({ "condition": condition.describe(), "operations": checked_operations, "orders": summary }),
             )?;
         }
-        ModelCheckResult::Unsupported(_) => note(&answer.describe()),
+        ModelCheckResult::Unsupported(_) => note(&result.describe()),
         ModelCheckResult::Possible { run, .. } => {
             let step_descriptions = run.steps.iter().map(|(_, description)| description);
             let steps: Vec<&str> =
@@ -220,7 +226,7 @@ fn find_by_model_checking(
             print_wrapped(&format!(
                 "{}\n{}.\n{}",
                 steps.join("\n"),
-                question.describe(),
+                anomaly.describe(),
                 run.url_fragment()
             ))?;
             explain_link();
@@ -229,7 +235,7 @@ fn find_by_model_checking(
             note(&format!(
                 "there is no interleaving of {checked_operations} in which {}. {}\nThis holds only within this scope:\n{}",
                 condition.describe(),
-                answer.describe(),
+                result.describe(),
                 scope_lines(scope, |_| true).join("\n")
             ));
         }
@@ -239,11 +245,11 @@ fn find_by_model_checking(
             } else {
                 "More states would need too much memory."
             };
-            note(&format!("{} {suggestion}", answer.describe()));
+            note(&format!("{} {suggestion}", result.describe()));
         }
     }
     Ok(ExitCode::from(
-        answer
+        result
             .is_possible()
             .map_or(EXIT_UNDECIDED, |is_possible| if is_possible { 0 } else { EXIT_NOT_FOUND }),
     ))
@@ -251,15 +257,15 @@ fn find_by_model_checking(
 
 /// Simulates the scenario in the ordinary way, with its own seed, and returns whether `anomaly` occurs.
 /// The simulation stops after [`MAX_SIMULATED_SLICES`], so only the beginning of a very long run is examined.
-fn simulation_shows_anomaly(lab: &mut Lab, question: Question) -> bool {
+fn simulation_shows_anomaly(lab: &mut Lab, anomaly: Question) -> bool {
     let end = Instant::ZERO + lab.scenario().duration;
     for _ in 0..MAX_SIMULATED_SLICES {
         // `advance_with` returns true when the run has reached `end`.
-        if lab.advance_with(end, ENTRIES_PER_SLICE, &mut |_| {}) || question.is_shown_by(lab) {
+        if lab.advance_with(end, ENTRIES_PER_SLICE, &mut |_| {}) || anomaly.is_shown_by(lab) {
             break;
         }
     }
-    question.is_shown_by(lab)
+    anomaly.is_shown_by(lab)
 }
 
 impl From<Found> for FoundRun {
@@ -356,11 +362,12 @@ fn search(
     });
     bar.finish_and_clear();
     let end_offset = first_hit.as_ref().map_or(seed_count, |(offset, _)| *offset);
-    let searched = offsets_without_hit.iter().filter(|offset| **offset < end_offset).count() as u64;
+    let searched_count =
+        offsets_without_hit.iter().filter(|offset| **offset < end_offset).count() as u64;
     match first_hit {
         // Some seed before `end_offset` was not searched to its end, so the search was interrupted. A hit does not
         // count in that case, because the unfinished seed might have been an earlier hit.
-        _ if searched < end_offset => Ok(SearchResult::Stopped(searched)),
+        _ if searched_count < end_offset => Ok(SearchResult::Stopped(searched_count)),
         Some((_, Ok(Progress::Found(found)))) => Ok(SearchResult::Found(found)),
         Some((_, Err(error))) => Err(error),
         _ => Ok(SearchResult::NotFound),

@@ -243,9 +243,9 @@ pub(crate) fn command() -> Command {
     for (group, topics) in GROUPS {
         _ = writeln!(command_list, "{HEADING}{group}:{HEADING:#}");
         for Topic { name, .. } in topics {
-            let about = command.find_subcommand(name).and_then(Command::get_about);
-            let about = about.expect("each topic is a command with a summary");
-            _ = writeln!(command_list, "  {LITERAL}{name:12}{LITERAL:#} {about}");
+            let summary = command.find_subcommand(name).and_then(Command::get_about);
+            let summary = summary.expect("each topic is a command with a summary");
+            _ = writeln!(command_list, "  {LITERAL}{name:12}{LITERAL:#} {summary}");
         }
         command_list.push('\n');
     }

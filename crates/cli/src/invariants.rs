@@ -78,8 +78,8 @@ fn row(status: &InvariantStatus) -> InvariantRow<'_> {
     };
     let id = status.invariant.id();
     let name = status.invariant.name();
-    let guaranteed = status.exception.is_none();
-    let exception = status.exception.as_deref();
+    let guaranteed = status.why_not_guaranteed.is_none();
+    let exception = status.why_not_guaranteed.as_deref();
     InvariantRow { id, name, guaranteed, exception, holds, broken_at_ms, why }
 }
 

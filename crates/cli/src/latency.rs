@@ -123,13 +123,13 @@ pub(crate) struct ChosenLatencies {
     /// Notes on the files: what they contain, what was left out, and what is assumed.
     notes: Vec<String>,
     /// The flags that have no effect, because they apply to files and `--latency` names a preset.
-    unused_flags: Vec<&'static str>,
+    ignored_flags: Vec<&'static str>,
 }
 
 impl ChosenLatencies {
     /// Prints the warnings and notes to stderr.
     pub(crate) fn print_notes(&self) {
-        for flag in &self.unused_flags {
+        for flag in &self.ignored_flags {
             warn(&format!("{flag} has no effect on a preset"));
         }
         for text in &self.notes {
@@ -179,32 +179,32 @@ pub(crate) fn read(arguments: &LatencyArguments) -> Result<ChosenLatencies> {
 
 /// Reads the latencies from only the series that `tag` selects, or from all series if `tag` is `None`.
 fn read_for_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<ChosenLatencies> {
-    let LatencyArguments { latency, options } = arguments;
-    let name = latency.join(" and ");
+    let LatencyArguments { latency: sources, options } = arguments;
+    let name = sources.join(" and ");
     let reads_to = options.reads_to.map(|reads_to| match reads_to {
         ReadsTo::All => pbs::ReadsTo::All,
         ReadsTo::Quorum => pbs::ReadsTo::Quorum,
     });
-    if let [only_name] = &latency[..]
+    if let [only_name] = &sources[..]
         && let Ok(preset) = only_name.parse::<Preset>()
     {
         let models = Models { reads_to: reads_to.unwrap_or_default(), ..preset.legs().into() };
-        let mut unused_flags = options.given_flags();
+        let mut ignored_flags = options.given_flags();
         // `--reads-to` is the only option that also applies to a preset.
-        unused_flags.retain(|flag| *flag != "--reads-to");
+        ignored_flags.retain(|flag| *flag != "--reads-to");
         let name = preset.name().to_owned();
-        return Ok(ChosenLatencies { name, models, notes: Vec::new(), unused_flags });
+        return Ok(ChosenLatencies { name, models, notes: Vec::new(), ignored_flags });
     }
     let mut joined: Option<Latencies> = None;
     let mut notes = Vec::new();
-    for file in latency {
-        let latencies = read_source(file, options, tag)?;
-        if BuiltIn::find(file).is_none() {
-            notes.push(format!("{file}: {}", latencies.summary));
+    for source in sources {
+        let latencies = read_source(source, options, tag)?;
+        if BuiltIn::find(source).is_none() {
+            notes.push(format!("{source}: {}", latencies.summary));
         }
         joined = Some(match joined {
             Some(previous) => {
-                previous.join(latencies).with_context(|| format!("--latency {file}"))?
+                previous.join(latencies).with_context(|| format!("--latency {source}"))?
             }
             None => latencies,
         });
@@ -230,13 +230,13 @@ fn read_for_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<Chose
             (Setting::MeasuredAt, setup.measured_at.is_some()),
             (Setting::Level, setup.level.is_some()),
         ];
-        let unused_flags =
+        let ignored_flags =
             round_trip_options.into_iter().filter(|entry| entry.1).map(|entry| flag_name(entry.0));
-        notes.extend(unused_flags.map(|flag| {
+        notes.extend(ignored_flags.map(|flag| {
             format!("{name}: {flag} is ignored, because the delays are already one-way")
         }));
     }
-    Ok(ChosenLatencies { name, models, notes, unused_flags: Vec::new() })
+    Ok(ChosenLatencies { name, models, notes, ignored_flags: Vec::new() })
 }
 
 /// Returns the command-line flag for a setting that a note or an error refers to.

@@ -69,7 +69,7 @@ fn main() -> ExitCode {
         CliCommand::Clock(arguments) => clock::clock(&arguments).map(|()| ExitCode::SUCCESS),
         CliCommand::Quorum(arguments) => quorum::quorum(&arguments).map(|()| ExitCode::SUCCESS),
         CliCommand::Lessons(arguments) => lesson::list(&arguments).map(|()| ExitCode::SUCCESS),
-        CliCommand::Lesson(arguments) => lesson::lesson(&arguments),
+        CliCommand::Lesson(arguments) => lesson::run_lesson_command(&arguments),
         CliCommand::Grade(arguments) => grade::grade(&arguments),
         CliCommand::Check(arguments) => check::check(&arguments),
         CliCommand::Export(arguments) => export::export(&arguments).map(|()| ExitCode::SUCCESS),

@@ -47,13 +47,15 @@ const DEFAULT_MAX_STATES: u32 = 300_000;
 #[derive(Serialize)]
 pub(crate) struct ModelCheckSummary {
     /// Whether the anomaly can happen, or `None` if model checking could not decide.
-    possible: Option<bool>,
+    #[serde(rename = "possible")]
+    is_possible: Option<bool>,
     /// If the anomaly is possible, the number of steps in the run that shows it. If the answer is undecided, the depth
     /// that the search reached: no run with up to this many steps shows the anomaly.
     #[serde(rename = "moves")]
     step_count: Option<u32>,
     /// The number of states that were explored.
-    states: Option<u32>,
+    #[serde(rename = "states")]
+    state_count: Option<u32>,
     /// A link that opens the run with the anomaly in the app, if the anomaly is possible.
     link: Option<String>,
     /// A description of each step of the run with the anomaly. If no such run was found, one text that explains the
@@ -62,10 +64,12 @@ pub(crate) struct ModelCheckSummary {
     descriptions: Vec<String>,
     /// Sentences that describe the starting state of the run with the anomaly. Empty for the default starting state.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    start: Vec<String>,
+    #[serde(rename = "start")]
+    start_description: Vec<String>,
     /// Whether it is certain that no shorter run shows the anomaly.
     #[serde(skip_serializing_if = "Option::is_none")]
-    shortest: Option<bool>,
+    #[serde(rename = "shortest")]
+    is_shortest: Option<bool>,
     /// If the answer is "never", the scope within which that answer holds.
     #[serde(skip_serializing_if = "Option::is_none")]
     scope: Option<Scope>,
@@ -109,31 +113,31 @@ impl ModelCheckOptions {
 
 impl From<&ModelCheckResult> for ModelCheckSummary {
     fn from(answer: &ModelCheckResult) -> Self {
-        let (step_count, states, run) = match answer {
-            ModelCheckResult::Never { state_count: states, .. } => (None, Some(*states), None),
-            ModelCheckResult::Possible { state_count: states, step_count, run } => {
-                (Some(*step_count), Some(*states), Some(run))
+        let (step_count, state_count, run) = match answer {
+            ModelCheckResult::Never { state_count, .. } => (None, Some(*state_count), None),
+            ModelCheckResult::Possible { state_count, step_count, run } => {
+                (Some(*step_count), Some(*state_count), Some(run))
             }
-            ModelCheckResult::Undecided { state_count: states, step_count } => {
-                (Some(*step_count), Some(*states), None)
+            ModelCheckResult::Undecided { state_count, step_count } => {
+                (Some(*step_count), Some(*state_count), None)
             }
             ModelCheckResult::Unsupported(_) => (None, None, None),
         };
-        let steps =
+        let step_descriptions =
             run.map(|run| run.steps.iter().map(|(_, description)| description.clone()).collect());
         let link = run.map(|run| run.url_fragment());
-        let descriptions = steps.unwrap_or_else(|| vec![answer.describe()]);
-        let start = run.map(|run| run.start_description.clone()).unwrap_or_default();
-        let shortest = run.map(|run| run.is_shortest);
+        let descriptions = step_descriptions.unwrap_or_else(|| vec![answer.describe()]);
+        let start_description = run.map(|run| run.start_description.clone()).unwrap_or_default();
+        let is_shortest = run.map(|run| run.is_shortest);
         let scope = answer.scope().cloned();
         Self {
-            possible: answer.is_possible(),
+            is_possible: answer.is_possible(),
             step_count,
-            states,
+            state_count,
             link,
             descriptions,
-            start,
-            shortest,
+            start_description,
+            is_shortest,
             scope,
         }
     }

@@ -224,7 +224,7 @@ fn message_lines(report: &SummaryReport) -> Vec<String> {
     let messages = &report.messages;
     for (kind, sent) in messages.sent.iter().filter(|(_, sent)| **sent > 0) {
         let delivered = messages.delivered[kind];
-        let dropped = messages.dropped[kind];
+        let dropped = messages.lost[kind];
         lines.push(format!("{kind:<14} {sent:>8} {delivered:>10} {dropped:>9}"));
     }
     lines
@@ -248,7 +248,7 @@ fn staleness_lines(lab: &Lab) -> Vec<String> {
     let format_ms = |value: Option<f64>| value.map_or("-".to_owned(), |ms| format!("{ms:.2}"));
     // The repair backlog has a (key, replica) pair for each replica that is out of date for a key.
     let Measured { staleness, convergence_ms: convergence, debt: backlog, .. } = &measured;
-    let rate = match staleness.reads {
+    let stale_rate = match staleness.reads {
         0 => "-".to_owned(),
         reads => share_of(staleness.stale, reads),
     };
@@ -267,7 +267,7 @@ fn staleness_lines(lab: &Lab) -> Vec<String> {
             format_ms(age.p95),
             format_ms(age.p99)
         ),
-        format!("{:<12} {rate:>20}", "stale rate"),
+        format!("{:<12} {stale_rate:>20}", "stale rate"),
         format!("{:<12} {:>20} {:>11} {:>11} {:>11}", "", "", "p50 ms", "p99 ms", "p99.9 ms"),
         format!(
             "{:<12} {:>20} {:>11} {:>11} {:>11}",
@@ -326,14 +326,14 @@ fn slo_lines(lab: &Lab) -> Vec<String> {
     ];
     // `objectives` has a status for each of the SLO's targets. In a status, `objective.indicator` is what is measured,
     // and `objective.target` is the limit on that measurement.
-    for status in &slo_status.objectives {
-        let indicator = status.objective.indicator;
+    for target_status in &slo_status.objectives {
+        let indicator = target_status.objective.indicator;
         let format_value = |value: Option<f64>| {
             value.map_or("-".to_owned(), |value| indicator_value(indicator, value))
         };
         // Show no error budget if there are too few reads to evaluate the stale read rate. A negative share means that
         // the budget is exceeded.
-        let budget_left = status.budget_left.filter(|_| !status.has_few_reads());
+        let budget_left = target_status.budget_left.filter(|_| !target_status.has_few_reads());
         let budget = match budget_left {
             None => "-".to_owned(),
             Some(..0.0) => coloured("   exceeded", false),
@@ -342,10 +342,10 @@ fn slo_lines(lab: &Lab) -> Vec<String> {
         lines.push(format!(
             "{:<28} {:>11} {:>11} {budget:>11}  {}",
             indicator_name(indicator),
-            format_value(status.value),
-            indicator_value(indicator, status.objective.target),
+            format_value(target_status.value),
+            indicator_value(indicator, target_status.objective.target),
             // The column "alert" shows the target's state, such as "fine" or "above target".
-            standing_name(status.standing())
+            standing_name(target_status.standing())
         ));
     }
     if is_short {

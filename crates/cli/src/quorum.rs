@@ -24,7 +24,7 @@ use crate::{values, warnings};
 const TRIALS: u32 = 200_000;
 
 #[derive(Args, Debug)]
-pub(crate) struct Quorum {
+pub(crate) struct QuorumArguments {
     /// N, the number of replicas of each key
     #[arg(short, long, default_value_t = 3, value_parser = values::replicas, allow_negative_numbers = true)]
     n: u16,
@@ -91,7 +91,7 @@ struct QuorumSummary {
 }
 
 /// Prints the guarantees and the fault tolerance of a choice of N, R and W.
-pub(crate) fn quorum(arguments: &Quorum) -> Result<()> {
+pub(crate) fn quorum(arguments: &QuorumArguments) -> Result<()> {
     let n = arguments.n;
     let r = arguments.r;
     let w = arguments.w;
@@ -105,17 +105,18 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<()> {
             .for_each(|warning| warn(warning));
         return print_scenario_link(scenario);
     }
-    let chances = stale_chances(&facts, arguments)?;
-    let max_p_stale = chances.iter().copied().reduce(f64::max);
-    let min_p_stale = chances.iter().copied().reduce(f64::min).filter(|_| chances.len() > 1);
+    let p_stale_by_model = p_stale_by_latency_model(&facts, arguments)?;
+    let max_p_stale = p_stale_by_model.iter().copied().reduce(f64::max);
+    let min_p_stale =
+        p_stale_by_model.iter().copied().reduce(f64::min).filter(|_| p_stale_by_model.len() > 1);
     let scenario = scenario_for_model_checking(&facts, arguments)?;
     // A sloppy quorum uses fallbacks only for replicas that are suspected to be down, and suspicion needs gossip.
     let is_sloppy = scenario.store.quorum.sloppy && scenario.store.gossip.on;
-    let answers = model_check_setup(scenario, arguments)?
+    let model_check_answers = model_check_setup(scenario, arguments)?
         .map(|setup| arguments.model_check.check_all_questions(&setup));
     if arguments.json {
-        let model_check = answers.as_deref().ok().map(model_checking::summaries);
-        let model_check_refusal = answers.err().map(|reason| reason.to_string());
+        let model_check = model_check_answers.as_deref().ok().map(model_checking::summaries);
+        let model_check_refusal = model_check_answers.err().map(|reason| reason.to_string());
         return print_json(&QuorumSummary {
             facts,
             max_p_stale,
@@ -125,19 +126,19 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<()> {
         });
     }
     let mut lines = fact_lines(&facts, is_sloppy);
-    lines.extend(max_p_stale.map(|max_chance| {
+    lines.extend(max_p_stale.map(|max_p_stale| {
         let range_start = min_p_stale
-            .map_or_else(String::new, |min_chance| format!("{} to ", percent(min_chance)));
+            .map_or_else(String::new, |min_p_stale| format!("{} to ", percent(min_p_stale)));
         format!(
             "stale right after the write  {range_start}{} with these delays",
-            percent(max_chance)
+            percent(max_p_stale)
         )
     }));
     lines.push(String::new());
-    match answers {
-        Ok(answers) => {
+    match model_check_answers {
+        Ok(model_check_answers) => {
             lines.push("Model checking of every interleaving of the messages:".to_owned());
-            lines.extend(model_checking::answer_lines(&answers));
+            lines.extend(model_checking::answer_lines(&model_check_answers));
         }
         Err(reason) => lines.push(format!("Not decided. {reason}")),
     }
@@ -148,7 +149,15 @@ pub(crate) fn quorum(arguments: &Quorum) -> Result<()> {
 /// still succeed.
 fn fact_lines(facts: &QuorumFacts, is_sloppy: bool) -> Vec<String> {
     let QuorumFacts {
-        n, r, w, overlap, reads_survive, writes_survive, p_miss, writes_overlap, ..
+        n,
+        r,
+        w,
+        overlap,
+        max_down_for_reads: reads_survive,
+        max_down_for_writes: writes_survive,
+        p_miss,
+        writes_overlap,
+        ..
     } = *facts;
     // `overlap` is R + W - N, which can be negative. The conversion then fails, and the last arm applies.
     let overlap_text = match u32::try_from(overlap) {
@@ -190,7 +199,10 @@ fn with_settings(base: &Scenario, settings: &[String]) -> Result<Scenario> {
 
 /// Returns the scenario to model check. It has the given N, R and W, and the store's default settings with the changes
 /// of `--set` applied. Also prints a warning for each setting that has no effect on model checking.
-fn scenario_for_model_checking(facts: &QuorumFacts, arguments: &Quorum) -> Result<Scenario> {
+fn scenario_for_model_checking(
+    facts: &QuorumFacts,
+    arguments: &QuorumArguments,
+) -> Result<Scenario> {
     // N may exceed `MAX_NODES`, which would make the scenario invalid, so N, R and W are clamped. This does not
     // change the result: model checking supports far fewer replicas, so it refuses the clamped N too.
     let n = facts.n.min(MAX_NODES);
@@ -198,8 +210,8 @@ fn scenario_for_model_checking(facts: &QuorumFacts, arguments: &Quorum) -> Resul
     let mut base = clamped_facts.scenario()?;
     base.store = Settings::default();
     // Unless `--nodes` is given, use at least 2N nodes, which leaves a possible fallback for every replica.
-    let default_nodes = base.cluster.nodes.max(2 * n);
-    base.cluster.nodes = arguments.cluster.nodes.unwrap_or(default_nodes).min(MAX_NODES);
+    let default_node_count = base.cluster.nodes.max(2 * n);
+    base.cluster.nodes = arguments.cluster.nodes.unwrap_or(default_node_count).min(MAX_NODES);
     let scenario = with_settings(&base, &arguments.settings)?;
     warnings::of_model_checking(&scenario, &arguments.settings)
         .iter()
@@ -209,7 +221,10 @@ fn scenario_for_model_checking(facts: &QuorumFacts, arguments: &Quorum) -> Resul
 
 /// Returns the configuration to model check. The outer error means that `--set` made the scenario invalid. The inner
 /// error means that the scenario is valid, but model checking does not support it.
-fn model_check_setup(scenario: Scenario, arguments: &Quorum) -> Result<Result<ModelSetup>> {
+fn model_check_setup(
+    scenario: Scenario,
+    arguments: &QuorumArguments,
+) -> Result<Result<ModelSetup>> {
     let lab = Lab::open(scenario).context("--set")?;
     Ok(ModelSetup::of_run(&lab)
         .and_then(|setup| setup.with_faults(arguments.model_check.faults()))
@@ -218,8 +233,8 @@ fn model_check_setup(scenario: Scenario, arguments: &Quorum) -> Result<Result<Mo
 
 /// Returns the chance that a read right after the write is stale, for each latency model. There is one model for each
 /// way to split the measured round trips into one-way delays. Returns an empty list without `--latency`.
-fn stale_chances(facts: &QuorumFacts, arguments: &Quorum) -> Result<Vec<f64>> {
-    let Quorum { latency, latency_options, .. } = arguments;
+fn p_stale_by_latency_model(facts: &QuorumFacts, arguments: &QuorumArguments) -> Result<Vec<f64>> {
+    let QuorumArguments { latency, latency_options, .. } = arguments;
     if latency.is_empty() {
         for option in latency_options.given_flags() {
             warn(&format!("{option} has no effect without --latency"));
@@ -230,7 +245,7 @@ fn stale_chances(facts: &QuorumFacts, arguments: &Quorum) -> Result<Vec<f64>> {
         LatencyArguments { latency: latency.clone(), options: latency_options.clone() };
     let chosen_latencies = latency::read(&latency_arguments)?;
     chosen_latencies.print_notes();
-    let chance = |model: Model| {
+    let p_stale_of = |model: Model| {
         // `Wars` predicts staleness with PBS, from four one-way delays: those of a write, its acknowledgement, a read
         // and its answer.
         let wars =
@@ -240,5 +255,5 @@ fn stale_chances(facts: &QuorumFacts, arguments: &Quorum) -> Result<Vec<f64>> {
                 })?;
         Ok(p_stale_at_once(arguments.cluster.apply(wars)?, TRIALS))
     };
-    chosen_latencies.models.all.iter().cloned().map(chance).collect()
+    chosen_latencies.models.all.iter().cloned().map(p_stale_of).collect()
 }

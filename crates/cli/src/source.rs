@@ -29,7 +29,7 @@ pub(crate) struct Source<'a> {
     /// The value of `--workload`. It replaces the scenario's workload before `--set` is applied.
     workload: Option<&'a str>,
     /// The changes of `--set`, `-n`, `-r` and `-w`, each in the form `path=value`, such as `cluster.r=2`.
-    settings: Vec<String>,
+    overrides: Vec<String>,
 }
 
 impl Source<'_> {
@@ -55,7 +55,7 @@ impl Source<'_> {
                 suggest_scenario(name)
             );
         };
-        Ok(Self { name, text, is_argument, workload: None, settings: changes.settings() })
+        Ok(Self { name, text, is_argument, workload: None, overrides: changes.settings() })
     }
 
     /// Returns the text if it is a link, whether it came from the command line or from a file.
@@ -86,7 +86,7 @@ impl Source<'_> {
         if let Some(workload) = self.workload {
             replace_workload(&mut scenario, workload)?;
         }
-        apply_settings(&mut scenario, &self.settings)?;
+        apply_settings(&mut scenario, &self.overrides)?;
         Ok(scenario)
     }
 
@@ -121,11 +121,11 @@ impl Source<'_> {
                 .iter()
                 .any(|field| setting.trim_start().starts_with(field))
         };
-        let setup_settings: Vec<String> =
-            self.settings.iter().filter(affects_setup).cloned().collect();
-        if !setup_settings.is_empty() {
+        let setup_overrides: Vec<String> =
+            self.overrides.iter().filter(affects_setup).cloned().collect();
+        if !setup_overrides.is_empty() {
             let mut json = to_json_value(&setup)?;
-            apply_settings(&mut json, &setup_settings)?;
+            apply_settings(&mut json, &setup_overrides)?;
             setup = Scenario::from_value(json).map_err(|error| self.locate_error(&error))?;
         }
         to_json_value(&script.compile_on(setup).with_context(|| name.clone())?.scenario)
@@ -136,7 +136,7 @@ impl Source<'_> {
     pub(crate) fn validated_scenario(&self) -> Result<Scenario> {
         let scenario = Scenario::from_value(self.scenario_json()?)
             .map_err(|error| self.locate_error(&error))?;
-        for warning in warnings::about_ineffective_settings(&scenario, &self.settings) {
+        for warning in warnings::about_ineffective_settings(&scenario, &self.overrides) {
             warn(&warning);
         }
         // `display` prints nothing. It installs the names that are used whenever a node is formatted.
@@ -148,7 +148,7 @@ impl Source<'_> {
     /// text is not a link.
     pub(crate) fn open_link(&self) -> Result<Option<(Lab, Instant)>> {
         let Some(link) = self.link() else { return Ok(None) };
-        if !self.settings.is_empty() {
+        if !self.overrides.is_empty() {
             bail!("--set cannot change a link, because a link describes a complete run");
         }
         if self.workload.is_some() {
@@ -168,11 +168,11 @@ impl Source<'_> {
         // Find the last `--set` that changed the invalid field, or one of its parents or children. If there is such a
         // `--set`, the invalid value is not in the file, so the error gets no line number.
         let mut set_paths =
-            self.settings.iter().filter_map(|setting| Some(setting.split_once('=')?.0.trim()));
+            self.overrides.iter().filter_map(|setting| Some(setting.split_once('=')?.0.trim()));
         let overridden_path =
             set_paths.rfind(|set_path| path.starts_with(set_path) || set_path.starts_with(&path));
         if let Some(suggested_setting) =
-            overridden_path.and_then(|path| changes::suggest_setting(path, &self.settings))
+            overridden_path.and_then(|path| changes::suggest_setting(path, &self.overrides))
         {
             anyhow!("{name}: {error}. For example: {suggested_setting}")
         } else if overridden_path.is_some() || BuiltIn::find(name).is_some() {

@@ -48,10 +48,11 @@ struct StoryOutput<'a> {
     #[serde(rename = "try")]
     suggestion: &'a str,
     /// The real time that the app takes to play the story at its default speed, or `None` if the scenario has no story.
-    length_ms: Option<f64>,
+    #[serde(rename = "length_ms")]
+    playback_length_ms: Option<f64>,
     /// A message about the step that the run never reached, or `None` if the run reached all steps.
     #[serde(rename = "untold")]
-    unreached: Option<String>,
+    unreached_message: Option<String>,
 }
 
 /// A step of a story, as JSON.
@@ -92,14 +93,14 @@ pub(crate) fn tell(arguments: &Tell) -> Result<ExitCode> {
     let lab = Lab::open(scenario.clone()).map_err(|error| source.locate_error(&error))?;
     // `rehearse` plays the story as the app would, but without waiting, to compute the real time of each step.
     let rehearsal = timed_story.rehearse(lab);
-    let unreached = timed_story.unreached.as_ref().map(ToString::to_string);
+    let unreached_message = timed_story.unreached.as_ref().map(ToString::to_string);
     let output = StoryOutput {
         title: &scenario.title,
         steps: step_outputs(&timed_story, &rehearsal.step_times_ms),
         rules: &story.rules,
         suggestion: &story.suggestion,
-        length_ms: Some(rehearsal.length_ms.round()),
-        unreached,
+        playback_length_ms: Some(rehearsal.length_ms.round()),
+        unreached_message,
     };
     if arguments.json {
         print_json(&output)?;
@@ -110,8 +111,8 @@ pub(crate) fn tell(arguments: &Tell) -> Result<ExitCode> {
     for remark in scenario.remarks(&rehearsal) {
         note(&format!("{name}: {remark}"));
     }
-    if let Some(unreached) = &output.unreached {
-        warn(&format!("{name}: {unreached}"));
+    if let Some(unreached_message) = &output.unreached_message {
+        warn(&format!("{name}: {unreached_message}"));
         return Ok(ExitCode::from(EXIT_STEP_UNREACHED));
     }
     Ok(ExitCode::SUCCESS)
@@ -160,8 +161,8 @@ fn tell_events(arguments: &Tell, source: &Source<'_>, scenario: &Scenario) -> Re
         steps: steps.collect(),
         rules: &[],
         suggestion: "",
-        length_ms: None,
-        unreached: None,
+        playback_length_ms: None,
+        unreached_message: None,
     };
     if arguments.json {
         print_json(&output)?;
@@ -176,7 +177,7 @@ fn step_outputs<'a>(timed_story: &'a TimedStory, shown_at_ms: &[f64]) -> Vec<Ste
     let to_output =
         |(timed_step, shown_at_ms): (&'a ringside_lab::story::TimedStep, &f64)| StepOutput {
             at_ms: timed_step.at.as_ms(),
-            caption: &timed_step.step.caption,
+            caption: &timed_step.definition.caption,
             view: timed_step.view,
             key: timed_step.key.as_deref(),
             shown_at_ms: Some(shown_at_ms.round()),
@@ -197,10 +198,10 @@ fn format_story(story: &StoryOutput) -> String {
     if !story.suggestion.is_empty() {
         lines.extend([String::new(), "To try".to_owned(), format!("  {}", story.suggestion)]);
     }
-    if let Some(length_ms) = story.length_ms {
+    if let Some(playback_length_ms) = story.playback_length_ms {
         lines.extend([
             String::new(),
-            format!("{} s at the default pace", (length_ms / 1e3).round()),
+            format!("{} s at the default pace", (playback_length_ms / 1e3).round()),
         ]);
     }
     lines.join("\n")

@@ -92,7 +92,7 @@ impl Axis {
 
     /// Builds an axis of durations from zero to at least `max_value` milliseconds. Its ticks are in seconds if
     /// `max_value` is two seconds or more.
-    pub fn ms(name: &str, max_value: f64) -> Self {
+    pub fn linear_ms(name: &str, max_value: f64) -> Self {
         let (unit, unit_ms) = if max_value >= 2_000.0 { ("s", 1e3) } else { ("ms", 1.0) };
         let step = round_step(max_value.max(1e-3) / TARGET_TICK_COUNT);
         let format_tick = |value: f64| format_compact(value / unit_ms);
@@ -102,7 +102,7 @@ impl Axis {
 
     /// Builds a logarithmic axis for the durations from `min_value` to `max_value` milliseconds. Both ends are rounded
     /// outwards to a power of ten, and each power of ten gets a tick.
-    pub fn decades(name: &str, min_value: f64, max_value: f64) -> Self {
+    pub fn log_ms(name: &str, min_value: f64, max_value: f64) -> Self {
         let first_exponent = libm::log10(min_value.max(1e-3)).floor();
         let last_exponent = libm::log10(max_value.max(1e-3)).ceil().max(first_exponent + 1.0);
         let ticks = (first_exponent as i32..=last_exponent as i32).map(|exponent| {
@@ -249,16 +249,16 @@ mod tests {
         assert_eq!(texts(&Axis::counts("", 47.0)), ["0", "20", "40", "60"]);
         assert_eq!(texts(&Axis::shares("", 0.001)), ["0%", "0.05%", "0.1%"]);
         assert_eq!(texts(&Axis::shares_to_one("", 0.93)), ["92%", "94%", "96%", "98%", "100%"]);
-        assert_eq!(texts(&Axis::ms("", 430.0)), ["0", "200", "400", "600"]);
-        assert_eq!(Axis::ms("age", 4_300.0).name, "age, s");
+        assert_eq!(texts(&Axis::linear_ms("", 430.0)), ["0", "200", "400", "600"]);
+        assert_eq!(Axis::linear_ms("age", 4_300.0).name, "age, s");
     }
 
     #[test]
     fn decades_contain_the_values_to_show() {
-        let axis = Axis::decades("", 12.0, 3_200.0);
+        let axis = Axis::log_ms("", 12.0, 3_200.0);
         assert_eq!(texts(&axis), ["10 ms", "100 ms", "1 s", "10 s"]);
-        assert_eq!(texts(&Axis::decades("", 20_000.0, 2e6))[..3], ["10 s", "100 s", "1000 s"]);
-        let one = Axis::decades("", 10.0, 10.0);
+        assert_eq!(texts(&Axis::log_ms("", 20_000.0, 2e6))[..3], ["10 s", "100 s", "1000 s"]);
+        let one = Axis::log_ms("", 10.0, 10.0);
         assert!(one.from <= 10.0 && one.to > one.from);
     }
 

@@ -134,7 +134,7 @@ impl Lab {
     ///
     /// Fails if the run is too long for a link.
     pub(crate) fn whole_link(&self, furthest: Instant) -> Result<String, LinkError> {
-        self.run.whole_link(furthest).try_pack()
+        self.run.link_with_future_commands(furthest).try_pack()
     }
 
     /// Returns the scenario of the run.
@@ -149,7 +149,7 @@ impl Lab {
 
     /// Returns the delays of the four legs: a write, its acknowledgement, a read and its answer. Returns `None` if these
     /// messages use the general latency model.
-    pub const fn delays(&self) -> Option<&Legs> {
+    pub const fn legs(&self) -> Option<&Legs> {
         self.run.legs.as_ref()
     }
 
@@ -254,7 +254,7 @@ impl Lab {
     /// time has then advanced.
     pub fn step(&mut self) -> bool {
         let cluster = &self.run.cluster;
-        let max_events = IDLE_TIMERS_PER_NODE * cluster.nodes().count() as u64;
+        let max_idle_timers = IDLE_TIMERS_PER_NODE * cluster.nodes().count() as u64;
         let stepped = if let Some(at) = self.run.next_command_time() {
             // If the cluster has no event before the next command, go to that command and execute it.
             if !self.run.cluster.step(at) {
@@ -263,7 +263,7 @@ impl Lab {
             }
             true
         } else {
-            self.run.cluster.step_within(Instant::from_us(u64::MAX), max_events)
+            self.run.cluster.step_within(Instant::from_us(u64::MAX), max_idle_timers)
         };
         self.observe(&mut |_| {});
         stepped

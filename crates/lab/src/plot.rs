@@ -113,7 +113,7 @@ pub struct Table {
     /// The cells of each row.
     pub rows: Vec<Vec<String>>,
     /// The number of older rows that were left out because of the limit on rows.
-    pub left_out: usize,
+    pub omitted_row_count: usize,
 }
 
 /// The table cell for a missing value.
@@ -161,7 +161,7 @@ impl Plot {
             // Each x value is the end of a measured period, so the first column is headed "until".
             headers: std::iter::once(text!("until").to_owned()).chain(names).collect(),
             rows: (0..first_line_values.len()).rev().take(max_rows).map(row).collect(),
-            left_out: first_line_values.len().saturating_sub(max_rows),
+            omitted_row_count: first_line_values.len().saturating_sub(max_rows),
         }
     }
 }
@@ -191,7 +191,7 @@ mod tests {
             line("p50", [Some(1.0), None, Some(3.0)]),
             line("p99", [Some(2.0), Some(4.0), None]),
         ];
-        Plot::of_lines(Axis::virtual_time(0.0, 300.0), Axis::ms("age", 4.0), lines)
+        Plot::of_lines(Axis::virtual_time(0.0, 300.0), Axis::linear_ms("age", 4.0), lines)
     }
 
     #[test]
@@ -200,7 +200,7 @@ mod tests {
         assert_eq!(table.headers, ["until", "p50", "p99"]);
         assert_eq!(table.rows[0], ["0.300 s", "3.0 ms", MISSING_VALUE]);
         assert_eq!(table.rows[1], ["0.200 s", MISSING_VALUE, "4.0 ms"]);
-        assert_eq!((table.rows.len(), table.left_out), (2, 1));
+        assert_eq!((table.rows.len(), table.omitted_row_count), (2, 1));
     }
 
     #[test]

@@ -272,7 +272,7 @@ fn there_are_as_many_marks_as_the_counters_say() {
         assert_eq!(count(MarkKind::Conflict), measured.conflicts.reads, "{name}");
         assert_eq!(count(MarkKind::LostWrite), measured.convergence_ms.lost, "{name}");
         let overwritten = timeline.lab().updates().lost;
-        assert_eq!(count(MarkKind::Overwritten), overwritten, "{name}");
+        assert_eq!(count(MarkKind::LostUpdate), overwritten, "{name}");
         assert_eq!(overwritten > 0, name == "lost-update", "{name}");
         stale += measured.staleness.stale;
         back += sessions.monotonic_reads;

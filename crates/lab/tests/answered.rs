@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ringside_lab::timeline::Timeline;
-use ringside_lab::twins::{Companion, TwinSetting, Unpaired};
+use ringside_lab::twins::{Companion, TwinSetting, UnpairedCounts};
 use ringside_lab::{BuiltIn, Command, Instant, Lab, Operation, RequestId, Scenario};
 use ringside_sim::EntryKind;
 
@@ -51,12 +51,14 @@ fn only_operations_that_both_have_answered_are_measured() {
             assert_eq!(answered.reads.ok, gets);
             assert_eq!(answered.reads.ok + answered.writes.ok, twin.comparison_counts().0);
         }
-        let only = |one: &BTreeMap<RequestId, bool>, other: &BTreeMap<RequestId, bool>| Unpaired {
-            open: one.keys().filter(|request| !other.contains_key(request)).count() as u64,
-            never_requested: 0,
-        };
-        assert_eq!(twin.unpaired(), [only(&here, &there), only(&there, &here)]);
-        open += twin.unpaired()[1].open;
+        let only =
+            |one: &BTreeMap<RequestId, bool>, other: &BTreeMap<RequestId, bool>| UnpairedCounts {
+                in_progress: one.keys().filter(|request| !other.contains_key(request)).count()
+                    as u64,
+                never_requested: 0,
+            };
+        assert_eq!(twin.unpaired_counts(), [only(&here, &there), only(&there, &here)]);
+        open += twin.unpaired_counts()[1].in_progress;
     }
     assert!(open > 0, "the twin answered something first");
 }
@@ -70,16 +72,16 @@ fn the_measurements_are_those_of_the_runs_once_all_is_answered() {
     shown.command(Command::Workload(quiet)).expect("the load goes off");
     shown.advance_to(Instant::from_us(25_000_000));
     while !twin.follow(&shown) {}
-    assert_eq!(twin.unpaired(), [Unpaired::default(); 2]);
+    assert_eq!(twin.unpaired_counts(), [UnpairedCounts::default(); 2]);
     for (lab, answered) in
         [shown.lab(), twin.timeline().lab()].into_iter().zip(twin.paired_measurements())
     {
         let measured = lab.measured();
         let report = lab.summary().report();
         assert_eq!(answered.staleness, measured.staleness);
-        assert_eq!(answered.conflicts, measured.conflicts.reads);
-        assert_eq!(answered.went_back, measured.sessions.monotonic_reads);
-        assert_eq!(answered.missed_own, measured.sessions.read_your_writes);
+        assert_eq!(answered.reads_with_siblings, measured.conflicts.reads);
+        assert_eq!(answered.backward_reads, measured.sessions.monotonic_reads);
+        assert_eq!(answered.reads_missing_own_write, measured.sessions.read_your_writes);
         assert_eq!((answered.reads.ok, answered.writes.ok), (report.reads.ok, report.writes.ok));
         assert_eq!(answered.reads.p99_ms, report.reads.latency_ms.p99);
     }

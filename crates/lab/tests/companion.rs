@@ -272,7 +272,7 @@ fn each_setting_can_be_set_to_another_value() {
     assert!(settings.len() >= 13, "{}", settings.len());
     let mut digests: Vec<(Digest, TwinSetting)> = Vec::new();
     for setting in settings.iter().flatten() {
-        assert_ne!(setting.current(shown.lab()), Some(*setting));
+        assert_ne!(setting.with_current_value(shown.lab()), Some(*setting));
         assert_eq!(TwinSetting::find(setting.url_name(), &setting.url_value()), Some(*setting));
         let mut twin = Companion::twin(&shown, *setting).unwrap_or_else(|error| {
             panic!("{} {}: {error}", setting.url_name(), setting.url_value())
@@ -280,7 +280,7 @@ fn each_setting_can_be_set_to_another_value() {
         assert_eq!(twin.setting().map(TwinSetting::url_value), Some(setting.url_value()));
         let lab = twin.timeline().lab();
         assert_eq!(
-            setting.current(lab),
+            setting.with_current_value(lab),
             Some(*setting),
             "{} = {}",
             setting.url_name(),

@@ -52,19 +52,20 @@ fn check(
     for shown in &trees.nodes {
         let below = trees.depth - shown.level;
         let under = |key: &Key| {
-            range.contains(key.position()) && layout.leaf_at(key.position()) >> below == shown.node
+            range.contains(key.position())
+                && layout.leaf_at(key.position()) >> below == shown.number
         };
         let [a, b] = ends.map(|end| held(lab, end, under));
-        prop_assert_eq!(shown.differs(), a != b, "node {}", shown.node);
-        prop_assert_eq!(shown.keys, [a.len() as u32, b.len() as u32]);
+        prop_assert_eq!(shown.differs(), a != b, "node {}", shown.number);
+        prop_assert_eq!(shown.key_counts, [a.len() as u32, b.len() as u32]);
         prop_assert_eq!(shown.leaves, 1 << below);
-        let parent = trees.nodes.iter().find(|candidate| candidate.node == shown.node / 2);
+        let parent = trees.nodes.iter().find(|candidate| candidate.number == shown.number / 2);
         prop_assert!(
-            shown.node == 1 || parent.is_some_and(TreeNode::differs),
+            shown.number == 1 || parent.is_some_and(TreeNode::differs),
             "a node below an equal one must be hidden"
         );
         let children =
-            trees.nodes.iter().filter(|child| child.node / 2 == shown.node && child.node > 1);
+            trees.nodes.iter().filter(|child| child.number / 2 == shown.number && child.number > 1);
         let opened = shown.differs() && shown.level < trees.depth;
         prop_assert_eq!(children.count(), if opened { 2 } else { 0 });
     }
@@ -120,11 +121,11 @@ proptest! {
             prop_assert!(matches!(ahead, SearchForward::Found { .. }), "exchanges begin every three seconds");
             let lab = timeline.lab();
             let line = lab.exchanges().remove(0);
-            prop_assert_eq!((line.began, line.ended), (lab.now(), None));
-            let ranges = shared(lab, line.nodes);
+            prop_assert_eq!((line.began_at, line.ended), (lab.now(), None));
+            let ranges = shared(lab, line.ends);
             let frame = lab.exchange(line.id, None).expect("it goes on");
             let inside = |key: &Key| ranges.iter().any(|range| range.contains(key.position()));
-            let both = line.nodes.map(|end| held(lab, end, inside).len() as u64);
+            let both = line.ends.map(|end| held(lab, end, inside).len() as u64);
             prop_assert_eq!((frame.bytes.key_count, frame.bytes.measured_at), (both[0].max(both[1]), lab.now()));
             prop_assert_eq!(frame.ranges.len(), ranges.len());
             let mut copy = lab.clone();
@@ -135,7 +136,7 @@ proptest! {
                 let written = copy.cluster().journal().written();
                 for entry in copy.journal(seen..written) {
                     for key in differing(&entry.kind, line.id) {
-                        let dots = line.nodes.map(|end| dots(&held(&copy, end, |candidate| candidate == key)));
+                        let dots = line.ends.map(|end| dots(&held(&copy, end, |candidate| candidate == key)));
                         found.push((key.name().to_owned(), dots));
                     }
                     entries.push(entry.clone());
@@ -144,7 +145,7 @@ proptest! {
             }
             let shown = copy.exchange(line.id, None).expect("it is kept").differing_keys;
             let shown = shown.iter().map(|differing| {
-                let held = differing.held.each_ref();
+                let held = differing.held_when_compared.each_ref();
                 (differing.key.clone(), held.map(|versions| versions.iter().map(|version| version.dot.clone()).collect()))
             });
             prop_assert_eq!(shown.collect::<Vec<(String, [Vec<String>; 2])>>(), found);
@@ -188,7 +189,7 @@ fn check_exchange(
                 if *of == exchange =>
             {
                 for pair in hashes {
-                    let own = *node == frame.nodes[0];
+                    let own = *node == frame.ends[0];
                     let pair_of =
                         if own { [pair.mine, pair.theirs] } else { [pair.theirs, pair.mine] };
                     compared.insert((pair.range.end, pair.node), (pair_of, entry.at));
@@ -208,7 +209,7 @@ fn check_exchange(
     for (index, range) in ranges.iter().enumerate() {
         let trees =
             lab.exchange(exchange, Some(index)).and_then(|frame| frame.trees).expect("a range");
-        let shown = trees.nodes.iter().map(|node| (node.node, node.hashes));
+        let shown = trees.nodes.iter().map(|node| (node.number, node.hashes));
         let expected = compared.iter().filter(|((end, _), _)| *end == range.end);
         let expected: BTreeMap<u32, [u64; 2]> =
             expected.map(|((_, node), (hashes, _))| (*node, *hashes)).collect();
@@ -219,7 +220,7 @@ fn check_exchange(
     prop_assert_eq!(found, named);
     let moved: u64 = frame.messages.iter().map(|message| message.payload.bytes).sum();
     prop_assert_eq!(frame.bytes.sent, moved);
-    prop_assert!(frame.bytes.digest_list <= frame.bytes.all_versions);
+    prop_assert!(frame.bytes.digest_list_bytes <= frame.bytes.all_versions_bytes);
     check_messages(&frame, &compared, &leaves)
 }
 
@@ -265,7 +266,7 @@ fn keys_that_differ_after_a_cut_without_hints_are_found_and_repaired() {
         assert!(frame.bytes.sent == line.bytes && line.ended.is_some());
         if line.differing_key_count == 0 {
             // If many keys differ and all are few and small, the hashes cost more than sending every key.
-            assert!(frame.bytes.sent < frame.bytes.all_versions, "{:?}", frame.bytes);
+            assert!(frame.bytes.sent < frame.bytes.all_versions_bytes, "{:?}", frame.bytes);
             let [sent, answered] = frame.messages[..] else { panic!("{:?}", frame.messages) };
             assert_eq!((sent.level, answered.level, answered.payload.hashes), (Some(0), None, 0));
             continue;
@@ -290,16 +291,16 @@ fn a_crash_of_its_initiator_breaks_an_exchange_off() {
     let mut timeline = Timeline::new(open(14, 4));
     timeline.search_forward(Landmark::Exchange, 1_000_000);
     let line = timeline.lab().exchanges().remove(0);
-    timeline.command(Command::Crash(line.nodes[0])).expect("it runs");
+    timeline.command(Command::Crash(line.ends[0])).expect("it runs");
     let broken = timeline.lab().exchange(line.id, None).and_then(|frame| frame.summary);
     assert_eq!(
         broken.and_then(|line| line.ended),
         Some((timeline.now(), ExchangeEnding::Interrupted))
     );
     let from_disk =
-        timeline.lab().current_merkle_trees(line.nodes, None).expect("the disk is still there");
-    timeline.command(Command::Restart(line.nodes[0])).expect("it is down");
-    let kept = timeline.lab().current_merkle_trees(line.nodes, None).expect("both run");
+        timeline.lab().current_merkle_trees(line.ends, None).expect("the disk is still there");
+    timeline.command(Command::Restart(line.ends[0])).expect("it is down");
+    let kept = timeline.lab().current_merkle_trees(line.ends, None).expect("both run");
     assert_eq!(
         from_disk.trees, kept.trees,
         "a stopped node has the trees that it builds at its start"
@@ -311,11 +312,11 @@ fn a_message_lost_to_a_cut_is_reported_as_lost() {
     let mut timeline = Timeline::new(open(14, 4));
     timeline.search_forward(Landmark::Exchange, 1_000_000);
     let line = timeline.lab().exchanges().remove(0);
-    timeline.command(Command::Isolate(line.nodes[1])).expect("it is there");
+    timeline.command(Command::Isolate(line.ends[1])).expect("it is there");
     timeline.advance_to(timeline.now() + Duration::from_ms(2_000));
     let frame = timeline.lab().exchange(line.id, None).expect("it is kept");
     let first = frame.messages[0];
-    assert_eq!((first.from, first.to), (line.nodes[0], line.nodes[1]));
+    assert_eq!((first.from, first.to), (line.ends[0], line.ends[1]));
     assert!(matches!(first.fate, Fate::Lost(_, Loss::Cut)), "{first:?}");
     assert_eq!(first.match_counts, None, "no node compared it");
 }
@@ -354,7 +355,7 @@ fn the_record_of_exchanges_is_bounded_and_follows_a_seek() {
     timeline.advance_to(ms(120_000));
     let lines = timeline.lab().exchanges();
     assert!((24..=48).contains(&lines.len()), "{}", lines.len());
-    assert!(lines.is_sorted_by(|a, b| a.began >= b.began));
+    assert!(lines.is_sorted_by(|a, b| a.began_at >= b.began_at));
     timeline.seek(ms(10_000));
     assert_eq!(timeline.lab().exchanges(), then);
     assert!(timeline.lab().exchange(RequestId(7), None).is_none());

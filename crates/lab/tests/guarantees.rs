@@ -129,7 +129,7 @@ fn churn(scenario: Scenario, quorums: &[Command; 3]) -> Followed {
             number @ 4..7 => quorums[number as usize - 4].clone(),
             7 => Command::Join(node),
             8 => Command::Leave(node),
-            9 => Command::Remove { node, by: None },
+            9 => Command::Remove { node, notified_node: None },
             10 => Command::Partition(vec![node]),
             _ => Command::Heal,
         });
@@ -157,7 +157,7 @@ fn no_read_that_begins_under_a_kept_guarantee_is_stale() {
             assert_ne!(guarantee.strength(), Strength::Kept, "seed {seed}: {guarantee:?}");
         }
         kept += run.kept;
-        despite_overlap += run.broken.iter().filter(|guarantee| guarantee.shared > 0).count();
+        despite_overlap += run.broken.iter().filter(|guarantee| guarantee.overlap > 0).count();
     }
     assert!(kept > 4_000, "{kept} reads under a kept promise");
     assert!(despite_overlap > 0, "the exceptions explain stale reads that R + W > N excludes");
@@ -216,10 +216,10 @@ fn stale_reads_despite_an_overlap_have_a_reason() {
             .any(|exception| matches!(exception, Exception::Fallbacks(down) if !down.is_empty()))
     );
     let rings = broken_in("two-views", |_| ());
-    assert!(rings.contains(&Exception::TwoRings), "{rings:?}");
+    assert!(rings.contains(&Exception::RingsDiffer), "{rings:?}");
     let deletes = broken_in("resurrection", |_| ());
     assert!(
-        deletes.iter().any(|exception| matches!(exception, Exception::Tombstones(_))),
+        deletes.iter().any(|exception| matches!(exception, Exception::TombstonesDropped(_))),
         "{deletes:?}"
     );
 }
@@ -320,7 +320,7 @@ fn the_last_write_wins_only_by_clocks_that_are_right() {
         serde_json::from_str::<Command>(&json).expect("a command")
     };
     lab.command(clock("60s")).expect("a clock");
-    assert_eq!(lab.guarantee().exceptions, [Exception::Clocks(vec![NodeId(2)])]);
+    assert_eq!(lab.guarantee().exceptions, [Exception::WrongClocksWithTimestamps(vec![NodeId(2)])]);
     let answers = answers(&mut lab, &[("first", 2), ("second", 0), ("", 0)]);
     assert_eq!(answers, ["first"], "the second write was acknowledged, and is lost");
     lab.command(clock("0ms")).expect("a clock");
@@ -333,7 +333,10 @@ fn values_that_expire_need_clocks_that_are_right() {
     let mut lab = Lab::open(scenario).expect("a run");
     assert_eq!(lab.guarantee().strength(), Strength::Kept, "no value expires yet");
     lab.advance_to(Instant::from_us(7_500_000));
-    assert_eq!(lab.guarantee().exceptions, [Exception::Expiry(vec![NodeId(2), NodeId(4)])]);
+    assert_eq!(
+        lab.guarantee().exceptions,
+        [Exception::WrongClocksWithExpiry(vec![NodeId(2), NodeId(4)])]
+    );
     let answers = answers(&mut lab, &[("", 2), ("", 0)]);
     assert_eq!(answers, ["", "milk"]);
 }

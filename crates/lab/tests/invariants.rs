@@ -211,7 +211,7 @@ fn nothing_breaks_while_it_is_guaranteed() {
             let list = lab.invariants(verdict.as_ref());
             for status in &list {
                 let index = status.invariant as usize;
-                if status.exception.is_some() {
+                if status.why_not_guaranteed.is_some() {
                     last_unguaranteed[index] = Some(lab.now());
                 }
                 let Finding::Broken(evidence) = &status.finding else {
@@ -238,7 +238,7 @@ fn a_guarantee_depends_on_the_present_settings_and_a_finding_on_the_whole_run() 
     let before = lab.invariants(None);
     let overlap = status(&before, Invariant::Overlap);
     assert_eq!(overlap.outcome(), Outcome::Broken);
-    let reason = overlap.exception.as_deref().expect("R and W are one");
+    let reason = overlap.why_not_guaranteed.as_deref().expect("R and W are one");
     assert_eq!(reason, "R + W is 2, which is not above N = 3, so a read can miss the last write.");
     let first = evidence(&before, Invariant::Overlap).cloned();
     assert!(first.as_ref().is_some_and(|evidence| evidence.why.contains("stale by")), "{first:?}");
@@ -248,6 +248,6 @@ fn a_guarantee_depends_on_the_present_settings_and_a_finding_on_the_whole_run() 
     lab.command(Command::Quorum { n: quorum.n(), r: quorum.r(), w: quorum.w() }).expect("possible");
     lab.advance_to(Instant::from_us(60_000_000));
     let after = lab.invariants(None);
-    assert_eq!(status(&after, Invariant::Overlap).exception, None);
+    assert_eq!(status(&after, Invariant::Overlap).why_not_guaranteed, None);
     assert_eq!(evidence(&after, Invariant::Overlap).cloned(), first, "the past stays as it was");
 }

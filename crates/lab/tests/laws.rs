@@ -153,7 +153,7 @@ fn hints_for_a_node_that_is_removed_are_dropped() {
     run.put("bread", 0, 1_000);
     let hints = run.lab.summary().mechanisms().hints;
     assert_eq!((hints.writes, hints.kept, hints.dropped), (2, 1, 0), "one hint has both writes");
-    run.run(Command::Remove { node: away, by }, 10_000);
+    run.run(Command::Remove { node: away, notified_node: by }, 10_000);
     let hints = run.lab.summary().mechanisms().hints;
     assert_eq!((hints.kept, hints.delivered, hints.expired, hints.dropped), (1, 0, 0, 1));
     assert_eq!(run.lab.measured().hint_queue.held, 0);

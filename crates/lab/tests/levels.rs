@@ -182,7 +182,7 @@ fn levels_guarantee_what_their_sets_share() {
     lab.command(levels(LocalQuorum, LocalQuorum)).expect("possible");
     let overlap = &lab.invariants(None)[1];
     assert_eq!(
-        overlap.exception.as_deref(),
+        overlap.why_not_guaranteed.as_deref(),
         Some(
             "A read sees the last write from its own data centre. It can miss a write from another \
              data centre until that write arrives."

@@ -77,7 +77,7 @@ fn write_both_sides(order: Order) -> Lab {
 }
 
 fn are_concurrent(lineage: &Lineage, one: usize, other: usize) -> bool {
-    let are_known = [one, other].iter().all(|version| lineage.versions[*version].past.is_some());
+    let are_known = [one, other].iter().all(|version| lineage.versions[*version].context.is_some());
     are_known && !lineage.descends(one, other) && !lineage.descends(other, one)
 }
 
@@ -104,7 +104,7 @@ fn both_sides_of_a_partition_are_concurrent_and_a_put_that_read_both_replaces_th
         let holds: Vec<(NodeId, BTreeSet<String>)> = lineage
             .holders
             .iter()
-            .map(|holder| (holder.node, values(&lineage, &holder.holds)))
+            .map(|holder| (holder.node, values(&lineage, &holder.versions)))
             .collect();
         for (node, held) in holds {
             assert_eq!(held, set(&[if node == C { "right" } else { "left" }]));
@@ -140,7 +140,7 @@ fn both_sides_of_a_partition_are_concurrent_and_a_put_that_read_both_replaces_th
         let both = of(&lineage, "both");
         assert_eq!((&lineage.current, &lineage.heads), (&vec![both], &vec![both]));
         assert!(
-            lineage.holders.iter().all(|holder| holder.holds == [both]),
+            lineage.holders.iter().all(|holder| holder.versions == [both]),
             "{:?}",
             lineage.holders
         );
@@ -227,7 +227,7 @@ fn hints_are_listed_among_the_holders() {
     let kept = of(&lineage, "kept");
     let holder = lineage.holders.iter().find(|holder| holder.node == A).expect("A is a replica");
     assert_eq!((holder.hints.len(), holder.hints[0].target), (1, C));
-    assert_eq!(holder.hints[0].holds, [kept]);
+    assert_eq!(holder.hints[0].versions, [kept]);
 }
 
 #[test]
@@ -346,7 +346,7 @@ proptest! {
         // nothing.
         if latest {
             let held: BTreeSet<usize> =
-                lineage.holders.iter().flat_map(|holder| holder.holds.iter().copied()).collect();
+                lineage.holders.iter().flat_map(|holder| holder.versions.iter().copied()).collect();
             let lost: BTreeSet<String> = (model.before.keys())
                 .filter(|value| !held.contains(&of(&lineage, value)))
                 .filter(|value| model.before.values().all(|before| !before.contains(*value)))
@@ -374,7 +374,7 @@ proptest! {
         for dropped in &lineage.last_write_wins.did_drop {
             let value = dropped.value.clone().unwrap_or_default();
             prop_assert!(model.before.values().all(|before| !before.contains(&value)));
-            prop_assert!(lineage.holders.iter().all(|holder| !holder.holds.contains(&of(&lineage, &value))));
+            prop_assert!(lineage.holders.iter().all(|holder| !holder.versions.contains(&of(&lineage, &value))));
         }
     }
 }

@@ -199,11 +199,11 @@ fn prove(all: impl Iterator<Item = [u16; 3]>, fields: &[&str]) -> Vec<String> {
         {
             let breaks = breakable.contains(&status.invariant);
             assert!(
-                status.exception.is_some() || !breaks,
+                status.why_not_guaranteed.is_some() || !breaks,
                 "{sizes:?} promises {:?}",
                 status.invariant
             );
-            if status.exception.is_some() && !breaks {
+            if status.why_not_guaranteed.is_some() && !breaks {
                 unbroken.push(format!("{sizes:?} {}", status.invariant.id()));
             }
         }

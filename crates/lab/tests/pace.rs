@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ringside_lab::pace::{Follower, FollowerCue, Selection, TimeConverter};
+use ringside_lab::pace::{Follower, FollowerCue, SelectionMode, TimeConverter};
 use ringside_lab::timeline::{MarkKind, Timeline};
 use ringside_lab::{
     BuiltIn, Command, Duration, InFlight, Instant, Lab, MessageId, RequestId, Scenario,
@@ -26,20 +26,20 @@ fn scenario(name: &str) -> Scenario {
 }
 
 /// Follows a run up to a virtual time.
-fn follow(scenario: Scenario, end: Duration, selection: Selection) -> Viewing {
+fn follow(scenario: Scenario, end: Duration, selection: SelectionMode) -> Viewing {
     let mut timeline = Timeline::new(Lab::open(scenario).unwrap());
     let mut follower = Follower::default();
     let mut stride = TimeConverter::default();
     let mut viewing = Viewing::default();
     while timeline.now() < Instant::ZERO + end {
         match follower.cue(timeline.lab(), selection) {
-            FollowerCue::Search => {
+            FollowerCue::FindHighlight => {
                 let mut preview = follower.preview(timeline.snapshot());
                 while !preview.advance(1_000) {}
                 follower.accept_preview(preview);
             }
             FollowerCue::Select(request, _) => viewing.selected.push(request),
-            FollowerCue::Run(stretch) => {
+            FollowerCue::Play(stretch) => {
                 let mut left_ms = TICK_MS;
                 timeline.advance_to(stride.advance(timeline.now(), stretch, &mut left_ms));
                 follower.add_elapsed(TICK_MS - left_ms);
@@ -62,7 +62,7 @@ fn a_run_with_a_workload_neither_crawls_nor_skips_important_events() {
         let scenario = scenario(name);
         let end = scenario.duration;
         let plain = scenario.clone();
-        let viewing = follow(scenario, end, Selection::Following);
+        let viewing = follow(scenario, end, SelectionMode::ByFollower);
         let seconds = viewing.length_ms / 1e3;
         assert!((30.0..=240.0).contains(&seconds), "{name} takes {seconds} s");
         let timeline = viewing.timeline.unwrap();
@@ -82,7 +82,7 @@ fn a_run_with_a_workload_neither_crawls_nor_skips_important_events() {
 
 #[test]
 fn the_messages_of_a_selected_operation_can_be_followed_by_eye() {
-    let viewing = follow(scenario("healthy"), Duration::from_ms(10_000), Selection::Following);
+    let viewing = follow(scenario("healthy"), Duration::from_ms(10_000), SelectionMode::ByFollower);
     assert!(viewing.messages.len() > 20, "{} messages", viewing.messages.len());
     let times = viewing.messages.values().map(|(first, last)| last - first);
     let shortest = times.fold(f64::INFINITY, f64::min);
@@ -95,20 +95,20 @@ fn the_operation_that_the_user_has_selected_comes_first() {
     let mut lab = Lab::open(scenario("healthy")).unwrap();
     let put = Command::Put { key: "k".into(), value: "v".into(), through: None, ttl: None };
     let request = lab.command(put).unwrap().unwrap();
-    let held = Selection::ByUser(Some(request));
+    let held = SelectionMode::ByUser(Some(request));
     let mut follower = Follower::default();
-    let FollowerCue::Run(stretch) = follower.cue(&lab, held) else { panic!("it is under way") };
+    let FollowerCue::Play(stretch) = follower.cue(&lab, held) else { panic!("it is under way") };
     // The message to the coordinator takes 3 ms, which are shown in a second.
     assert!((stretch.us_per_ms - 3.0).abs() < 1e-9, "{stretch:?}");
     lab.advance_to(Instant::from_us(1_000_000));
-    assert_eq!(follower.cue(&lab, held), FollowerCue::Search);
+    assert_eq!(follower.cue(&lab, held), FollowerCue::FindHighlight);
 }
 
 #[test]
 fn nothing_is_looked_for_again_and_again_in_a_run_at_rest() {
     let mut quiet = scenario("healthy");
     quiet.workload.on = false;
-    let viewing = follow(quiet, Duration::from_ms(30_000), Selection::Following);
+    let viewing = follow(quiet, Duration::from_ms(30_000), SelectionMode::ByFollower);
     assert_eq!(viewing.selected, []);
     assert!((viewing.length_ms - 30_000.0).abs() < 100.0, "{} ms", viewing.length_ms);
 }

@@ -75,7 +75,7 @@ fn the_opening_reads_the_old_value_within_ten_seconds_and_a_second_answer_cures_
     assert_eq!(stale.caption.headline, "The read gets blue, a stale value.");
     assert_eq!(stale.caption.detail, "Nothing is lost: yellow is still on its way to E.");
     assert_eq!(
-        [marked(&stale, |holder| holder.is_written), marked(&stale, |holder| holder.is_read)],
+        [marked(&stale, |holder| holder.has_write), marked(&stale, |holder| holder.is_read)],
         ["AC", "E"]
     );
 
@@ -110,7 +110,7 @@ fn a_higher_w_leaves_the_marks_where_the_write_is() {
     lab.command(Command::Quorum { n: 3, r: 1, w: 3 }).expect("it is possible");
     let frame = ring_frame(&lab);
     assert_eq!(
-        [marked(&frame, |holder| holder.is_written), marked(&frame, |holder| holder.is_read)],
+        [marked(&frame, |holder| holder.has_write), marked(&frame, |holder| holder.is_read)],
         ["AC", "E"]
     );
 }

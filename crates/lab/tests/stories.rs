@@ -36,15 +36,17 @@ fn a_message_of_a_followed_operation_can_be_followed_by_eye() {
         let mut lab = Lab::open(scenario).unwrap();
         timed_story.rehearse_with(&mut lab, &mut |lab, real_ms| {
             let now = lab.now();
-            let next =
-                timed_story.steps.iter().find(|step| step.at >= now && step.follow_from <= now);
+            let next = timed_story
+                .steps
+                .iter()
+                .find(|step| step.at >= now && step.slow_motion_from <= now);
             let Some((next, request)) = next.and_then(|step| Some((step, step.request?))) else {
                 return;
             };
             // The operation is followed from here to the step's moment.
             let own = |message: &InFlight| {
                 message.request == request
-                    && message.sent >= next.follow_from
+                    && message.sent >= next.slow_motion_from
                     && message.arrives <= next.at
             };
             for flight in lab.in_flight().filter(own) {

@@ -51,7 +51,7 @@ fn a_larger_read_quorum_changes_latency_first_and_answers_later() {
     while !twins.advance(second(30), 100) {}
     let first = twins.first().expect("three answers take longer than one");
     assert!(first.invoked >= second(2) && first.description.contains(": read "), "{first:?}");
-    assert!(first.took_ms[0] < first.took_ms[1], "{first:?}");
+    assert!(first.latencies_ms[0] < first.latencies_ms[1], "{first:?}");
     let answer =
         twins.first_answer_difference().expect("the answer of one replica is sometimes old");
     assert!(

@@ -355,8 +355,8 @@ fn a_failed_write_is_never_read() {
             Command::Restart(NodeId(1)),
             Command::Restart(NodeId(2)),
             Command::Restart(NodeId(3)),
-            Command::Remove { node: NodeId(1), by: Some(NodeId(0)) },
-            Command::Remove { node: NodeId(2), by: Some(NodeId(0)) },
+            Command::Remove { node: NodeId(1), notified_node: Some(NodeId(0)) },
+            Command::Remove { node: NodeId(2), notified_node: Some(NodeId(0)) },
         ];
         for command in commands {
             run.advance(run.lab.now() + Duration::from_ms(400));
@@ -496,21 +496,21 @@ fn a_verdict_does_not_depend_on_time_slices_and_a_copy_keeps_its_own() {
             while !lab.advance(Instant::ZERO + Duration::from_ms(ms), most) {}
             copy.get_or_insert_with(|| lab.clone());
         }
-        (lab.verdict("k0"), lab.history_length("k0"), copy.expect("it was made"))
+        (lab.verdict("k0"), lab.history_revision("k0"), copy.expect("it was made"))
     };
     let (verdict, length, mut copy) = run(u64::MAX);
     for most in [1, 777] {
         assert_eq!((&verdict, length), (&run(most).0, run(most).1));
     }
-    assert!(copy.history_length("k0") < length);
+    assert!(copy.history_revision("k0") < length);
     assert_eq!(
         copy.verdict("k0"),
         run(1).2.verdict("k0"),
         "the copy has the verdict of its own moment"
     );
     copy.advance_to(Instant::ZERO + Duration::from_ms(6_000));
-    assert_eq!((copy.verdict("k0"), copy.history_length("k0")), (verdict, length));
-    assert_eq!((copy.verdict("nowhere"), copy.history_length("nowhere")), (None, 0));
+    assert_eq!((copy.verdict("k0"), copy.history_revision("k0")), (verdict, length));
+    assert_eq!((copy.verdict("nowhere"), copy.history_revision("nowhere")), (None, 0));
 }
 
 #[test]

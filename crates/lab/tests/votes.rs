@@ -1,6 +1,6 @@
 //! Frames of operations: the request and the vote of each replica, and the hints and repairs.
 
-use ringside_lab::frame::{HintStage, OperationFrame, ReplicaRequest, TimeLimit, Vote};
+use ringside_lab::frame::{HintStage, OperationDeadline, OperationFrame, ReplicaRequest, Vote};
 use ringside_lab::scenario::LatencyModel;
 use ringside_lab::settings::{Holder, ReadRepair};
 use ringside_lab::{
@@ -141,14 +141,14 @@ fn a_hint_has_stages_from_request_to_handoff() {
     lab.command(Command::Restart(C)).expect("possible");
     pass(&mut lab, 30_000);
     let frame = operation(&lab, request);
-    assert!(matches!(frame.hints[0].stage, HintStage::HandedOver(at) if at > Instant::ZERO));
+    assert!(matches!(frame.hints[0].stage, HintStage::HandedOff(at) if at > Instant::ZERO));
 
     // A holder that lost its disk hands nothing off.
     lab.command(Command::Crash(C)).expect("possible");
     let request = put(&mut lab, "bread");
     pass(&mut lab, 3_000);
     lab.command(Command::Wipe(A)).expect("possible");
-    assert_eq!(operation(&lab, request).hints[0].stage, HintStage::Gone);
+    assert_eq!(operation(&lab, request).hints[0].stage, HintStage::Dropped);
 }
 
 #[test]
@@ -194,15 +194,15 @@ fn an_operation_in_progress_names_who_gives_it_up_and_when() {
     lab.command(Command::Crash(C)).expect("possible");
     let request = put(&mut lab, "milk");
     let begun = lab.now();
-    let limit = |lab: &Lab| operation(lab, request).time_limit;
-    let of_client = TimeLimit {
+    let limit = |lab: &Lab| operation(lab, request).deadline;
+    let of_client = OperationDeadline {
         waiter: Endpoint::Client(ClientId::of(request)),
         at: begun + client,
         timeout: client,
     };
     assert_eq!(limit(&lab), Some(of_client), "no node has the request yet");
     pass(&mut lab, 2);
-    let of_coordinator = TimeLimit {
+    let of_coordinator = OperationDeadline {
         waiter: Endpoint::Node(A),
         at: begun + Duration::from_ms(1) + coordinator,
         timeout: coordinator,
@@ -216,8 +216,5 @@ fn an_operation_in_progress_names_who_gives_it_up_and_when() {
     assert_eq!(operation(&lab, request).outcome, None, "the answer is on its way");
     pass(&mut lab, 1);
     let ended = operation(&lab, request);
-    assert_eq!(
-        (ended.outcome.map(|outcome| outcome.at), ended.time_limit),
-        (Some(lab.now()), None)
-    );
+    assert_eq!((ended.outcome.map(|outcome| outcome.at), ended.deadline), (Some(lab.now()), None));
 }

@@ -13,19 +13,19 @@ use template::{Name, Placeholder};
 /// Returns a text in the reader's language: `text!("Copy link")`, `text!("{node} is down")`.
 #[proc_macro]
 pub fn text(input: proc_macro::TokenStream) -> proc_macro::TokenStream {
-    tokens_or_compile_error(parse_macro_input!(input as Text).expand())
+    tokens_or_compile_error(parse_macro_input!(input as TextInput).expand())
 }
 
 /// Returns a `Label`, a text that can be stored in a constant and is translated later: `label!("Copy link")`.
 #[proc_macro]
 pub fn label(input: proc_macro::TokenStream) -> proc_macro::TokenStream {
-    tokens_or_compile_error(parse_macro_input!(input as Text).expand_label())
+    tokens_or_compile_error(parse_macro_input!(input as TextInput).expand_label())
 }
 
 /// Returns the singular or the plural text, with the number in place of `#`: `count!(keys, "# key", "# keys")`.
 #[proc_macro]
 pub fn count(input: proc_macro::TokenStream) -> proc_macro::TokenStream {
-    tokens_or_compile_error(parse_macro_input!(input as Count).expand())
+    tokens_or_compile_error(parse_macro_input!(input as CountInput).expand())
 }
 
 fn tokens_or_compile_error(tokens: syn::Result<TokenStream>) -> proc_macro::TokenStream {
@@ -33,13 +33,13 @@ fn tokens_or_compile_error(tokens: syn::Result<TokenStream>) -> proc_macro::Toke
 }
 
 /// A text to translate, written as `"Cut"` or as `"Cut" in "link"`.
-struct Entry {
+struct SourceText {
     english: LitStr,
     /// A word that tells two meanings of the same English text apart, so that each can have its own translation.
     context: Option<LitStr>,
 }
 
-impl Parse for Entry {
+impl Parse for SourceText {
     fn parse(input: ParseStream<'_>) -> syn::Result<Self> {
         let english = input.parse()?;
         let context = input.parse::<Option<Token![in]>>()?.map(|_| input.parse()).transpose()?;
@@ -47,7 +47,7 @@ impl Parse for Entry {
     }
 }
 
-impl Entry {
+impl SourceText {
     /// Returns the key under which the translation files list the text, such as `Cut`, or `Cut [link]` with a context.
     fn key(&self) -> String {
         let text = self.english.value();
@@ -58,25 +58,25 @@ impl Entry {
 }
 
 /// The input of `text!` and `label!`: a text, and arguments.
-struct Text {
-    entry: Entry,
+struct TextInput {
+    source_text: SourceText,
     arguments: Arguments,
 }
 
-impl Parse for Text {
+impl Parse for TextInput {
     fn parse(input: ParseStream<'_>) -> syn::Result<Self> {
-        Ok(Self { entry: input.parse()?, arguments: input.parse()? })
+        Ok(Self { source_text: input.parse()?, arguments: input.parse()? })
     }
 }
 
-impl Text {
+impl TextInput {
     /// Expands `text!`.
     fn expand(&self) -> syn::Result<TokenStream> {
-        let key = self.entry.key();
-        let text = &self.entry.english;
+        let key = self.source_text.key();
+        let text = &self.source_text.english;
         // Find the placeholders in the text, such as `{node}`.
         let placeholders = template::read(text)?;
-        let translated = if self.entry.context.is_some() {
+        let translated = if self.source_text.context.is_some() {
             quote!(::ringside_language::in_context(#key, #text))
         } else {
             quote!(::ringside_language::translated(#text))
@@ -90,8 +90,8 @@ impl Text {
 
     /// Expands `label!`.
     fn expand_label(&self) -> syn::Result<TokenStream> {
-        let key = self.entry.key();
-        let text = &self.entry.english;
+        let key = self.source_text.key();
+        let text = &self.source_text.english;
         if !template::read(text)?.is_empty() {
             return Err(syn::Error::new(text.span(), "`label!` does not allow placeholders"));
         }
@@ -100,15 +100,15 @@ impl Text {
 }
 
 /// The input of `count!`: the number, the singular and the plural, and arguments.
-struct Count {
+struct CountInput {
     number: Expr,
     singular: LitStr,
     /// The plural text and its optional context. The translation files list both forms under the plural's key.
-    plural: Entry,
+    plural: SourceText,
     arguments: Arguments,
 }
 
-impl Parse for Count {
+impl Parse for CountInput {
     fn parse(input: ParseStream<'_>) -> syn::Result<Self> {
         let number = input.parse()?;
         input.parse::<Token![,]>()?;
@@ -118,12 +118,12 @@ impl Parse for Count {
     }
 }
 
-impl Count {
+impl CountInput {
     /// Expands `count!`.
     fn expand(&self) -> syn::Result<TokenStream> {
-        let Self { number, singular, plural: entry, arguments } = self;
-        let key = entry.key();
-        let plural = &entry.english;
+        let Self { number, singular, plural: plural_source, arguments } = self;
+        let key = plural_source.key();
+        let plural = &plural_source.english;
         let placeholders = template::read(plural)?;
         if template::read(singular)? != placeholders {
             let problem = "the singular and the plural must have the same placeholders";

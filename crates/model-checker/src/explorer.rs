@@ -186,7 +186,7 @@ impl Explorer {
             }
             let successor = self.space.state_after(&state, step);
             let invisible_delivery = message.filter(|_| {
-                (successor.history, successor.elapsed_us) == (state.history, state.elapsed_us)
+                (successor.history_id, successor.elapsed_us) == (state.history_id, state.elapsed_us)
             });
             // After an invisible delivery, the successor's sleep set holds those of `covered_deliveries` that commute
             // with that delivery. After any other step, the sleep set is empty.
@@ -216,8 +216,9 @@ impl Explorer {
     /// Adds the state that a step has led to, and records its outcome if that is new.
     fn add_successor(&mut self, parent_state: &State, state: State, origin: Origin) {
         // The bit mask has one bit for each operation that has ended.
-        let ended = self.space.histories.clients(state.history).ended;
-        let ends_operation = ended != self.space.histories.clients(parent_state.history).ended;
+        let ended_mask = self.space.histories.clients(state.history_id).ended;
+        let ends_operation =
+            ended_mask != self.space.histories.clients(parent_state.history_id).ended;
         if ends_operation {
             self.record_outcome(&state, &origin, true);
         }
@@ -231,7 +232,7 @@ impl Explorer {
             return;
         }
         // Once an operation has ended, a change of the disks alone can be a new outcome, such as a lost write.
-        if !ends_operation && ended != 0 && self.space.plan.watches_disks {
+        if !ends_operation && ended_mask != 0 && self.space.plan.watches_disks {
             self.record_outcome(&state, &origin, false);
         }
         self.states.insert(state, origin);
@@ -251,7 +252,7 @@ impl Explorer {
         }
         if self
             .outcomes
-            .insert(Outcome { history: state.history, disk_contents, ends_operation }, ())
+            .insert(Outcome { history: state.history_id, disk_contents, ends_operation }, ())
             .is_none()
         {
             self.pending_outcomes.push_back((origin.parent as usize, origin.step));
@@ -295,7 +296,7 @@ impl Explorer {
             // Repeat the step, to get the new history and to fill `self.space.sent` with the messages that the step
             // sends.
             if let Some((state, _)) = self.states.get_index(parent) {
-                history = self.space.state_after(state, step).history;
+                history = self.space.state_after(state, step).history_id;
             }
             for &message_id in &self.space.sent {
                 let Envelope { from, to, message } = self.space.interner.envelope(message_id);
@@ -304,14 +305,12 @@ impl Explorer {
                 let message_ref =
                     MessageRef { from: *from, to: *to, kind, operation, earlier_match_count: 0 };
                 // Count the earlier messages with the same sender, receiver, kind and operation.
-                let earlier = messages
+                let earlier_match_count = messages
                     .iter()
                     .filter(|entry| MessageRef { earlier_match_count: 0, ..entry.1 } == message_ref)
                     .count();
-                messages.push((
-                    Some(message_id),
-                    MessageRef { earlier_match_count: earlier, ..message_ref },
-                ));
+                messages
+                    .push((Some(message_id), MessageRef { earlier_match_count, ..message_ref }));
             }
         }
         Run { steps, answers: self.space.histories.clients(history).answers.clone() }

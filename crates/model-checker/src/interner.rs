@@ -45,7 +45,7 @@ impl Hash for Fingerprint {
 struct NodeState {
     node: Node,
     /// The operations that the node is coordinating, as a bit mask.
-    open_operations: u8,
+    coordinated_mask: u8,
     /// The interned ID of the versions and hints that the node's disk holds for the plan's key.
     disk_id: u32,
 }
@@ -78,7 +78,7 @@ pub(crate) struct Effect {
     /// The ID of the node's new state.
     pub(crate) node_state_id: u32,
     /// The IDs of the messages that the node sent.
-    pub(crate) sent: SmallVec<[u32; 4]>,
+    pub(crate) sent_message_ids: SmallVec<[u32; 4]>,
     /// The indices of the operations that end, with the answers that their clients get.
     pub(crate) answers: Vec<(u8, Answer)>,
     /// Whether the clock must advance, so that the next write gets a later timestamp. This is the case if the node
@@ -100,14 +100,14 @@ pub(crate) struct Interner {
 
 impl Interner {
     /// Interns a node's state, and returns its ID.
-    pub(crate) fn add_node(&mut self, plan: &Plan, node: Node) -> u32 {
+    pub(crate) fn intern_node(&mut self, plan: &Plan, node: Node) -> u32 {
         let mut fingerprint = Fingerprint(Vec::with_capacity(512));
         node.fingerprint(&plan.key, &mut fingerprint);
         if let Some(id) = self.node_states.get_index_of(&fingerprint) {
             return id as u32;
         }
         let is_coordinating = |operation: &u8| node.is_coordinating(request_id_of(*operation));
-        let open_operations = (0..plan.operations.len() as u8)
+        let coordinated_mask = (0..plan.operations.len() as u8)
             .filter(is_coordinating)
             .fold(0, |mask, operation| mask | 1 << operation);
         let mut disk_fingerprint = Fingerprint::default();
@@ -117,7 +117,7 @@ impl Interner {
             .of_key(&plan.key)
             .for_each(|(_, hint, _)| hint.hash(&mut disk_fingerprint));
         let disk_id = self.disks.insert_full(disk_fingerprint, ()).0 as u32;
-        self.node_states.insert_full(fingerprint, NodeState { node, open_operations, disk_id }).0
+        self.node_states.insert_full(fingerprint, NodeState { node, coordinated_mask, disk_id }).0
             as u32
     }
 
@@ -131,8 +131,8 @@ impl Interner {
     }
 
     /// Whether a node in this state is coordinating any operation.
-    pub(crate) fn is_busy(&self, node_state_id: u32) -> bool {
-        self.node_states[node_state_id as usize].open_operations != 0
+    pub(crate) fn is_coordinating_any(&self, node_state_id: u32) -> bool {
+        self.node_states[node_state_id as usize].coordinated_mask != 0
     }
 
     /// Whether a message is a replica's reply to a coordinator that has stopped coordinating the operation.
@@ -143,7 +143,7 @@ impl Interner {
         // The second condition tests the operation's bit in the receiver's `coordinated_mask`. `message.cause()` is the
         // ID of the request that the message belongs to.
         matches!(message.kind(), WriteAck | ReadAnswer | DigestAnswer | RepairAck)
-            && self.node_states[node_state_ids[to.index()] as usize].open_operations
+            && self.node_states[node_state_ids[to.index()] as usize].coordinated_mask
                 >> operation_of(message.cause())
                 & 1
                 == 0
@@ -192,8 +192,9 @@ impl Interner {
             // Fingerprints omit deadlines, so the interned node may carry the deadlines of another interleaving that
             // reached the same state at another time. Use a time that is later than every possible deadline.
             Input::Timeout => {
-                let all_timeouts_us = plan.timeout.as_us() * (u64::from(plan.faults.timeouts) + 1);
-                node.handle_timeout(plan.now + Duration::from_us(all_timeouts_us));
+                let after_all_deadlines_us =
+                    plan.timeout.as_us() * (u64::from(plan.faults.timeouts) + 1);
+                node.handle_timeout(plan.now + Duration::from_us(after_all_deadlines_us));
             }
         }
         // The node has written a new version if it both assigns a dot (the version's ID) and stores or sends a version.
@@ -201,32 +202,36 @@ impl Interner {
         // gets its dot when that read begins.
         let mut effect = Effect::default();
         let mut assigns_dot = false;
-        let mut writes_version = false;
+        let mut stores_or_sends_version = false;
         while let Some(output) = node.poll_output() {
             match output {
                 Output::Send { to, message } => {
-                    writes_version |=
+                    stores_or_sends_version |=
                         matches!(message, Message::Write { .. } | Message::Hint { .. });
-                    effect.sent.extend(self.add_message(Envelope { from: node.id(), to, message }));
+                    effect.sent_message_ids.extend(self.intern_message(Envelope {
+                        from: node.id(),
+                        to,
+                        message,
+                    }));
                 }
                 Output::Reply { id, response } => {
                     effect.answers.push((operation_of(id), Answer::from(&response)));
                 }
                 Output::Event(Event::Coordinating { dot: Some(_), .. }) => assigns_dot = true,
-                Output::Event(Event::Stored { .. }) => writes_version = true,
+                Output::Event(Event::Stored { .. }) => stores_or_sends_version = true,
                 Output::Event(_) => {}
             }
         }
         // Discard the node's log of changes, which only observers need.
         node.drain_changes().for_each(drop);
         node.take_hint_changes();
-        let advances_clock = assigns_dot && writes_version && node.compares_times();
-        Effect { node_state_id: self.add_node(plan, node), advances_clock, ..effect }
+        let advances_clock = assigns_dot && stores_or_sends_version && node.compares_times();
+        Effect { node_state_id: self.intern_node(plan, node), advances_clock, ..effect }
     }
 
     /// Interns a message, and returns its ID. Returns `None` for a message of a background task, such as gossip,
     /// because the model checker never delivers those.
-    fn add_message(&mut self, envelope: Envelope) -> Option<u32> {
+    fn intern_message(&mut self, envelope: Envelope) -> Option<u32> {
         let mut fingerprint = Fingerprint(Vec::with_capacity(128));
         (envelope.from, envelope.to).hash(&mut fingerprint);
         envelope

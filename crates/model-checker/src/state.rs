@@ -17,7 +17,7 @@ use crate::{Answer, Faults, Plan};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct State {
     /// The ID of the history. The empty history has ID 0.
-    pub(crate) history: u32,
+    pub(crate) history_id: u32,
     /// How many faults of each kind may still happen.
     remaining_faults: Faults,
     /// The nodes that have coordinated an operation, as a bit mask. Unused nodes that differ only in their names are
@@ -37,7 +37,7 @@ impl Hash for State {
         (
             self.remaining_faults,
             self.elapsed_us,
-            u64::from(self.history) << 32 | u64::from(self.used_coordinators),
+            u64::from(self.history_id) << 32 | u64::from(self.used_coordinators),
         )
             .hash(hasher);
         self.node_state_ids
@@ -77,10 +77,10 @@ impl StateSpace {
     pub(crate) fn new(plan: Plan) -> (Self, State) {
         let mut interner = Interner::default();
         let node_state_ids =
-            plan.nodes.iter().map(|node| interner.add_node(&plan, node.clone())).collect();
+            plan.nodes.iter().map(|node| interner.intern_node(&plan, node.clone())).collect();
         let in_flight = SmallVec::new();
         let state = State {
-            history: 0,
+            history_id: 0,
             remaining_faults: plan.faults,
             used_coordinators: 0,
             elapsed_us: 0,
@@ -95,7 +95,7 @@ impl StateSpace {
     /// messages and crashes can still change the disks.
     pub(crate) fn steps(&self, state: &State) -> SmallVec<[CompactStep; 16]> {
         let plan = &self.plan;
-        let clients = self.histories.clients(state.history);
+        let clients = self.histories.clients(state.history_id);
         let mut steps = SmallVec::new();
         if clients.ended.count_ones() as usize == plan.operations.len() && !plan.watches_disks {
             return steps;
@@ -122,7 +122,10 @@ impl StateSpace {
         }
         let has_open_operation = || {
             clients.begun != clients.ended
-                || state.node_state_ids.iter().any(|state_id| self.interner.is_busy(*state_id))
+                || state
+                    .node_state_ids
+                    .iter()
+                    .any(|state_id| self.interner.is_coordinating_any(*state_id))
         };
         steps.extend((timeouts > 0 && has_open_operation()).then_some(CompactStep::Timeout));
         steps
@@ -140,9 +143,10 @@ impl StateSpace {
         match step {
             CompactStep::Begin(operation, node) => {
                 // Extend the history. `None`, in place of an answer, means that the operation begins.
-                next.history = self.histories.after(&self.plan, state.history, operation, None);
+                next.history_id =
+                    self.histories.after(&self.plan, state.history_id, operation, None);
                 next.used_coordinators |= 1 << node.0;
-                self.apply_input(&mut next, node, Input::Request(operation, state.history));
+                self.apply_input(&mut next, node, Input::Request(operation, state.history_id));
             }
             CompactStep::Deliver(message) | CompactStep::Duplicate(message) => {
                 next.remaining_faults.duplicates -=
@@ -154,9 +158,9 @@ impl StateSpace {
                 );
             }
             CompactStep::Lose(_) => next.remaining_faults.losses -= 1,
-            CompactStep::Crash(node, is_wiped) => {
+            CompactStep::Crash(node, loses_disk) => {
                 next.remaining_faults.crashes -= 1;
-                self.apply_input(&mut next, node, Input::Crash(is_wiped));
+                self.apply_input(&mut next, node, Input::Crash(loses_disk));
             }
             CompactStep::Timeout => self.time_out(&mut next),
         }
@@ -175,32 +179,33 @@ impl StateSpace {
         for node in (0..state.node_state_ids.len() as u16).map(NodeId) {
             self.apply_input(state, node, Input::Timeout);
         }
-        let clients = self.histories.clients(state.history);
+        let clients = self.histories.clients(state.history_id);
         let open_operations = clients.begun & !clients.ended;
         for operation in (0..8).filter(|operation| open_operations >> operation & 1 == 1) {
             let failed = Some(&Answer::Failed);
-            state.history = self.histories.after(&self.plan, state.history, operation, failed);
+            state.history_id =
+                self.histories.after(&self.plan, state.history_id, operation, failed);
         }
     }
 
     /// Passes an input to a node, and updates `state` with the node's new state, the messages that the node sends,
     /// and the answers that the node gives to clients.
     fn apply_input(&mut self, state: &mut State, node: NodeId, input: Input) {
-        let contexts = &self.histories.clients(state.history).contexts;
+        let contexts = &self.histories.clients(state.history_id).contexts;
         let cache_key = (state.node_state_ids[node.index()], input, state.elapsed_us);
         let effect = self.interner.effect(&self.plan, contexts, cache_key);
         state.node_state_ids[node.index()] = effect.node_state_id;
         // One microsecond is enough to give the next write a later timestamp.
         state.elapsed_us += u64::from(effect.advances_clock);
-        for &message in &effect.sent {
+        for &message in &effect.sent_message_ids {
             state
                 .in_flight
                 .insert(state.in_flight.partition_point(|other| *other < message), message);
             self.sent.push(message);
         }
         for (operation, answer) in &effect.answers {
-            state.history =
-                self.histories.after(&self.plan, state.history, *operation, Some(answer));
+            state.history_id =
+                self.histories.after(&self.plan, state.history_id, *operation, Some(answer));
         }
     }
 }

@@ -12,7 +12,7 @@ fn plan(vary: &[&str], seeds: u32) -> SweepPlan {
     let healthy = BuiltIn::find("healthy").expect("built in");
     let axis = |text: &&str| text.parse::<Axis>().expect("an axis");
     SweepPlan {
-        program: "2".to_owned(),
+        program_version: "2".to_owned(),
         scenario: serde_json::from_str(healthy.json()).expect("JSON"),
         vary: vary.iter().map(axis).collect(),
         seeds,
@@ -49,7 +49,7 @@ fn lines() -> Vec<String> {
 #[test]
 fn a_row_combines_the_counts_of_its_runs() {
     let (sweep, cells) = &*WHOLE;
-    let table = sweep.table(cells, RowMode::Finished);
+    let table = sweep.table(cells, RowMode::FinishedCombinations);
     assert_eq!(table.rows.len(), 4);
     for (row, (r, rate)) in [(1, 50), (1, 200), (2, 50), (2, 200)].into_iter().enumerate() {
         let mut reads = 0;
@@ -113,7 +113,7 @@ fn a_sweep_is_bound_to_its_runs_and_not_to_how_they_are_written() {
         plan
     };
     for same in [
-        SweepPlan { program: "3".to_owned(), ..base() },
+        SweepPlan { program_version: "3".to_owned(), ..base() },
         SweepPlan { skip_impossible: true, ..base() },
         set("title", "Corrected"),
         set("description", "Corrected"),
@@ -138,7 +138,7 @@ fn a_sweep_is_bound_to_its_runs_and_not_to_how_they_are_written() {
 #[test]
 fn a_shard_file_says_which_program_made_which_runs() {
     let program = |name: &str| {
-        let plan = SweepPlan { program: name.to_owned(), ..plan(&["cluster.r=1..2"], 2) };
+        let plan = SweepPlan { program_version: name.to_owned(), ..plan(&["cluster.r=1..2"], 2) };
         Sweep::new(plan).expect("possible")
     };
     let old = program("0.1.0");
@@ -166,7 +166,7 @@ fn a_shard_file_says_which_program_made_which_runs() {
 fn the_original_value_of_a_varied_field_may_be_invalid() {
     let mut plan = plan(&["cluster.n=3..4"], 1);
     plan.scenario["cluster"]["n"] = 90.into();
-    assert_eq!(Sweep::new(plan).expect("each n is set").combinations().len(), 2);
+    assert_eq!(Sweep::new(plan).expect("each n is set").rows().len(), 2);
 }
 
 proptest! {
@@ -195,7 +195,7 @@ proptest! {
         }
         prop_assert_eq!(joined.text(sweep), whole.text(sweep));
         let other = Sweep::from_header_line(sweep.header_line()).expect("it is a header");
-        prop_assert_eq!(other.table(&joined, RowMode::Finished), sweep.table(whole, RowMode::Finished));
+        prop_assert_eq!(other.table(&joined, RowMode::FinishedCombinations), sweep.table(whole, RowMode::FinishedCombinations));
     }
 
     #[test]

@@ -59,7 +59,10 @@ fn a_workload_leaves_the_rate_and_the_clients_of_the_scenario_unless_it_has_its_
     let settings =
         over("requestdistribution=hotspot\nhotspotdatafraction: 0.1\nhotspotopnfraction 0.9");
     assert_eq!((settings.rate, settings.clients, settings.keys), (70.0, 9, 3));
-    assert_eq!(settings.distribution, Distribution::Hotspot { keys: 0.1, operations: 0.9 });
+    assert_eq!(
+        settings.distribution,
+        Distribution::Hotspot { key_share: 0.1, operation_share: 0.9 }
+    );
     // YCSB divides by the sum of the proportions.
     assert_eq!((settings.read_share, settings.shared_keys), (0.95, true));
     let settings =

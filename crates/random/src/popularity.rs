@@ -21,7 +21,7 @@ enum Shape {
     Zipf {
         exponent: f64,
         /// The running total of the weights: element `i` is the total weight of the `i + 1` most popular keys.
-        cumulative: Vec<f64>,
+        cumulative_weights: Vec<f64>,
         /// Whether the highest key number is the most popular. Otherwise key 0 is.
         newest_first: bool,
     },
@@ -96,7 +96,7 @@ impl Popularity {
         if !(0.0..=10.0).contains(&exponent) {
             return Err(PopularityError::Exponent(exponent));
         }
-        let shape = Shape::Zipf { exponent, cumulative: Vec::new(), newest_first };
+        let shape = Shape::Zipf { exponent, cumulative_weights: Vec::new(), newest_first };
         let mut popularity = Self { key_count: 0, shape };
         popularity.grow_to(key_count);
         Ok(popularity)
@@ -128,10 +128,10 @@ impl Popularity {
     /// Adds keys until their number is `key_count`, up to a million. Never removes keys.
     pub fn grow_to(&mut self, key_count: u32) {
         let key_count = key_count.min(Self::MAX_KEYS).max(self.key_count);
-        if let Shape::Zipf { exponent, cumulative, .. } = &mut self.shape {
+        if let Shape::Zipf { exponent, cumulative_weights: cumulative, .. } = &mut self.shape {
             let mut total = cumulative.last().copied().unwrap_or_default();
-            cumulative.extend((self.key_count + 1..=key_count).map(|rank| {
-                total += libm::pow(f64::from(rank), -*exponent);
+            cumulative.extend((self.key_count + 1..=key_count).map(|rank_from_one| {
+                total += libm::pow(f64::from(rank_from_one), -*exponent);
                 total
             }));
         }
@@ -145,7 +145,7 @@ impl Popularity {
         }
         match &self.shape {
             Shape::Uniform => 1.0 / f64::from(self.key_count),
-            Shape::Zipf { cumulative, newest_first, .. } => {
+            Shape::Zipf { cumulative_weights: cumulative, newest_first, .. } => {
                 let rank = if *newest_first { self.key_count - 1 - key } else { key };
                 let weight_up_to =
                     |rank: u32| cumulative.get(rank as usize).copied().unwrap_or_default();
@@ -169,11 +169,11 @@ impl Popularity {
         let key_count = self.key_count;
         match &self.shape {
             Shape::Uniform => draws.below(u64::from(key_count)) as u32,
-            Shape::Zipf { cumulative, newest_first, .. } => {
+            Shape::Zipf { cumulative_weights: cumulative, newest_first, .. } => {
                 // Pick a random number between zero and the total weight, and find the first rank whose running total
                 // reaches that number. Rank 0 is the most popular key.
-                let point = draws.unit() * cumulative.last().copied().unwrap_or_default();
-                let index = cumulative.partition_point(|&sum| sum < point);
+                let drawn_weight = draws.unit() * cumulative.last().copied().unwrap_or_default();
+                let index = cumulative.partition_point(|&sum| sum < drawn_weight);
                 let rank = (index as u32).min(key_count - 1);
                 if *newest_first { key_count - 1 - rank } else { rank }
             }

@@ -20,7 +20,7 @@ use crate::ClientId;
 
 /// An operation that a client waits for.
 #[derive(Clone, Debug)]
-pub(crate) struct Pending {
+pub(crate) struct PendingOperation {
     /// The request. If a node refuses it, the client sends it to the next candidate.
     pub(crate) request: Request,
     /// The nodes that the client may ask to coordinate the request, in the order in which it tries them.
@@ -28,12 +28,12 @@ pub(crate) struct Pending {
     /// The number of candidates tried so far.
     tried_count: usize,
     /// If this is the get of a read-modify-write, the put that follows when the get succeeds.
-    pub(crate) modification: Option<Modification>,
+    pub(crate) follow_up_put: Option<FollowUpPut>,
 }
 
 /// The put of a read-modify-write whose get has not returned yet.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Modification {
+pub(crate) struct FollowUpPut {
     /// The time to live of the written value, if any.
     pub(crate) ttl: Option<Duration>,
 }
@@ -49,7 +49,7 @@ struct SessionKey {
 #[derive(Clone, Debug, Default)]
 struct Session {
     /// The writes that the client has seen.
-    seen: Context,
+    context: Context,
     /// If the key is a set: each member that the client has added, with the set's clock after that add.
     added_members: Vec<(Value, VersionVector)>,
     /// The replica that answered first in the client's last read of the key. With `CoordinatorChoice::Fastest`, the
@@ -60,7 +60,7 @@ struct Session {
 /// All clients of a cluster.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Clients {
-    pending: HashTable<RequestId, Pending>,
+    pending: HashTable<RequestId, PendingOperation>,
     /// The deadlines of operations, earliest first. All operations have the same timeout, so appending keeps the
     /// order. The deadline of a finished operation stays until it reaches the front.
     deadlines: VecDeque<(Instant, RequestId)>,
@@ -85,7 +85,7 @@ impl Clients {
     /// Returns the writes to `key` that a client has seen.
     pub(crate) fn context(&self, client: ClientId, key: &Key) -> Context {
         let session = self.sessions.get(&SessionKey { client, key: key.clone() });
-        session.map(|session| session.seen.clone()).unwrap_or_default()
+        session.map(|session| session.context.clone()).unwrap_or_default()
     }
 
     /// Returns a clock that tells which adds of `member` to the set `key` a client has seen. A client sees an add by
@@ -94,29 +94,29 @@ impl Clients {
     pub(crate) fn seen_adds(&self, client: ClientId, key: &Key, member: &Value) -> VersionVector {
         let session = self.sessions.get(&SessionKey { client, key: key.clone() });
         let Some(session) = session else { return VersionVector::new() };
-        let mut seen = session.seen.to_vector();
+        let mut clock_of_seen_adds = session.context.to_vector();
         if let Some((_, clock)) = session.added_members.iter().find(|(added, _)| added == member) {
-            seen.merge(clock);
+            clock_of_seen_adds.merge(clock);
         }
-        seen
+        clock_of_seen_adds
     }
 
     /// Returns the context that a client would have after [`Clients::accept_offered_writes`], without changing its
     /// session.
-    pub(crate) fn informed_context(&self, client: ClientId, key: &Key) -> Context {
-        let mut seen = self.context(client, key);
+    pub(crate) fn context_with_offered_writes(&self, client: ClientId, key: &Key) -> Context {
+        let mut context = self.context(client, key);
         if let Some(offered) = self.offered_writes.get(&(client, key.clone())) {
-            seen.merge(offered);
+            context.merge(offered);
         }
-        seen
+        context
     }
 
     /// Merges a client's offered writes for `key` into the client's session. Returns the offered writes, or `None` if
     /// there are none.
-    pub(crate) fn inform(&mut self, client: ClientId, key: &Key) -> Option<Context> {
+    pub(crate) fn accept_offered_writes(&mut self, client: ClientId, key: &Key) -> Option<Context> {
         let offered = self.offered_writes.get(&(client, key.clone()))?;
         let session_key = SessionKey { client, key: key.clone() };
-        self.sessions.entry(session_key).or_default().seen.merge(offered);
+        self.sessions.entry(session_key).or_default().context.merge(offered);
         Some(offered.clone())
     }
 
@@ -161,9 +161,10 @@ impl Clients {
         id: RequestId,
         request: Request,
         candidates: PreferenceList,
-        modification: Option<Modification>,
+        follow_up_put: Option<FollowUpPut>,
     ) {
-        self.pending.insert(id, Pending { request, candidates, tried_count: 0, modification });
+        self.pending
+            .insert(id, PendingOperation { request, candidates, tried_count: 0, follow_up_put });
     }
 
     /// Returns the next node to ask, with the request, and counts that node as tried. Returns `None` if all candidates
@@ -176,7 +177,7 @@ impl Clients {
     }
 
     /// Removes a pending operation, or returns `None` if it has ended already.
-    pub(crate) fn remove_pending(&mut self, id: RequestId) -> Option<Pending> {
+    pub(crate) fn remove_pending(&mut self, id: RequestId) -> Option<PendingOperation> {
         self.pending.swap_remove(&id)
     }
 
@@ -198,7 +199,7 @@ impl Clients {
         };
         let session_key = SessionKey { client: ClientId::of(id), key: request.key().clone() };
         let session = self.sessions.entry(session_key).or_default();
-        add_response_writes(&mut session.seen, response);
+        add_response_writes(&mut session.context, response);
         if let (Request::Update { update: Update::Add(member), .. }, Response::Stored { version }) =
             (request, response)
         {
@@ -234,10 +235,10 @@ impl Clients {
 }
 
 /// Adds the writes in a response to a context.
-pub(crate) fn add_response_writes(seen: &mut Context, response: &Response) {
+pub(crate) fn add_response_writes(context: &mut Context, response: &Response) {
     let mut add = |version: &Version| {
-        seen.merge(&version.past);
-        seen.insert(version.dot);
+        context.merge(&version.past);
+        context.insert(version.dot);
     };
     match response {
         Response::Found { siblings, .. } => siblings.iter().for_each(|version| add(version)),

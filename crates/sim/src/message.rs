@@ -28,13 +28,13 @@ impl ClientId {
     /// Returns the client of the person with this number, which is below [`NodeId::MAX_PEOPLE`]. Person 0 is
     /// [`ClientId::USER`], and person 1 is [`ClientId::OTHER`].
     pub const fn of_person(person: usize) -> Self {
-        if person == 0 { Self::USER } else { Self(Self::BACKGROUND - person as u16) }
+        if person == 0 { Self::USER } else { Self(Self::FIRST_BACKGROUND - person as u16) }
     }
 
     /// Returns the number of the person whose client this is, or `None` for any other client.
     pub const fn person(self) -> Option<usize> {
         // Except for the user, person `p` has the ID `FIRST_BACKGROUND - p`.
-        match Self::BACKGROUND.wrapping_sub(self.0) as usize {
+        match Self::FIRST_BACKGROUND.wrapping_sub(self.0) as usize {
             _ if self.0 == Self::USER.0 => Some(0),
             person @ 1..NodeId::MAX_PEOPLE => Some(person),
             _ => None,
@@ -58,17 +58,17 @@ impl ClientId {
     }
 
     /// The lowest of the IDs that stand for the nodes' background work.
-    const BACKGROUND: u16 = 0x4000;
+    const FIRST_BACKGROUND: u16 = 0x4000;
 
     /// Returns the pseudo-client under whose ID a node does its background work: gossip, anti-entropy and hinted
     /// handoff. No real client waits for that work.
     pub const fn background(node: NodeId) -> Self {
-        Self(Self::BACKGROUND | node.0)
+        Self(Self::FIRST_BACKGROUND | node.0)
     }
 
     /// Whether this stands for a node's background work and not for a client.
     pub const fn is_background(self) -> bool {
-        self.0 >= Self::BACKGROUND && self.0 < Self::FIRST_AT_NODE
+        self.0 >= Self::FIRST_BACKGROUND && self.0 < Self::FIRST_AT_NODE
     }
 
     /// Whether the user controls this client. This is true for [`ClientId::USER`], for every other person, and for the
@@ -202,7 +202,7 @@ pub enum Contents {
 impl Contents {
     /// Returns the contents of a message with these versions.
     pub fn of(siblings: &Siblings) -> Self {
-        siblings.values().fold(Self::NoValue, |earlier, value| match earlier {
+        siblings.values().fold(Self::NoValue, |contents_so_far, value| match contents_so_far {
             Self::Value(last) | Self::Siblings(_, last) => Self::Siblings(last, value.clone()),
             _ => Self::Value(value.clone()),
         })

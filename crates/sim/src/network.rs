@@ -110,7 +110,7 @@ pub(crate) struct Identity {
     pub(crate) to: Endpoint,
     /// A number that distinguishes messages whose request, kind, sender and receiver are all equal, such as the
     /// successive messages of a Merkle exchange. It is 0 for most messages.
-    pub(crate) step: u32,
+    pub(crate) sequence_number: u32,
     /// Whether the message is a duplicate that the network made.
     pub(crate) is_duplicate: bool,
 }
@@ -129,8 +129,8 @@ impl Identity {
         let kind_and_endpoints =
             (self.kind.number() as u64) << 40 | self.from.identity() << 20 | self.to.identity();
         let mut seed = base_seed.child(self.request.0).child(kind_and_endpoints);
-        if self.step != 0 {
-            seed = seed.child(self.step as u64);
+        if self.sequence_number != 0 {
+            seed = seed.child(self.sequence_number as u64);
         }
         if self.is_duplicate {
             seed = seed.child(DUPLICATE_LABEL);
@@ -315,7 +315,14 @@ mod tests {
     }
 
     fn message(request: u64, kind: MessageKind, from: Endpoint, to: Endpoint) -> Identity {
-        Identity { request: RequestId(request), kind, from, to, step: 0, is_duplicate: false }
+        Identity {
+            request: RequestId(request),
+            kind,
+            from,
+            to,
+            sequence_number: 0,
+            is_duplicate: false,
+        }
     }
 
     /// Returns the fates of a thousand writes from B to C.
@@ -394,10 +401,10 @@ mod tests {
             fate(Identity { kind: MessageKind::WriteAck, ..write }),
             fate(Identity { from: node(2), to: node(1), ..write }),
             fate(Identity { to: node(3), ..write }),
-            fate(Identity { step: 1, ..write }),
-            fate(Identity { step: 2, ..write }),
+            fate(Identity { sequence_number: 1, ..write }),
+            fate(Identity { sequence_number: 2, ..write }),
             fate(Identity { is_duplicate: true, ..write }),
-            fate(Identity { step: 1, is_duplicate: true, ..write }),
+            fate(Identity { sequence_number: 1, is_duplicate: true, ..write }),
         ];
         for (index, delay) in delays.iter().enumerate() {
             assert!(!delays[..index].contains(delay), "{delays:?}");

@@ -82,7 +82,7 @@ pub(crate) struct Arrival {
     pub(crate) kind: ArrivalKind,
     pub(crate) key_number: u32,
     /// Whether it is a put with an empty context.
-    pub(crate) blind: bool,
+    pub(crate) is_blind: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -238,8 +238,8 @@ impl Arrivals {
             PopularKeys::First if exponent == 0.0 => Popularity::uniform(key_count)?,
             PopularKeys::First => Popularity::zipf(key_count, exponent)?,
             PopularKeys::Newest => Popularity::latest(key_count, exponent)?,
-            PopularKeys::Hotspot { keys: hot_share, operations } => {
-                Popularity::hotspot(key_count, hot_share, operations)?
+            PopularKeys::Hotspot { keys: hot_key_share, operations } => {
+                Popularity::hotspot(key_count, hot_key_share, operations)?
             }
         };
         let key_cache = vec![None; workload.keys as usize];
@@ -270,7 +270,7 @@ impl Arrivals {
         let existing_key_number = self.popularity.sample(&mut draws);
         // Keep the order of the draws, and add new draws only at the end. Otherwise existing runs would change.
         let is_delete = draws.happens(self.workload.delete_share);
-        let blind = draws.happens(self.workload.blind);
+        let is_blind = draws.happens(self.workload.blind);
         let put_draw = draws.unit();
         let kind = match (is_read, is_delete) {
             (true, _) => ArrivalKind::Get,
@@ -292,9 +292,9 @@ impl Arrivals {
         };
         let owner = (key_number % u32::from(self.workload.clients.max(1))) as u16;
         let client = if is_read || self.workload.shared_keys { random_client } else { owner };
-        let blind = blind && kind == ArrivalKind::Put;
+        let is_blind = is_blind && kind == ArrivalKind::Put;
         // Client 0 belongs to the user, so the workload's clients are numbered from 1.
-        Arrival { client: ClientId(client + 1), kind, key_number, blind }
+        Arrival { client: ClientId(client + 1), kind, key_number, is_blind }
     }
 
     /// Returns the key with this number, from a cache. The initial keys are named `k0`, `k1` and so on, and the
@@ -408,11 +408,11 @@ mod tests {
             let other = at(&mut odd, ordinal);
             assert_eq!((one.client, one.key_number), (other.client, other.key_number));
             assert_eq!(one.kind == ArrivalKind::Get, other.kind == ArrivalKind::Get);
-            assert!(!one.blind && one.kind != ArrivalKind::Delete);
+            assert!(!one.is_blind && one.kind != ArrivalKind::Delete);
             writes += u32::from(one.kind == ArrivalKind::Put);
             deletes += u32::from(other.kind == ArrivalKind::Delete);
-            blind += u32::from(other.blind);
-            assert!(!other.blind || other.kind == ArrivalKind::Put);
+            blind += u32::from(other.is_blind);
+            assert!(!other.is_blind || other.kind == ArrivalKind::Put);
         }
         let share = deletes * 100 / writes;
         let blindly = blind * 100 / (writes - deletes);
@@ -494,19 +494,18 @@ mod tests {
                 }
                 is_open
             });
-            let Arrival { client, kind, key_number: key, .. } =
-                arrivals.arrival(ordinal, &inserted);
+            let Arrival { client, kind, key_number, .. } = arrivals.arrival(ordinal, &inserted);
             if kind == ArrivalKind::Insert {
-                assert_eq!(key as usize, known.len() + open.len(), "the next number");
+                assert_eq!(key_number as usize, known.len() + open.len(), "the next number");
                 let request = client.request(ordinal);
                 inserted.begin(request);
-                open.push((ordinal + 7, request, key));
+                open.push((ordinal + 7, request, key_number));
                 continue;
             }
             let age = known
                 .iter()
                 .rev()
-                .position(|candidate| *candidate == key)
+                .position(|candidate| *candidate == key_number)
                 .expect("only known keys are read");
             reads += 1;
             let weight = |rank: usize| libm::pow(rank as f64, -0.99);

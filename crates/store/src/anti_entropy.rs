@@ -39,7 +39,7 @@ const TIMEOUT_FACTOR: u64 = 4;
 const STAGGER_SLOTS: u64 = 8;
 
 /// For each range, some nodes of its Merkle tree as pairs of index and hash. The root has index 1.
-type Trees = Vec<(Range, Vec<(u32, u64)>)>;
+type TreeHashesByRange = Vec<(Range, Vec<(u32, u64)>)>;
 /// Buckets, each with its keys and the digest of each key's versions.
 type Buckets = Vec<(Range, Vec<(Key, u64)>)>;
 
@@ -98,7 +98,7 @@ impl Node {
     /// Starts or stops anti-entropy, as the settings say, and builds its trees.
     pub(crate) fn start_anti_entropy(&mut self, now: Instant) {
         let settings = self.config.settings.anti_entropy;
-        self.replica.forest = None;
+        self.replica.merkle_forest = None;
         self.exchanges.shared_ranges = None;
         if !settings.on {
             self.exchanges.next_round = None;
@@ -127,7 +127,7 @@ impl Node {
         let ranges: Vec<Range> = self.update_shared_ranges();
         let storage = &self.replica.disk.storage;
         let order = self.replica.order;
-        match &mut self.replica.forest {
+        match &mut self.replica.merkle_forest {
             Some(forest) if forest.depth() == settings.depth => {
                 forest.change_ranges(&ranges, storage, order);
             }
@@ -155,7 +155,7 @@ impl Node {
     pub(crate) fn run_exchanges(&mut self, now: Instant) {
         let timed_out =
             self.exchanges.active.iter().filter(|(_, exchange)| exchange.deadline <= now);
-        let timed_out: Vec<RequestId> = timed_out.map(|(exchange, _)| *exchange).collect();
+        let timed_out: Vec<RequestId> = timed_out.map(|(id, _)| *id).collect();
         timed_out.into_iter().for_each(|exchange| self.end_exchange(now, exchange, false));
         if self.exchanges.next_round.is_none_or(|next| now < next) {
             return;
@@ -193,11 +193,11 @@ impl Node {
         let with_root = |&range: &Range| {
             let root = match self.tree(range) {
                 Some(tree) => tree.root(),
-                None => self.build_ad_hoc_tree(range).root(),
+                None => self.build_temporary_tree(range).root(),
             };
             (range, vec![(1, root)])
         };
-        let trees: Trees = self.shared_ranges(peer).iter().map(with_root).collect();
+        let trees: TreeHashesByRange = self.shared_ranges(peer).iter().map(with_root).collect();
         if trees.is_empty() {
             return;
         }
@@ -210,7 +210,7 @@ impl Node {
         let range_count = trees.len() as u32;
         // `allocate_task_id` allocates a new id, which identifies the exchange in all its messages.
         let exchange = self.replica.allocate_task_id();
-        let deadline = now + silence_timeout(self.config.request_timeout);
+        let deadline = now + progress_timeout(self.config.request_timeout);
         self.exchanges.active.insert(exchange, Exchange { peer, deadline });
         self.replica.emit(Event::ExchangeBegan { exchange, peer, ranges: range_count });
         self.replica.send(peer, Message::TreeHashes { exchange, step: 0, trees });
@@ -219,9 +219,9 @@ impl Node {
     /// A check for debug builds: rebuilds the tree of one range in `trees` from its keys, and returns the range if the
     /// stored tree differs. Checking every tree would be slow, so only one range is checked. The range is chosen by the
     /// node's count of background tasks, so that the choice varies from exchange to exchange.
-    fn find_stale_tree(&self, trees: &Trees) -> Option<Range> {
+    fn find_stale_tree(&self, trees: &TreeHashesByRange) -> Option<Range> {
         let replica = &self.replica;
-        let forest = replica.forest.as_ref()?;
+        let forest = replica.merkle_forest.as_ref()?;
         let (range, _) = trees[replica.disk.tasks as usize % trees.len()];
         let tree = forest.tree(range)?;
         let is_current =
@@ -230,9 +230,9 @@ impl Node {
     }
 
     /// Ends an exchange that the node began, if it is still in progress.
-    fn end_exchange(&mut self, now: Instant, exchange: RequestId, complete: bool) {
+    fn end_exchange(&mut self, now: Instant, exchange: RequestId, is_complete: bool) {
         if let Some(Exchange { peer, .. }) = self.exchanges.active.remove(&exchange) {
-            self.replica.emit(Event::ExchangeEnded { exchange, peer, complete });
+            self.replica.emit(Event::ExchangeEnded { exchange, peer, complete: is_complete });
             self.begin_exchanges(now);
         }
     }
@@ -240,7 +240,7 @@ impl Node {
     /// Extends the deadline of an exchange. Returns `false` if this node did not initiate the exchange, or if the
     /// exchange has already ended.
     fn extend_deadline(&mut self, now: Instant, exchange: RequestId) -> bool {
-        let deadline = now + silence_timeout(self.config.request_timeout);
+        let deadline = now + progress_timeout(self.config.request_timeout);
         let active = self.exchanges.active.get_mut(&exchange);
         active.map(|active| active.deadline = deadline).is_some()
     }
@@ -253,31 +253,32 @@ impl Node {
         from: NodeId,
         exchange: RequestId,
         step: u32,
-        their_trees: &Trees,
+        their_trees: &TreeHashesByRange,
     ) {
-        let is_initiator = self.extend_deadline(now, exchange);
+        let is_active_initiator = self.extend_deadline(now, exchange);
         // An empty list is the peer's reply that no hashes differed.
         if their_trees.is_empty() {
             return self.end_exchange(now, exchange, true);
         }
         // `exchange.own_work()` returns the node that began the exchange. If this node began the exchange, but the
         // exchange is no longer active, the message is a late answer. Ignore it.
-        if exchange.own_work() == Some(self.replica.id) && !is_initiator {
+        if exchange.own_work() == Some(self.replica.id) && !is_active_initiator {
             return;
         }
         let mut compared = Vec::new();
-        let mut children = Trees::new();
+        let mut children = TreeHashesByRange::new();
         let mut buckets = Buckets::new();
         for (range, tree_nodes) in their_trees {
-            let ad_hoc;
-            let stored_tree = self.replica.forest.as_ref().and_then(|forest| forest.tree(*range));
+            let temporary_tree;
+            let stored_tree =
+                self.replica.merkle_forest.as_ref().and_then(|forest| forest.tree(*range));
             let tree = if let Some(tree) = stored_tree {
                 tree
             } else {
-                ad_hoc = self.build_ad_hoc_tree(*range);
-                &ad_hoc
+                temporary_tree = self.build_temporary_tree(*range);
+                &temporary_tree
             };
-            let mut differing_children = Vec::new();
+            let mut children_to_compare = Vec::new();
             for &(tree_node, theirs) in tree_nodes {
                 let mine = tree.hash(tree_node);
                 compared.push(HashPair { range: *range, node: tree_node, mine, theirs });
@@ -289,7 +290,7 @@ impl Node {
                     // The hashes are comparable and equal, so nothing below this tree node differs.
                     _ if mine == theirs && leaf.is_none_or(|leaf| leaf == tree_node) => {}
                     // An inner tree node differs, so descend to its children.
-                    None if leaf.is_none() => differing_children.extend(tree.children(tree_node)),
+                    None if leaf.is_none() => children_to_compare.extend(tree.children(tree_node)),
                     // A leaf differs, so list the keys of its bucket, once.
                     Some(bucket) if !buckets.iter().any(|(listed, _)| *listed == bucket) => {
                         buckets.push((bucket, self.keys_in(bucket)));
@@ -298,8 +299,8 @@ impl Node {
                     _ => {}
                 }
             }
-            if !differing_children.is_empty() {
-                children.push((*range, differing_children));
+            if !children_to_compare.is_empty() {
+                children.push((*range, children_to_compare));
             }
         }
         self.replica.emit(Event::HashesCompared { exchange, peer: from, hashes: compared });
@@ -307,7 +308,7 @@ impl Node {
         // If nothing differs, the responder sends an empty list of hashes, and the initiator ends the exchange.
         if children.is_empty() && !buckets.is_empty() {
             self.replica.send(from, Message::TreeKeys { exchange, step, buckets });
-        } else if !children.is_empty() || !is_initiator {
+        } else if !children.is_empty() || !is_active_initiator {
             self.replica.send(from, Message::TreeHashes { exchange, step, trees: children });
         } else {
             self.end_exchange(now, exchange, true);
@@ -316,7 +317,7 @@ impl Node {
 
     /// Builds a temporary tree for a range that has no stored tree, because the peer's ring differs or anti-entropy
     /// is off.
-    fn build_ad_hoc_tree(&self, range: Range) -> Tree {
+    fn build_temporary_tree(&self, range: Range) -> Tree {
         let depth = self.config.settings.anti_entropy.depth;
         merkle_forest::build_tree(range, depth, &self.replica.disk.storage, self.replica.order)
     }
@@ -338,9 +339,9 @@ impl Node {
         step: u32,
         buckets: &Buckets,
     ) {
-        let is_initiator = self.extend_deadline(now, exchange);
+        let is_active_initiator = self.extend_deadline(now, exchange);
         // Ignore a late answer to an exchange that this node began and has abandoned.
-        if exchange.own_work() == Some(self.replica.id) && !is_initiator {
+        if exchange.own_work() == Some(self.replica.id) && !is_active_initiator {
             return;
         }
         let mut to_send = Vec::new();
@@ -367,11 +368,12 @@ impl Node {
                 differing,
             });
         }
-        let items = self.throttled_versions(now, exchange, to_send);
-        let is_done = is_initiator && wanted.is_empty();
-        if !(is_done && items.is_empty()) {
+        let versions = self.throttled_versions(now, exchange, to_send);
+        let is_done = is_active_initiator && wanted.is_empty();
+        if !(is_done && versions.is_empty()) {
             let step = step + 1;
-            self.replica.send(from, Message::TreeVersions { exchange, step, items, wanted });
+            self.replica
+                .send(from, Message::TreeVersions { exchange, step, items: versions, wanted });
         }
         if is_done {
             self.end_exchange(now, exchange, true);
@@ -385,11 +387,11 @@ impl Node {
         from: NodeId,
         exchange: RequestId,
         step: u32,
-        items: &[(Key, Siblings)],
+        versions: &[(Key, Siblings)],
         wanted: &[Key],
     ) {
         self.extend_deadline(now, exchange);
-        for (key, siblings) in items {
+        for (key, siblings) in versions {
             let Change { changed, sibling_count } = self.replica.merge(now, key, siblings);
             let key = key.clone();
             let peer = from;
@@ -402,10 +404,11 @@ impl Node {
             });
         }
         if !wanted.is_empty() {
-            let items = self.throttled_versions(now, exchange, wanted.to_vec());
+            let versions = self.throttled_versions(now, exchange, wanted.to_vec());
             let step = step + 1;
             let wanted = Vec::new();
-            self.replica.send(from, Message::TreeVersions { exchange, step, items, wanted });
+            self.replica
+                .send(from, Message::TreeVersions { exchange, step, items: versions, wanted });
         }
         self.end_exchange(now, exchange, true);
     }
@@ -429,6 +432,6 @@ impl Node {
 }
 
 /// Returns how long an exchange may go without progress.
-fn silence_timeout(request_timeout: Duration) -> Duration {
+fn progress_timeout(request_timeout: Duration) -> Duration {
     Duration::from_us(request_timeout.as_us().saturating_mul(TIMEOUT_FACTOR).max(1_000))
 }

@@ -88,15 +88,15 @@ impl ClusterView {
         primaries: &[NodeId],
         n: u16,
     ) -> PreferenceList {
-        let mut targets = PreferenceList::new();
+        let mut recipients = PreferenceList::new();
         let rings = self.transitions.iter().map(|(_, ring)| ring).chain(&self.past_rings);
         for node in rings.flat_map(|ring| ring.preference_list(position, n)) {
             let is_eligible = !primaries.contains(&node) && !self.removed.contains(&node);
-            if is_eligible && !targets.contains(&node) {
-                targets.push(node);
+            if is_eligible && !recipients.contains(&node) {
+                recipients.push(node);
             }
         }
-        targets
+        recipients
     }
 
     /// Whether the node believes that a peer is up. It always believes that of itself.
@@ -122,7 +122,7 @@ impl ClusterView {
     }
 
     /// Returns the time at which the next round of gossip is due.
-    pub(crate) const fn next_round(&self) -> Option<Instant> {
+    pub(crate) const fn next_round_at(&self) -> Option<Instant> {
         self.next_round_at
     }
 
@@ -133,23 +133,23 @@ impl ClusterView {
         // The current ring consists of the nodes that serve reads: the normal nodes and the leaving nodes.
         let nodes = membership.nodes(Status::is_read);
         let ring = config.ring(&nodes);
-        let with_ring_after = |moving_node: NodeId| {
+        let with_ring_after = |node_in_transition: NodeId| {
             let mut nodes_after = nodes.clone();
             // A node that is on the ring is leaving, and any other node is joining.
-            match nodes_after.binary_search(&moving_node) {
+            match nodes_after.binary_search(&node_in_transition) {
                 Ok(index) => _ = nodes_after.remove(index),
-                Err(index) => nodes_after.insert(index, moving_node),
+                Err(index) => nodes_after.insert(index, node_in_transition),
             }
-            (moving_node, config.ring(&nodes_after))
+            (node_in_transition, config.ring(&nodes_after))
         };
         let transitions: Vec<(NodeId, Arc<Ring>)> =
             membership.joining_or_leaving().into_iter().map(with_ring_after).collect();
         let ring_changed = self.ring.nodes() != ring.nodes();
-        let moving_nodes = |transitions: &[(NodeId, Arc<Ring>)]| -> Vec<NodeId> {
-            transitions.iter().map(|(moving_node, _)| *moving_node).collect()
+        let nodes_in_transition = |transitions: &[(NodeId, Arc<Ring>)]| -> Vec<NodeId> {
+            transitions.iter().map(|(node, _)| *node).collect()
         };
-        let transitions_changed =
-            ring_changed || moving_nodes(&self.transitions) != moving_nodes(&transitions);
+        let transitions_changed = ring_changed
+            || nodes_in_transition(&self.transitions) != nodes_in_transition(&transitions);
         if ring_changed {
             self.past_rings.push(std::mem::replace(&mut self.ring, ring));
         }

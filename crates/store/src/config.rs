@@ -47,7 +47,7 @@ impl Config {
     }
 
     /// Whether two nodes are in one data centre.
-    pub(crate) fn share_centre(&self, one: NodeId, other: NodeId) -> bool {
+    pub(crate) fn are_in_same_centre(&self, one: NodeId, other: NodeId) -> bool {
         self.placement
             .as_ref()
             .is_none_or(|placement| placement.centre(one) == placement.centre(other))

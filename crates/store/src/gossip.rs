@@ -96,11 +96,11 @@ impl Node {
             return;
         };
         // The message carries this ID in its field `cause`, and the peer repeats the ID in its answer.
-        let cause = self.replica.allocate_task_id();
+        let exchange_id = self.replica.allocate_task_id();
         let members = self.replica.disk.membership.iter().copied().collect();
         let suspected = self.cluster_view.suspects.contains(&to);
-        self.cluster_view.last_gossip = Some((cause, self.cluster_view.change_count));
-        self.replica.send(to, Message::Gossip { cause, members, suspected });
+        self.cluster_view.last_gossip = Some((exchange_id, self.cluster_view.change_count));
+        self.replica.send(to, Message::Gossip { cause: exchange_id, members, suspected });
     }
 
     /// Begins to suspect peers that have been silent for too long.
@@ -108,9 +108,9 @@ impl Node {
         let detection = self.config.settings.gossip.detection;
         for (&peer, heartbeats) in &self.cluster_view.peers {
             if heartbeats.suspects(detection, now) && self.cluster_view.suspects.insert(peer) {
-                let silent = now.since(heartbeats.last_heard());
+                let silence = now.since(heartbeats.last_heard());
                 let phi = heartbeats.phi(now);
-                self.replica.emit(Event::Suspected { peer, silent, phi });
+                self.replica.emit(Event::Suspected { peer, silent: silence, phi });
             }
         }
     }
@@ -121,14 +121,14 @@ impl Node {
         &mut self,
         now: Instant,
         from: NodeId,
-        cause: RequestId,
+        exchange_id: RequestId,
         members: &[Member],
-        suspected: bool,
+        is_suspected: bool,
     ) {
         if !self.config.settings.gossip.on {
             return;
         }
-        if suspected && let Some(own) = self.replica.disk.membership.get_mut(self.replica.id) {
+        if is_suspected && let Some(own) = self.replica.disk.membership.get_mut(self.replica.id) {
             let entry_about_us = members.iter().find(|member| member.node == own.node);
             // Begin a new incarnation only if the peer suspects the current one. If the peer knows only an older
             // incarnation, our answer already ends its suspicion.
@@ -138,12 +138,13 @@ impl Node {
                 self.replica.emit(Event::Refuting { peer: from, incarnation });
             }
         }
-        let answer = self.replica.disk.membership.newer_than(members);
+        let newer_entries = self.replica.disk.membership.newer_than(members);
         self.merge_members(now, members);
         if self.replica.disk.membership.agrees_with(members) {
             self.record_informed_peer(now, from);
         }
-        self.replica.send(from, Message::GossipAnswer { cause, members: answer });
+        self.replica
+            .send(from, Message::GossipAnswer { cause: exchange_id, members: newer_entries });
     }
 
     /// Merges the newer entries in a peer's answer. The answer also shows that the peer has received our gossip.
@@ -151,12 +152,12 @@ impl Node {
         &mut self,
         now: Instant,
         from: NodeId,
-        cause: RequestId,
+        exchange_id: RequestId,
         members: &[Member],
     ) {
         // The peer counts as informed only if it answers our latest gossip, and no status has changed since that gossip.
         let answers_latest_gossip =
-            self.cluster_view.last_gossip == Some((cause, self.cluster_view.change_count));
+            self.cluster_view.last_gossip == Some((exchange_id, self.cluster_view.change_count));
         self.merge_members(now, members);
         if answers_latest_gossip {
             self.record_informed_peer(now, from);
@@ -204,19 +205,19 @@ impl Node {
                 }
             }
             let change = self.replica.disk.membership.merge(&entry);
-            if change.status_changed {
+            if change.has_new_status {
                 any_status_changed = true;
                 let member = entry.node;
                 let status = entry.status;
                 self.replica.emit(Event::MemberChanged { member, status });
             }
-            if change.new_heartbeat && entry.node != self.replica.id {
+            if change.has_new_heartbeat && entry.node != self.replica.id {
                 if let Some(heartbeats) = self.cluster_view.peers.get_mut(&entry.node) {
                     heartbeats.record_heartbeat(now);
                 }
                 if self.cluster_view.suspects.remove(&entry.node) {
                     let peer = entry.node;
-                    let refuted = change.new_incarnation;
+                    let refuted = change.has_new_incarnation;
                     self.replica.emit(Event::Recovered { peer, refuted });
                 }
             }

@@ -127,9 +127,9 @@ impl Node {
         // ring may still read those keys from this node. A node that is not a member hears of no changes, so it does
         // not wait.
         let is_member = self.replica.disk.membership.get(self.replica.id).is_some();
-        let settled = !is_member || self.cluster_view.is_settled(now);
+        let is_settled = !is_member || self.cluster_view.is_settled(now);
         let Settings { gossip, streaming, .. } = &*self.config.settings;
-        if gossip.on && streaming.on && settled {
+        if gossip.on && streaming.on && is_settled {
             self.hand_over_misplaced_keys(now);
         }
     }
@@ -246,10 +246,15 @@ impl Node {
         is_hint: bool,
     ) {
         // The message carries this ID in its field `cause`, and the target repeats the ID in its acknowledgement.
-        let cause = self.replica.allocate_task_id();
+        let handoff_id = self.replica.allocate_task_id();
         let timeout_us = self.config.request_timeout.as_us().saturating_mul(2);
         let deadline = now + Duration::from_us(timeout_us);
-        self.replica.emit(Event::HandingOff { cause, key: key.clone(), target, hint: is_hint });
+        self.replica.emit(Event::HandingOff {
+            cause: handoff_id,
+            key: key.clone(),
+            target,
+            hint: is_hint,
+        });
         self.handoffs.in_flight.insert((target, key.clone()));
         let pending = PendingHandoff {
             target,
@@ -258,9 +263,9 @@ impl Node {
             is_hint,
             deadline,
         };
-        self.handoffs.pending.insert(cause, pending);
+        self.handoffs.pending.insert(handoff_id, pending);
         self.handoffs.debug_assert_consistent();
-        self.replica.send(target, Message::HandOff { cause, key, siblings });
+        self.replica.send(target, Message::HandOff { cause: handoff_id, key, siblings });
     }
 
     /// Merges the versions that another node hands over, and acknowledges them.
@@ -268,19 +273,19 @@ impl Node {
         &mut self,
         now: Instant,
         from: NodeId,
-        cause: RequestId,
+        handoff_id: RequestId,
         key: Key,
         siblings: &Siblings,
     ) {
         let changed = self.replica.merge(now, &key, siblings).changed;
-        self.replica.emit(Event::AcceptedHandoff { cause, key, from, changed });
-        self.replica.send(from, Message::HandOffAck { cause });
+        self.replica.emit(Event::AcceptedHandoff { cause: handoff_id, key, from, changed });
+        self.replica.send(from, Message::HandOffAck { cause: handoff_id });
     }
 
     /// Handles the acknowledgement of a handoff by dropping the hint or the misplaced key. The hint or key is kept if
     /// newer versions have arrived since the handoff was sent. A misplaced key is also kept if this node owns it again.
-    pub(crate) fn complete_handoff(&mut self, from: NodeId, cause: RequestId) {
-        let Some(pending) = self.handoffs.pending.remove(&cause) else { return };
+    pub(crate) fn complete_handoff(&mut self, from: NodeId, handoff_id: RequestId) {
+        let Some(pending) = self.handoffs.pending.remove(&handoff_id) else { return };
         let PendingHandoff { target, key, siblings, is_hint, .. } = pending;
         self.handoffs.in_flight.remove(&(target, key.clone()));
         self.handoffs.debug_assert_consistent();
@@ -301,6 +306,12 @@ impl Node {
             self.replica.change_key(&key, |disk| disk.storage.drop_versions(&key));
         }
         let hint_count = self.replica.disk.hints.len();
-        self.replica.emit(Event::HandedOff { cause, key, target, hint: is_hint, held: hint_count });
+        self.replica.emit(Event::HandedOff {
+            cause: handoff_id,
+            key,
+            target,
+            hint: is_hint,
+            held: hint_count,
+        });
     }
 }

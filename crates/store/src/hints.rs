@@ -16,7 +16,7 @@ pub(crate) struct Hint {
     /// The versions for the replica.
     pub(crate) siblings: Siblings,
     /// The time at which the hint was first kept.
-    pub(crate) since: Instant,
+    pub(crate) first_kept_at: Instant,
 }
 
 /// The hints that a node keeps, by their *target*: the replica that they are for. There is at most one hint for each
@@ -65,7 +65,7 @@ impl HintStore {
         self.bytes += size_bytes(key, siblings);
         self.total_kept += 1;
         self.by_age.insert((now, target, key.clone()));
-        hints.insert(key.clone(), Hint { siblings: siblings.clone(), since: now });
+        hints.insert(key.clone(), Hint { siblings: siblings.clone(), first_kept_at: now });
         self.note_change(key);
         true
     }
@@ -88,7 +88,7 @@ impl HintStore {
     pub(crate) fn take(&mut self, target: NodeId, key: &Key) -> Option<Hint> {
         let hints = self.by_target.get_mut(&target)?;
         let hint = hints.remove(key)?;
-        self.by_age.remove(&(hint.since, target, key.clone()));
+        self.by_age.remove(&(hint.first_kept_at, target, key.clone()));
         self.bytes -= size_bytes(key, &hint.siblings);
         if hints.is_empty() {
             self.by_target.remove(&target);
@@ -140,7 +140,7 @@ impl HintStore {
     pub(crate) fn drop_expired(&mut self, target: NodeId, window: Duration, now: Instant) -> u32 {
         let hints = self.by_target.get(&target);
         let expired =
-            hints.into_iter().flatten().filter(|(_, hint)| now.since(hint.since) > window);
+            hints.into_iter().flatten().filter(|(_, hint)| now.since(hint.first_kept_at) > window);
         let expired: Vec<Key> = expired.map(|(key, _)| key.clone()).collect();
         expired.iter().for_each(|key| _ = self.take(target, key));
         expired.len() as u32
@@ -162,7 +162,7 @@ impl HintStore {
     /// first kept.
     pub fn of_key(&self, key: &Key) -> impl Iterator<Item = (NodeId, &Siblings, Instant)> {
         self.by_target.iter().filter_map(move |(target, hints)| {
-            hints.get(key).map(|hint| (*target, &hint.siblings, hint.since))
+            hints.get(key).map(|hint| (*target, &hint.siblings, hint.first_kept_at))
         })
     }
 
@@ -188,7 +188,7 @@ impl HintStore {
 
     /// Returns the time at which the oldest hint was first kept.
     pub fn oldest(&self) -> Option<Instant> {
-        self.by_age.first().map(|(since, ..)| *since)
+        self.by_age.first().map(|(first_kept_at, ..)| *first_kept_at)
     }
 
     /// The number of hints that were ever kept. Merging a write into an existing hint does not count.

@@ -161,9 +161,9 @@ impl RequestId {
     pub const BACKGROUND: u16 = 0x4000;
 
     /// Returns the id of a background task of `node`.
-    pub(crate) const fn background(node: NodeId, generation: u16, ordinal: u64) -> Self {
+    pub(crate) const fn background(node: NodeId, generation: u16, task_number: u64) -> Self {
         let upper_bits = (Self::BACKGROUND | node.0) as u64;
-        Self(upper_bits << 48 | (generation as u64) << 32 | (ordinal & 0xFFFF_FFFF))
+        Self(upper_bits << 48 | (generation as u64) << 32 | (task_number & 0xFFFF_FFFF))
     }
 
     /// If this id belongs to a background task (a node's *own work*), returns the node that began the task. Returns

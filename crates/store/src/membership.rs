@@ -87,11 +87,11 @@ impl Member {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct MemberChange {
     /// Whether the received entry had a newer status, or was for an unknown member.
-    pub(crate) status_changed: bool,
+    pub(crate) has_new_status: bool,
     /// Whether the received entry had a newer incarnation or heartbeat, or was for an unknown member.
-    pub(crate) new_heartbeat: bool,
+    pub(crate) has_new_heartbeat: bool,
     /// Whether the received entry had a newer incarnation of a known member.
-    pub(crate) new_incarnation: bool,
+    pub(crate) has_new_incarnation: bool,
 }
 
 /// The members of the cluster as one node knows them. Members that are gone stay listed, because old gossip would
@@ -123,20 +123,20 @@ impl Membership {
         let Some(ours) = self.members.get_mut(&received.node) else {
             self.members.insert(received.node, *received);
             return MemberChange {
-                status_changed: true,
-                new_heartbeat: true,
-                new_incarnation: false,
+                has_new_status: true,
+                has_new_heartbeat: true,
+                has_new_incarnation: false,
             };
         };
         let change = MemberChange {
-            status_changed: received.has_newer_status(ours),
-            new_heartbeat: received.has_newer_heartbeat(ours),
-            new_incarnation: received.incarnation > ours.incarnation,
+            has_new_status: received.has_newer_status(ours),
+            has_new_heartbeat: received.has_newer_heartbeat(ours),
+            has_new_incarnation: received.incarnation > ours.incarnation,
         };
-        if change.status_changed {
+        if change.has_new_status {
             (ours.epoch, ours.status) = (received.epoch, received.status);
         }
-        if change.new_heartbeat {
+        if change.has_new_heartbeat {
             (ours.incarnation, ours.heartbeat) = (received.incarnation, received.heartbeat);
         }
         change

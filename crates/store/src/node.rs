@@ -55,7 +55,7 @@ pub struct Node {
     /// The operations that this node is coordinating.
     pub(crate) coordinations: HashTable<RequestId, Box<Coordination>>,
     /// The times at which the operations in `coordinations` time out.
-    pub(crate) deadlines: Deadlines,
+    pub(crate) timeout_deadlines: Deadlines,
     /// The times at which slow reads ask one more replica.
     pub(crate) speculation_deadlines: Deadlines,
     /// The latencies of replicas' answers to this node's reads.
@@ -82,7 +82,7 @@ impl Node {
             config,
             replica,
             coordinations: HashTable::default(),
-            deadlines: Deadlines::default(),
+            timeout_deadlines: Deadlines::default(),
             speculation_deadlines: Deadlines::default(),
             latencies: LatencyWindow::new(),
         };
@@ -132,8 +132,8 @@ impl Node {
     /// # Panics
     ///
     /// Panics if a request of the same id is in progress here.
-    pub fn handle_request(&mut self, now: Instant, id: RequestId, request: Request) {
-        self.handle_request_with(now, id, request, RequestOptions::default());
+    pub fn handle_request(&mut self, now: Instant, request_id: RequestId, request: Request) {
+        self.handle_request_with(now, request_id, request, RequestOptions::default());
     }
 
     /// Like [`Node::handle_request`], but with options that apply only to this request.
@@ -144,32 +144,34 @@ impl Node {
     pub fn handle_request_with(
         &mut self,
         now: Instant,
-        id: RequestId,
+        request_id: RequestId,
         request: Request,
         options: RequestOptions,
     ) {
         let in_progress = self.coordinations.len() as u32;
         let limit = self.config.settings.quorum.most_in_progress;
         if limit.is_some_and(|limit| in_progress >= limit) {
-            self.replica.emit(Event::Overloaded { request: id, in_progress });
-            return self.refuse(id, &request, options, UnavailableReason::Overloaded);
+            self.replica.emit(Event::Overloaded { request: request_id, in_progress });
+            return self.refuse(request_id, &request, options, UnavailableReason::Overloaded);
         }
         // The kind of request must suit the key's data type. For example, an ordinary key cannot be incremented.
-        if !request.fits_key() {
-            return self.refuse(id, &request, options, UnavailableReason::WrongType);
+        if !request.is_supported_by_key() {
+            return self.refuse(request_id, &request, options, UnavailableReason::WrongType);
         }
         match request {
-            Request::Get { key } => self.begin_get(now, id, &key, options),
+            Request::Get { key } => self.begin_get(now, request_id, &key, options),
             Request::Put { key, value, context, ttl } => {
                 let value = Some(value);
-                self.begin_put(now, id, WriteRequest { key, value, context, ttl }, options);
+                self.begin_put(now, request_id, WriteRequest { key, value, context, ttl }, options);
             }
             Request::Delete { key, context } => {
                 let value = None;
                 let ttl = None;
-                self.begin_put(now, id, WriteRequest { key, value, context, ttl }, options);
+                self.begin_put(now, request_id, WriteRequest { key, value, context, ttl }, options);
             }
-            Request::Update { key, update } => self.begin_update(now, id, key, update, options),
+            Request::Update { key, update } => {
+                self.begin_update(now, request_id, key, update, options);
+            }
         }
     }
 
@@ -291,7 +293,7 @@ impl Node {
     #[must_use]
     pub fn poll_timeout(&self) -> Option<Instant> {
         // This runs after every message, so it computes the minimum by hand, which is faster than an iterator.
-        let mut next = self.deadlines.next();
+        let mut next = self.timeout_deadlines.next();
         let mut keep_earlier = |at: Option<Instant>| {
             if let Some(at) = at {
                 next = Some(next.map_or(at, |next| next.min(at)));
@@ -299,7 +301,7 @@ impl Node {
         };
         keep_earlier(self.speculation_deadlines.next());
         keep_earlier(self.next_collection());
-        keep_earlier(self.cluster_view.next_round());
+        keep_earlier(self.cluster_view.next_round_at());
         keep_earlier(self.handoffs.next_check());
         keep_earlier(self.exchanges.next_timeout());
         keep_earlier(self.streams.next_timeout());
@@ -371,7 +373,7 @@ impl Node {
     /// has already replied.
     pub fn deadline(&self, request: RequestId) -> Option<Instant> {
         let coordination = self.coordinations.get(&request)?;
-        if coordination.has_replied() { None } else { self.deadlines.of(request) }
+        if coordination.has_replied() { None } else { self.timeout_deadlines.of(request) }
     }
 
     /// The ring that the node's reads use, according to its view of the cluster.
@@ -411,7 +413,7 @@ impl Node {
 
     /// Returns the Merkle tree of exactly this range, or `None` if the node keeps none.
     pub fn tree(&self, range: Range) -> Option<&Tree> {
-        self.replica.forest.as_ref().and_then(|forest| forest.tree(range))
+        self.replica.merkle_forest.as_ref().and_then(|forest| forest.tree(range))
     }
 
     /// Returns the ranges that both this node and a peer replicate. Anti-entropy compares these ranges.

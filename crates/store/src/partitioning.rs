@@ -180,7 +180,7 @@ struct Assignment {
     /// The index of each partition's owner, or [`UNOWNED`].
     owners: Vec<usize>,
     /// The number of partitions that each node owns so far.
-    counts: Vec<usize>,
+    owned_counts: Vec<usize>,
     /// The minimum number of partitions for each node: all partitions divided by the number of nodes, rounded down.
     min_per_node: usize,
     /// The number of nodes that may still get one partition more than `min_per_node`.
@@ -195,7 +195,7 @@ impl Assignment {
     fn new(node_count: usize, partition_count: usize) -> Self {
         Self {
             owners: vec![UNOWNED; partition_count],
-            counts: vec![0; node_count],
+            owned_counts: vec![0; node_count],
             min_per_node: partition_count / node_count,
             extra_partitions_left: partition_count % node_count,
             unassigned_count: partition_count,
@@ -205,7 +205,7 @@ impl Assignment {
     /// Assigns the partition to the node, but only if the partition has no owner, the node may take another partition,
     /// and the node owns none of the `spacing` partitions on either side.
     fn try_assign(&mut self, node: usize, partition: usize, spacing: usize) {
-        let count = self.counts[node];
+        let count = self.owned_counts[node];
         let has_room = count < self.min_per_node
             || (count == self.min_per_node && self.extra_partitions_left > 0);
         if self.owners[partition] != UNOWNED
@@ -215,7 +215,7 @@ impl Assignment {
             return;
         }
         self.extra_partitions_left -= usize::from(count == self.min_per_node);
-        self.counts[node] += 1;
+        self.owned_counts[node] += 1;
         self.owners[partition] = node;
         self.unassigned_count -= 1;
     }
@@ -229,8 +229,8 @@ impl Assignment {
             if !self.owns_partition_near(self.owners[partition], partition, spacing) {
                 continue;
             }
-            for step in 1..partition_count {
-                let other = (partition + step) % partition_count;
+            for distance in 1..partition_count {
+                let other = (partition + distance) % partition_count;
                 self.owners.swap(partition, other);
                 let is_crowded = |at: usize| self.owns_partition_near(self.owners[at], at, spacing);
                 if !is_crowded(partition) && !is_crowded(other) {
@@ -245,12 +245,12 @@ impl Assignment {
     /// Whether the node owns any of the `spacing` partitions on either side of `partition`.
     fn owns_partition_near(&self, node: usize, partition: usize, spacing: usize) -> bool {
         let partition_count = self.owners.len();
-        (1..=spacing).any(|step| {
-            let sides = [
-                (partition + step) % partition_count,
-                (partition + partition_count - step) % partition_count,
+        (1..=spacing).any(|distance| {
+            let neighbours = [
+                (partition + distance) % partition_count,
+                (partition + partition_count - distance) % partition_count,
             ];
-            sides.iter().any(|&side| self.owners[side] == node)
+            neighbours.iter().any(|&neighbour| self.owners[neighbour] == node)
         })
     }
 }

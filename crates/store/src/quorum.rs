@@ -113,27 +113,28 @@ impl Needed {
 
     /// Whether answers from these distinct replicas are enough.
     pub fn is_met_by(&self, replicas: &[NodeId]) -> bool {
-        self.answers_from([replicas, &[]]) == self.total()
+        self.count_useful_answers([replicas, &[]]) == self.total()
     }
 
     /// Returns the minimum number of replicas that a quorum for `self` and a quorum for `other` share. If the result
     /// is zero or negative, the quorums may be disjoint.
-    pub fn overlap(&self, other: &Self, replicas: &[u16]) -> i32 {
-        let shared = |(one, other, replica_count): (u16, u16, u16)| {
+    pub fn overlap(&self, other: &Self, replicas_per_centre: &[u16]) -> i32 {
+        let minimum_overlap = |(one, other, replica_count): (u16, u16, u16)| {
             i32::from(one) + i32::from(other) - i32::from(replica_count)
         };
         // If both quorums are per data centre, add up their overlaps within each data centre. In any other case, or if
         // they overlap in no data centre, compute the overlap from the totals.
         if let (Self::OfCentres(one), Self::OfCentres(other)) = (self, other) {
-            let centres = one.iter().zip(other).zip(replicas);
-            let overlaps = centres
-                .map(|((one, other), replica_count)| shared((*one, *other, *replica_count)).max(0));
+            let centres = one.iter().zip(other).zip(replicas_per_centre);
+            let overlaps = centres.map(|((one, other), replica_count)| {
+                minimum_overlap((*one, *other, *replica_count)).max(0)
+            });
             let sum: i32 = overlaps.sum();
             if sum > 0 {
                 return sum;
             }
         }
-        shared((self.total(), other.total(), replicas.iter().sum()))
+        minimum_overlap((self.total(), other.total(), replicas_per_centre.iter().sum()))
     }
 
     /// Requires one more answer from a replica's data centre, unless answers from that data centre do not count.
@@ -155,7 +156,7 @@ impl Needed {
     /// Returns how many of the needed answers the replicas in `lists` would provide. A group (see `needed_by_group`)
     /// contributes at most the number of answers that is needed from it. There are two lists so that callers need not
     /// concatenate them.
-    fn answers_from(&self, lists: [&[NodeId]; 2]) -> u16 {
+    fn count_useful_answers(&self, lists: [&[NodeId]; 2]) -> u16 {
         let answers_in_group = |(group, needed): (usize, &u16)| {
             let count_in_group = |list: &[NodeId]| match self {
                 Self::Any(_) => list.len(),
@@ -278,10 +279,10 @@ impl Tally {
 
     /// Returns whether the quorum is met, pending or unreachable.
     pub fn state(&self) -> QuorumState {
-        let needed = self.needed();
-        if self.needed.answers_from([&self.answered, &[]]) == needed {
+        let needed_count = self.needed();
+        if self.needed.count_useful_answers([&self.answered, &[]]) == needed_count {
             QuorumState::Met
-        } else if self.needed.answers_from([&self.answered, &self.waiting]) < needed {
+        } else if self.needed.count_useful_answers([&self.answered, &self.waiting]) < needed_count {
             QuorumState::Unreachable
         } else {
             QuorumState::Pending
@@ -293,7 +294,9 @@ impl Tally {
     pub fn have(&self) -> u16 {
         match &self.needed {
             Needed::Any(_) => self.answered.len() as u16,
-            by_centre @ Needed::OfCentres(_) => by_centre.answers_from([&self.answered, &[]]),
+            by_centre @ Needed::OfCentres(_) => {
+                by_centre.count_useful_answers([&self.answered, &[]])
+            }
         }
     }
 

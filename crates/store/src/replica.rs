@@ -24,7 +24,7 @@ pub(crate) struct Replica {
     /// The node's wall clock, which may be skewed.
     pub(crate) clock: Clock,
     /// The Merkle trees of the node's ranges, or `None` if anti-entropy is off.
-    pub(crate) forest: Option<MerkleForest>,
+    pub(crate) merkle_forest: Option<MerkleForest>,
     /// A log for observers: each key that has changed, with its new versions. It is `None` if recording is off.
     pub(crate) recorded_changes: Option<Vec<(Key, Siblings)>>,
 }
@@ -34,7 +34,16 @@ impl Replica {
         let id = disk.node();
         let outputs = VecDeque::new();
         let clock = Clock::default();
-        Self { id, disk, outputs, order, settings, clock, forest: None, recorded_changes: None }
+        Self {
+            id,
+            disk,
+            outputs,
+            order,
+            settings,
+            clock,
+            merkle_forest: None,
+            recorded_changes: None,
+        }
     }
 
     /// Returns all versions of a key that this node knows. With a sloppy quorum, the result includes the versions in the
@@ -83,39 +92,38 @@ impl Replica {
         key: &Key,
         modify: impl FnOnce(&mut Disk) -> Change,
     ) -> Change {
-        let outcome = match &mut self.forest {
+        let change = match &mut self.merkle_forest {
             None => modify(&mut self.disk),
             Some(forest) => {
                 let digest =
                     |disk: &Disk| disk.get(key).map_or(0, |siblings| siblings.digest(self.order));
                 let before = digest(&self.disk);
-                let outcome = modify(&mut self.disk);
+                let change = modify(&mut self.disk);
                 let after = digest(&self.disk);
                 debug_assert!(
-                    outcome.changed || before == after,
+                    change.changed || before == after,
                     "a change must be reported, but the digest of {key} silently went from {before:x} to {after:x}"
                 );
                 // Replace the key's old digest with its new digest in the Merkle trees.
                 if before != after {
                     forest.change(key, before, after);
                 }
-                outcome
+                change
             }
         };
-        if let (true, Some(recorded_changes)) = (outcome.changed, &mut self.recorded_changes) {
+        if let (true, Some(recorded_changes)) = (change.changed, &mut self.recorded_changes) {
             recorded_changes.push((key.clone(), self.disk.get(key).cloned().unwrap_or_default()));
         }
-        outcome
+        change
     }
 
     /// Stores the versions of a write.
     pub(crate) fn store(&mut self, now: Instant, write: &Write) {
-        let Change { changed, sibling_count: siblings } =
-            self.merge(now, &write.key, &write.siblings);
+        let Change { changed, sibling_count } = self.merge(now, &write.key, &write.siblings);
         let request = write.request;
         let key = write.key.clone();
         let dot = write.dot;
-        self.emit(Event::Stored { request, key, dot, changed, siblings });
+        self.emit(Event::Stored { request, key, dot, changed, siblings: sibling_count });
     }
 
     /// Stores the versions of a read repair.
@@ -126,8 +134,8 @@ impl Replica {
         key: Key,
         versions: &Siblings,
     ) {
-        let Change { changed, sibling_count: siblings } = self.merge(now, &key, versions);
-        self.emit(Event::Repaired { request, key, changed, siblings });
+        let Change { changed, sibling_count } = self.merge(now, &key, versions);
+        self.emit(Event::Repaired { request, key, changed, siblings: sibling_count });
     }
 
     /// Sends the response to a request. It goes to `forwarder` if a node forwarded the request, and otherwise to the client.

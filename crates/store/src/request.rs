@@ -98,7 +98,7 @@ impl Request {
     }
 
     /// Whether the key's data type supports this kind of request. A key has a data type only if it is a counter or a set.
-    pub(crate) fn fits_key(&self) -> bool {
+    pub(crate) fn is_supported_by_key(&self) -> bool {
         match self {
             Self::Get { .. } => true,
             Self::Put { key, .. } | Self::Delete { key, .. } => key.data_type().is_none(),

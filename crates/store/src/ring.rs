@@ -54,7 +54,7 @@ pub struct Ring {
     tokens: Vec<Token>,
     /// All nodes, sorted by ID.
     nodes: Vec<NodeId>,
-    centres: Option<RingPlacement>,
+    placement_policy: Option<RingPlacement>,
 }
 
 /// A placement policy, with data that is precomputed for one ring.
@@ -93,23 +93,23 @@ impl Ring {
         nodes.dedup();
         let mut tokens = create_tokens(&nodes);
         tokens.sort_unstable();
-        Self { tokens, nodes, centres: None }
+        Self { tokens, nodes, placement_policy: None }
     }
 
     /// Sets the policy that spreads replicas over data centres and racks. With `None`, the replicas of a key are simply
     /// the first N distinct nodes clockwise from the key.
     #[must_use]
     pub fn with_placement(self, placement: Option<Arc<Placement>>) -> Self {
-        let centres = placement.map(|placement| {
+        let placement_policy = placement.map(|placement| {
             let vacancies = placement.vacancies(&self.nodes);
             RingPlacement { placement, vacancies }
         });
-        Self { centres, ..self }
+        Self { placement_policy, ..self }
     }
 
     /// Returns the policy that spreads replicas over data centres and racks, if the ring has one.
     pub fn placement(&self) -> Option<&Placement> {
-        self.centres.as_ref().map(|centres| &*centres.placement)
+        self.placement_policy.as_ref().map(|placement_policy| &*placement_policy.placement)
     }
 
     /// Returns the first `n` distinct nodes on the walk clockwise from a position, or all nodes if
@@ -132,7 +132,7 @@ impl Ring {
         count: usize,
     ) -> PreferenceList {
         let start = self.token_index_at_or_after(position);
-        if let Some(RingPlacement { placement, vacancies }) = &self.centres {
+        if let Some(RingPlacement { placement, vacancies }) = &self.placement_policy {
             let eligible: Vec<NodeId> =
                 self.nodes.iter().copied().filter(|node| is_eligible(*node)).collect();
             let all_eligible = eligible.len() == self.nodes.len();
@@ -179,16 +179,16 @@ impl Ring {
     pub(crate) fn arcs_replicated_by(&self, node: NodeId, n: u16) -> impl Iterator<Item = Range> {
         let replicated_arcs =
             self.arcs(n).into_iter().filter(move |(_, list)| list.contains(&node));
-        replicated_arcs.map(|(range, _)| range)
+        replicated_arcs.map(|(arc, _)| arc)
     }
 
     /// Returns each node's share: the fraction of the ring, from 0 to 1, for which the node is one of the `n` replicas.
     pub fn shares(&self, n: u16) -> Vec<(NodeId, f64)> {
         let mut widths = vec![0_u128; self.nodes.len()];
-        for (range, list) in self.arcs(n) {
+        for (arc, list) in self.arcs(n) {
             for node in list {
                 if let Ok(index) = self.nodes.binary_search(&node) {
-                    widths[index] += range.width();
+                    widths[index] += arc.width();
                 }
             }
         }
@@ -222,7 +222,7 @@ impl Ring {
 
     /// Returns the preference list for a walk that starts with the token at index `start`.
     fn preference_list_from(&self, start: usize, n: u16) -> PreferenceList {
-        if let Some(RingPlacement { placement, vacancies }) = &self.centres {
+        if let Some(RingPlacement { placement, vacancies }) = &self.placement_policy {
             let nodes = &self.nodes;
             let vacancies = vacancies.clone();
             return self.place_replicas(start, placement, nodes, vacancies, usize::from(n));

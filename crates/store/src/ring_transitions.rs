@@ -94,10 +94,10 @@ impl Node {
             // is stable, so the other sources stay in ring order.
             sort_few_by_key(&mut sources, |node| after.contains(node));
             // Fetch the subranges that are not held yet. Keep an existing job if its sources are unchanged.
-            for range in held.missing(range) {
-                let old_job = old_jobs.remove(&range).filter(|job| job.sources == sources);
+            for missing_range in held.missing(range) {
+                let old_job = old_jobs.remove(&missing_range).filter(|job| job.sources == sources);
                 let job = old_job.unwrap_or_else(|| FetchJob::new(sources.clone()));
-                self.streams.jobs.insert(range, job);
+                self.streams.jobs.insert(missing_range, job);
             }
         }
         self.replica.disk.progress.retain(|range, _| self.streams.jobs.contains_key(range));
@@ -163,17 +163,17 @@ impl Node {
     /// fetched. If streaming is off, the node does not wait for the fetches. A joining node then owns ranges without
     /// having their keys, and fetches the keys once streaming is turned on.
     pub(crate) fn finish_transition(&mut self, now: Instant) {
-        let must_stream = self.config.settings.streaming.on;
+        let is_streaming_on = self.config.settings.streaming.on;
         let node_in_transition = self.cluster_view.transitions().first().map(|(node, _)| *node);
         // The view is settled once all running nodes have heard of the transition.
         if node_in_transition != Some(self.replica.id) || !self.cluster_view.is_settled(now) {
             return;
         }
         match self.own_status() {
-            Some(Status::Joining) if !must_stream || self.streams.jobs.is_empty() => {
+            Some(Status::Joining) if !is_streaming_on || self.streams.jobs.is_empty() => {
                 self.advance_status(now, Status::Normal);
             }
-            Some(Status::Leaving) if !must_stream || self.is_fully_fetched() => {
+            Some(Status::Leaving) if !is_streaming_on || self.has_handed_over_all_ranges() => {
                 self.advance_status(now, Status::Left);
             }
             _ => {}
@@ -183,7 +183,7 @@ impl Node {
     /// Whether this leaving node has handed over all its ranges: every future replica of each range has reported that it
     /// has the range. A node that was already a replica on the old ring must report too, because it may still be fetching
     /// the range after an earlier removal of another node.
-    fn is_fully_fetched(&self) -> bool {
+    fn has_handed_over_all_ranges(&self) -> bool {
         self.current_changes().into_iter().all(|OwnershipChange { range, before, after }| {
             let has_fetched = |node: &NodeId| {
                 self.streams.fetched_by_node.get(node).is_some_and(|ranges| ranges.covers(range))

@@ -20,7 +20,7 @@ struct Record {
     siblings: Siblings,
     /// The last dot counter that this node assigned to a write of this key. It cannot be derived from the
     /// siblings, because a node may coordinate a write that it does not store, and it must never reuse a dot.
-    last_counter: u64,
+    last_dot_counter: u64,
     /// If the key is a counter or a set: its state after the last update that this node made. The state has one entry
     /// for each updating node. This field is kept even if `siblings` is dropped, because this node may hand the key
     /// over and later get it back. The node must then continue from its own old entry in the state, or other
@@ -38,7 +38,7 @@ impl Record {
     /// Returns the dot of a new write. The caller must have incremented `last_dot_counter` for that write.
     #[inline]
     fn newest_dot(&self, actor: Actor, key: &Key) -> Dot {
-        let dot = Dot { actor, counter: self.last_counter };
+        let dot = Dot { actor, counter: self.last_dot_counter };
         debug_assert!(
             actor.may_reuse_dots()
                 || self.siblings.iter().all(|stored| stored.dot.actor != actor || stored.dot < dot),
@@ -91,7 +91,7 @@ impl Storage {
     /// Assigns a dot to a new write of the key. A dot is never reused.
     pub(crate) fn next_dot(&mut self, actor: Actor, key: &Key) -> Dot {
         let record = self.record_or_insert(key);
-        record.last_counter += 1;
+        record.last_dot_counter += 1;
         record.newest_dot(actor, key)
     }
 
@@ -99,7 +99,7 @@ impl Storage {
     /// entry in the key's vector clock, which may be ahead of `last_dot_counter`.
     pub(crate) fn next_dot_above(&mut self, actor: Actor, key: &Key, clock_counter: u64) -> Dot {
         let record = self.record_or_insert(key);
-        record.last_counter = record.last_counter.max(clock_counter) + 1;
+        record.last_dot_counter = record.last_dot_counter.max(clock_counter) + 1;
         record.newest_dot(actor, key)
     }
 
@@ -149,7 +149,7 @@ impl Storage {
         });
         let was_live = record.siblings.is_live();
         let was_stored = !record.siblings.is_empty();
-        let indexed_versions = record.indexed.then(|| record.siblings.clone());
+        let old_indexed_versions = record.indexed.then(|| record.siblings.clone());
         let changed = modify(&mut record.siblings);
         let is_live = record.siblings.is_live();
         let is_stored = !record.siblings.is_empty();
@@ -158,7 +158,7 @@ impl Storage {
             self.dead_count + u32::from(is_stored && !is_live) - u32::from(was_stored && !was_live);
         if changed {
             // Remove the old versions from the two indices, and then add the new versions.
-            for version in indexed_versions.iter().flat_map(Siblings::iter) {
+            for version in old_indexed_versions.iter().flat_map(Siblings::iter) {
                 match index_times(version) {
                     (Some(since), _) => _ = self.tombstones.remove(&(since, key.clone())),
                     (None, Some(at)) => _ = self.expiring.remove(&(at, key.clone())),
@@ -189,10 +189,10 @@ impl Storage {
         let write_times = &mut self.record_or_insert(key).write_times;
         for version in versions.iter() {
             let actor = version.dot.actor;
-            let written = version.written;
+            let written_at = version.written;
             match write_times.iter_mut().find(|(writer, _)| *writer == actor) {
-                Some((_, latest)) => *latest = written.max(*latest),
-                None => write_times.push((actor, written)),
+                Some((_, latest)) => *latest = written_at.max(*latest),
+                None => write_times.push((actor, written_at)),
             }
         }
     }
@@ -202,7 +202,7 @@ impl Storage {
         let record = self.records.get(key);
         let entry = record
             .and_then(|record| record.write_times.iter().find(|(writer, _)| *writer == actor));
-        entry.map_or(Instant::ZERO, |(_, written)| *written)
+        entry.map_or(Instant::ZERO, |(_, written_at)| *written_at)
     }
 
     /// Removes the earliest entry from the index of expiring values and returns its key, if that value has expired at

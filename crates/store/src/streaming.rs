@@ -26,7 +26,7 @@ const TIMEOUT_FACTOR: u64 = 4;
 /// The number of consecutive timeouts after which the node switches from one source to the next. The number is high
 /// because the first source is the best choice. That source is the replica that hands the range over, so quorums on the
 /// old ring relied on its data.
-const TRIES_PER_SOURCE: u32 = 8;
+const TIMEOUTS_PER_SOURCE: u32 = 8;
 
 /// The progress of a range that a node is fetching, as it is reported to observers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -80,7 +80,7 @@ pub(crate) struct PartRequest {
 #[derive(Clone, Debug)]
 pub(crate) struct Streams {
     pub(crate) jobs: SortedMap<Range, FetchJob>,
-    requests: VecDeque<PartRequest>,
+    part_requests: VecDeque<PartRequest>,
     /// A token bucket that limits how many keys this node sends per second.
     throttle: Throttle,
     /// Whether a requested part is ready, but has to wait until the throttle allows more keys.
@@ -106,7 +106,7 @@ impl FetchJob {
 
     /// Resets the current source's count of consecutive timeouts, because it has answered. The source stays selected.
     const fn note_answer(&mut self) {
-        self.timeouts -= self.timeouts % TRIES_PER_SOURCE;
+        self.timeouts -= self.timeouts % TIMEOUTS_PER_SOURCE;
     }
 }
 
@@ -114,7 +114,7 @@ impl Streams {
     pub(crate) fn new(settings: &Settings, now: Instant) -> Self {
         Self {
             jobs: SortedMap::new(),
-            requests: VecDeque::new(),
+            part_requests: VecDeque::new(),
             throttle: Throttle::new(settings.streaming.keys_per_second, now),
             throttled: false,
             fetched_by_node: SortedMap::new(),
@@ -140,8 +140,8 @@ impl Streams {
         if self.jobs.is_empty() && !self.throttled {
             return self.next_check;
         }
-        let running = self.jobs.values().filter_map(|job| job.running);
-        let deadline = running.map(|stream| stream.deadline).min();
+        let running_streams = self.jobs.values().filter_map(|job| job.running);
+        let deadline = running_streams.map(|running| running.deadline).min();
         let next_token_at =
             self.throttled.then(|| self.throttle.next_token_at(self.last_active_at));
         [deadline, next_token_at, self.next_check].into_iter().flatten().min()
@@ -175,11 +175,12 @@ impl Node {
         let deadline = now + part_timeout(self.config.request_timeout);
         let mut gave_up = false;
         for (&range, job) in &mut self.streams.jobs {
-            let Some(running) = job.running.as_mut().filter(|stream| stream.deadline <= now) else {
+            let Some(running) = job.running.as_mut().filter(|running| running.deadline <= now)
+            else {
                 continue;
             };
             job.timeouts += 1;
-            if job.timeouts.is_multiple_of(TRIES_PER_SOURCE)
+            if job.timeouts.is_multiple_of(TIMEOUTS_PER_SOURCE)
                 || !self.cluster_view.believes_up(running.source)
             {
                 job.running = None;
@@ -214,7 +215,7 @@ impl Node {
             }
             let is_up = |node: &NodeId| self.cluster_view.believes_up(*node);
             let candidates: PreferenceList = job.sources.iter().copied().filter(is_up).collect();
-            let source_index = (job.timeouts / TRIES_PER_SOURCE) as usize;
+            let source_index = (job.timeouts / TIMEOUTS_PER_SOURCE) as usize;
             let Some(&source) = candidates.get(source_index % candidates.len().max(1)) else {
                 continue;
             };
@@ -266,9 +267,15 @@ impl Node {
         for (key, siblings) in items {
             changed_keys += u32::from(self.replica.merge(now, key, siblings).changed);
         }
-        let keys = items.len() as u32;
+        let key_count = items.len() as u32;
         let source = from;
-        self.replica.emit(Event::Streamed { stream, range, source, keys, changed: changed_keys });
+        self.replica.emit(Event::Streamed {
+            stream,
+            range,
+            source,
+            keys: key_count,
+            changed: changed_keys,
+        });
         if let Some((key, _)) = items.last() {
             self.replica.disk.progress.insert(range, key.clone());
         }
@@ -298,18 +305,18 @@ impl Node {
         self.streams.last_active_at = now;
         // A new request replaces any unanswered request from the same node for the same range.
         let is_same_fetch = |request: &PartRequest| (request.from, request.range) == (from, range);
-        let index = self.streams.requests.iter().position(is_same_fetch);
+        let index = self.streams.part_requests.iter().position(is_same_fetch);
         if done {
-            self.streams.requests.retain(|request| !is_same_fetch(request));
+            self.streams.part_requests.retain(|request| !is_same_fetch(request));
             self.streams.fetched_by_node.entry(from).or_default().insert(range);
             return self.finish_transition(now);
         }
         match index {
-            Some(index) => self.streams.requests[index] = request,
-            None => self.streams.requests.push_back(request),
+            Some(index) => self.streams.part_requests[index] = request,
+            None => self.streams.part_requests.push_back(request),
         }
         self.send_ready_parts(now);
-        if self.streams.requests.iter().any(is_same_fetch) {
+        if self.streams.part_requests.iter().any(is_same_fetch) {
             // The request could not be answered yet. Send an empty part, so that the requester knows that this node is up.
             let keep_alive = Message::StreamPart { stream, step, items: Vec::new(), last: false };
             self.replica.send(from, keep_alive);
@@ -321,9 +328,9 @@ impl Node {
         let max_keys = usize::from(self.config.settings.streaming.keys_per_message);
         self.streams.throttled = false;
         while let Some(index) =
-            self.streams.requests.iter().position(|request| self.is_ready(request))
+            self.streams.part_requests.iter().position(|request| self.is_ready(request))
         {
-            let request = &self.streams.requests[index];
+            let request = &self.streams.part_requests[index];
             let storage = &self.replica.disk.storage;
             let keys = storage.range_after(request.range, request.after.as_ref());
             // Read one key more than fits into a message, to find out whether this part is the last.
@@ -345,7 +352,7 @@ impl Node {
             let to = request.from;
             let stream = request.stream;
             let step = request.step;
-            self.streams.requests.remove(index);
+            self.streams.part_requests.remove(index);
             self.replica.send(to, Message::StreamPart { stream, step, items, last });
         }
     }
@@ -358,9 +365,9 @@ impl Node {
     fn is_ready(&self, request: &PartRequest) -> bool {
         let range = request.range;
         let n = self.config.quorum.n();
-        let owned = self.replica.disk.held_positions.as_ref();
+        let held_positions = self.replica.disk.held_positions.as_ref();
         // These are the positions whose data this node has. `None` means that the ring has never changed.
-        owned.is_none_or(|owned| owned.covers(range))
+        held_positions.is_none_or(|held_positions| held_positions.covers(range))
             || self.cluster_view.ring().preference_list(range.end, n).contains(&request.from)
             || !self
                 .streams

@@ -124,17 +124,17 @@ impl Clock {
         if self.skew_us == 0 && self.drift_ppm == 0 {
             return now;
         }
-        let drift = i128::from(now.since(self.since).0) * i128::from(self.drift_ppm) / 1_000_000;
-        let wall = i128::from(now.0) + i128::from(self.skew_us) + drift;
-        Instant(u64::try_from(wall.max(0)).unwrap_or(u64::MAX))
+        let drift_us = i128::from(now.since(self.since).0) * i128::from(self.drift_ppm) / 1_000_000;
+        let wall_us = i128::from(now.0) + i128::from(self.skew_us) + drift_us;
+        Instant(u64::try_from(wall_us.max(0)).unwrap_or(u64::MAX))
     }
 
     /// Returns the first virtual time at which this clock shows `wall_time` or later. If it never does, the result is
     /// the largest possible `Instant`.
-    pub fn reaches(self, wall: Instant) -> Instant {
+    pub fn reaches(self, wall_time: Instant) -> Instant {
         if self.drift_ppm == 0 {
-            let now = i128::from(wall.0) - i128::from(self.skew_us);
-            return Instant(u64::try_from(now.max(0)).unwrap_or(u64::MAX));
+            let virtual_us = i128::from(wall_time.0) - i128::from(self.skew_us);
+            return Instant(u64::try_from(virtual_us.max(0)).unwrap_or(u64::MAX));
         }
         // Use a binary search, which requires that the clock never runs backwards. That holds unless `drift_ppm` is
         // below -1,000,000.
@@ -142,7 +142,7 @@ impl Clock {
         let mut high = u64::MAX;
         while low < high {
             let middle = low + (high - low) / 2;
-            if self.wall(Instant(middle)) >= wall { high = middle } else { low = middle + 1 }
+            if self.wall(Instant(middle)) >= wall_time { high = middle } else { low = middle + 1 }
         }
         Instant(low)
     }
@@ -258,8 +258,9 @@ fn parse(text: &str) -> Option<Result<Duration, TooLong>> {
     // `whole` has only digits, so parsing it fails only on overflow. From here on, `None` means overflow.
     let whole_us = whole.parse::<u64>().ok().and_then(|whole| whole.checked_mul(*unit_us));
     let summands = whole_us.zip(millionths.checked_mul(*unit_us));
-    let total_us = summands
-        .and_then(|(whole_us, fraction_scaled)| whole_us.checked_add(fraction_scaled / 1_000_000));
+    let total_us = summands.and_then(|(whole_us, fraction_us_times_million)| {
+        whole_us.checked_add(fraction_us_times_million / 1_000_000)
+    });
     Some(total_us.map(Duration).ok_or(TooLong))
 }
 

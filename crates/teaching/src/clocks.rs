@@ -311,8 +311,9 @@ impl ScheduleBuilder {
             let key = KEY.to_owned();
             let through = Some(node);
             self.push(Command::Get { key: key.clone(), through });
-            let final_value = last_value.filter(|_| write_number == total).map(ToOwned::to_owned);
-            let value = final_value.unwrap_or_else(|| {
+            let explicit_value =
+                last_value.filter(|_| write_number == total).map(ToOwned::to_owned);
+            let value = explicit_value.unwrap_or_else(|| {
                 self.filler_count += 1;
                 format!("draft {}", self.filler_count)
             });
@@ -372,8 +373,9 @@ fn pairs_with_colons(text: &str) -> String {
 /// Parses one clock, and appends any new node names to `names`.
 fn parse_clock(text: &str, names: &mut Vec<String>) -> Result<VersionVector, ClockMistake> {
     // The two escaped characters are the mathematical angle brackets.
-    let is_padding =
-        |letter: char| letter.is_whitespace() || "{}()[]<>\u{27e8}\u{27e9}".contains(letter);
+    let is_padding = |character: char| {
+        character.is_whitespace() || "{}()[]<>\u{27e8}\u{27e9}".contains(character)
+    };
     let with_colons = pairs_with_colons(text);
     let inner = with_colons.trim_matches(is_padding);
     let mut clock = VersionVector::new();

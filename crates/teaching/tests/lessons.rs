@@ -19,7 +19,7 @@ fn the_runs_of_all_lessons_show_what_the_texts_explain() {
         assert_eq!(lesson.name, *name);
         let report = lesson.examine().expect("its scenarios can be run");
         assert!(report.flaws.is_empty(), "{name}: {:?}", report.flaws);
-        assert!((3..=10).contains(&lesson.minutes) && report.questions >= 2, "{name}");
+        assert!((3..=10).contains(&lesson.minutes) && report.question_count >= 2, "{name}");
         let story_minutes = report.stories_ms / 60_000.0;
         assert!(
             story_minutes < f64::from(lesson.minutes),
@@ -39,7 +39,7 @@ fn challenge(lesson: &mut Lesson) -> &mut ringside_teaching::lesson::Challenge {
 #[test]
 fn a_text_that_the_run_contradicts_is_a_flaw() {
     let mut lesson = lesson("stale");
-    "red".clone_into(&mut lesson.runs[0].questions[0].explains);
+    "red".clone_into(&mut lesson.runs[0].questions[0].explained_choice_id);
     let flaws = lesson.examine().expect("it can be run").flaws;
     assert_eq!(flaws.len(), 1, "{flaws:?}");
     assert_eq!(

@@ -49,7 +49,7 @@ pub enum Effect {
 #[derive(Clone, Debug, PartialEq)]
 pub enum HistoryEffect {
     /// Marks the current entry, and leaves its URL as it is.
-    Mark(HistoryEntry),
+    Tag(HistoryEntry),
     /// Replaces the current entry, with this fragment in its URL.
     Replace(HistoryEntry, String),
     /// Adds an entry after the current one, with this fragment in its URL.

@@ -14,7 +14,7 @@ use crate::features::diagram::DiagramMessage;
 use crate::features::example::ExampleMessage;
 use crate::features::files::FileMessage;
 use crate::features::find::FindMessage;
-use crate::features::gossip::GossipMessage;
+use crate::features::gossip::GossipViewMessage;
 use crate::features::hash_ring::HashRingMessage;
 use crate::features::lessons::LessonMessage;
 use crate::features::merkle::MerkleMessage;
@@ -27,7 +27,7 @@ use crate::pictures::Point;
 use crate::pictures::kinds::Family;
 use crate::state::disclosures::Disclosure;
 use crate::state::key_settings::KeySettings;
-use crate::state::layout::{Dialog, SidePanel, StalenessChart, Tab};
+use crate::state::layout::{Dialog, LogTab, SidePanel, StalenessChart};
 use crate::state::mechanism::Mechanism;
 use crate::state::notice::Notice;
 use crate::state::offer::Offer;
@@ -111,7 +111,7 @@ pub enum Message {
     /// Controls the Merkle trees view.
     Merkle(MerkleMessage),
     /// Controls the Gossip view.
-    Gossip(GossipMessage),
+    Gossip(GossipViewMessage),
     /// Controls the Twins view, which compares two runs side by side.
     Twins(TwinsMessage),
     /// Controls the Hash ring view.
@@ -150,7 +150,7 @@ impl Message {
             Self::Find(_) | Self::WorkerAnswer(WorkerKind::Finder, _) => Part::Dialog(Dialog::Find),
             Self::Advisor(_) | Self::WorkerAnswer(WorkerKind::Advisor, _) => Part::Advisor,
             Self::WorkerAnswer(WorkerKind::Predictor, _) => Part::Staleness,
-            Self::WorkerAnswer(WorkerKind::Prover, _) => Part::Proofs,
+            Self::WorkerAnswer(WorkerKind::Prover, _) => Part::ModelCheckingResults,
             Self::Window(_) => Part::SecondWindow,
             Self::Diagram(_) => Part::Diagram,
             Self::Versions(_) => Part::View(ViewKind::Versions),
@@ -164,7 +164,7 @@ impl Message {
 
 /// Implements `From<Type> for Message` for each listed `Variant(Type)`, so that a value of that type can be sent
 /// directly.
-macro_rules! groups {
+macro_rules! impl_from_for_message {
     ($($variant:ident($group:ty)),* $(,)?) => {$(
         impl From<$group> for Message {
             fn from(message: $group) -> Self {
@@ -174,7 +174,7 @@ macro_rules! groups {
     )*};
 }
 
-groups!(
+impl_from_for_message!(
     Command(Command),
     TakeOffer(Offer),
     Shortcut(Shortcut),
@@ -196,7 +196,7 @@ groups!(
     Diagram(DiagramMessage),
     Versions(VersionsMessage),
     Merkle(MerkleMessage),
-    Gossip(GossipMessage),
+    Gossip(GossipViewMessage),
     Twins(TwinsMessage),
     HashRing(HashRingMessage),
 );
@@ -249,7 +249,7 @@ pub enum LayoutMessage {
     /// Opens a dialog, or closes the dialog for `None`.
     ShowDialog(Option<Dialog>),
     /// Shows one of the two lists of the log panel.
-    ShowTab(Tab),
+    ShowTab(LogTab),
     /// Shows or hides the advisor in the Compare view.
     ShowAdvisor(bool),
     /// Opens or closes a collapsible section.

@@ -16,7 +16,7 @@ pub enum Part {
     /// The event log, the SLOs and the checkers' verdict.
     Readings,
     /// The results of model checking.
-    Proofs,
+    ModelCheckingResults,
     /// The detailed measurements of staleness, and their predictions.
     Staleness,
     /// Lessons, with their questions and challenges.
@@ -46,8 +46,8 @@ impl Part {
             Self::View(ViewKind::Staleness) => &[Self::Staleness],
             Self::Panel(SidePanel::Measurements) => &[Self::Staleness, Self::Readings],
             Self::Panel(SidePanel::Details) => &[Self::Diagram],
-            Self::View(ViewKind::Compare) => &[Self::Staleness, Self::Proofs],
-            Self::Panel(SidePanel::Guarantees) => &[Self::Readings, Self::Proofs],
+            Self::View(ViewKind::Compare) => &[Self::Staleness, Self::ModelCheckingResults],
+            Self::Panel(SidePanel::Guarantees) => &[Self::Readings, Self::ModelCheckingResults],
             Self::Panel(_) | Self::Overlays => &[Self::Readings],
             _ => &[],
         }
@@ -78,7 +78,7 @@ impl Parts {
     }
 
     /// Lists the parts that did not arrive.
-    pub(crate) fn missing(&self) -> Vec<Part> {
+    pub(crate) fn failed(&self) -> Vec<Part> {
         self.0
             .iter()
             .filter(|(_, state)| *state == Loading::Failed)

@@ -37,7 +37,7 @@ use crate::state::checklist::Checklist;
 use crate::state::embedding::Embedding;
 use crate::state::history::Origin;
 use crate::state::language::Language;
-use crate::state::layout::{Layout, Presentation};
+use crate::state::layout::{DisplayMode, Layout};
 use crate::state::lesson::LessonPosition;
 use crate::state::notice::Notice;
 use crate::state::offer::Offer;
@@ -72,13 +72,13 @@ pub struct ViewModel {
     pub selection: Selection,
     /// Whether the selection automatically moves to the run's latest operations, or `None` while a story controls the
     /// selection.
-    pub following: Option<bool>,
+    pub follows_latest: Option<bool>,
     /// The form for the next request.
     pub form: RequestForm,
     /// The open view, panel and dialog, and the display preferences.
     pub layout: Layout,
     /// The kind of display that the app is laid out for.
-    pub presentation: Presentation,
+    pub presentation: DisplayMode,
     /// How the app is embedded in another page, or `None` if it is not embedded.
     pub embedding: Option<Embedding>,
     /// The language of the texts.
@@ -115,8 +115,8 @@ impl ViewModel {
     }
 
     /// Whether the buttons of a presenter's remote control work even inside a text field or in a document that scrolls.
-    pub fn uses_remote_keys(&self) -> bool {
-        self.guide.is_some() || self.presentation == Presentation::Stage
+    pub fn captures_presenter_keys(&self) -> bool {
+        self.guide.is_some() || self.presentation == DisplayMode::Stage
     }
 
     /// Whether `part` and all parts that it depends on are installed.
@@ -180,11 +180,11 @@ pub struct Snapshot {
     /// The stage of the scripted write and read that a first visit shows, or `None` once the user has taken over.
     pub opening: Option<OpeningStage>,
     /// The counts `(stale reads, all reads)` under the current N, R and W.
-    pub read_counts: (u64, u64),
+    pub stale_and_total_reads: (u64, u64),
     /// The reads of the selected key by the person chosen in the request form, while that form is open.
     pub client_reads: Option<ClientReads>,
     /// The messages that the user can act on: the held messages and, while paused, the next messages to arrive.
-    pub flights: Vec<InFlight>,
+    pub actionable_messages: Vec<InFlight>,
     /// The number of messages that are in flight or held.
     pub in_flight_count: usize,
     /// Whether the run keeps up with the chosen speed.
@@ -203,13 +203,13 @@ pub struct Snapshot {
     /// The checkers' verdict on the selected key.
     pub verdict: KeyVerdict,
     /// Each guarantee with its status in this run, while the Guarantees panel is open.
-    pub invariants: Option<Rc<Vec<InvariantStatus>>>,
+    pub guarantees: Option<Rc<Vec<InvariantStatus>>>,
     /// The detailed measurements of staleness.
-    pub readings: Rc<StalenessReadings>,
+    pub staleness_readings: Rc<StalenessReadings>,
     /// The predictions of PBS.
     pub predictions: Rc<Predictions>,
     /// The results of model checking for the current settings.
-    pub proofs: Rc<ProofAnswers>,
+    pub model_check_results: Rc<ProofAnswers>,
     /// The data of the open view.
     pub view_frame: ViewFrame,
     /// The settings and the data of the diagram of all messages, while the Messages view has its Details panel open.

@@ -31,7 +31,7 @@ const WORK_BUDGET_MS: f64 = 24.0;
 const MAX_WORK_WITH_SNAPSHOT_MS: f64 = 1.5;
 
 /// The minimum time between two paints if the user's system asks for reduced motion, in milliseconds.
-const REDUCED_MOTION_PAINT_MS: f64 = 400.0;
+const REDUCED_MOTION_PAINT_INTERVAL_MS: f64 = 400.0;
 
 /// The minimum time between two view models in the app's second window, in milliseconds. That window gets a message
 /// from the main window in every frame, and building a view model for each message would be too slow.
@@ -58,11 +58,11 @@ struct AnimationLoop {
     /// Decides when the next snapshot is due.
     snapshot_rate: SnapshotRate,
     /// The moving average of a frame's work, not counting its snapshot, in milliseconds.
-    work_ms: f64,
+    average_work_ms: f64,
     /// The time of the last paint, in milliseconds.
-    painted_ms: f64,
+    last_paint_at_ms: f64,
     /// Whether the last frame built a snapshot.
-    had_snapshot: bool,
+    built_snapshot: bool,
 }
 
 impl Viewer {
@@ -71,7 +71,7 @@ impl Viewer {
     pub fn new(environment: Environment, clock: Clock) -> Self {
         let mut session = Session::new(environment, clock);
         let snapshot = Rc::new(session.snapshot());
-        let model = Rc::new(session.model(snapshot));
+        let model = Rc::new(session.view_model(snapshot));
         let mut viewer = Self {
             session,
             features: Vec::new(),
@@ -118,10 +118,10 @@ impl Viewer {
         let is_snapshot_due = self.animation.snapshot_rate.is_due(
             now_ms,
             entry_count,
-            self.session.is_too_fast_to_follow(),
+            self.session.is_too_fast_to_watch(),
         );
         let snapshot_needs_own_frame =
-            self.session.is_playing() && self.animation.work_ms > MAX_WORK_WITH_SNAPSHOT_MS;
+            self.session.is_playing() && self.animation.average_work_ms > MAX_WORK_WITH_SNAPSHOT_MS;
         // Skip advancing if the snapshot needs this frame to itself. The run catches up in the next frame.
         let should_advance = !(is_snapshot_due && snapshot_needs_own_frame);
         if should_advance {
@@ -131,24 +131,24 @@ impl Viewer {
             self.run_feature_work(budget_ms);
             let work_ms = self.session.now_ms() - began_ms;
             // An exponential moving average, in which this frame has a weight of 0.1.
-            self.animation.work_ms += (work_ms - self.animation.work_ms) * 0.1;
+            self.animation.average_work_ms += (work_ms - self.animation.average_work_ms) * 0.1;
         }
-        let has_snapshot = is_snapshot_due || self.session.is_model_outdated;
-        if has_snapshot {
+        let builds_snapshot = is_snapshot_due || self.session.is_view_model_outdated;
+        if builds_snapshot {
             self.rebuild_model();
         }
         if should_advance && self.is_paint_due(now_ms) {
-            self.animation.painted_ms = now_ms;
+            self.animation.last_paint_at_ms = now_ms;
             self.paint();
         }
-        self.animation.had_snapshot = has_snapshot;
+        self.animation.built_snapshot = builds_snapshot;
         self.request_frame_or_timer();
     }
 
     /// Adds the time spent painting a frame, in milliseconds, to the average work of a frame.
     pub fn record_paint_time(&mut self, paint_ms: f64) {
         // The same weight as in `tick`, which has already added the rest of this frame's work.
-        self.animation.work_ms += paint_ms * 0.1;
+        self.animation.average_work_ms += paint_ms * 0.1;
     }
 
     /// Installs a part whose code has arrived, with its feature if it has one. The feature receives the messages that
@@ -189,7 +189,7 @@ impl Viewer {
 
     /// Returns the messages that the ring shows now. Messages that are too fast to follow are left out.
     pub fn moving_messages(&self) -> Vec<ShownMessage> {
-        self.session.moving_messages()
+        self.session.messages_to_draw()
     }
 
     /// Completes a seek and the background work of all features at once, so that the run can be exported.
@@ -323,8 +323,8 @@ impl Viewer {
             Rc::new(snapshot)
         };
         self.session.drop_outdated_notice();
-        self.model = Rc::new(self.session.model(snapshot));
-        self.session.is_model_outdated = false;
+        self.model = Rc::new(self.session.view_model(snapshot));
+        self.session.is_view_model_outdated = false;
         self.session.schedule_url_save();
         self.session.load_required_parts();
     }
@@ -335,8 +335,9 @@ impl Viewer {
         }
         // While messages are too fast to be drawn, the picture changes only when a snapshot is built. Paint only in the
         // frame after a snapshot, so that the two costs fall into different frames.
-        let has_changed = !self.session.are_messages_too_fast() || self.animation.had_snapshot;
-        let has_waited = now_ms - self.animation.painted_ms >= REDUCED_MOTION_PAINT_MS;
+        let has_changed = !self.session.are_messages_too_fast() || self.animation.built_snapshot;
+        let has_waited =
+            now_ms - self.animation.last_paint_at_ms >= REDUCED_MOTION_PAINT_INTERVAL_MS;
         has_changed && (has_waited || !self.session.environment.reduced_motion)
     }
 

@@ -112,24 +112,24 @@ impl Changes {
 
     /// Whether a change can break the tests of a package outside `web/`. Some of these tests read the documentation or
     /// the translations, so those files count too.
-    pub(crate) fn affects_package_tests(&self) -> bool {
+    pub(crate) fn affects_tests_outside_web(&self) -> bool {
         self.affects_packages_outside_web()
             || self.touches_any(&["docs/", "README.md", "tests/compatibility/", TRANSLATIONS])
     }
 
     /// Whether a change can break any native test, including the tests in `web/`.
     pub(crate) fn affects_native_tests(&self) -> bool {
-        self.affects_package_tests() || self.touches_any(&["web/"])
+        self.affects_tests_outside_web() || self.touches_any(&["web/"])
     }
 
     /// Whether any package has changed.
-    pub(crate) fn affects_code(&self) -> bool {
+    pub(crate) fn affects_any_package(&self) -> bool {
         self.affects_packages_outside_web() || self.touches_any(&["web/"])
     }
 
     /// Whether a change can affect the translatable texts in the code, or their translations.
     pub(crate) fn affects_translations(&self) -> bool {
-        self.affects_code() || self.touches_any(&[TRANSLATIONS])
+        self.affects_any_package() || self.touches_any(&[TRANSLATIONS])
     }
 
     /// Whether a change can affect the Prometheus alert rules that Ringside exports.
@@ -191,12 +191,12 @@ mod tests {
     fn a_change_of_the_app_leaves_the_packages_alone() {
         let app = changes("web/src/app.rs");
         assert!(
-            app.affects_code()
+            app.affects_any_package()
                 && app.affects_app()
                 && app.affects_site()
                 && app.affects_formatting()
         );
-        assert!(app.affects_native_tests() && !app.affects_package_tests());
+        assert!(app.affects_native_tests() && !app.affects_tests_outside_web());
         assert!(
             !app.affects_packages_outside_web() && !app.affects_core() && !app.affects_site_build()
         );
@@ -216,8 +216,8 @@ mod tests {
     #[test]
     fn a_document_is_read_by_tests_and_compiled_into_nothing() {
         let document = changes("docs/concepts.md");
-        assert!(document.affects_native_tests() && document.affects_package_tests());
-        assert!(!document.affects_code() && !document.affects_site());
+        assert!(document.affects_native_tests() && document.affects_tests_outside_web());
+        assert!(!document.affects_any_package() && !document.affects_site());
     }
 
     #[test]

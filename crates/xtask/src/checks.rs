@@ -60,8 +60,8 @@ const CHECKS: [Check; 20] = [
     Check { name: "prediction-accuracy", description: "the cluster against its prediction", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_core, run: wars::check },
     Check { name: "languages", description: "the texts that a language lacks, listed", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_translations, run: check_languages },
     Check { name: "rules", description: "the exported alert rules in promtool", prerequisites: &[], programs: &[PROMTOOL], is_affected_by: Changes::affects_alert_rules, run: promtool::check },
-    Check { name: "clippy-wasm", description: "lints, for wasm", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_code, run: check_clippy_wasm },
-    Check { name: "docs", description: "rustdoc", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_code, run: check_docs },
+    Check { name: "clippy-wasm", description: "lints, for wasm", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_any_package, run: check_clippy_wasm },
+    Check { name: "docs", description: "rustdoc", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_any_package, run: check_docs },
     Check { name: "wasm", description: "the tests in wasm, under node", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_packages_outside_web, run: check_wasm },
     Check { name: "site", description: "the app in release", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_site, run: check_site },
     Check { name: "bundle-size", description: "what a visitor downloads", prerequisites: &["site"], programs: &[CHROMIUM], is_affected_by: Changes::affects_site, run: bench::check_weight },
@@ -103,8 +103,8 @@ const ALIASES: [(&str, &[&str]); 3] = [
 pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
     if options.list {
         for check in CHECKS {
-            let when = if OPTIONAL_CHECKS.contains(&check.name) { " (with --all)" } else { "" };
-            println!("{:12} {}{when}", check.name, check.description);
+            let suffix = if OPTIONAL_CHECKS.contains(&check.name) { " (with --all)" } else { "" };
+            println!("{:12} {}{suffix}", check.name, check.description);
         }
         return Ok(true);
     }
@@ -128,9 +128,10 @@ pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
             check.programs.iter().find(|program| !program.is_installed(&context.project));
         if options.fail_fast && report.has_failure() {
             report.not_run(check.name, "an earlier check failed");
-        } else if let Some(need) = check.prerequisites.iter().find(|need| !report.has_passed(need))
+        } else if let Some(prerequisite) =
+            check.prerequisites.iter().find(|prerequisite| !report.has_passed(prerequisite))
         {
-            report.not_run(check.name, &format!("it needs {need}"));
+            report.not_run(check.name, &format!("it needs {prerequisite}"));
         } else if let Some(program) = missing_program.filter(|_| !may_install) {
             report.not_run(
                 check.name,
@@ -236,8 +237,9 @@ fn check_tests(context: &Context) -> Result<()> {
 /// `seed` replaces the fixed seed of the property tests, and `advice` is printed if a test fails.
 pub(crate) fn run_native_tests(context: &Context, seed: Option<u64>, advice: &str) -> Result<()> {
     let app = &context.packages()?.app()?.name;
-    let is_only_app = context.changes().is_some_and(|changes| !changes.affects_package_tests());
-    let targets: &[&str] = if is_only_app { &["--bin", app] } else { &["--tests"] };
+    let is_only_app_affected =
+        context.changes().is_some_and(|changes| !changes.affects_tests_outside_web());
+    let targets: &[&str] = if is_only_app_affected { &["--bin", app] } else { &["--tests"] };
     let has_nextest = crate::program::succeeds("cargo", &["nextest", "--version"]);
     let (subcommand, profile_flag): (&[&str], _) = if has_nextest {
         (&["nextest", "run"], "--cargo-profile")
@@ -329,9 +331,9 @@ fn check_site(context: &Context) -> Result<()> {
 fn check_browser(context: &Context) -> Result<()> {
     // The texts and figures that the app shows come from libraries, which are tested natively. So the smoke test is
     // enough if only a library has changed.
-    let is_only_library = context.changes().is_some_and(|changes| !changes.affects_app());
+    let is_app_unchanged = context.changes().is_some_and(|changes| !changes.affects_app());
     browser::playwright(context, "chromium", |playwright| {
-        playwright.args(is_only_library.then_some("browser/smoke.spec.mjs"))
+        playwright.args(is_app_unchanged.then_some("browser/smoke.spec.mjs"))
     })
 }
 
@@ -352,7 +354,7 @@ fn check_webkit(context: &Context) -> Result<()> {
 fn check_single_file(context: &Context) -> Result<()> {
     let folder = context.packages()?.target.join("single-file");
     // The check `trunk` has already compiled the libraries in this profile, so reusing the profile saves time.
-    site::build_single_in(context, Profile::SERVED, &folder)?;
+    site::build_single_in(context, Profile::LOCAL, &folder)?;
     let app_url = format!("file://{}", folder.join(site::SINGLE_FILE_NAME).display());
     browser::playwright(context, "chromium", |playwright| {
         playwright.arg("engines/").env("RINGSIDE_PAGE", app_url)

@@ -21,9 +21,9 @@ use crate::project::Project;
 pub(crate) struct Invocation {
     command: Command,
     /// The program and its arguments, as echoed.
-    command_line: String,
+    echoed_command: String,
     /// The environment variables to echo, each as `NAME='value'` followed by a space.
-    variables: String,
+    echoed_variables: String,
     /// The working folder relative to the project's root, or `None` for the root itself.
     folder: Option<String>,
 }
@@ -32,10 +32,10 @@ impl Invocation {
     /// Creates an invocation whose working folder is the project's root.
     pub(crate) fn new(project: &Project, program: impl AsRef<OsStr>) -> Self {
         let name = Path::new(program.as_ref()).file_stem().unwrap_or_default().to_string_lossy();
-        let command_line = name.into_owned();
+        let echoed_command = name.into_owned();
         let mut command = Command::new(&program);
         command.current_dir(project.root());
-        Self { command, command_line, variables: String::new(), folder: None }
+        Self { command, echoed_command, echoed_variables: String::new(), folder: None }
     }
 
     /// Creates an invocation of cargo. It uses the same cargo binary that started xtask, if there is one.
@@ -50,7 +50,7 @@ impl Invocation {
             |character: char| character.is_alphanumeric() || "-_=./\\:@,+".contains(character);
         let quote = if text.chars().all(is_plain) && !text.is_empty() { "" } else { "'" };
         // Writing to a String can't fail.
-        let _ = write!(self.command_line, " {quote}{text}{quote}");
+        let _ = write!(self.echoed_command, " {quote}{text}{quote}");
         self.command.arg(argument);
         self
     }
@@ -62,7 +62,7 @@ impl Invocation {
 
     /// Sets an environment variable, and includes it in the echo.
     pub(crate) fn env(mut self, name: &str, value: impl AsRef<OsStr>) -> Self {
-        let _ = write!(self.variables, "{name}='{}' ", value.as_ref().to_string_lossy());
+        let _ = write!(self.echoed_variables, "{name}='{}' ", value.as_ref().to_string_lossy());
         self.quiet_env(name, value)
     }
 
@@ -104,7 +104,9 @@ impl Invocation {
             Err(error) => return self.check_status(Err(error), advice).map(|()| String::new()),
         };
         let mut text = String::new();
-        for line in child.stdout.take().into_iter().flat_map(|out| BufReader::new(out).lines()) {
+        for line in
+            child.stdout.take().into_iter().flat_map(|stdout| BufReader::new(stdout).lines())
+        {
             let Ok(line) = line else { break };
             println!("{line}");
             text.push_str(&line);
@@ -151,7 +153,7 @@ impl Invocation {
     /// # Errors
     ///
     /// The same as for [`Invocation::run`].
-    pub(crate) fn run_in_bar(mut self, advice: &str, progress: &Progress) -> Result<()> {
+    pub(crate) fn run_with_progress_bar(mut self, advice: &str, progress: &Progress) -> Result<()> {
         if !Progress::is_visible() {
             return self.run(advice);
         }
@@ -165,7 +167,9 @@ impl Invocation {
             Err(error) => return self.check_status(Err(error), advice),
         };
         let mut line_bytes = Vec::new();
-        for byte in child.stderr.take().into_iter().flat_map(|out| BufReader::new(out).bytes()) {
+        for byte in
+            child.stderr.take().into_iter().flat_map(|stderr| BufReader::new(stderr).bytes())
+        {
             match byte {
                 // Cargo ends each update of its bar with a carriage return, and every other line with a line feed.
                 Ok(b'\r' | b'\n') => {
@@ -202,7 +206,7 @@ impl Invocation {
 
     /// Returns the command as a user would type it into a shell in the project's root.
     fn shell_command(&self) -> String {
-        let command = format!("{}{}", self.variables, self.command_line);
+        let command = format!("{}{}", self.echoed_variables, self.echoed_command);
         match &self.folder {
             Some(folder) => format!("(cd {folder} && {command})"),
             None => command,

@@ -220,9 +220,9 @@ fn join_notices(notices: Vec<(String, String)>) -> String {
     for Section { terms, copyrights, .. } in sections {
         // Writing to a String can't fail.
         let _ = write!(joined, "\n{}\n", "=".repeat(80));
-        for (lines, names) in copyrights {
+        for (copyright, names) in copyrights {
             let names = names.into_iter().collect::<Vec<_>>().join(", ");
-            let _ = writeln!(joined, "\n{names}\n{lines}");
+            let _ = writeln!(joined, "\n{names}\n{copyright}");
         }
         let _ = write!(joined, "\n{terms}\n");
     }

@@ -28,7 +28,7 @@ const KINDS: [(&str, &str); 5] = [
 pub(crate) fn serve(context: &Context, options: &ServeOptions) -> Result<()> {
     // First, so that a taken port is reported before the build and not after it.
     ensure_port_is_free(options.port)?;
-    let profile = if options.dev { Profile::DEV } else { Profile::SERVED };
+    let profile = if options.dev { Profile::DEV } else { Profile::LOCAL };
     // dist/ is reserved for the published site.
     let folder = context.packages()?.target.join("serve");
     if !folder.exists() {

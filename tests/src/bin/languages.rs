@@ -23,12 +23,12 @@ fn main() -> std::process::ExitCode {
     let mut has_failed = false;
     for (name, translations) in languages {
         let gaps = texts.problems(&translations);
-        has_failed |= !gaps.damaged.is_empty();
+        has_failed |= !gaps.wrong_placeholders.is_empty();
         has_failed |= is_release && !(gaps.missing.is_empty() && gaps.unused.is_empty());
         for (what, texts) in [
             ("lacks these texts, which are shown in English", gaps.missing),
             ("has these texts, which nothing shows any more", gaps.unused),
-            ("has other places for values than these texts", gaps.damaged),
+            ("has other places for values than these texts", gaps.wrong_placeholders),
         ] {
             if !texts.is_empty() {
                 println!("{name} {what}:");

@@ -197,7 +197,7 @@ mod work {
 
     fn sweep() {
         let plan = SweepPlan {
-            program: String::new(),
+            program_version: String::new(),
             scenario: scenario_json(),
             vary: vec![VARY.parse().expect("it is a field with values")],
             seeds: SEEDS,
@@ -215,6 +215,6 @@ mod work {
                 .add(&sweep, cell_number, cell.expect("the run is never cancelled"))
                 .expect("the cell is not finished yet");
         }
-        black_box(sweep.table(&cells, RowMode::Finished));
+        black_box(sweep.table(&cells, RowMode::FinishedCombinations));
     }
 }

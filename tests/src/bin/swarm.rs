@@ -27,7 +27,7 @@ mod sweep {
 
     /// A *case* is a rare situation whose occurrences the swarm counts. A sweep of at least this many seeds fails if it
     /// does not reach every case.
-    const SEEDS_FOR_ALL_CASES: u64 = 1_000;
+    const MIN_SEEDS_TO_REQUIRE_ALL_CASES: u64 = 1_000;
     /// The number of failures after which the sweep stops.
     const FAILURES_MAX: usize = 10;
     /// The path of the file with the saved seeds, which are seeds that once failed and now serve as regression tests.
@@ -86,10 +86,10 @@ mod sweep {
             eprintln!("--journal {}: {error}", path.display());
             return ExitCode::from(2);
         }
-        let saved = if arguments.saved { parse_seeds(SAVED_SEEDS) } else { Vec::new() };
+        let saved_seeds = if arguments.saved { parse_seeds(SAVED_SEEDS) } else { Vec::new() };
         let start = Instant::now();
         let bar = ProgressBar::new(arguments.seeds).with_style(progress_style());
-        let results = sweep(&arguments, &saved, &bar);
+        let results = sweep(&arguments, &saved_seeds, &bar);
         bar.finish_and_clear();
         print_summary(&arguments, &results, start.elapsed().as_secs_f64())
     }
@@ -125,10 +125,10 @@ mod sweep {
     }
 
     /// Replays the saved seeds, and then runs the range of seeds on as many threads as there are cores.
-    fn sweep(arguments: &Arguments, saved: &[u64], bar: &ProgressBar) -> SweepResults {
-        let next_ordinal = AtomicU64::new(0);
+    fn sweep(arguments: &Arguments, saved_seeds: &[u64], bar: &ProgressBar) -> SweepResults {
+        let next_seed_offset = AtomicU64::new(0);
         let results = Mutex::new(SweepResults::default());
-        for &seed in saved {
+        for &seed in saved_seeds {
             SEED.set(seed);
             add_report(&results, seed, &swarm::run(seed, true, &mut |_| {}), bar);
         }
@@ -137,11 +137,11 @@ mod sweep {
             for _ in 0..threads {
                 scope.spawn(|| {
                     loop {
-                        let ordinal = next_ordinal.fetch_add(1, Ordering::Relaxed);
-                        if ordinal >= arguments.seeds {
+                        let seed_offset = next_seed_offset.fetch_add(1, Ordering::Relaxed);
+                        if seed_offset >= arguments.seeds {
                             return;
                         }
-                        let seed = arguments.from.wrapping_add(ordinal);
+                        let seed = arguments.from.wrapping_add(seed_offset);
                         SEED.set(seed);
                         let report = swarm::run(
                             seed,
@@ -151,7 +151,7 @@ mod sweep {
                         bar.inc(1);
                         if !add_report(&results, seed, &report, bar) {
                             // Too many seeds have failed. Skip to the end of the range, so that all threads stop.
-                            next_ordinal.store(arguments.seeds, Ordering::Relaxed);
+                            next_seed_offset.store(arguments.seeds, Ordering::Relaxed);
                         }
                     }
                 });
@@ -180,11 +180,11 @@ mod sweep {
 
     /// Prints the results. The exit code is a failure if a seed failed, or if a large sweep never reached some case.
     fn print_summary(arguments: &Arguments, results: &SweepResults, seconds: f64) -> ExitCode {
-        let seeds = results.seeds_run;
+        let seeds_run = results.seeds_run;
         let from = arguments.from;
-        let millions = results.handled_events as f64 / 1e6;
+        let million_events = results.handled_events as f64 / 1e6;
         println!(
-            "{seeds} seeds from {from} in {seconds:.0} s, {millions:.1} million queue events\n"
+            "{seeds_run} seeds from {from} in {seconds:.0} s, {million_events:.1} million queue events\n"
         );
         let mut unreached_cases = 0;
         for (case, count) in results.case_counts.iter() {
@@ -195,7 +195,7 @@ mod sweep {
         for (seed, failure) in &results.failures {
             println!("seed {seed}: {failure}\n  {}", rerun_instructions(*seed));
         }
-        if unreached_cases > 0 && seeds >= SEEDS_FOR_ALL_CASES {
+        if unreached_cases > 0 && seeds_run >= MIN_SEEDS_TO_REQUIRE_ALL_CASES {
             println!(
                 "{unreached_cases} cases were never reached: the sweep covers less than it should"
             );

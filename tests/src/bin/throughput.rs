@@ -95,7 +95,8 @@ fn read(log: &str) -> u64 {
     let latencies = latencies::read("log", log.as_bytes(), &options);
     match latencies.expect("it is a log").content {
         latencies::LatencyData::Measured(series) => {
-            let median_ms = series.first().and_then(|first| first.distribution.quantile(0.5));
+            let median_ms =
+                series.first().and_then(|first| first.distribution.quantile_bounds_ms(0.5));
             median_ms.map_or(0, |(low_ms, _)| low_ms.to_bits())
         }
         latencies::LatencyData::Legs(_) => 0,

@@ -25,8 +25,8 @@ mod table {
     use clap::Parser;
     use ringside_lab::pbs::{Coordinator, Preset, ReadsTo};
     use ringside_tests::wars::{
-        Comparison, LEVELS, LatencyComparison, MAX_RMSE_POINTS, NODE_COUNT, Predicted, SIZES,
-        Setup, measure, times_us,
+        Comparison, LEVELS, LatencyComparison, MAX_RMSE_POINTS, NODE_COUNT, Predicted,
+        QUORUM_SIZES, Setup, measure, times_us,
     };
 
     /// Compares the cluster with the predictor under the assumptions of WARS.
@@ -92,18 +92,18 @@ mod table {
                 let is_supported = |sizes: &(u16, u16, u16)| preset != Preset::Wan || sizes.0 <= 3;
                 let setup = |sizes| Setup {
                     preset,
-                    sizes,
+                    quorum_sizes: sizes,
                     reads_to: ReadsTo::All,
                     coordinator,
                     levels: None,
                 };
-                setups.extend(SIZES.into_iter().filter(is_supported).map(setup));
+                setups.extend(QUORUM_SIZES.into_iter().filter(is_supported).map(setup));
             }
         }
         // The setups with consistency levels have two data centres, and any node in either of them can coordinate.
         let setup_with_levels = |levels| Setup {
             preset: Preset::LnkdSsd,
-            sizes: (6, 1, 1),
+            quorum_sizes: (6, 1, 1),
             reads_to: ReadsTo::All,
             coordinator: Coordinator::Any { nodes: NODE_COUNT },
             levels: Some(levels),
@@ -138,7 +138,7 @@ mod table {
         // number of trials that the cluster runs.
         let predicted = Predicted::new(setup, &read_times_us, arguments.predicted);
         // Run enough trials to bring the sampling noise down to `noise_points` percentage points.
-        let trials = predicted.trials_for(arguments.noise_points).max(arguments.fewest);
+        let trials = predicted.trial_count_for(arguments.noise_points).max(arguments.fewest);
         let measured = measure(setup, &read_times_us, trials, arguments.seed);
         (*setup, trials, predicted.compare(&measured))
     }
@@ -187,7 +187,7 @@ mod table {
 
     /// Formats N, R and W. If the setup has consistency levels, they take the place of R and W.
     fn format_quorum(setup: &Setup) -> String {
-        let (n, r, w) = setup.sizes;
+        let (n, r, w) = setup.quorum_sizes;
         match setup.levels {
             Some([read, write]) => format!("{n}, {read}, {write}"),
             None => format!("{n}, {r}, {w}"),

@@ -15,7 +15,7 @@ use ringside_sim::EntryKind;
 #[derive(Debug, Default)]
 pub struct MetricsAudit {
     /// The key of each operation.
-    keys: BTreeMap<RequestId, String>,
+    keys_by_request: BTreeMap<RequestId, String>,
     /// The number of reads that clients have started.
     reads: u64,
     /// The number of other operations that clients have started.
@@ -28,7 +28,7 @@ impl MetricsAudit {
     /// Takes note of a journal entry.
     pub fn observe(&mut self, entry: &Entry) {
         let EntryKind::Invoked { request, operation, key, .. } = &entry.kind else { return };
-        self.keys.insert(*request, key.name().to_owned());
+        self.keys_by_request.insert(*request, key.name().to_owned());
         *(if *operation == Operation::Get { &mut self.reads } else { &mut self.writes }) += 1;
     }
 
@@ -79,7 +79,7 @@ impl MetricsAudit {
                 sum(&messages.sent),
                 vec![
                     ("delivered", sum(&messages.delivered)),
-                    ("dropped", sum(&messages.dropped)),
+                    ("dropped", sum(&messages.lost)),
                     ("in flight", in_flight),
                     ("in mailboxes", mailbox_sizes.sum()),
                 ],
@@ -135,7 +135,7 @@ impl MetricsAudit {
                 mark.kind,
                 MarkKind::StaleRead | MarkKind::BackwardRead | MarkKind::MissedOwnWrite
             );
-            let key = mark.request.and_then(|request| self.keys.get(&request));
+            let key = mark.request.and_then(|request| self.keys_by_request.get(&request));
             if let (true, Some(key)) = (is_anomalous_read, key) {
                 self.first_anomalies.entry(key.clone()).or_insert((mark.at, mark.kind));
             }
@@ -144,10 +144,10 @@ impl MetricsAudit {
             let verdict = lab.verdict(key).with_context(|| format!("{key} has no verdict"))?;
             // If the checker left out some operations, the anomalous read may be among them. A verdict of "linearizable"
             // is then no contradiction.
-            let is_linearizable =
+            let is_certainly_linearizable =
                 verdict.linearizable == Some(true) && verdict.unchecked_operations == 0;
             ensure!(
-                !is_linearizable,
+                !is_certainly_linearizable,
                 "{key} is linearizable, but it had a {} at {at}",
                 kind.name()
             );

@@ -86,7 +86,7 @@ impl Checkers {
             let focus = Focus { key: None, operation: Some(*request) };
             let Some(operation) = app.frame(&focus).operation else { continue };
             let failure =
-                operation.outcome.filter(|outcome| !outcome.ok).map(|_| MarkKind::Failure);
+                operation.outcome.filter(|outcome| !outcome.ok).map(|_| MarkKind::FailedOperation);
             let app_anomalies: Vec<_> = operation
                 .anomalies
                 .iter()
@@ -108,15 +108,15 @@ impl Checkers {
     /// conflict or may conflict.
     fn check_agreement(&self, lab: &Lab, invariants: &[InvariantStatus]) -> Result<()> {
         // A history without any successful operation cannot be parsed, and there is nothing to check in it.
-        let Ok(record) = read(&self.history) else { return Ok(()) };
-        let updates = updates::check(&record.history, &Datum::Nil, Datum::as_list);
-        let lost = lab.updates().lost;
+        let Ok(parsed) = read(&self.history) else { return Ok(()) };
+        let update_report = updates::check(&parsed.history, &Datum::Nil, Datum::as_list);
+        let lost_update_count = lab.updates().lost;
         ensure!(
-            lost == 0 || updates.conflicting + updates.undecided > 0,
-            "the run counts {lost} lost updates, and the check of its history none"
+            lost_update_count == 0 || update_report.conflicting + update_report.undecided > 0,
+            "the run counts {lost_update_count} lost updates, and the check of its history none"
         );
         let history_verdicts =
-            sessions::check_with_siblings(&record.history, &Datum::Nil, Datum::as_list);
+            sessions::check_with_siblings(&parsed.history, &Datum::Nil, Datum::as_list);
         let session_metrics = lab.measured().sessions;
         // Each entry has a guarantee, the matching invariant, and the number of violations in the run's metrics. That
         // number is `None` if the metrics do not count such violations.
@@ -138,13 +138,13 @@ impl Checkers {
             let status = invariants.iter().find(|status| status.invariant == invariant);
             let verdicts = [
                 ("the counters", violations.map(|count| count == 0)),
-                ("the invariants", status.and_then(|status| is_kept(&status.finding))),
+                ("the invariants", status.and_then(|status| invariant_holds(&status.finding))),
                 ("the check of the history", history_verdicts.is_kept(guarantee)),
             ];
             let checker_saying = |holds: bool| {
                 verdicts.iter().find(|verdict| verdict.1 == Some(holds)).map(|verdict| verdict.0)
             };
-            if let (Some(says_kept), Some(says_broken)) =
+            if let (Some(says_holds), Some(says_broken)) =
                 (checker_saying(true), checker_saying(false))
             {
                 let why =
@@ -156,7 +156,9 @@ impl Checkers {
                         _ => String::new(),
                     };
                 let name = guarantee.name();
-                bail!("{name}: {says_kept} say that it holds, {says_broken} that it does not{why}");
+                bail!(
+                    "{name}: {says_holds} say that it holds, {says_broken} that it does not{why}"
+                );
             }
         }
         Ok(())
@@ -164,7 +166,7 @@ impl Checkers {
 }
 
 /// Whether an invariant holds, or `None` if the finding does not decide that.
-const fn is_kept(finding: &Finding) -> Option<bool> {
+const fn invariant_holds(finding: &Finding) -> Option<bool> {
     match finding {
         Finding::Holds => Some(true),
         Finding::Broken(_) => Some(false),
@@ -197,7 +199,7 @@ fn check_guaranteed_invariants(lab: &mut Lab, invariants: &[InvariantStatus]) ->
             let statuses_at_moment = replay.invariants_of_all_keys();
             if statuses_at_moment
                 .iter()
-                .any(|status| status.invariant == invariant && status.exception.is_some())
+                .any(|status| status.invariant == invariant && status.why_not_guaranteed.is_some())
             {
                 unexcused.retain(|(broken, _)| *broken != invariant);
             }

@@ -39,7 +39,7 @@ struct Update {
     /// The number of the journal entry that acknowledged the update.
     acknowledged_entry: Option<u64>,
     /// The nodes that stored the update when it was made, and have not lost their disks since.
-    disks: BTreeSet<NodeId>,
+    holders: BTreeSet<NodeId>,
     /// Whether any node has lost its disk since the update began.
     any_disk_lost_since: bool,
 }
@@ -78,7 +78,7 @@ pub fn check(seed: u64) -> Result<()> {
         .collect();
     let mut lab = Lab::open(plan.scenario.clone()).expect("every plan has a valid scenario");
     let mut model = Model::default();
-    for (at, command) in &plan.steps {
+    for (at, command) in &plan.commands {
         lab.advance_with(*at, u64::MAX, &mut |entry| model.observe(entry));
         model.execute(&mut lab, command.clone());
     }
@@ -120,7 +120,7 @@ impl Model {
                     seen,
                     dot: None,
                     acknowledged_entry: None,
-                    disks: BTreeSet::new(),
+                    holders: BTreeSet::new(),
                     any_disk_lost_since: false,
                 };
                 self.updates.insert(*request, update);
@@ -128,7 +128,7 @@ impl Model {
             EntryKind::Node { node, event: Event::Stored { request, dot, .. } } => {
                 let update = self.updates.get_mut(request).expect("only updates are stored");
                 update.dot = Some(*dot);
-                update.disks.insert(*node);
+                update.holders.insert(*node);
             }
             EntryKind::Node {
                 event: Event::Coordinating { request, dot: Some(dot), .. }, ..
@@ -151,7 +151,7 @@ impl Model {
                 Intervention::Wipe(node) | Intervention::Remove { node, .. },
             ) => {
                 for update in self.updates.values_mut() {
-                    update.disks.remove(node);
+                    update.holders.remove(node);
                     update.any_disk_lost_since = true;
                 }
             }
@@ -213,11 +213,14 @@ impl Model {
         );
         for declared in &plan.scenario.keys {
             let key = lab.key(&declared.key);
-            let mut replica_states = lab.cluster().nodes().filter_map(|node| node.disk.get(&key));
-            let agreed = replica_states.next().cloned().unwrap_or_default();
-            ensure!(replica_states.all(|other| *other == agreed), "the replicas of {key} differ");
-            self.check_value(&key, &agreed)?;
-            self.check_durability(&key, &agreed, plan)?;
+            let mut replica_siblings = lab.cluster().nodes().filter_map(|node| node.disk.get(&key));
+            let agreed_siblings = replica_siblings.next().cloned().unwrap_or_default();
+            ensure!(
+                replica_siblings.all(|other| *other == agreed_siblings),
+                "the replicas of {key} differ"
+            );
+            self.check_value(&key, &agreed_siblings)?;
+            self.check_durability(&key, &agreed_siblings, plan)?;
         }
         let agreement = lab
             .invariants(None)
@@ -231,28 +234,28 @@ impl Model {
 
     /// Checks the state on which the replicas agree. Its value must equal the value that the model computes from the
     /// updates in the state's clock.
-    fn check_value(&self, key: &Key, agreed: &Siblings) -> Result<()> {
-        let Some(state) = agreed.state() else { return Ok(()) };
-        let clock = agreed.clock();
+    fn check_value(&self, key: &Key, agreed_siblings: &Siblings) -> Result<()> {
+        let Some(state) = agreed_siblings.state() else { return Ok(()) };
+        let clock = agreed_siblings.clock();
         let included: Vec<(&Update, Dot)> = self
             .updates_of(key)
             .filter_map(|update| Some((update, update.dot.filter(|dot| clock.contains(*dot))?)))
             .collect();
-        let with_operation =
+        let included_updates_with =
             |operation| included.iter().filter(move |(update, _)| update.operation == operation);
         let expected = match state {
             State::Counter(_) => vec![
-                (with_operation(Operation::Add).count() as i128
-                    - with_operation(Operation::Subtract).count() as i128)
+                (included_updates_with(Operation::Add).count() as i128
+                    - included_updates_with(Operation::Subtract).count() as i128)
                     .to_string(),
             ],
             State::Set(_) => {
                 let is_removed = |add: &Update, dot| {
-                    with_operation(Operation::Remove)
+                    included_updates_with(Operation::Remove)
                         .any(|(remove, _)| remove.value == add.value && remove.seen.contains(dot))
                 };
-                let surviving_adds =
-                    with_operation(Operation::Add).filter(|(add, dot)| !is_removed(add, *dot));
+                let surviving_adds = included_updates_with(Operation::Add)
+                    .filter(|(add, dot)| !is_removed(add, *dot));
                 let members: BTreeSet<String> =
                     surviving_adds.map(|(add, _)| add.value.clone()).collect();
                 members.into_iter().collect()
@@ -274,10 +277,10 @@ impl Model {
     }
 
     /// Checks that the replicas lack an acknowledged update only if every disk that held the update may have been lost.
-    fn check_durability(&self, key: &Key, agreed: &Siblings, plan: &Plan) -> Result<()> {
+    fn check_durability(&self, key: &Key, agreed_siblings: &Siblings, plan: &Plan) -> Result<()> {
         // A change of membership or of N moves keys to other nodes, and the journal does not say which disks hold an
         // update afterwards. So if keys can move, the loss of any disk excuses a missing update.
-        let keys_move = plan.steps.iter().any(|(_, command)| {
+        let can_keys_move = plan.commands.iter().any(|(_, command)| {
             matches!(
                 command,
                 Command::Join(_)
@@ -286,9 +289,10 @@ impl Model {
                     | Command::Quorum { .. }
             )
         });
-        let clock = agreed.clock();
-        let may_be_lost =
-            |update: &Update| update.disks.is_empty() || (keys_move && update.any_disk_lost_since);
+        let clock = agreed_siblings.clock();
+        let may_be_lost = |update: &Update| {
+            update.holders.is_empty() || (can_keys_move && update.any_disk_lost_since)
+        };
         for update in self.updates_of(key).filter(|update| update.acknowledged_entry.is_some()) {
             let is_included = update.dot.is_some_and(|dot| clock.contains(dot));
             ensure!(is_included || may_be_lost(update), "{key} lacks {update:?}");

@@ -37,7 +37,7 @@ const SLICE_ENTRIES: u64 = 4_096;
 /// The slice size for the second run of a seed, which checks that the journal does not depend on the slice size.
 const RERUN_SLICE_ENTRIES: u64 = 97;
 /// One seed in this many is run a second time, with `RERUN_SLICE_ENTRIES`.
-const RUN_TWICE_EVERY: u64 = 32;
+const RERUN_EVERY: u64 = 32;
 
 /// The result of one seed.
 #[derive(Clone, Debug)]
@@ -58,15 +58,15 @@ pub struct SeedReport {
 /// # Panics
 ///
 /// Panics if a node or the simulator panics, which also counts as a failure.
-pub fn run(seed: u64, runs_slow_checks: bool, sink: &mut dyn FnMut(&Entry)) -> SeedReport {
-    let mut report = run_once(seed, SLICE_ENTRIES, runs_slow_checks, sink);
-    if seed.is_multiple_of(RUN_TWICE_EVERY) && report.failure.is_none() {
+pub fn run(seed: u64, includes_slow_checks: bool, sink: &mut dyn FnMut(&Entry)) -> SeedReport {
+    let mut report = run_once(seed, SLICE_ENTRIES, includes_slow_checks, sink);
+    if seed.is_multiple_of(RERUN_EVERY) && report.failure.is_none() {
         let rerun = run_once(seed, RERUN_SLICE_ENTRIES, false, &mut |_| {});
         let is_same_journal = rerun.digest == report.digest;
-        let failure = || "the journal depends on the size of the steps of time".to_owned();
-        report.failure = (!is_same_journal).then(failure);
+        let failure_text = || "the journal depends on the size of the steps of time".to_owned();
+        report.failure = (!is_same_journal).then(failure_text);
     }
-    if runs_slow_checks && report.failure.is_none() {
+    if includes_slow_checks && report.failure.is_none() {
         report.failure =
             describe_failure(check_model_checker_and_data_types(seed, &mut report.case_counts));
     }
@@ -89,20 +89,20 @@ fn describe_failure(result: Result<()>) -> Option<String> {
 fn run_once(
     seed: u64,
     slice_entries: u64,
-    runs_slow_checks: bool,
+    includes_slow_checks: bool,
     sink: &mut dyn FnMut(&Entry),
 ) -> SeedReport {
     let plan = Plan::draw(seed);
     let mut run = SwarmRun {
         lab: Lab::open(plan.scenario.clone()).expect("every plan has a valid scenario"),
         rules: Rules::new(&plan),
-        accounts: MetricsAudit::default(),
+        metrics_audit: MetricsAudit::default(),
         checkers: None,
         case_counts: CaseCounts::default(),
         sink,
         slice_entries,
     };
-    run.checkers = runs_slow_checks.then(|| Checkers::new(&run.lab));
+    run.checkers = includes_slow_checks.then(|| Checkers::new(&run.lab));
     let failure = describe_failure(run.run_plan(&plan));
     let digest = run.lab.digest();
     let handled_events = run.lab.cluster().handled();
@@ -113,7 +113,7 @@ fn run_once(
 struct SwarmRun<'a> {
     lab: Lab,
     rules: Rules,
-    accounts: MetricsAudit,
+    metrics_audit: MetricsAudit,
     checkers: Option<Checkers>,
     case_counts: CaseCounts,
     sink: &'a mut dyn FnMut(&Entry),
@@ -123,12 +123,12 @@ struct SwarmRun<'a> {
 impl SwarmRun<'_> {
     /// Applies the plan, heals the cluster, and waits until it is quiescent.
     fn run_plan(&mut self, plan: &Plan) -> Result<()> {
-        for (at, command) in &plan.steps {
+        for (at, command) in &plan.commands {
             self.advance(*at)?;
             self.execute(command.clone())?;
         }
         self.advance(plan.end)?;
-        self.accounts.check(&mut self.lab)?;
+        self.metrics_audit.check(&mut self.lab)?;
         if let Some(checkers) = self.checkers.take() {
             checkers.check(&mut self.lab)?;
         }
@@ -146,7 +146,7 @@ impl SwarmRun<'_> {
         quiescence_result
             .with_context(|| format!("not quiescent {QUIESCENCE_TIMEOUT} after healing"))?;
         self.rules.check_quiescent(self.lab.cluster())?;
-        self.accounts.check(&mut self.lab)
+        self.metrics_audit.check(&mut self.lab)
     }
 
     /// Executes a command, and checks the resulting journal entries. The cluster may refuse a command that does not fit
@@ -175,7 +175,7 @@ impl SwarmRun<'_> {
 
     fn observe(&mut self, entry: &Entry) -> Result<()> {
         self.case_counts.observe(entry);
-        self.accounts.observe(entry);
+        self.metrics_audit.observe(entry);
         if let Some(checkers) = &mut self.checkers {
             checkers.observe(entry);
         }

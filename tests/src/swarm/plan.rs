@@ -22,7 +22,7 @@ mod stream {
     pub(super) const CLUSTER: u64 = 1;
     pub(super) const SETTINGS: u64 = 2;
     pub(super) const WORKLOAD: u64 = 3;
-    pub(super) const STEPS: u64 = 4;
+    pub(super) const COMMANDS: u64 = 4;
     pub(super) const RUN: u64 = 5;
     pub(super) const PLACEMENT: u64 = 6;
 }
@@ -33,7 +33,7 @@ pub struct Plan {
     /// The cluster, its settings and its workload. The scenario schedules no events: the faults are in `commands`.
     pub scenario: Scenario,
     /// The commands, in order of time. The cluster may refuse a command, depending on its state.
-    pub steps: Vec<(Instant, Command)>,
+    pub commands: Vec<(Instant, Command)>,
     /// The time at which the faults end.
     pub end: Instant,
 }
@@ -45,9 +45,9 @@ impl Plan {
         let settings = draw_settings(&mut seed.child(stream::SETTINGS).draws());
         let (mut cluster, mut network) = draw_cluster(&mut seed.child(stream::CLUSTER).draws());
         draw_placement(&mut seed.child(stream::PLACEMENT).draws(), &mut cluster, &mut network);
-        let mut draws = seed.child(stream::STEPS).draws();
+        let mut draws = seed.child(stream::COMMANDS).draws();
         let end = Instant::from_us(6_000_000 + draws.below(8_000_000));
-        let steps = draw_steps(&mut draws, cluster.nodes, end);
+        let commands = draw_commands(&mut draws, cluster.nodes, end);
         let scenario = Scenario {
             format: FORMAT,
             title: String::from("Swarm"),
@@ -62,7 +62,7 @@ impl Plan {
             events: Vec::new(),
             ..Scenario::default()
         };
-        Self { scenario, steps, end }
+        Self { scenario, commands, end }
     }
 
     /// Returns the initial N, R and W. If a consistency level is set, it determines R or W.
@@ -92,7 +92,7 @@ impl Plan {
             matches!(command, Command::Wipe(_) | Command::Remove { .. })
         };
         let hints_outlast_run = !quorum.sloppy || hints.window >= Duration::from_secs(3_600);
-        !self.steps.iter().any(loses_disk)
+        !self.commands.iter().any(loses_disk)
             && deletes.grace.is_none()
             && versions.truncation.is_none()
             && hints_outlast_run
@@ -136,7 +136,7 @@ fn one_of<T: Clone>(draws: &mut Draws, values: &[T]) -> T {
 }
 
 /// Draws a duration from `low` up to `high` milliseconds, exclusive.
-fn between_ms(draws: &mut Draws, low: u64, high: u64) -> Duration {
+fn draw_duration_ms(draws: &mut Draws, low: u64, high: u64) -> Duration {
     Duration::from_ms(low + draws.below(high - low))
 }
 
@@ -175,7 +175,7 @@ fn draw_cluster(draws: &mut Draws) -> (Cluster, Network) {
     } else {
         Vec::new()
     };
-    let request_timeout = between_ms(draws, 50, 400);
+    let request_timeout = draw_duration_ms(draws, 50, 400);
     let fault_rate = |draws: &mut Draws| if draws.happens(0.3) { draws.unit() * 0.1 } else { 0.0 };
     let network = Network {
         latency,
@@ -232,7 +232,7 @@ fn draw_placement(draws: &mut Draws, cluster: &mut Cluster, network: &mut Networ
     cluster.placement = Some(placement);
     let mut draw_level = || draws.happens(0.8).then(|| one_of(draws, &Level::ALL));
     (cluster.read_level, cluster.write_level) = (draw_level(), draw_level());
-    network.regions = Some(Regions { count: 2, apart: between_ms(draws, 1, 20) });
+    network.regions = Some(Regions { count: 2, apart: draw_duration_ms(draws, 1, 20) });
 }
 
 fn draw_clock(draws: &mut Draws, node: NodeId) -> Clock {
@@ -247,7 +247,7 @@ fn draw_settings(draws: &mut Draws) -> Settings {
     );
     let truncation = draws.happens(0.15).then(|| Truncation {
         entries: 1 + draws.below(4) as u16,
-        age: between_ms(draws, 0, 1_000),
+        age: draw_duration_ms(draws, 0, 1_000),
     });
     let speculation = draws.happens(0.5).then(|| 0.5 + draws.below(50) as f64 / 100.0);
     let most_in_progress = draws.happens(0.2).then(|| 1 + draws.below(8) as u32);
@@ -273,23 +273,23 @@ fn draw_settings(draws: &mut Draws) -> Settings {
             count: draws.happens(0.7),
             window: one_of(draws, &[Duration::from_secs(10_800), Duration::from_ms(1_500)]),
             most_per_target: one_of(draws, &[3, 10_000, 10_000]),
-            period: between_ms(draws, 50, 1_000),
+            period: draw_duration_ms(draws, 50, 1_000),
             keys_per_second: one_of(draws, &[10, 500]),
         },
         anti_entropy: AntiEntropy {
             on: draws.happens(0.5),
-            period: between_ms(draws, 200, 3_000),
+            period: draw_duration_ms(draws, 200, 3_000),
             concurrency: 1 + draws.below(3) as u16,
             keys_per_second: one_of(draws, &[5, 1_000]),
             depth: draws.below(8) as u8,
         },
         gossip: Gossip {
             on: draws.happens(0.85),
-            period: between_ms(draws, 50, 300),
+            period: draw_duration_ms(draws, 50, 300),
             detection: if draws.happens(0.7) {
                 Detection::PhiAccrual { threshold: 1.0 + draws.unit() * 5.0 }
             } else {
-                Detection::Timeout { after: between_ms(draws, 300, 2_000) }
+                Detection::Timeout { after: draw_duration_ms(draws, 300, 2_000) }
             },
         },
         streaming: Streaming {
@@ -298,8 +298,8 @@ fn draw_settings(draws: &mut Draws) -> Settings {
             keys_per_message: 1 + draws.below(20) as u16,
         },
         deletes: Deletes {
-            grace: draws.happens(0.35).then(|| between_ms(draws, 200, 4_000)),
-            default_ttl: draws.happens(0.2).then(|| between_ms(draws, 200, 6_000)),
+            grace: draws.happens(0.35).then(|| draw_duration_ms(draws, 200, 4_000)),
+            default_ttl: draws.happens(0.2).then(|| draw_duration_ms(draws, 200, 6_000)),
         },
     }
 }
@@ -326,51 +326,53 @@ fn draw_workload(draws: &mut Draws) -> Workload {
 
 /// Draws faults and membership changes at random times. Sometimes it also turns on chaos mode, in which the simulator
 /// injects further random faults.
-fn draw_steps(draws: &mut Draws, mut node_count: u16, end: Instant) -> Vec<(Instant, Command)> {
-    let mut steps = Vec::new();
+fn draw_commands(draws: &mut Draws, mut node_count: u16, end: Instant) -> Vec<(Instant, Command)> {
+    let mut commands = Vec::new();
     if draws.happens(0.4) {
-        steps.push((Instant::from_us(500_000), Command::Chaos(0.2 + draws.unit() * 0.8)));
+        commands.push((Instant::from_us(500_000), Command::Chaos(0.2 + draws.unit() * 0.8)));
     }
     let allows_wipes = draws.happens(0.2);
     let allows_churn = draws.happens(0.6);
     for _ in 0..draws.below(14) {
         let at = Instant::from_us(500_000 + draws.below(end.as_us() - 500_000));
-        let fault_end = at + between_ms(draws, 100, 4_000);
+        let fault_end = at + draw_duration_ms(draws, 100, 4_000);
         let node = NodeId(draws.below(u64::from(node_count)) as u16);
         let other = NodeId(draws.below(u64::from(node_count)) as u16);
         match draws.below(12) {
             0..=2 => {
-                steps.extend([(at, Command::Crash(node)), (fault_end, Command::Restart(node))]);
+                commands.extend([(at, Command::Crash(node)), (fault_end, Command::Restart(node))]);
             }
             3 if allows_wipes => {
-                steps.extend([(at, Command::Wipe(node)), (fault_end, Command::Restart(node))]);
+                commands.extend([(at, Command::Wipe(node)), (fault_end, Command::Restart(node))]);
             }
-            3 | 4 => steps.extend([(at, Command::Pause(node)), (fault_end, Command::Resume(node))]),
+            3 | 4 => {
+                commands.extend([(at, Command::Pause(node)), (fault_end, Command::Resume(node))]);
+            }
             5 | 6 => {
                 let side = vec![node, other];
-                steps.extend([(at, Command::Partition(side)), (fault_end, Command::Heal)]);
+                commands.extend([(at, Command::Partition(side)), (fault_end, Command::Heal)]);
             }
-            7 => steps.extend([
+            7 => commands.extend([
                 (at, Command::Cut(vec![DirectedLink { from: node, to: other }])),
                 (fault_end, Command::Heal),
             ]),
             8 if allows_churn => {
-                steps.push((at, Command::Join(NodeId(node_count))));
+                commands.push((at, Command::Join(NodeId(node_count))));
                 node_count += 1;
             }
-            9 if allows_churn => steps.push((at, Command::Leave(node))),
+            9 if allows_churn => commands.push((at, Command::Leave(node))),
             10 if allows_churn && allows_wipes => {
-                steps.extend([
+                commands.extend([
                     (at, Command::Crash(node)),
-                    (fault_end, Command::Remove { node, by: None }),
+                    (fault_end, Command::Remove { node, notified_node: None }),
                 ]);
             }
-            _ => steps.push((at, Command::Clock(draw_clock(draws, node)))),
+            _ => commands.push((at, Command::Clock(draw_clock(draws, node)))),
         }
     }
     // Drop the commands after `end`; `healing_commands` ends any fault that is left. The sort is stable, so commands at
     // the same instant stay in the order in which they were drawn.
-    steps.retain(|(at, _)| *at < end);
-    steps.sort_by_key(|(at, _)| *at);
-    steps
+    commands.retain(|(at, _)| *at < end);
+    commands.sort_by_key(|(at, _)| *at);
+    commands
 }

@@ -81,9 +81,9 @@ pub fn check(seed: u64) -> Result<u64> {
     let mut confirmed_count = 0;
     for (question, mut lab) in observed_anomalies {
         let inquiry = if uses_random_requests {
-            let scheduled =
+            let scheduled_lab =
                 Lab::open(lab.to_scenario()).context("cannot open the run as a scenario")?;
-            Inquiry::of_scenario(&scheduled, question, Faults::default(), LIMITS)?
+            Inquiry::of_scenario(&scheduled_lab, question, Faults::default(), LIMITS)?
         } else {
             let setup = ModelSetup::of_run(&lab)?;
             Inquiry::new(&setup, question, LIMITS)
@@ -241,24 +241,24 @@ fn run_requests(
         wait(&mut lab, DETECTION_TIME);
     }
     let replicas = lab.cluster().preference_list(&Key::new(KEY));
-    let mut open_requests: Vec<RequestId> = Vec::new();
+    let mut pending_requests: Vec<RequestId> = Vec::new();
     for (index, request) in requests.iter().enumerate() {
         let is_awaited =
             |id: &RequestId| request.waits_for_all || ClientId::of(*id) == request.person.client();
-        while open_requests.iter().any(is_awaited) {
+        while pending_requests.iter().any(is_awaited) {
             lab.advance_with(lab.now() + Duration::from_ms(1), u64::MAX, &mut |entry| {
-                remove_if_returned(&mut open_requests, entry);
+                remove_if_returned(&mut pending_requests, entry);
             });
         }
         let max_pause_us = pick(draws, &[10, 3_000, 30_000]);
         let start = lab.now() + Duration::from_us(10 + draws.below(max_pause_us));
         lab.advance_with(start, u64::MAX, &mut |entry| {
-            remove_if_returned(&mut open_requests, entry);
+            remove_if_returned(&mut pending_requests, entry);
         });
         let random_coordinator =
             if draws.below(2) == 0 { pick(draws, &replicas) } else { draw_node(draws, scenario) };
         let coordinator = request.through.unwrap_or(random_coordinator);
-        open_requests.extend(send_request(
+        pending_requests.extend(send_request(
             &mut lab,
             request.person,
             request.operation,
@@ -270,8 +270,8 @@ fn run_requests(
     lab
 }
 
-fn remove_if_returned(open_requests: &mut Vec<RequestId>, entry: &Entry) {
+fn remove_if_returned(pending_requests: &mut Vec<RequestId>, entry: &Entry) {
     if let EntryKind::Returned { request, .. } = entry.kind {
-        open_requests.retain(|id| *id != request);
+        pending_requests.retain(|id| *id != request);
     }
 }

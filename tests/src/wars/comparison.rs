@@ -73,8 +73,8 @@ impl Predicted {
     /// # Panics
     ///
     /// Panics if N, R and W or the times are invalid.
-    pub fn new(setup: &Setup, times_us: &[u64], trials: u32) -> Self {
-        let (n, r, w) = setup.sizes;
+    pub fn new(setup: &Setup, times_us: &[u64], trial_count: u32) -> Self {
+        let (n, r, w) = setup.quorum_sizes;
         let mut legs = setup.preset.legs();
         if setup.levels.is_some() {
             // With consistency levels, the nodes alternate between two data centres, which the predictor calls regions.
@@ -88,16 +88,16 @@ impl Predicted {
         if let Some([read, write]) = setup.levels {
             wars = wars.with_levels(read, write);
         }
-        let delays_ms: Vec<f64> = times_us.iter().map(|us| *us as f64 / 1e3).collect();
+        let read_times_ms: Vec<f64> = times_us.iter().map(|us| *us as f64 / 1e3).collect();
         let mut prediction =
-            Prediction::new(wars, &delays_ms, 1).expect("the read times are valid");
-        prediction.run(0..trials);
+            Prediction::new(wars, &read_times_ms, 1).expect("the read times are valid");
+        prediction.run(0..trial_count);
         Self { prediction }
     }
 
     /// Returns the number of trials that the cluster must run to bring its sampling noise down to `rmse_points`
     /// percentage points. The noise is the root mean square over all read times.
-    pub fn trials_for(&self, rmse_points: f64) -> u32 {
+    pub fn trial_count_for(&self, rmse_points: f64) -> u32 {
         let shares = self.prediction.p_consistent();
         // A share `p` that is measured in `n` trials has the variance `p * (1 - p) / n`. Average that over the read
         // times, and solve for `n`.
@@ -113,15 +113,15 @@ impl Predicted {
         let pairs = prediction.p_consistent().into_iter().zip(&measured.fresh_counts);
         let freshness_curve = pairs.map(|(point, &fresh_count)| FreshShare {
             t_ms: point.t_ms,
-            measured: f64::from(fresh_count) / f64::from(measured.trials),
+            measured: f64::from(fresh_count) / f64::from(measured.trial_count),
             predicted: point.share.value,
         });
         Comparison {
             freshness_curve: freshness_curve.collect(),
-            reads: LatencyComparison::new(&measured.reads_us, |quantile| {
+            reads: LatencyComparison::new(&measured.read_latencies_us, |quantile| {
                 prediction.read_latency(quantile)
             }),
-            writes: LatencyComparison::new(&measured.writes_us, |quantile| {
+            writes: LatencyComparison::new(&measured.write_latencies_us, |quantile| {
                 prediction.write_latency(quantile)
             }),
         }
@@ -179,13 +179,13 @@ impl LatencyComparison {
     /// latencies are zero, and so is the result.
     pub fn rmse_percent(&self) -> f64 {
         let [first, .., last] = &self.percentiles[..] else { return 0.0 };
-        let range = last.predicted_ms - first.predicted_ms;
+        let range_ms = last.predicted_ms - first.predicted_ms;
         let differences = self
             .percentiles
             .iter()
             .map(|percentile| percentile.measured_ms - percentile.predicted_ms);
-        let difference = root_mean_square(differences);
-        if difference > 0.0 { difference / range * 100.0 } else { 0.0 }
+        let rmse_ms = root_mean_square(differences);
+        if rmse_ms > 0.0 { rmse_ms / range_ms * 100.0 } else { 0.0 }
     }
 }
 

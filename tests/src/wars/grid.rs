@@ -6,7 +6,8 @@ use super::Setup;
 
 /// N, R and W: the partial quorums of three replicas, an overlapping one, and one of five replicas, for
 /// which WAN's three regions are too few.
-pub const SIZES: [(u16, u16, u16); 5] = [(3, 1, 1), (3, 1, 2), (3, 2, 1), (3, 2, 2), (5, 2, 2)];
+pub const QUORUM_SIZES: [(u16, u16, u16); 5] =
+    [(3, 1, 1), (3, 1, 2), (3, 2, 1), (3, 2, 2), (5, 2, 2)];
 
 /// Consistency levels of reads and of writes between two data centres.
 pub const LEVELS: [[Level; 2]; 4] = [

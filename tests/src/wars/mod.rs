@@ -16,5 +16,5 @@ mod trials;
 pub use comparison::{
     Comparison, FreshShare, LatencyComparison, MAX_RMSE_POINTS, Percentile, Predicted,
 };
-pub use grid::{LEVELS, SIZES, times_us};
+pub use grid::{LEVELS, QUORUM_SIZES, times_us};
 pub use trials::{Measured, NODE_COUNT, Setup, measure, measure_with};

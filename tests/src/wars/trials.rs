@@ -35,7 +35,7 @@ pub struct Setup {
     /// The preset with the delay distributions of the four WARS legs: write, acknowledgement, read and answer.
     pub preset: Preset,
     /// N, R and W.
-    pub sizes: (u16, u16, u16),
+    pub quorum_sizes: (u16, u16, u16),
     /// The replicas that a read contacts.
     pub reads_to: ReadsTo,
     /// Which nodes can coordinate an operation: replicas of the key, other nodes, or both.
@@ -52,13 +52,13 @@ pub(super) const CENTRE_DELAY_MS: u16 = 30;
 #[derive(Clone, Debug)]
 pub struct Measured {
     /// The number of trials.
-    pub trials: u32,
+    pub trial_count: u32,
     /// The number of fresh reads at each read time, in the order of `read_times_us`.
     pub fresh_counts: Vec<u32>,
     /// The latency of each read, in microseconds, ascending.
-    pub reads_us: Vec<u64>,
+    pub read_latencies_us: Vec<u64>,
     /// The latency of each write, in microseconds, ascending.
-    pub writes_us: Vec<u64>,
+    pub write_latencies_us: Vec<u64>,
     /// The number of events that the simulators took from their event queues.
     pub handled_events: u64,
 }
@@ -69,8 +69,8 @@ pub struct Measured {
 ///
 /// Panics if an operation fails. That should be impossible, because the cluster has no faults and practically no
 /// timeouts.
-pub fn measure(setup: &Setup, times_us: &[u64], trials: u32, seed: u64) -> Measured {
-    measure_with(setup, times_us, trials, seed, &mut |_, _| {})
+pub fn measure(setup: &Setup, read_times_us: &[u64], trial_count: u32, seed: u64) -> Measured {
+    measure_with(setup, read_times_us, trial_count, seed, &mut |_, _| {})
 }
 
 /// Like [`measure`], but also passes each journal entry to `sink`. The trials run in batches, each in a new cluster,
@@ -81,24 +81,30 @@ pub fn measure(setup: &Setup, times_us: &[u64], trials: u32, seed: u64) -> Measu
 /// Panics in the same cases as [`measure`].
 pub fn measure_with(
     setup: &Setup,
-    times_us: &[u64],
-    trials: u32,
+    read_times_us: &[u64],
+    trial_count: u32,
     seed: u64,
     sink: &mut dyn FnMut(u32, &Entry),
 ) -> Measured {
-    let fresh_counts = vec![0; times_us.len()];
-    let reads_us = Vec::new();
-    let writes_us = Vec::new();
-    let mut measured = Measured { trials, fresh_counts, reads_us, writes_us, handled_events: 0 };
-    for (batch_index, first_trial) in (0..).zip((0..trials).step_by(BATCH_SIZE as usize)) {
+    let fresh_counts = vec![0; read_times_us.len()];
+    let read_latencies_us = Vec::new();
+    let write_latencies_us = Vec::new();
+    let mut measured = Measured {
+        trial_count,
+        fresh_counts,
+        read_latencies_us,
+        write_latencies_us,
+        handled_events: 0,
+    };
+    for (batch_index, first_trial) in (0..).zip((0..trial_count).step_by(BATCH_SIZE as usize)) {
         let seed = Seed::new(seed).child(u64::from(batch_index));
-        let mut trial_batch = TrialBatch::new(setup, times_us, seed);
-        trial_batch.write_all(BATCH_SIZE.min(trials - first_trial));
+        let mut trial_batch = TrialBatch::new(setup, read_times_us, seed);
+        trial_batch.write_all(BATCH_SIZE.min(trial_count - first_trial));
         trial_batch.run_to_end(&mut measured, &mut |entry| sink(batch_index, entry));
         measured.handled_events += trial_batch.cluster.handled();
     }
-    measured.reads_us.sort_unstable();
-    measured.writes_us.sort_unstable();
+    measured.read_latencies_us.sort_unstable();
+    measured.write_latencies_us.sort_unstable();
     measured
 }
 
@@ -115,7 +121,7 @@ struct PendingOperation {
 /// A batch of trials that share one cluster.
 struct TrialBatch<'setup> {
     setup: &'setup Setup,
-    times_us: &'setup [u64],
+    read_times_us: &'setup [u64],
     cluster: Cluster,
     draws: Draws,
     keys: Vec<Key>,
@@ -127,11 +133,11 @@ struct TrialBatch<'setup> {
 }
 
 impl<'setup> TrialBatch<'setup> {
-    fn new(setup: &'setup Setup, times_us: &'setup [u64], seed: Seed) -> Self {
+    fn new(setup: &'setup Setup, read_times_us: &'setup [u64], seed: Seed) -> Self {
         let cluster = Cluster::new(cluster_config(setup, seed.child(0).draws().bits()));
         Self {
             setup,
-            times_us,
+            read_times_us,
             cluster: cluster.expect("a cluster without a workload"),
             draws: seed.child(1).draws(),
             keys: Vec::new(),
@@ -142,7 +148,7 @@ impl<'setup> TrialBatch<'setup> {
     }
 
     /// Begins the writes of all trials at the current time.
-    fn write_all(&mut self, trials: u32) {
+    fn write_all(&mut self, trial_count: u32) {
         let candidate_keys = (0_u32..).map(|number| Key::new(&format!("k{number}")));
         let is_suitable = |key: &Key| {
             // The WAN preset assumes that each replica is in a different region, so skip any key that has two replicas
@@ -152,8 +158,8 @@ impl<'setup> TrialBatch<'setup> {
                 replicas.iter().map(|node| node.0 % REGION_COUNT).collect();
             self.setup.preset != Preset::Wan || regions.len() == replicas.len()
         };
-        self.keys = candidate_keys.filter(is_suitable).take(trials as usize).collect();
-        for key_index in 0..trials {
+        self.keys = candidate_keys.filter(is_suitable).take(trial_count as usize).collect();
+        for key_index in 0..trial_count {
             self.begin(key_index, None);
         }
     }
@@ -215,7 +221,7 @@ impl<'setup> TrialBatch<'setup> {
                     else {
                         continue;
                     };
-                    for (time_index, &us) in self.times_us.iter().enumerate() {
+                    for (time_index, &us) in self.read_times_us.iter().enumerate() {
                         self.scheduled_reads.push(Reverse((
                             *at + Duration::from_us(us),
                             *key_index,
@@ -240,11 +246,13 @@ impl Measured {
     /// Records an operation that has returned. Messages between clients and nodes take no time here, so the measured
     /// latency is the latency at the coordinator.
     fn record(&mut self, operation: PendingOperation, at: Instant, outcome: &Outcome) {
-        let took_us = at.since(operation.began).as_us();
+        let latency_us = at.since(operation.began).as_us();
         match (outcome, operation.time_index) {
-            (Outcome::Answered(Response::Stored { .. }), None) => self.writes_us.push(took_us),
+            (Outcome::Answered(Response::Stored { .. }), None) => {
+                self.write_latencies_us.push(latency_us);
+            }
             (Outcome::Answered(Response::Found { siblings, .. }), Some(time_index)) => {
-                self.reads_us.push(took_us);
+                self.read_latencies_us.push(latency_us);
                 // Each key is written only once, so a read is fresh if it finds any version.
                 self.fresh_counts[time_index] += u32::from(!siblings.is_empty());
             }
@@ -254,7 +262,7 @@ impl Measured {
 }
 
 fn cluster_config(setup: &Setup, seed: u64) -> Config {
-    let (n, r, w) = setup.sizes;
+    let (n, r, w) = setup.quorum_sizes;
     let fitted_legs = setup.preset.legs();
     let leg_latency = |delay: &Delay| {
         Some(delay.to_latency().expect("preset delays are distributions, not tables"))

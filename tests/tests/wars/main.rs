@@ -7,8 +7,8 @@ mod as_published;
 use as_published::AsPublished;
 use ringside_lab::pbs::{Coordinator, Preset, ReadsTo};
 use ringside_tests::wars::{
-    LatencyComparison, MAX_RMSE_POINTS, NODE_COUNT, Predicted, SIZES, Setup, measure, measure_with,
-    times_us,
+    LatencyComparison, MAX_RMSE_POINTS, NODE_COUNT, Predicted, QUORUM_SIZES, Setup, measure,
+    measure_with, times_us,
 };
 
 /// The trials of the predictor: they leave it at most 0.1 points of sampling noise.
@@ -27,14 +27,15 @@ fn each_trial_agrees_with_wars_on_its_delays() {
     let mut ties = 0;
     let mut reads = 0;
     for preset in Preset::ALL {
-        for sizes in SIZES {
+        for sizes in QUORUM_SIZES {
             if preset == Preset::Wan && sizes.0 > 3 {
                 continue;
             }
             for reads_to in [ReadsTo::All, ReadsTo::Quorum] {
                 let any = Coordinator::Any { nodes: NODE_COUNT };
                 for coordinator in [Coordinator::Apart, Coordinator::Replica, any] {
-                    let setup = Setup { preset, sizes, reads_to, coordinator, levels: None };
+                    let setup =
+                        Setup { preset, quorum_sizes: sizes, reads_to, coordinator, levels: None };
                     let mut model = AsPublished::default();
                     let times_us = times_us(&setup);
                     measure_with(&setup, &times_us, 40, 7, &mut |_, entry| model.observe(entry));
@@ -58,10 +59,16 @@ fn each_trial_agrees_with_wars_on_its_delays() {
 /// Runs some sizes with a fixed seed, and compares them with the prediction.
 fn check(preset: Preset, coordinator: Coordinator, sizes: &[(u16, u16, u16)]) {
     for &sizes in sizes {
-        let setup = Setup { preset, sizes, reads_to: ReadsTo::All, coordinator, levels: None };
+        let setup = Setup {
+            preset,
+            quorum_sizes: sizes,
+            reads_to: ReadsTo::All,
+            coordinator,
+            levels: None,
+        };
         let times_us = times_us(&setup);
         let predicted = Predicted::new(&setup, &times_us, PREDICTED);
-        let trials = predicted.trials_for(NOISE_POINTS).max(FEWEST);
+        let trials = predicted.trial_count_for(NOISE_POINTS).max(FEWEST);
         let compared = predicted.compare(&measure(&setup, &times_us, trials, 1));
         println!(
             "{preset} {sizes:?} {coordinator:?}: {trials} trials, {:.3} points, {:.2}% and {:.2}%",

@@ -4,7 +4,7 @@ use ringside_lab::guarantees::Strength;
 use ringside_lab::model_checking::Question;
 use ringside_viewer::ViewModel;
 use ringside_viewer::state::disclosures::Disclosure;
-use ringside_viewer::state::layout::{Presentation, SidePanel};
+use ringside_viewer::state::layout::{DisplayMode, SidePanel};
 use yew::prelude::*;
 
 use crate::components::checklist::ChecklistPanel;
@@ -37,7 +37,7 @@ pub(super) fn operation(_: &Runtime, model: &ViewModel) -> Html {
                 <WhyPanel why={why.clone()} />
             }
             <OperationPanel operation={frame.operation.clone()} now={frame.now} playing={model.playing}
-                selected={model.selection.operation.is_some()} follows={model.following} />
+                is_explicitly_selected={model.selection.operation.is_some()} is_following={model.follows_latest} />
             <ReplicasPanel key_frame={frame.key.clone()} form={model.form.clone()} />
         </>
     }
@@ -47,8 +47,8 @@ pub(super) fn guarantees(_: &Runtime, model: &ViewModel) -> Html {
     let snapshot = &model.snapshot;
     html! {
         <>
-            <InvariantsPanel list={snapshot.invariants.clone()} selected={model.selection.key.clone()}
-                proofs={snapshot.proofs.clone()} quorum={snapshot.frame.quorum} />
+            <InvariantsPanel list={snapshot.guarantees.clone()} selected={model.selection.key.clone()}
+                proofs={snapshot.model_check_results.clone()} quorum={snapshot.frame.quorum} />
             <VerdictPanel verdict={snapshot.verdict.clone()} />
         </>
     }
@@ -64,7 +64,7 @@ pub(super) fn log(_: &Runtime, model: &ViewModel) -> Html {
     let frame = &model.snapshot.frame;
     html! {
         <>
-            <Lists snapshot={model.snapshot.clone()} tab={model.layout.tab} picked={model.selection.message}
+            <Lists snapshot={model.snapshot.clone()} tab={model.layout.log_tab} picked={model.selection.message}
                 playing={model.playing} />
             <Counters totals={frame.totals.clone()} digest={frame.digest.clone()} />
         </>
@@ -99,7 +99,7 @@ pub(super) fn time(_: &Runtime, model: &ViewModel) -> Html {
         <Panel name="time-controls" title={SidePanel::Time.title()}>
             <Transport speed={model.speed} pace={snapshot.pace}
                 passed={snapshot.skipped_time} stride={model.time.stride} {now} />
-            <MarkJumps ticks={position.ticks.clone()} kind={model.time.mark_kind} runs={position.runs.clone()}
+            <MarkJumps ticks={position.mark_counts.clone()} kind={model.time.mark_kind} runs={position.runs.clone()}
                 shown={position.shown_run} />
             <TimeBar position={position.clone()} {now} seeking={model.seeking} jump={model.time.jump.clone()} />
         </Panel>
@@ -126,10 +126,10 @@ pub(super) fn lesson(runtime: &Runtime, model: &ViewModel) -> Html {
 /// Renders what the guarantee of N, R and W rests on. In a lesson it would give answers away.
 pub(super) fn proof(_: &Runtime, model: &ViewModel) -> Html {
     let frame = &model.snapshot.frame;
-    let answer = model.snapshot.proofs.get(frame.quorum, Question::StaleRead);
-    let is_excepted = frame.guarantee.strength() != Strength::Kept;
+    let answer = model.snapshot.model_check_results.get(frame.quorum, Question::StaleRead);
+    let is_excepted = frame.read_guarantee.strength() != Strength::Kept;
     html! {
-        if !model.is_lesson_shown() && model.presentation != Presentation::Stage {
+        if !model.is_lesson_shown() && model.presentation != DisplayMode::Stage {
             <Proof answer={answer.cloned()} question={Question::StaleRead} is_brief=true {is_excepted} />
         }
     }

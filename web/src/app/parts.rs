@@ -38,7 +38,7 @@ pub(crate) fn load(part: Part) -> Loading<PartCode> {
         Part::Url => lazy!(input: PartCode = feature::<UrlWriter>()),
         Part::Overlays => lazy!(input: PartCode = components(dialogs::overlays)),
         Part::Readings => lazy!(input: PartCode = feature::<Readings>()),
-        Part::Proofs => lazy!(input: PartCode = both::<Proofs>(panels::proof)),
+        Part::ModelCheckingResults => lazy!(input: PartCode = both::<Proofs>(panels::proof)),
         Part::Navigation => lazy!(navigation: PartCode = feature::<Navigation>()),
         Part::SecondWindow => lazy!(navigation: PartCode = feature::<SecondWindow>()),
         Part::Staleness => lazy!(staleness: PartCode = feature::<Staleness>()),

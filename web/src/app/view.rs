@@ -54,7 +54,7 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
 /// Renders the caption and the picture. An embedded run also has the timeline, and the requests if they are allowed.
 fn embedded(runtime: &Runtime, model: &ViewModel, embedding: Embedding) -> Html {
     html! {
-        <main class={classes!("embedded", (embedding != Embedding::Acting).then_some("is-watched"))}>
+        <main class={classes!("embedded", (embedding != Embedding::Interactive).then_some("is-watched"))}>
             <h1 class="visually-hidden">{ "Ringside" }</h1>
             { sentence(runtime, model, Html::default()) }
             <div class="view-body">{ picture(runtime, model) }</div>
@@ -62,7 +62,7 @@ fn embedded(runtime: &Runtime, model: &ViewModel, embedding: Embedding) -> Html 
                 <output class="visually-hidden" aria-label={text!("Digest")}>{ &model.snapshot.frame.digest }</output>
             } else {
                 <div class="embedded-bar">
-                    if embedding == Embedding::Acting {
+                    if embedding == Embedding::Interactive {
                         { requests(runtime, model) }
                     }
                     { time_line(runtime, model) }
@@ -96,10 +96,10 @@ fn side(runtime: &Runtime, model: &ViewModel) -> Html {
             if !model.is_lesson_shown() {
                 { requests(runtime, model) }
             }
-            <QuorumPanel quorum={frame.quorum} guarantee={frame.guarantee.clone()} levels={frame.levels}
+            <QuorumPanel quorum={frame.quorum} guarantee={frame.read_guarantee.clone()} levels={frame.levels}
                 centres={frame.centres_guarantee} ring={snapshot.ring.clone()}
                 nodes={snapshot.members.len().max(1)}>
-                { runtime.render(Part::Proofs, model) }
+                { runtime.render(Part::ModelCheckingResults, model) }
             </QuorumPanel>
             if panel.is_none() && !model.is_lesson_shown() {
                 { fault_buttons(runtime, frame, snapshot.partition_command.clone()) }

@@ -19,7 +19,7 @@ pub(crate) fn current() -> Option<HistoryEntry> {
 pub(crate) fn change(effect: &HistoryEffect) -> Result<(), JsValue> {
     let history = gloo::utils::window().history()?;
     match effect {
-        HistoryEffect::Mark(entry) => history.replace_state(&entry.written().into(), ""),
+        HistoryEffect::Tag(entry) => history.replace_state(&entry.written().into(), ""),
         HistoryEffect::Replace(entry, fragment) => history.replace_state_with_url(
             &entry.written().into(),
             "",

@@ -125,7 +125,7 @@ impl Runtime {
     /// Renders a lazily loaded part. Returns `None` if the part is not loaded yet, or has no render function.
     pub(crate) fn render(&self, part: Part, model: &ViewModel) -> Option<Html> {
         let renderers = self.0.renderers.borrow();
-        let (_, render) = renderers.iter().find(|(other, _)| *other == part)?;
+        let (_, render) = renderers.iter().find(|(loaded_part, _)| *loaded_part == part)?;
         Some(render(self, model))
     }
 

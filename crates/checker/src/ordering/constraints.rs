@@ -39,16 +39,16 @@ pub(super) struct Constraints<'problem> {
 }
 
 /// The transitive closure: for each step, a bit set of all steps that must come after it.
-struct Closure {
+struct TransitiveClosure {
     /// The length of each step's bit set, in 64-bit words.
-    row_length: usize,
+    words_per_step: usize,
     /// The bit sets of all steps, one after the other.
     bits: Vec<u64>,
 }
 
-impl Closure {
+impl TransitiveClosure {
     fn is_before(&self, earlier: usize, later: usize) -> bool {
-        self.bits[earlier * self.row_length + later / 64] & (1 << (later % 64)) != 0
+        self.bits[earlier * self.words_per_step + later / 64] & (1 << (later % 64)) != 0
     }
 }
 
@@ -119,7 +119,7 @@ impl<'problem> Constraints<'problem> {
     /// Applies the first or the second rule to all reads. Returns whether any edge was added.
     fn apply_rule(
         &mut self,
-        closure: &Closure,
+        closure: &TransitiveClosure,
         writes_by_key: &BTreeMap<usize, Vec<usize>>,
         is_first_rule: bool,
         budget: &mut SearchBudget,
@@ -180,7 +180,10 @@ impl<'problem> Constraints<'problem> {
     }
 
     /// Returns the transitive closure, or `None` if there is a cycle.
-    fn transitive_closure(&self, budget: &mut SearchBudget) -> Result<Option<Closure>, Exhausted> {
+    fn transitive_closure(
+        &self,
+        budget: &mut SearchBudget,
+    ) -> Result<Option<TransitiveClosure>, Exhausted> {
         // Sort the steps topologically with Kahn's algorithm. Steps on a cycle never enter `order`.
         let mut unvisited_predecessors = self.count_predecessors();
         let mut order: Vec<usize> = (0..unvisited_predecessors.len())
@@ -199,19 +202,19 @@ impl<'problem> Constraints<'problem> {
         if order.len() < unvisited_predecessors.len() {
             return Ok(None);
         }
-        let row_length = order.len().div_ceil(64);
-        let mut bits = vec![0_u64; order.len() * row_length];
+        let words_per_step = order.len().div_ceil(64);
+        let mut bits = vec![0_u64; order.len() * words_per_step];
         // Go backwards, so that the bit set of each successor is complete before it is merged.
         for &index in order.iter().rev() {
-            budget.spend(1 + self.successors[index].len() * row_length.div_ceil(16))?;
+            budget.spend(1 + self.successors[index].len() * words_per_step.div_ceil(16))?;
             for &(later, _) in &self.successors[index] {
-                bits[index * row_length + later / 64] |= 1 << (later % 64);
-                for word in 0..row_length {
-                    bits[index * row_length + word] |= bits[later * row_length + word];
+                bits[index * words_per_step + later / 64] |= 1 << (later % 64);
+                for word in 0..words_per_step {
+                    bits[index * words_per_step + word] |= bits[later * words_per_step + word];
                 }
             }
         }
-        Ok(Some(Closure { row_length, bits }))
+        Ok(Some(TransitiveClosure { words_per_step, bits }))
     }
 
     /// Returns a shortest cycle, or an empty list if the problem has more than `MAX_STEPS` steps. Even for such a large

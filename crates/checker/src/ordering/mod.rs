@@ -156,11 +156,11 @@ pub fn check<K: Ord, V: Ord>(
     let mut budget = SearchBudget::new(limits);
     let mut is_minimal = true;
     let minimal_steps = shrink(&problem.steps, problem::remove_with_readers, |steps| {
-        let verdict = budget
+        let search_result = budget
             .spend(steps.len())
             .and_then(|()| decide(&Problem::new(steps.to_vec()), model, &mut budget));
-        is_minimal &= verdict.is_ok();
-        matches!(verdict, Ok(Err(_)))
+        is_minimal &= search_result.is_ok();
+        matches!(search_result, Ok(Err(_)))
     });
     let operations = minimal_steps.iter().map(|step| step.id).collect();
     // Check the remaining steps once more, to get a cause that mentions only those steps.

@@ -128,14 +128,15 @@ impl<'search> Prefix<'search> {
             let step = &self.constraints.problem.steps[index];
             let value = self.state[self.values_offset + step.key] as usize;
             // A read is checked if it belongs to one of the processes whose reads the order must explain.
-            let must_explain = self.constraints.must_explain(index);
-            if step.writes.is_some() != wants_writes || (must_explain && step.reads != Some(value))
+            let is_checked_read = self.constraints.must_explain(index);
+            if step.writes.is_some() != wants_writes
+                || (is_checked_read && step.reads != Some(value))
             {
                 return false;
             }
             // A write must not overwrite a value that an unplaced read still needs, unless another write can restore
             // the value. A compare-and-set also reads the value that it overwrites, so `own_reads` discounts that read.
-            let own_reads = u32::from(must_explain && self.constraints.is_required[index]);
+            let own_reads = u32::from(is_checked_read && self.constraints.is_required[index]);
             !wants_writes
                 || self.unplaced_reads[value] == own_reads
                 || self.unplaced_writes[value] > 0

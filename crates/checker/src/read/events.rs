@@ -41,7 +41,7 @@ impl Events {
         // The outer error is a malformed event. The inner `Err` is a valid event that is not a client's operation.
         match EventFields::new(line, datum).map_err(|problem| ReadError { line, problem })? {
             Ok(mut fields) => {
-                self.ignored_fields.extend(std::mem::take(&mut fields.ignored_fields));
+                self.ignored_fields.extend(std::mem::take(&mut fields.unrecognised_fields));
                 self.from_clients.push(fields);
             }
             Err(process) => {
@@ -91,7 +91,11 @@ impl Events {
         }
         let ignored_fields =
             if keys_in_values { Vec::new() } else { self.ignored_fields.into_iter().collect() };
-        Ok(RecordedHistory { history: builder.history, lines: builder.lines, ignored_fields })
+        Ok(RecordedHistory {
+            history: builder.history,
+            lines: builder.invocation_lines,
+            ignored_fields,
+        })
     }
 
     fn sort_by_time(&mut self) -> Result<(), ReadError> {
@@ -155,7 +159,7 @@ fn keys_in_values(events: &[EventFields]) -> Result<bool, ReadError> {
 struct HistoryBuilder {
     history: History<Datum, Datum>,
     /// The line of each operation's invocation.
-    lines: Vec<u32>,
+    invocation_lines: Vec<u32>,
     /// The operations of each process that have no result yet.
     open_operations: BTreeMap<u64, Vec<OpenOperation>>,
     /// For each process, the invocation line and the result line of its last ended operation, for error messages.
@@ -192,8 +196,15 @@ impl HistoryBuilder {
         key: Option<Datum>,
         value: Option<Datum>,
     ) -> Result<(), String> {
-        let EventFields { line, process, function, id, preceding_read_id: modifies, time, .. } =
-            fields;
+        let EventFields {
+            line,
+            process,
+            function,
+            id,
+            preceding_read_id: file_id_of_read,
+            time,
+            ..
+        } = fields;
         let process = self.process_number(process);
         // Operations without a key all use the key `nil`.
         let key = key.unwrap_or_default();
@@ -218,8 +229,8 @@ impl HistoryBuilder {
             time,
             preceding_invocation: self.latest_ended_invocation.clone(),
         });
-        self.lines.push(line);
-        if let Some(read_id) = modifies {
+        self.invocation_lines.push(line);
+        if let Some(read_id) = file_id_of_read {
             self.link_to_read(operation, &read_id)?;
         }
         self.operations_by_file_id.extend(file_id_to_record.map(|id| (id, operation)));
@@ -227,8 +238,8 @@ impl HistoryBuilder {
     }
 
     /// Records that `write` is the second half of a read-modify-write. `read_id` is the file's ID of the first half.
-    fn link_to_read(&mut self, write: OperationId, read: &Datum) -> Result<(), String> {
-        if let Some(read_operation) = self.operations_by_file_id.get(read) {
+    fn link_to_read(&mut self, write: OperationId, read_id: &Datum) -> Result<(), String> {
+        if let Some(read_operation) = self.operations_by_file_id.get(read_id) {
             // `History::modifies` links the write to the read only if they form a valid read-modify-write. The check
             // below finds out whether it did.
             self.history.modifies(write, *read_operation);
@@ -237,7 +248,7 @@ impl HistoryBuilder {
             return Ok(());
         }
         Err(format!(
-            "this event modifies operation {read}, but only a write can modify, and only an earlier \
+            "this event modifies operation {read_id}, but only a write can modify, and only an earlier \
              successful read by the same process of the same key"
         ))
     }
@@ -254,7 +265,7 @@ impl HistoryBuilder {
             phase,
             function,
             id,
-            is_partial,
+            has_tombstone_sibling: is_partial,
             is_unordered,
             time,
             ..
@@ -263,8 +274,8 @@ impl HistoryBuilder {
         let index = self.find_open_operation(process, phase, id.as_ref(), key)?;
         let open = self.open_operations.entry(process).or_default().swap_remove(index);
         let operation = open.operation;
-        let line = open.line;
-        self.last_ended_lines.insert(process, (line, result_line));
+        let invocation_line = open.line;
+        self.last_ended_lines.insert(process, (invocation_line, result_line));
         self.check_and_record_times(open, time.as_ref())?;
         let invoked_call = &self.history.operations()[operation.0 as usize].call;
         let is_same_function = match function {
@@ -275,9 +286,9 @@ impl HistoryBuilder {
         };
         if !is_same_function {
             let name = format!("{function:?}").to_lowercase();
-            let invoked = invoked_call.name();
+            let invoked_name = invoked_call.name();
             return Err(format!(
-                "this is the result of a {name}, but line {line} invoked a {invoked}"
+                "this is the result of a {name}, but line {invocation_line} invoked a {invoked_name}"
             ));
         }
         // A read is *partial* if it found a tombstone beside the value that it returned. An operation is *unordered* if
@@ -304,7 +315,7 @@ impl HistoryBuilder {
                 }) {
                     let name = invoked_call.name();
                     return Err(format!(
-                        "this {name} has a different value than it had on line {line}"
+                        "this {name} has a different value than it had on line {invocation_line}"
                     ));
                 }
                 self.history.ok(operation);
@@ -326,9 +337,9 @@ impl HistoryBuilder {
         operation: OpenOperation,
         end_time: Option<&Time>,
     ) -> Result<(), String> {
-        if let (Some((began, other_line)), Some(end_time)) =
+        if let (Some((other_start_time, other_line)), Some(end_time)) =
             (&operation.preceding_invocation, end_time)
-            && end_time < began
+            && end_time < other_start_time
         {
             return Err(format!(
                 "the lines and the times disagree: this operation is listed after the operation on \

@@ -102,13 +102,13 @@ pub(super) struct EventFields {
     /// If this write is the second half of a read-modify-write, the ID of the read.
     pub(super) preceding_read_id: Option<Datum>,
     /// Whether this read found a tombstone as a sibling of its value.
-    pub(super) is_partial: bool,
+    pub(super) has_tombstone_sibling: bool,
     /// Whether this operation's version may be older than, or concurrent with, a version that its process saw before.
     /// Without this flag, the version is taken to be at least as new as every version that the process saw before.
     pub(super) is_unordered: bool,
     pub(super) time: Option<Time>,
     /// The names of the unrecognised fields, if this is an invocation without a key. Such a field may hold the key.
-    pub(super) ignored_fields: Vec<String>,
+    pub(super) unrecognised_fields: Vec<String>,
 }
 
 impl EventFields {
@@ -140,7 +140,7 @@ impl EventFields {
         let time = ["time", "timestamp", "ts"].into_iter().find_map(|name| fields.take(name));
         let preceding_read_id = fields.take("modifies").filter(|datum| *datum != Datum::Nil);
         let mut take_flag = |name: &str| fields.take(name) == Some(Datum::Bool(true));
-        let is_partial = take_flag("partial");
+        let has_tombstone_sibling = take_flag("partial");
         let is_unordered = take_flag("unordered");
         let is_name = |datum: &Datum| matches!(datum, Datum::Text(_) | Datum::Word(_));
         // Some tools have no `f` field, and put the function's name in `op`. Then `op` is not an ID.
@@ -167,7 +167,7 @@ impl EventFields {
         if function == Function::Read && value.as_ref().is_some_and(is_balances) {
             return Err(unsupported_error("a read of several accounts"));
         }
-        let ignored_fields = if key.is_none() && phase == Phase::Invoke {
+        let unrecognised_fields = if key.is_none() && phase == Phase::Invoke {
             fields.remaining_names()
         } else {
             Vec::new()
@@ -181,10 +181,10 @@ impl EventFields {
             value,
             id,
             preceding_read_id,
-            is_partial,
+            has_tombstone_sibling,
             is_unordered,
             time: time.and_then(Time::new),
-            ignored_fields,
+            unrecognised_fields,
         }))
     }
 

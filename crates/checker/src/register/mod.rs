@@ -31,7 +31,7 @@ use crate::{History, OperationId};
 pub use initial::presumed_initial;
 use limits::SearchBudget;
 pub use limits::{Exhausted, SearchLimits};
-use problem::{RegisterOp, UpdateIndex, register_ops, with_source_updates};
+use problem::{RegisterOp, UpdateIndex, register_ops, with_possible_sources};
 use search::SearchOutcome;
 pub use witness::{Contradiction, RegisterWitness};
 
@@ -141,7 +141,7 @@ fn check_key<K: Ord + Clone, V: Ord + Display>(
     let ops = register_ops(history, ids, initial);
     let (method, decision) = match preferred {
         Method::Zones if !zones::applies(&ops) => match zones::check_unique_values(&ops) {
-            Some(suspects) => (Method::Zones, Decision::Violated(suspects)),
+            Some(violating_ops) => (Method::Zones, Decision::Violated(violating_ops)),
             None => (Method::Search, decide(&ops, Method::Search, &mut SearchBudget::new(limits))),
         },
         method => (method, decide(&ops, method, &mut SearchBudget::new(limits))),
@@ -149,9 +149,9 @@ fn check_key<K: Ord + Clone, V: Ord + Display>(
     let verdict = match decision {
         Decision::Linearizable => Verdict::Linearizable,
         Decision::Unknown(exhausted) => Verdict::Unknown(exhausted),
-        Decision::Violated(suspects) => {
+        Decision::Violated(violating_ops) => {
             let all_updates = UpdateIndex::new(&ops);
-            let (witness_ops, is_minimal) = minimise(&all_updates, &suspects, method, limits);
+            let (witness_ops, is_minimal) = minimise(&all_updates, &violating_ops, method, limits);
             Verdict::Violated(RegisterWitness::new(
                 history,
                 initial,
@@ -188,7 +188,7 @@ fn decide(ops: &[RegisterOp], method: Method, budget: &mut SearchBudget) -> Deci
 /// the result is known to be minimal, which it is not if a search reached its limit.
 fn minimise(
     all_updates: &UpdateIndex,
-    suspects: &[RegisterOp],
+    violating_ops: &[RegisterOp],
     method: Method,
     limits: SearchLimits,
 ) -> (Vec<RegisterOp>, bool) {
@@ -202,12 +202,12 @@ fn minimise(
             false
         }
     };
-    let suspects = shortest_prefix(suspects, &mut is_violating);
+    let violating_prefix = shortest_prefix(violating_ops, &mut is_violating);
     // Removing an update also removes the operations that may have read its value. Otherwise those reads would look
     // like violations of their own.
     let remove_range =
         |subset: &[RegisterOp], range| all_updates.remove_with_dependents(subset, range);
-    let witness_ops = crate::shrink::shrink(&suspects, remove_range, is_violating);
+    let witness_ops = crate::shrink::shrink(&violating_prefix, remove_range, is_violating);
     (witness_ops, is_minimal)
 }
 
@@ -222,16 +222,16 @@ fn shortest_prefix(
 ) -> Vec<RegisterOp> {
     let prefix = |length: usize| {
         let end = ops.get(length).map_or(u32::MAX, |op| op.invoked);
-        with_source_updates(ops, |op| op.invoked < end)
+        with_possible_sources(ops, |op| op.invoked < end)
     };
-    let mut valid_length = 0;
+    let mut linearizable_length = 0;
     let mut violating_length = ops.len();
-    while valid_length + 1 < violating_length {
-        let middle = valid_length.midpoint(violating_length);
+    while linearizable_length + 1 < violating_length {
+        let middle = linearizable_length.midpoint(violating_length);
         if is_violating(&prefix(middle)) {
             violating_length = middle;
         } else {
-            valid_length = middle;
+            linearizable_length = middle;
         }
     }
     prefix(violating_length)

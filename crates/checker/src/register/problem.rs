@@ -153,7 +153,7 @@ impl UpdateIndex {
             let updates = observed.iter().filter_map(|value| self.updates.get(value)).flatten();
             let omitted = OmittedUpdates::new(updates.filter(|op| !is_in_subset(op)), &subset);
             let lacks_source = |op: &RegisterOp| {
-                omitted.may_explain(op)
+                omitted.may_have_supplied(op)
                     || self.source_update(op).is_some_and(|source| !is_in_subset(source))
             };
             let remaining: Vec<RegisterOp> =
@@ -203,14 +203,14 @@ impl OmittedUpdates {
             // A successful update overwrites the value of `op` if it begins after `op` has returned.
             let first_later_index = subset.partition_point(|later| later.invoked <= op.returned);
             let updates = omitted.entry(value).or_default();
-            let until = updates.last().map_or(0, |(_, until)| *until);
-            updates.push((op.invoked, until.max(earliest_returns[first_later_index])));
+            let overwritten_at = updates.last().map_or(0, |(_, overwritten_at)| *overwritten_at);
+            updates.push((op.invoked, overwritten_at.max(earliest_returns[first_later_index])));
         }
         Self(omitted)
     }
 
     /// Whether an omitted update may have written the value that an operation found.
-    fn may_explain(&self, op: &RegisterOp) -> bool {
+    fn may_have_supplied(&self, op: &RegisterOp) -> bool {
         let updates = op.effect.observed().and_then(|value| self.0.get(&value));
         updates.is_some_and(|updates| {
             let begun_count = updates.partition_point(|(invoked, _)| *invoked < op.returned);
@@ -229,7 +229,7 @@ pub(super) fn count_values(ops: &[RegisterOp]) -> usize {
 
 /// Returns the chosen operations, plus all updates that wrote any value that a chosen operation observes. An added cas
 /// observes a value too, so this repeats until nothing more is added.
-pub(super) fn with_source_updates(
+pub(super) fn with_possible_sources(
     ops: &[RegisterOp],
     is_chosen: impl Fn(&RegisterOp) -> bool,
 ) -> Vec<RegisterOp> {

@@ -106,7 +106,7 @@ struct Choice {
 
 /// The update that returns first, among the updates that may come next and have one particular effect.
 #[derive(Clone, Copy, Default)]
-struct FirstOfKind {
+struct EarliestUpdate {
     /// The value of `Search::round` when this record was set. A record from an earlier round is out of date.
     round: u64,
     op_index: usize,
@@ -121,9 +121,9 @@ struct Search<'ops> {
     next: Vec<usize>,
     previous: Vec<usize>,
     /// For each operation, a number that identifies its effect, such as "write 1".
-    kind_of: Vec<usize>,
+    effect_ids: Vec<usize>,
     /// For each effect ID, the update that returns first among the updates that may come next.
-    first_of_kind: Vec<FirstOfKind>,
+    earliest_by_effect: Vec<EarliestUpdate>,
     /// The number of calls of `begin_choice`. Increasing it invalidates all of `earliest_by_effect` at once.
     round: u64,
     /// For each operation, its index in `taken_certain` or in `taken_uncertain`.
@@ -131,7 +131,7 @@ struct Search<'ops> {
     /// A bit set of the taken operations that certainly took effect.
     taken_certain: Vec<u64>,
     /// The number of leading words of `taken_certain` in which every bit is set.
-    full_prefix_length: usize,
+    full_word_count: usize,
     /// A bit set of the taken operations whose outcome is unknown.
     taken_uncertain: Vec<u64>,
     /// The taken operations, in order.
@@ -154,15 +154,15 @@ impl<'ops> Search<'ops> {
         // The numbers of certain and of uncertain operations so far.
         let mut counts = [0, 0];
         let mut bit_index = Vec::with_capacity(ops.len());
-        let mut kinds = BTreeMap::new();
-        let mut kind_of = Vec::with_capacity(ops.len());
+        let mut id_by_effect = BTreeMap::new();
+        let mut effect_ids = Vec::with_capacity(ops.len());
         for (index, op) in ops.iter().enumerate() {
             events.push((op.invoked, invocation_entry(index)));
             if op.is_certain() {
                 events.push((op.returned, return_entry(index)));
             }
-            let next_kind = kinds.len();
-            kind_of.push(*kinds.entry(op.effect).or_insert(next_kind));
+            let next_id = id_by_effect.len();
+            effect_ids.push(*id_by_effect.entry(op.effect).or_insert(next_id));
             let count = &mut counts[usize::from(!op.is_certain())];
             bit_index.push(*count);
             *count += 1;
@@ -182,12 +182,12 @@ impl<'ops> Search<'ops> {
             remaining: Remaining::new(ops),
             next,
             previous,
-            kind_of,
-            first_of_kind: vec![FirstOfKind::default(); kinds.len()],
+            effect_ids,
+            earliest_by_effect: vec![EarliestUpdate::default(); id_by_effect.len()],
             round: 0,
             bit_index,
             taken_certain: vec![0; counts[0].div_ceil(64)],
-            full_prefix_length: 0,
+            full_word_count: 0,
             taken_uncertain: vec![0; counts[1].div_ceil(64)],
             taken: Vec::new(),
             certain_count: counts[0],
@@ -247,13 +247,13 @@ impl<'ops> Search<'ops> {
         let mut entry = self.next[HEAD];
         while entry != HEAD && entry % 2 == 1 {
             let op_index = entry / 2;
-            let first = &mut self.first_of_kind[self.kind_of[op_index]];
+            let earliest = &mut self.earliest_by_effect[self.effect_ids[op_index]];
             // All updates of unknown outcome have the same `returned`. On such a tie, the update that was invoked first
             // stays, because the scan meets it first and the comparison is strict.
-            if first.round < self.round
-                || self.ops[op_index].returned < self.ops[first.op_index].returned
+            if earliest.round < self.round
+                || self.ops[op_index].returned < self.ops[earliest.op_index].returned
             {
-                *first = FirstOfKind { round: self.round, op_index };
+                *earliest = EarliestUpdate { round: self.round, op_index };
             }
             entry = self.next[entry];
         }
@@ -269,7 +269,7 @@ impl<'ops> Search<'ops> {
             Effect::Cas(from, _) => from == self.value,
         };
         fits_current_value
-            && self.first_of_kind[self.kind_of[op_index]].op_index == op_index
+            && self.earliest_by_effect[self.effect_ids[op_index]].op_index == op_index
             && (!self.looks_ahead || self.passes_lookahead(op_index))
     }
 
@@ -361,8 +361,8 @@ impl<'ops> Search<'ops> {
             self.unlink(return_entry(op_index));
             self.certain_remaining -= 1;
             self.taken_certain[word] |= mask;
-            while self.taken_certain.get(self.full_prefix_length) == Some(&u64::MAX) {
-                self.full_prefix_length += 1;
+            while self.taken_certain.get(self.full_word_count) == Some(&u64::MAX) {
+                self.full_word_count += 1;
             }
         } else {
             self.taken_uncertain[word] |= mask;
@@ -379,7 +379,7 @@ impl<'ops> Search<'ops> {
                 self.relink(return_entry(op_index));
                 self.certain_remaining += 1;
                 self.taken_certain[word] &= !mask;
-                self.full_prefix_length = self.full_prefix_length.min(word);
+                self.full_word_count = self.full_word_count.min(word);
             } else {
                 self.taken_uncertain[word] &= !mask;
             }
@@ -410,13 +410,12 @@ impl<'ops> Search<'ops> {
     /// between are stored, so that the state stays small even for a long history.
     fn packed_state(&self) -> Box<[u64]> {
         let taken_certain_count = self.certain_count - self.certain_remaining;
-        let mut ones_so_far = self.full_prefix_length * 64;
-        let middle_words =
-            self.taken_certain[self.full_prefix_length..].iter().take_while(|word| {
-                let is_needed = ones_so_far < taken_certain_count;
-                ones_so_far += word.count_ones() as usize;
-                is_needed
-            });
+        let mut ones_so_far = self.full_word_count * 64;
+        let middle_words = self.taken_certain[self.full_word_count..].iter().take_while(|word| {
+            let is_needed = ones_so_far < taken_certain_count;
+            ones_so_far += word.count_ones() as usize;
+            is_needed
+        });
         let middle_words: Vec<u64> = middle_words.copied().collect();
         let is_unobserved = self.looks_ahead && !self.remaining.is_observed(self.value);
         // `u64::MAX` stands for any unobserved value. Otherwise the lowest bit holds `needs_observer`.
@@ -425,7 +424,7 @@ impl<'ops> Search<'ops> {
         } else {
             u64::from(self.value) << 1 | u64::from(self.needs_observer)
         };
-        let header = [packed_value, self.full_prefix_length as u64];
+        let header = [packed_value, self.full_word_count as u64];
         header.into_iter().chain(self.taken_uncertain.iter().copied()).chain(middle_words).collect()
     }
 

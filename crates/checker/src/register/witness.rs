@@ -94,7 +94,7 @@ impl RegisterWitness {
             Some(ZoneConflict::BeforeItsWrite { read, write }) => {
                 explainer.explain_read_before_write(read, write)
             }
-            Some(ZoneConflict::Cycle(pair)) => explainer.explain_cycle(pair),
+            Some(ZoneConflict::TwoOrders(pair)) => explainer.explain_two_orders(pair),
             None => explainer.explain_no_order(ops, limits),
         };
         let operations = ops.iter().map(|op| op.id).collect();
@@ -140,10 +140,10 @@ impl<K: PartialEq, V: Ord + Display> WitnessExplainer<'_, K, V> {
                 && writes_the_value(&write.call)
         };
         let mut operations = self.history.operations().iter().zip(0..);
-        let failed = operations.find(|(write, _)| is_failed_source(write));
-        let failed = failed.map(|(_, number)| OperationId(number));
+        let failed_write = operations.find(|(write, _)| is_failed_source(write));
+        let failed_write = failed_write.map(|(_, number)| OperationId(number));
         let name = self.describe(read.id);
-        let why = match failed {
+        let why = match failed_write {
             None => format!("{name} returned a value that was never written"),
             Some(id) => {
                 format!(
@@ -152,7 +152,7 @@ impl<K: PartialEq, V: Ord + Display> WitnessExplainer<'_, K, V> {
                 )
             }
         };
-        (Contradiction::NeverWritten { read: read.id, failed }, why)
+        (Contradiction::NeverWritten { read: read.id, failed: failed_write }, why)
     }
 
     fn explain_read_before_write(
@@ -175,7 +175,7 @@ impl<K: PartialEq, V: Ord + Display> WitnessExplainer<'_, K, V> {
 
     /// Explains a [`Contradiction::TwoOrders`]. `zones_in_conflict` holds the four operations that put the values A and
     /// B in both orders.
-    fn explain_cycle(&self, zones_in_conflict: ZonePair) -> (Contradiction, String) {
+    fn explain_two_orders(&self, zones_in_conflict: ZonePair) -> (Contradiction, String) {
         let earlier_on_a = zones_in_conflict.first_to_end_in_a.map(|op| op.id);
         let later_on_b = zones_in_conflict.last_to_begin_in_b.id;
         let earlier_on_b = zones_in_conflict.first_to_end_in_b.id;

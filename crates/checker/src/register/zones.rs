@@ -36,7 +36,7 @@ pub(super) enum ZoneConflict {
     /// A read that ended before the write of its value began.
     BeforeItsWrite { read: RegisterOp, write: RegisterOp },
     /// Two values, each of which must have been written before the other.
-    Cycle(ZonePair),
+    TwoOrders(ZonePair),
 }
 
 /// The operations that put each of two clusters, A and B, before the other.
@@ -55,12 +55,12 @@ pub(super) struct ZonePair {
 /// Whether the zone check can decide these operations: there is no cas (compare-and-set), and no value was written
 /// twice. The initial value counts as written once.
 pub(super) fn applies(ops: &[RegisterOp]) -> bool {
-    unique_values(ops).into_iter().all(|is_unique| is_unique)
+    uniqueness_by_value(ops).into_iter().all(|is_unique| is_unique)
 }
 
 /// Returns, for each value, whether it was written at most once and never by a cas. The initial value counts as written
 /// once.
-fn unique_values(ops: &[RegisterOp]) -> Vec<bool> {
+fn uniqueness_by_value(ops: &[RegisterOp]) -> Vec<bool> {
     let mut is_unique = vec![true; count_values(ops)];
     let mut is_written = vec![false; is_unique.len()];
     is_written[INITIAL as usize] = true;
@@ -103,12 +103,12 @@ impl Cluster {
     }
 
     /// Returns the position until which the value had certainly not been overwritten.
-    fn last_begin(&self) -> u32 {
+    fn last_beginning(&self) -> u32 {
         self.last_to_begin.map_or(0, |op| op.invoked)
     }
 
     fn is_forward(&self) -> bool {
-        self.first_end() < self.last_begin()
+        self.first_end() < self.last_beginning()
     }
 
     /// Lists the write, and the two operations whose end and beginning bound the zone.
@@ -129,7 +129,8 @@ pub(super) fn check(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>> {
         clusters.iter().filter(|cluster| cluster.is_forward()).collect();
     sort_by_key(&mut forward, |cluster| cluster.first_end());
     // The zones are sorted by their starts, so if any two overlap, two neighbours overlap.
-    let overlapping = forward.windows(2).filter(|pair| pair[1].first_end() < pair[0].last_begin());
+    let overlapping =
+        forward.windows(2).filter(|pair| pair[1].first_end() < pair[0].last_beginning());
     let mut conflicts: Vec<Vec<RegisterOp>> =
         overlapping.map(|pair| conflict_ops(pair[0], pair[1])).collect();
     if conflicts.is_empty() {
@@ -137,9 +138,9 @@ pub(super) fn check(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>> {
         // before it.
         for inner in clusters.iter().filter(|cluster| !cluster.is_forward()) {
             let begun_count =
-                forward.partition_point(|outer| outer.first_end() < inner.last_begin());
+                forward.partition_point(|outer| outer.first_end() < inner.last_beginning());
             let outer = begun_count.checked_sub(1).map(|index| forward[index]);
-            if let Some(outer) = outer.filter(|outer| inner.first_end() < outer.last_begin()) {
+            if let Some(outer) = outer.filter(|outer| inner.first_end() < outer.last_beginning()) {
                 conflicts.push(conflict_ops(outer, inner));
             }
         }
@@ -186,7 +187,7 @@ fn conflict_ops(a: &Cluster, b: &Cluster) -> Vec<RegisterOp> {
 /// removed from a valid order, each read still follows its write. A contradiction among these operations is therefore a
 /// violation of the whole history. Finding no contradiction proves nothing.
 pub(super) fn check_unique_values(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>> {
-    let is_unique = unique_values(ops);
+    let is_unique = uniqueness_by_value(ops);
     let has_unique_value = |op: &&RegisterOp| {
         let value = op.effect.written().or(op.effect.observed());
         value.is_none_or(|value| is_unique[value as usize])
@@ -207,16 +208,16 @@ pub(super) fn classify_conflict(ops: &[RegisterOp]) -> Option<ZoneConflict> {
             };
         }
     };
-    let mut order: Vec<ValueId> = (0..clusters.len() as ValueId).collect();
-    sort_by_key(&mut order, |&value| clusters[value as usize].first_end());
-    for &a in &order {
-        for &b in &order {
+    let mut values_by_first_end: Vec<ValueId> = (0..clusters.len() as ValueId).collect();
+    sort_by_key(&mut values_by_first_end, |&value| clusters[value as usize].first_end());
+    for &a in &values_by_first_end {
+        for &b in &values_by_first_end {
             let cluster_a = &clusters[a as usize];
             let cluster_b = &clusters[b as usize];
             // A pair conflicts only if each cluster has an operation that ended before an operation of the other began.
             if a == b
-                || cluster_a.first_end() >= cluster_b.last_begin()
-                || cluster_b.first_end() >= cluster_a.last_begin()
+                || cluster_a.first_end() >= cluster_b.last_beginning()
+                || cluster_b.first_end() >= cluster_a.last_beginning()
             {
                 continue;
             }
@@ -227,7 +228,7 @@ pub(super) fn classify_conflict(ops: &[RegisterOp]) -> Option<ZoneConflict> {
             if let (Some(last_to_begin_in_b), Some(first_to_end_in_b), Some(last_to_begin_in_a)) =
                 other_ops
             {
-                return Some(ZoneConflict::Cycle(ZonePair {
+                return Some(ZoneConflict::TwoOrders(ZonePair {
                     first_to_end_in_a,
                     last_to_begin_in_b,
                     first_to_end_in_b,

@@ -109,20 +109,20 @@ impl<'keys, K: Display + Clone> AcrossKeysChecker<'keys, K> {
     ) -> Option<SessionWitness<K>> {
         // Visit each read twice, in order of time: check the read at its invocation, and record its result at its
         // return.
-        let mut boundaries: Vec<(u32, usize, &SessionOp)> = Vec::new();
+        let mut read_events: Vec<(u32, usize, &SessionOp)> = Vec::new();
         for (key_index, (_, key_ops)) in self.keys.iter().enumerate() {
             for op in key_ops.ops.iter().filter(|op| op.read.is_some() && op.returned != u32::MAX) {
-                boundaries.extend([(op.invoked, key_index, op), (op.returned, key_index, op)]);
+                read_events.extend([(op.invoked, key_index, op), (op.returned, key_index, op)]);
             }
         }
-        sort_by_key(&mut boundaries, |(position, ..)| *position);
+        sort_by_key(&mut read_events, |(position, ..)| *position);
         // For each reading session and each writing session, the latest writes that the reader has seen, on up to two
         // different keys. Two are enough: whichever key is read next, one of the two writes is on a different key.
         let mut seen_by_reader: BTreeMap<u64, BTreeMap<u64, Vec<SeenWrite>>> = BTreeMap::new();
-        for (position, key_index, op) in boundaries {
-            let seen_per_writer = seen_by_reader.entry(op.process).or_default();
+        for (position, key_index, op) in read_events {
+            let seen_by_writer = seen_by_reader.entry(op.process).or_default();
             if position == op.invoked {
-                let writes_on_other_keys = seen_per_writer
+                let writes_on_other_keys = seen_by_writer
                     .values()
                     .flatten()
                     .filter(|seen_write| seen_write.key_index != key_index);
@@ -142,13 +142,14 @@ impl<'keys, K: Display + Clone> AcrossKeysChecker<'keys, K> {
             }
             let write = op.read.and_then(|version| self.writes_by_version[key_index].get(&version));
             if let Some(&write) = write.filter(|write| write.process != op.process) {
-                let seen_writes = seen_per_writer.entry(write.process).or_default();
+                let seen_writes = seen_by_writer.entry(write.process).or_default();
                 seen_writes.push(SeenWrite { key_index, write, read: op.id });
                 // Keep the newest write, and the newest write on any other key.
                 sort_by_key(seen_writes, |seen_write| std::cmp::Reverse(seen_write.write.invoked));
-                let newest_key = seen_writes[0].key_index;
-                let other_key_entry =
-                    seen_writes.iter().position(|seen_write| seen_write.key_index != newest_key);
+                let newest_key_index = seen_writes[0].key_index;
+                let other_key_entry = seen_writes
+                    .iter()
+                    .position(|seen_write| seen_write.key_index != newest_key_index);
                 if let Some(other_key_entry) = other_key_entry {
                     seen_writes.swap(1, other_key_entry);
                 }
@@ -163,7 +164,7 @@ impl<'keys, K: Display + Clone> AcrossKeysChecker<'keys, K> {
     fn find_missed_predecessor(
         &self,
         key_index: usize,
-        op: &SessionOp,
+        read: &SessionOp,
         seen_write: &SeenWrite,
     ) -> Option<(Predecessor, SeenWrite)> {
         let predecessors = self.predecessors.get(&(seen_write.write.process, key_index))?;
@@ -172,7 +173,8 @@ impl<'keys, K: Display + Clone> AcrossKeysChecker<'keys, K> {
         let predecessor = predecessors[..ended_count].last()?;
         // `read` returned some version, and `write_span` is the interval in which that version was written. If several
         // writes could have produced the version, `source_span` is set and covers all of those writes.
-        let write_span = op.source_span.or(self.keys[key_index].1.write_spans[op.read? as usize])?;
+        let write_span =
+            read.source_span.or(self.keys[key_index].1.write_spans[read.read? as usize])?;
         (write_span.end < predecessor.write_invoked).then_some((*predecessor, *seen_write))
     }
 
@@ -181,7 +183,7 @@ impl<'keys, K: Display + Clone> AcrossKeysChecker<'keys, K> {
         &self,
         history: &History<K, V>,
         key_index: usize,
-        op: &SessionOp,
+        read: &SessionOp,
         predecessor: Predecessor,
         seen_write: SeenWrite,
     ) -> SessionWitness<K> {
@@ -193,13 +195,13 @@ impl<'keys, K: Display + Clone> AcrossKeysChecker<'keys, K> {
             call.written().map_or_else(String::new, ToString::to_string)
         };
         let source_write =
-            op.read.and_then(|version| self.writes_by_version[key_index].get(&version));
+            read.read.and_then(|version| self.writes_by_version[key_index].get(&version));
         let mut operations = vec![
             predecessor.write,
             predecessor.operation,
             seen_write.write.id,
             seen_write.read,
-            op.id,
+            read.id,
         ];
         operations.extend(source_write.map(|write| write.id));
         sort_by(&mut operations, Ord::cmp);
@@ -213,7 +215,7 @@ impl<'keys, K: Display + Clone> AcrossKeysChecker<'keys, K> {
             written_value(seen_write.write.id),
             written_value(predecessor.write),
             describe(seen_write.read),
-            describe(op.id),
+            describe(read.id),
         );
         debug_assert!(
             operations.iter().all(|id| {

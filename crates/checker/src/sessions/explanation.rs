@@ -15,7 +15,7 @@ use crate::{History, OperationId};
 struct Constraint {
     older: VersionId,
     newer: VersionId,
-    why: Reason,
+    reason: Reason,
 }
 
 /// The reason for a [`Constraint`].
@@ -56,12 +56,14 @@ pub(super) fn describe_cycle<K, V: Ord + Display>(
     let value_text =
         |version: VersionId| values.get(&version).map_or_else(String::new, ToString::to_string);
     let describe_operation = |id: OperationId| history.describe(id);
-    let describe_constraint = |edge: &Constraint| {
-        let older = value_text(edge.older);
-        let newer = value_text(edge.newer);
-        match edge.why {
+    let describe_constraint = |constraint: &Constraint| {
+        let older = value_text(constraint.older);
+        let newer = value_text(constraint.newer);
+        match constraint.reason {
             // Two version IDs may stand for the same write, so say "newer" only if they certainly differ.
-            Reason::InitialValue if key_ops.certainly_differ(edge.older, edge.newer) => {
+            Reason::InitialValue
+                if key_ops.certainly_differ(constraint.older, constraint.newer) =>
+            {
                 format!("the register began with {older}, so {newer} is newer")
             }
             Reason::InitialValue => format!("the register began with {older}"),
@@ -96,23 +98,27 @@ pub(super) fn describe_cycle<K, V: Ord + Display>(
             }
         }
     };
-    let edges = list_constraints(ops, guarantee);
-    shortest_cycle(key_ops, &edges, guarantee)
+    let constraints = list_constraints(ops, guarantee);
+    shortest_cycle(key_ops, &constraints, guarantee)
         .iter()
-        .map(|edge| describe_constraint(edge))
+        .map(|constraint| describe_constraint(constraint))
         .collect::<Vec<_>>()
         .join("; ")
 }
 
 /// Lists all constraints that `ops` put on the order of versions.
 fn list_constraints(ops: &[SessionOp], guarantee: Guarantee) -> Vec<Constraint> {
-    let mut edges = Vec::new();
+    let mut constraints = Vec::new();
     for op in ops {
         for version in [op.read, op.written].into_iter().flatten() {
-            edges.push(Constraint { older: INITIAL, newer: version, why: Reason::InitialValue });
+            constraints.push(Constraint {
+                older: INITIAL,
+                newer: version,
+                reason: Reason::InitialValue,
+            });
         }
         if let (Some(older), Some(newer)) = (op.read, op.written) {
-            edges.push(Constraint { older, newer, why: Reason::Cas(op.id) });
+            constraints.push(Constraint { older, newer, reason: Reason::Cas(op.id) });
         }
     }
     // `rules` returns two rules. One is the guarantee itself. The other is assumed to hold, and supplies the opposing
@@ -132,54 +138,58 @@ fn list_constraints(ops: &[SessionOp], guarantee: Guarantee) -> Vec<Constraint> 
             for (later, is_source_write) in &candidates {
                 let later_op = ConstrainedOp { id: later.id, is_source_write: *is_source_write };
                 if let Some((older, newer)) = rule.ordered_versions(earlier, later) {
-                    edges.push(Constraint {
+                    constraints.push(Constraint {
                         older,
                         newer,
-                        why: Reason::OrderingRule(rule, earlier_op, later_op),
+                        reason: Reason::OrderingRule(rule, earlier_op, later_op),
                     });
                 }
             }
         }
     }
-    edges.retain(|edge| edge.older != edge.newer);
-    edges
+    constraints.retain(|constraint| constraint.older != constraint.newer);
+    constraints
 }
 
 /// Returns the shortest cycle whose first constraint comes from `guarantee`. A cycle without such a constraint would
 /// not show that this guarantee is broken.
 fn shortest_cycle<'edges>(
     key_ops: &KeyOps,
-    edges: &'edges [Constraint],
+    constraints: &'edges [Constraint],
     guarantee: Guarantee,
 ) -> Vec<&'edges Constraint> {
-    let is_from_guarantee = |edge: &&Constraint| {
+    let is_from_guarantee = |constraint: &&Constraint| {
         let rule = OrderingRule::Session(guarantee);
-        matches!(edge.why, Reason::OrderingRule(edge_rule, ..) if edge_rule == rule)
-            && key_ops.certainly_differ(edge.older, edge.newer)
+        matches!(constraint.reason, Reason::OrderingRule(other_rule, ..) if other_rule == rule)
+            && key_ops.certainly_differ(constraint.older, constraint.newer)
     };
-    let cycles = edges.iter().filter(is_from_guarantee).filter_map(|first_edge| {
+    let cycles = constraints.iter().filter(is_from_guarantee).filter_map(|first_constraint| {
         // Search breadth-first for a path from `first_constraint.newer` back to `first_constraint.older`. `reached_by`
         // holds the constraint by which the search first reached each version.
         let mut reached_by: BTreeMap<VersionId, &Constraint> = BTreeMap::new();
-        let mut frontier = vec![first_edge.newer];
-        while !frontier.is_empty() && !reached_by.contains_key(&first_edge.older) {
+        let mut frontier = vec![first_constraint.newer];
+        while !frontier.is_empty() && !reached_by.contains_key(&first_constraint.older) {
             let mut next_frontier = Vec::new();
-            for edge in edges.iter().filter(|edge| frontier.contains(&edge.older)) {
-                if edge.newer != first_edge.newer && !reached_by.contains_key(&edge.newer) {
-                    reached_by.insert(edge.newer, edge);
-                    next_frontier.push(edge.newer);
+            for constraint in
+                constraints.iter().filter(|constraint| frontier.contains(&constraint.older))
+            {
+                if constraint.newer != first_constraint.newer
+                    && !reached_by.contains_key(&constraint.newer)
+                {
+                    reached_by.insert(constraint.newer, constraint);
+                    next_frontier.push(constraint.newer);
                 }
             }
             frontier = next_frontier;
         }
         let mut cycle = Vec::new();
-        let mut version = first_edge.older;
-        while version != first_edge.newer {
-            let edge = reached_by.get(&version)?;
-            cycle.push(*edge);
-            version = edge.older;
+        let mut version = first_constraint.older;
+        while version != first_constraint.newer {
+            let constraint = reached_by.get(&version)?;
+            cycle.push(*constraint);
+            version = constraint.older;
         }
-        cycle.push(first_edge);
+        cycle.push(first_constraint);
         cycle.reverse();
         Some(cycle)
     });

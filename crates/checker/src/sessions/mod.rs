@@ -229,30 +229,33 @@ pub fn check<K: Ord + Clone + Display, V: Ord + Display>(
 pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
     history: &History<K, V>,
     initial: &V,
-    siblings: impl Fn(&V) -> &[V],
+    split_siblings: impl Fn(&V) -> &[V],
 ) -> SessionReport<K> {
-    let by_key = history.by_key();
-    let build_key_ops =
-        |ids: &[OperationId], assumption| KeyOps::new(history, ids, initial, &siblings, assumption);
+    let ids_by_key = history.by_key();
+    let build_key_ops = |ids: &[OperationId], assumption| {
+        KeyOps::new(history, ids, initial, &split_siblings, assumption)
+    };
     // With `Placeholder`, a read that has several possible writes is not assumed to have seen any particular one.
-    let keys: Vec<(&K, KeyOps)> = by_key
+    let ops_by_key: Vec<(&K, KeyOps)> = ids_by_key
         .iter()
         .map(|(key, ids)| (*key, build_key_ops(ids, SourceAssumption::Placeholder)))
         .collect();
-    let register_report = OnceCell::new();
+    let linearizability_report = OnceCell::new();
     // All four guarantees hold on a linearizable key, which settles some otherwise undecided cases. The linearizability
     // check is expensive, so it runs only on demand, and at most once.
-    let is_linearizable = |index: usize| {
-        let check_registers = || register::check(history, initial, SearchLimits::default());
-        register_report.get_or_init(check_registers).keys[index].verdict == Verdict::Linearizable
+    let is_linearizable = |key_index: usize| {
+        let check_linearizability = || register::check(history, initial, SearchLimits::default());
+        linearizability_report.get_or_init(check_linearizability).keys[key_index].verdict
+            == Verdict::Linearizable
     };
     let verdicts = Guarantee::ALL.map(|guarantee| {
-        let witnesses = keys.iter().filter_map(|(key, key_ops)| {
+        let witnesses = ops_by_key.iter().filter_map(|(key, key_ops)| {
             let cycle_ops = without_version_order::find_cycle(key_ops, &key_ops.ops, guarantee)?;
             Some(minimal_witness(history, initial, key, key_ops, &cycle_ops, guarantee))
         });
         let smallest_witness = witnesses.min_by_key(|witness| witness.operations.len());
-        let find_across_keys = || AcrossKeysChecker::new(&keys, guarantee).find_violation(history);
+        let find_across_keys =
+            || AcrossKeysChecker::new(&ops_by_key, guarantee).find_violation(history);
         let verdict = if guarantee.constrains_writes() {
             smallest_witness.or_else(find_across_keys).map(GuaranteeVerdict::Contested)
         } else {
@@ -261,8 +264,8 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
         // If there is no violation, look for a key on which the history shows too little to say that the guarantee
         // holds.
         let find_undecided = || {
-            let mut keys = by_key.iter().zip(&keys).enumerate();
-            keys.find_map(|(index, ((key, ids), (_, key_ops)))| {
+            let mut indexed_keys = ids_by_key.iter().zip(&ops_by_key).enumerate();
+            indexed_keys.find_map(|(key_index, ((key, ids), (_, key_ops)))| {
                 let find_unordered = || {
                     let operation =
                         key_ops.first_unordered(history, guarantee.constrains_writes())?;
@@ -274,7 +277,7 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
                             .get(*id)
                             .is_some_and(|operation| !matches!(operation.end, Completion::Info(_)))
                     };
-                    (!(ids.iter().all(has_known_outcome) && is_linearizable(index)))
+                    (!(ids.iter().all(has_known_outcome) && is_linearizable(key_index)))
                         .then(|| unordered_verdict(history, key, operation))
                 };
                 // `ambiguity` is set if the write that some read saw cannot be identified.
@@ -287,7 +290,7 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
                 let holds = is_value_repeated
                     && (holds_assuming(SourceAssumption::LastBegun)
                         || holds_assuming(SourceAssumption::LastEnded))
-                    || is_linearizable(index);
+                    || is_linearizable(key_index);
                 if holds {
                     find_unordered()
                 } else {

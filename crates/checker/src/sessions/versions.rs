@@ -220,8 +220,8 @@ impl KeyOps {
             is_selected_kind && history.get(op.id).is_some_and(|operation| operation.is_unordered)
         };
         let mut unordered_ops = self.ops.iter().filter(|op| is_unordered(op));
-        let is_observed = |op: &SessionOp| self.ops.iter().any(|other| other.read == op.written);
-        unordered_ops.find(|op| op.returned != u32::MAX || is_observed(op)).map(|op| op.id)
+        let was_read = |op: &SessionOp| self.ops.iter().any(|other| other.read == op.written);
+        unordered_ops.find(|op| op.returned != u32::MAX || was_read(op)).map(|op| op.id)
     }
 
     /// Records an ambiguity, unless the key already has one. As an exception, any other kind of ambiguity replaces
@@ -314,12 +314,12 @@ fn covering_span(spans: impl Iterator<Item = Span>) -> Option<Span> {
 /// effect if an operation that took effect has read its version.
 pub(super) fn effective_ops(ops: &[SessionOp]) -> Vec<SessionOp> {
     let uncertain_ops = ops.iter().enumerate().filter(|(_, op)| op.returned == u32::MAX);
-    let writers: BTreeMap<VersionId, usize> =
+    let uncertain_writers: BTreeMap<VersionId, usize> =
         uncertain_ops.filter_map(|(index, op)| Some((op.written?, index))).collect();
     let mut took_effect: Vec<bool> = ops.iter().map(|op| op.returned != u32::MAX).collect();
     let mut pending: Vec<usize> = (0..ops.len()).filter(|&index| took_effect[index]).collect();
     while let Some(index) = pending.pop() {
-        let writer = ops[index].read.and_then(|version| writers.get(&version));
+        let writer = ops[index].read.and_then(|version| uncertain_writers.get(&version));
         if let Some(&writer) = writer.filter(|&&writer| !took_effect[writer]) {
             took_effect[writer] = true;
             pending.push(writer);

@@ -43,12 +43,12 @@ pub(super) enum OrderingRule {
 /// second rule is assumed to hold, and provides an independent order of versions, which the guarantee's constraints may
 /// contradict.
 pub(super) const fn rules(guarantee: Guarantee) -> [OrderingRule; 2] {
-    let reference_rule = if guarantee.constrains_writes() {
+    let assumed_rule = if guarantee.constrains_writes() {
         OrderingRule::Session(Guarantee::MonotonicReads)
     } else {
         OrderingRule::WritesInRealTime
     };
-    [OrderingRule::Session(guarantee), reference_rule]
+    [OrderingRule::Session(guarantee), assumed_rule]
 }
 
 impl OrderingRule {
@@ -158,18 +158,19 @@ fn boundaries(ops: &[SessionOp]) -> Vec<Boundary> {
 /// outcome, the reads of that write's version are listed too, because those reads prove that the write took effect.
 fn ops_in_component(ops: &[SessionOp], components: &[u32], component: u32) -> Vec<SessionOp> {
     let is_inside = |version: VersionId| components[version as usize] == component;
-    let mut uncertain_versions: BTreeSet<VersionId> = BTreeSet::new();
+    let mut unknown_outcome_versions: BTreeSet<VersionId> = BTreeSet::new();
     loop {
         let is_involved = |op: &&SessionOp| {
             [op.read, op.written].into_iter().flatten().any(is_inside)
-                || op.read.is_some_and(|version| uncertain_versions.contains(&version))
+                || op.read.is_some_and(|version| unknown_outcome_versions.contains(&version))
         };
         let involved_ops: Vec<SessionOp> = ops.iter().filter(is_involved).copied().collect();
-        let uncertain_ops = involved_ops.iter().filter(|op| op.returned == u32::MAX);
-        let previous_count = uncertain_versions.len();
-        let new_versions: Vec<VersionId> = uncertain_ops.filter_map(|op| op.written).collect();
-        uncertain_versions.extend(new_versions);
-        if uncertain_versions.len() == previous_count {
+        let unknown_outcome_ops = involved_ops.iter().filter(|op| op.returned == u32::MAX);
+        let previous_count = unknown_outcome_versions.len();
+        let new_versions: Vec<VersionId> =
+            unknown_outcome_ops.filter_map(|op| op.written).collect();
+        unknown_outcome_versions.extend(new_versions);
+        if unknown_outcome_versions.len() == previous_count {
             return involved_ops;
         }
     }
@@ -181,17 +182,17 @@ fn add_chains(edges: &mut Vec<Vec<u32>>, boundaries: &[Boundary], rule: Ordering
     // The last moment of each chain, by the scope of the chain.
     let mut last_moments: BTreeMap<Option<u64>, u32> = BTreeMap::new();
     for Boundary { op, is_end } in boundaries {
-        let chain = rule.scope(op);
+        let scope = rule.scope(op);
         if *is_end {
             let Some(version) = op.version(earlier_is_write) else { continue };
             let moment = edges.len() as u32;
             edges.push(Vec::new());
             edges[version as usize].push(moment);
-            if let Some(previous_moment) = last_moments.insert(chain, moment) {
+            if let Some(previous_moment) = last_moments.insert(scope, moment) {
                 edges[previous_moment as usize].push(moment);
             }
         } else if let (Some(version), Some(moment)) =
-            (op.version(later_is_write), last_moments.get(&chain))
+            (op.version(later_is_write), last_moments.get(&scope))
         {
             edges[*moment as usize].push(version);
         }

@@ -95,7 +95,7 @@ pub(crate) fn grade(arguments: &Grade) -> Result<ExitCode> {
             (submission, result)
         })
         .collect();
-    let passed = |result: &GradeResult| result.as_ref().is_ok_and(Grading::passed);
+    let has_passed = |result: &GradeResult| result.as_ref().is_ok_and(Grading::passed);
     if arguments.csv {
         print(csv_table(&results)?.trim_end())?;
     } else if arguments.json {
@@ -108,7 +108,7 @@ pub(crate) fn grade(arguments: &Grade) -> Result<ExitCode> {
     } else {
         print_wrapped(&results.iter().map(format_result).collect::<Vec<_>>().join("\n"))?;
     }
-    let all_passed = results.iter().all(|(_, result)| passed(result));
+    let all_passed = results.iter().all(|(_, result)| has_passed(result));
     Ok(if all_passed { ExitCode::SUCCESS } else { ExitCode::from(EXIT_FAILED) })
 }
 
@@ -116,15 +116,17 @@ pub(crate) fn grade(arguments: &Grade) -> Result<ExitCode> {
 /// a file with a name and a link for each student.
 fn collect_submissions(argument: &str, submissions: &mut Vec<Submission>) -> Result<()> {
     let path = Path::new(argument);
-    let next_number = |submissions: &[Submission]| (submissions.len() + 1).to_string();
+    let next_numbered_name = |submissions: &[Submission]| (submissions.len() + 1).to_string();
     // An argument such as `class.csv` is treated as a file even if it does not exist, so that the user gets an error
     // about the missing file. `link_score` is 0 for a word that does not look like a link.
     let looks_like_file_name = path.extension().is_some()
         && !argument.contains('#')
         && class_list::link_score(argument) == 0;
     if !input::is_standard_stream(path) && !path.exists() && !looks_like_file_name {
-        submissions
-            .push(Submission { name: next_number(submissions), link: Some(argument.to_owned()) });
+        submissions.push(Submission {
+            name: next_numbered_name(submissions),
+            link: Some(argument.to_owned()),
+        });
         return Ok(());
     }
     let entries = class_list::read(&input::read_whole(path)?);
@@ -136,8 +138,10 @@ fn collect_submissions(argument: &str, submissions: &mut Vec<Submission>) -> Res
         .map(|stem| stem.to_string_lossy().into_owned());
     for class_list::StudentEntry { name, link } in entries {
         let name = Some(name).filter(|name| !name.is_empty()).or_else(|| file_stem.clone());
-        submissions
-            .push(Submission { name: name.unwrap_or_else(|| next_number(submissions)), link });
+        submissions.push(Submission {
+            name: name.unwrap_or_else(|| next_numbered_name(submissions)),
+            link,
+        });
     }
     Ok(())
 }
@@ -152,7 +156,7 @@ fn failure_reason(result: &GradeResult) -> Option<String> {
     }
 }
 
-fn verdict_word(result: &GradeResult) -> &'static str {
+fn result_word(result: &GradeResult) -> &'static str {
     match result {
         Ok(grading) if grading.passed() => "pass",
         Ok(_) => "fail",
@@ -164,7 +168,7 @@ fn format_result((submission, result): &(Submission, GradeResult)) -> String {
     let mut lines = vec![format!(
         "{}: {}",
         submission.name,
-        coloured(verdict_word(result), failure_reason(result).is_none())
+        coloured(result_word(result), failure_reason(result).is_none())
     )];
     match result {
         Ok(grading) => {
@@ -182,7 +186,7 @@ fn format_result((submission, result): &(Submission, GradeResult)) -> String {
 
 fn json_row((submission, result): &(Submission, GradeResult)) -> serde_json::Value {
     let score = result.as_ref().ok().and_then(|grading| grading.score.as_ref());
-    json!({ "name": submission.name, "result": verdict_word(result), "reason": failure_reason(result), "score": score })
+    json!({ "name": submission.name, "result": result_word(result), "reason": failure_reason(result), "score": score })
 }
 
 fn csv_table(results: &[(Submission, GradeResult)]) -> Result<String> {
@@ -195,7 +199,7 @@ fn csv_table(results: &[(Submission, GradeResult)]) -> Result<String> {
             result.as_ref().ok().and_then(|grading| grading.score.clone()).unwrap_or_default();
         write([
             &submission.name,
-            verdict_word(result),
+            result_word(result),
             &failure_reason(result).unwrap_or_default(),
             &score,
         ])?;
@@ -209,7 +213,7 @@ fn csv_table(results: &[(Submission, GradeResult)]) -> Result<String> {
 fn gradescope_json(lesson: &Lesson, result: &GradeResult) -> Result<String> {
     let tests = match result {
         Ok(grading) => {
-            let test = |criterion: &lesson::CriterionVerdict| {
+            let test_json = |criterion: &lesson::CriterionVerdict| {
                 json!({
                     "name": criterion.description,
                     "score": u8::from(criterion.met),
@@ -218,7 +222,7 @@ fn gradescope_json(lesson: &Lesson, result: &GradeResult) -> Result<String> {
                     "output": format!("{} at {}", if criterion.met { "met" } else { "not met" }, moment(criterion.at)),
                 })
             };
-            grading.verdicts.iter().map(test).collect()
+            grading.verdicts.iter().map(test_json).collect()
         }
         Err(reason) => vec![json!({
             "name": "The link", "score": 0, "max_score": 1, "status": "failed", "output": reason.to_string(),

@@ -45,9 +45,9 @@ pub(super) fn simplifications_page() -> Result<String> {
 pub(super) fn guide(lesson: &Lesson) -> Result<String> {
     let text = &lesson.text;
     let mut lines = vec![
-        format!("# {}", markdown_text(text.get("title"))),
+        format!("# {}", escape_markdown(text.get("title"))),
         String::new(),
-        markdown_text(text.get("goal")),
+        escape_markdown(text.get("goal")),
         String::new(),
         format!(
             "{}, {}. {}",
@@ -58,8 +58,8 @@ pub(super) fn guide(lesson: &Lesson) -> Result<String> {
     ];
     if !lesson.prerequisites.is_empty() {
         let prerequisites = lesson.prerequisites.iter().map(|name| {
-            let title =
-                open_lesson(name).map(|prerequisite| markdown_text(prerequisite.text.get("title")));
+            let title = open_lesson(name)
+                .map(|prerequisite| escape_markdown(prerequisite.text.get("title")));
             title.map(|title| format!("[{title}]({name}.md)"))
         });
         let prerequisites: Vec<String> = prerequisites.collect::<Result<_>>()?;
@@ -68,7 +68,7 @@ pub(super) fn guide(lesson: &Lesson) -> Result<String> {
     push_section(
         &mut lines,
         "Notes",
-        text.list("note").map(|note| format!("- {}", markdown_text(note))),
+        text.list("note").map(|note| format!("- {}", escape_markdown(note))),
     );
     let mut question_section = Vec::new();
     for run in &lesson.runs {
@@ -80,7 +80,7 @@ pub(super) fn guide(lesson: &Lesson) -> Result<String> {
     push_section(
         &mut lines,
         "To remember",
-        text.list("rule").map(|rule| format!("- {}", markdown_text(rule))),
+        text.list("rule").map(|rule| format!("- {}", escape_markdown(rule))),
     );
     lines.extend(role_play_section(lesson)?);
     lines.extend(challenge_section(lesson)?);
@@ -92,7 +92,7 @@ pub(super) fn guide(lesson: &Lesson) -> Result<String> {
 
 /// Escapes a lesson's text for Markdown. `report::markdown_text` also escapes a `>` between spaces, as in `R + W > N`.
 /// That escape is unnecessary, so this function removes it to keep the Markdown readable.
-fn markdown_text(text: &str) -> String {
+fn escape_markdown(text: &str) -> String {
     report::markdown_text(text).replace(r" \> ", " > ")
 }
 
@@ -115,24 +115,24 @@ pub(super) fn find_correct_answers<'a>(
     lesson: &Lesson,
     run: &'a LessonRun,
 ) -> Result<Vec<AnsweredQuestion<'a>>> {
-    let lesson_name = || lesson.name.clone();
-    let scenario = run.scenario(&lesson.text).with_context(lesson_name)?;
+    let error_context = || lesson.name.clone();
+    let scenario = run.scenario(&lesson.text).with_context(error_context)?;
     // A story is the list of captioned steps that narrate a run. `time_story` finds the virtual time of each step.
     let timed_story =
-        scenario.time_story().with_context(lesson_name)?.context("the run has no story")?;
+        scenario.time_story().with_context(error_context)?.context("the run has no story")?;
     let answer_question = |question: &'a Question| {
         // Each choice has a condition on the run, and is correct if that condition holds. `evaluation.findings` says
         // for each choice whether its condition holds, and the virtual time at which this became known.
-        let answer =
-            question.ask(scenario.clone(), &timed_story).with_context(lesson_name)?.answer();
+        let evaluation =
+            question.ask(scenario.clone(), &timed_story).with_context(error_context)?.answer();
         let no_single_answer = || {
             format!(
                 "{}: the run does not make exactly one choice of {} correct",
                 lesson.name, question.id
             )
         };
-        let correct_index = answer.correct_index().with_context(no_single_answer)?;
-        Ok(AnsweredQuestion { question, correct_index, at: answer.findings[correct_index].at })
+        let correct_index = evaluation.correct_index().with_context(no_single_answer)?;
+        Ok(AnsweredQuestion { question, correct_index, at: evaluation.findings[correct_index].at })
     };
     run.questions.iter().map(answer_question).collect()
 }
@@ -140,10 +140,10 @@ pub(super) fn find_correct_answers<'a>(
 fn question_lines(lesson: &Lesson, answered: &AnsweredQuestion) -> Vec<String> {
     let text = &lesson.text;
     let question = answered.question;
-    let mut lines = vec![format!("**{}**", markdown_text(text.get(&question.id))), String::new()];
+    let mut lines = vec![format!("**{}**", escape_markdown(text.get(&question.id))), String::new()];
     for (index, choice) in question.choices.iter().enumerate() {
-        let explanation = markdown_text(text.get(&format!("{}.why", choice.id)));
-        let choice_text = markdown_text(text.get(&choice.id));
+        let explanation = escape_markdown(text.get(&format!("{}.why", choice.id)));
+        let choice_text = escape_markdown(text.get(&choice.id));
         // A wrong choice may name a built-in scenario that disproves it.
         let refuting_title = choice.refuted_by.as_deref().and_then(built_in_title);
         let refutation = refuting_title
@@ -170,9 +170,9 @@ fn built_in_title(name: &str) -> Option<String> {
 /// card with numbered instructions. Returns no lines if the run has no role cards.
 fn role_play_section(lesson: &Lesson) -> Result<Vec<String>> {
     let Some(run) = lesson.runs.first() else { return Ok(Vec::new()) };
-    let lesson_name = || lesson.name.clone();
-    let scenario = run.scenario(&lesson.text).with_context(lesson_name)?;
-    let cards = roles(&scenario).with_context(lesson_name)?;
+    let error_context = || lesson.name.clone();
+    let scenario = run.scenario(&lesson.text).with_context(error_context)?;
+    let cards = roles(&scenario).with_context(error_context)?;
     if cards.is_empty() {
         return Ok(Vec::new());
     }
@@ -187,11 +187,15 @@ fn role_play_section(lesson: &Lesson) -> Result<Vec<String>> {
         ),
     ];
     for card in cards {
-        lines.extend([String::new(), format!("### {}", markdown_text(&card.name)), String::new()]);
+        lines.extend([
+            String::new(),
+            format!("### {}", escape_markdown(&card.name)),
+            String::new(),
+        ]);
         lines.extend(
             (1..)
                 .zip(&card.lines)
-                .map(|(number, line)| format!("{number}. {}", markdown_text(line))),
+                .map(|(number, line)| format!("{number}. {}", escape_markdown(line))),
         );
     }
     Ok(lines)
@@ -205,14 +209,14 @@ fn challenge_section(lesson: &Lesson) -> Result<Vec<String>> {
         String::new(),
         "## Challenge".to_owned(),
         String::new(),
-        markdown_text(text.get("challenge")),
+        escape_markdown(text.get("challenge")),
     ];
     lines.push(String::new());
     lines.extend(
         challenge
             .goals
             .iter()
-            .map(|goal| format!("- {}", markdown_text(text.get(&goal.description_key)))),
+            .map(|goal| format!("- {}", escape_markdown(text.get(&goal.description_key)))),
     );
     lines.extend([
         String::new(),
@@ -220,11 +224,11 @@ fn challenge_section(lesson: &Lesson) -> Result<Vec<String>> {
         String::new(),
     ]);
     let solution = challenge.solution.iter();
-    lines.extend(solution.map(|event| {
+    lines.extend(solution.map(|scheduled| {
         format!(
             "- at {}: {}",
-            event.at,
-            markdown_text(&describe_command(&event.command, &scenario))
+            scheduled.at,
+            escape_markdown(&describe_command(&scheduled.command, &scenario))
         )
     }));
     lines.extend([
@@ -262,5 +266,5 @@ fn describe_command(command: &Command, scenario: &Scenario) -> String {
 }
 
 fn describe_scenario(scenario: &Scenario) -> String {
-    format!("\u{201c}{}\u{201d} with seed {}", markdown_text(&scenario.title), scenario.seed)
+    format!("\u{201c}{}\u{201d} with seed {}", escape_markdown(&scenario.title), scenario.seed)
 }

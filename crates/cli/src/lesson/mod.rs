@@ -92,7 +92,8 @@ struct LessonRow {
     title: String,
     minutes: u16,
     /// The number of questions in the lesson.
-    questions: usize,
+    #[serde(rename = "questions")]
+    question_count: usize,
     /// The names of the lessons that this lesson builds on.
     #[serde(rename = "after")]
     prerequisites: Vec<String>,
@@ -100,36 +101,36 @@ struct LessonRow {
 
 /// Lists the built-in lessons.
 pub(crate) fn list(arguments: &ListArguments) -> Result<()> {
-    let row = |name: &&str| {
+    let row_for = |name: &&str| {
         let lesson = open_lesson(name)?;
         let title = lesson.text.get("title").to_owned();
-        let questions = lesson.question_count();
+        let question_count = lesson.question_count();
         Ok(LessonRow {
             title,
-            questions,
+            question_count,
             name: lesson.name,
             minutes: lesson.minutes,
             prerequisites: lesson.prerequisites,
         })
     };
-    let rows: Vec<LessonRow> = LESSONS.iter().map(row).collect::<Result<_>>()?;
+    let rows: Vec<LessonRow> = LESSONS.iter().map(row_for).collect::<Result<_>>()?;
     if arguments.json {
         return print_json(&rows);
     }
-    let line = |row: &LessonRow| {
+    let format_row = |row: &LessonRow| {
         format!(
             "  {:<14}{:>3} min  {:<13}{}",
             row.name,
             row.minutes,
-            count(row.questions as u64, "question"),
+            count(row.question_count as u64, "question"),
             row.title
         )
     };
-    print(&rows.iter().map(line).collect::<Vec<_>>().join("\n"))
+    print(&rows.iter().map(format_row).collect::<Vec<_>>().join("\n"))
 }
 
 /// Runs a subcommand of `ringside lesson`.
-pub(crate) fn lesson(arguments: &LessonArguments) -> Result<ExitCode> {
+pub(crate) fn run_lesson_command(arguments: &LessonArguments) -> Result<ExitCode> {
     match &arguments.command {
         LessonCommand::Check(arguments) => return check(&arguments.name.lesson, arguments.json),
         LessonCommand::Guide(name) => print(guide::guide(&open_lesson(&name.lesson)?)?.trim_end())?,
@@ -182,7 +183,7 @@ fn check(name: &str, json: bool) -> Result<ExitCode> {
     let mut lines = vec![format!(
         "{}: {} in {} of stories, for a lesson of {}",
         lesson.name,
-        count(report.questions as u64, "question"),
+        count(report.question_count as u64, "question"),
         playback_time,
         count(lesson.minutes, "minute")
     )];

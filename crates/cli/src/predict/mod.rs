@@ -90,7 +90,7 @@ impl Results {
     fn all(&self) -> &[AssumptionResults] {
         match self {
             Self::One(results) => std::slice::from_ref(results),
-            Self::Several { assumptions: splittings } => splittings,
+            Self::Several { assumptions } => assumptions,
         }
     }
 }
@@ -124,14 +124,14 @@ pub(crate) fn predict(arguments: &Predict) -> Result<()> {
         run_trials(prediction, arguments.trials, thread_count)
     };
     let models = &chosen_latencies.models.all;
-    let label_with_assumption = |(model, prediction): (&Model, _)| AssumptionResults {
+    let to_assumption_results = |(model, prediction): (&Model, _)| AssumptionResults {
         description: model.assumption.clone(),
         mean_delays: describe_mean_delays(&model.legs),
         prediction,
     };
     let predictions = latencies::predict(models, &arguments.t, run_prediction)?;
     let mut assumptions: Vec<AssumptionResults> =
-        models.iter().zip(predictions).map(label_with_assumption).collect();
+        models.iter().zip(predictions).map(to_assumption_results).collect();
     let results = match assumptions.len() {
         1 => Results::One(Box::new(assumptions.remove(0))),
         _ => Results::Several { assumptions },
@@ -195,11 +195,11 @@ fn describe_mean_delays(legs: &Legs) -> String {
 /// not depend on which thread ran which batch.
 pub(crate) fn run_trials<T: Trials>(
     empty_prediction: T,
-    trials: u32,
+    trial_count: u32,
     thread_count: NonZero<usize>,
 ) -> Result<T> {
-    let batch_size = MIN_BATCH_SIZE.max(trials / MAX_BATCHES);
-    let batch_count = trials.div_ceil(batch_size);
+    let batch_size = MIN_BATCH_SIZE.max(trial_count / MAX_BATCHES);
+    let batch_count = trial_count.div_ceil(batch_size);
     let next_batch = AtomicU32::new(0);
     let run_worker = |mut prediction: T, progress: &mpsc::Sender<u32>| {
         loop {
@@ -208,7 +208,7 @@ pub(crate) fn run_trials<T: Trials>(
                 return prediction;
             }
             let start = batch * batch_size;
-            let end = start.saturating_add(batch_size).min(trials);
+            let end = start.saturating_add(batch_size).min(trial_count);
             prediction.run(start..end);
             // The receiver is gone only if the program is ending.
             progress.send(end - start).ok();
@@ -224,20 +224,20 @@ pub(crate) fn run_trials<T: Trials>(
             })
             .collect();
         drop(sender);
-        let bar = (trials >= MIN_TRIALS_FOR_PROGRESS_BAR).then(|| progress_bar(trials));
+        let bar = (trial_count >= MIN_TRIALS_FOR_PROGRESS_BAR).then(|| progress_bar(trial_count));
         receiver.iter().for_each(|count| bar.iter().for_each(|bar| bar.inc(u64::from(count))));
         bar.iter().for_each(ProgressBar::finish_and_clear);
-        let mut total = empty_prediction;
+        let mut merged = empty_prediction;
         for worker in workers {
             let prediction = worker.join().map_err(|_| anyhow!("a prediction thread panicked"))?;
-            total.merge(&prediction).map_err(|error| anyhow!(error.reason()))?;
+            merged.merge(&prediction).map_err(|error| anyhow!(error.reason()))?;
         }
-        Ok(total)
+        Ok(merged)
     })
 }
 
-fn progress_bar(trials: u32) -> ProgressBar {
-    let bar = ProgressBar::new(u64::from(trials));
+fn progress_bar(trial_count: u32) -> ProgressBar {
+    let bar = ProgressBar::new(u64::from(trial_count));
     match ProgressStyle::with_template("{bar:40} {percent:>3}%  {human_pos} trials  {eta} left") {
         Ok(style) => bar.with_style(style),
         Err(_) => bar,

@@ -12,8 +12,7 @@ use super::{AssumptionResults, PredictionSummary};
 
 /// Formats a whole prediction: its settings, the chance of a fresh read, the percentiles of times, and k-staleness.
 pub(super) fn format_table(summary: &PredictionSummary<'_>) -> String {
-    let PredictionSummary { latency_name: latency, reads_to, coordinator, seed, results, .. } =
-        summary;
+    let PredictionSummary { latency_name, reads_to, coordinator, seed, results, .. } = summary;
     let assumptions = results.all();
     // `summary.centres` has the settings for data centres. If its `read_level` is set, reads use a consistency level
     // such as `LOCAL_QUORUM` in place of R.
@@ -42,7 +41,7 @@ pub(super) fn format_table(summary: &PredictionSummary<'_>) -> String {
     let confidence = CONFIDENCE * 100.0;
     let mut lines = vec![
         format!(
-            "{latency}: {quorum_sizes}; reads ask {replicas_asked}; coordinators are {coordinators}"
+            "{latency_name}: {quorum_sizes}; reads ask {replicas_asked}; coordinators are {coordinators}"
         ),
         format!("{trials} trials, seed {seed}; ranges are {confidence}% confidence intervals"),
     ];
@@ -92,11 +91,11 @@ pub(super) fn format_table(summary: &PredictionSummary<'_>) -> String {
 fn mean_delay_lines(assumptions: &[AssumptionResults]) -> Vec<String> {
     let title = "mean one-way delays in milliseconds";
     match assumptions {
-        [AssumptionResults { description: splitting, mean_delays, .. }] if splitting.is_empty() => {
+        [AssumptionResults { description, mean_delays, .. }] if description.is_empty() => {
             vec![format!("{title}: {mean_delays}")]
         }
-        [AssumptionResults { description: splitting, mean_delays, .. }] => {
-            vec![format!("{title}, if {splitting}: {mean_delays}")]
+        [AssumptionResults { description, mean_delays, .. }] => {
+            vec![format!("{title}, if {description}: {mean_delays}")]
         }
         several => {
             let line = |(letter, assumption): (u8, &AssumptionResults)| {
@@ -156,13 +155,13 @@ fn percentile_rows(
     assumptions: &[AssumptionResults],
     select_quantiles: fn(&latencies::ModelPrediction) -> (&[Quantile], &[f64]),
 ) -> Vec<String> {
-    let Some((known, unmeasured)) =
+    let Some((known, unknown)) =
         assumptions.first().map(|assumption| select_quantiles(&assumption.prediction))
     else {
         return Vec::new();
     };
     let mut probabilities: Vec<f64> =
-        known.iter().map(|quantile| quantile.quantile).chain(unmeasured.iter().copied()).collect();
+        known.iter().map(|quantile| quantile.quantile).chain(unknown.iter().copied()).collect();
     probabilities.sort_by(f64::total_cmp);
     let row = |probability: f64| {
         let find_quantile = |assumption: &AssumptionResults| {

@@ -56,7 +56,7 @@ pub(crate) fn merge(arguments: &Merge) -> Result<ExitCode> {
         }
         warn(missing);
     }
-    let of = if arguments.each_seed { RowMode::EachSeed } else { RowMode::Begun };
+    let of = if arguments.each_seed { RowMode::EachRun } else { RowMode::BegunCombinations };
     let table = sweep.table(&cells, of);
     if let Some(out) = &arguments.out {
         write_atomically(out.path(), &output::csv(&table)?)?;

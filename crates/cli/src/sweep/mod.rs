@@ -41,33 +41,36 @@ pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode> {
             path.display()
         );
     }
-    let sweep = plan(arguments)?;
+    let sweep = plan_sweep(arguments)?;
     for skipped in sweep.skipped() {
         note(&format!("skipped: {}: {}", skipped.combination, skipped.reason));
     }
-    let mut cells = FinishedCells::default();
+    let mut finished_cells = FinishedCells::default();
     let mut shard_file = match &arguments.out {
         None => None,
-        Some(out) => Some(ShardFile::open(&out.shard_path(), &sweep, &mut cells, arguments.shard)?),
+        Some(out) => {
+            Some(ShardFile::open(&out.shard_path(), &sweep, &mut finished_cells, arguments.shard)?)
+        }
     };
-    let previously_finished = cells.count();
+    let previously_finished = finished_cells.count();
     if previously_finished > 0 {
         note(&format!("{previously_finished} of {} runs are already finished", sweep.cell_count()));
     }
-    let mut remaining_cells = cells.missing_cells(&sweep);
-    remaining_cells.retain(|cell| arguments.shard.is_none_or(|shard| shard.contains(*cell)));
-    let mut program_versions = cells.program_versions();
+    let mut remaining_cells = finished_cells.missing_cells(&sweep);
+    remaining_cells
+        .retain(|cell_number| arguments.shard.is_none_or(|shard| shard.contains(*cell_number)));
+    let mut program_versions = finished_cells.program_versions();
     if !remaining_cells.is_empty() {
-        program_versions.insert(sweep.program().to_owned());
+        program_versions.insert(sweep.program_version().to_owned());
     }
     output::warn_of_mixed_versions(&program_versions);
     let stop = Stop::on_signals()?;
     let jobs = arguments.jobs.or_else(|| thread::available_parallelism().ok());
     let jobs = jobs.unwrap_or(NonZero::<usize>::MIN);
     let mut runs_with_refusals = 0_u64;
-    workers::run(&sweep, &remaining_cells, jobs, &stop, &mut |number, cell| {
-        runs_with_refusals += u64::from(cell.refused > 0);
-        let line = cells.add(&sweep, number, cell)?;
+    workers::run(&sweep, &remaining_cells, jobs, &stop, &mut |cell_number, cell_result| {
+        runs_with_refusals += u64::from(cell_result.refused > 0);
+        let line = finished_cells.add(&sweep, cell_number, cell_result)?;
         shard_file.as_mut().map_or(Ok(()), |shard_file| shard_file.append(line))
     })?;
     if runs_with_refusals > 0 {
@@ -77,11 +80,12 @@ pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode> {
             remaining_cells.len()
         ));
     }
-    let has_run_all_remaining = remaining_cells.iter().all(|cell| cells.contains(*cell));
+    let has_run_all_remaining =
+        remaining_cells.iter().all(|cell_number| finished_cells.contains(*cell_number));
     output_results(
         arguments,
         &sweep,
-        &cells,
+        &finished_cells,
         shard_file,
         previously_finished,
         has_run_all_remaining,
@@ -90,7 +94,7 @@ pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode> {
 }
 
 /// Returns the sweep that the command line asks for.
-fn plan(arguments: &Sweep) -> Result<PlannedSweep> {
+fn plan_sweep(arguments: &Sweep) -> Result<PlannedSweep> {
     let name = &arguments.scenario;
     let source = Source::read(name, &arguments.changes)?;
     if source.link().is_some() {
@@ -114,7 +118,7 @@ fn plan(arguments: &Sweep) -> Result<PlannedSweep> {
         warnings::about_late_events(&base, end).iter().for_each(|warning| warn(warning));
     }
     let plan = SweepPlan {
-        program: VERSION.to_owned(),
+        program_version: VERSION.to_owned(),
         scenario,
         vary: arguments.vary.clone(),
         seeds: arguments.seeds,
@@ -137,16 +141,17 @@ fn plan(arguments: &Sweep) -> Result<PlannedSweep> {
 fn output_results(
     arguments: &Sweep,
     sweep: &PlannedSweep,
-    cells: &FinishedCells,
+    finished_cells: &FinishedCells,
     shard_file: Option<ShardFile>,
     previously_finished: u64,
     has_run_all_remaining: bool,
 ) -> Result<()> {
-    let mut summary = SweepSummary::new(sweep, cells, cells.count() - previously_finished);
+    let mut summary =
+        SweepSummary::new(sweep, finished_cells, finished_cells.count() - previously_finished);
     summary.out = arguments.out.as_ref().map(Out::to_string);
-    let progress_text = format!("{} of {} runs", cells.count(), sweep.cell_count());
+    let progress_text = format!("{} of {} runs", finished_cells.count(), sweep.cell_count());
     if let Some(out @ Out::ShardFile(_)) = &arguments.out {
-        shard_file.map_or(Ok(()), |shard_file| shard_file.put_in_order(sweep, cells))?;
+        shard_file.map_or(Ok(()), |shard_file| shard_file.put_in_order(sweep, finished_cells))?;
         if !has_run_all_remaining {
             note(&format!("interrupted: run the same command to continue from {out}"));
         }
@@ -156,9 +161,10 @@ fn output_results(
             format!("{progress_text} are in {out}")
         });
     }
-    let row_mode = if arguments.each_seed { RowMode::EachSeed } else { RowMode::Finished };
-    let table = sweep.table(cells, row_mode);
-    let is_sweep_complete = cells.count() == sweep.cell_count();
+    let row_mode =
+        if arguments.each_seed { RowMode::EachRun } else { RowMode::FinishedCombinations };
+    let table = sweep.table(finished_cells, row_mode);
+    let is_sweep_complete = finished_cells.count() == sweep.cell_count();
     if let (Some(out), Some(shard_file)) = (&arguments.out, shard_file) {
         // If no row is complete yet, keep any existing file instead of overwriting it with an empty table.
         if !table.rows.is_empty() {

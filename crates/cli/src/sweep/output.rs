@@ -47,14 +47,22 @@ pub(super) struct RunCounts {
 
 impl<'a> SweepSummary<'a> {
     /// Creates a summary without an output file or a table.
-    pub(super) fn new(sweep: &'a Sweep, cells: &FinishedCells, newly_finished: u64) -> Self {
+    pub(super) fn new(
+        sweep: &'a Sweep,
+        finished_runs: &FinishedCells,
+        newly_finished: u64,
+    ) -> Self {
         Self {
-            title: sweep.combinations().first().map_or("", |row| row.title.as_str()),
+            title: sweep.rows().first().map_or("", |combination| combination.title.as_str()),
             out: None,
             first_seed: sweep.first_seed(),
             seeds: sweep.seed_count(),
-            runs: RunCounts { all: sweep.cell_count(), finished: cells.count(), newly_finished },
-            program_versions: cells.program_versions(),
+            runs: RunCounts {
+                all: sweep.cell_count(),
+                finished: finished_runs.count(),
+                newly_finished,
+            },
+            program_versions: finished_runs.program_versions(),
             skipped: sweep.skipped(),
             rows: None,
         }

@@ -14,7 +14,7 @@ pub(crate) struct CommandLine {
 }
 
 impl CommandLine {
-    /// Splits a line. `{out}` stands for a folder, and `{homework:WORKER_FILE_NAME}` for a link of `homework.txt`.
+    /// Splits a line. `{out}` stands for a folder, and `{homework:NAME}` for a link of `homework.txt`.
     pub(crate) fn read(line: &str, out: &str) -> Self {
         let mut arguments = Vec::new();
         let mut input = None;

@@ -112,8 +112,10 @@ impl KeyHoldings {
                 "The replicas of {key} are {nodes}."
             ));
         }
-        let down = self.nodes.iter().filter(|holding| !holding.is_up && self.is_relevant(holding));
-        sentences.extend(down.map(|holding| text!("{node} is down.", node = holding.node)));
+        let down_holdings =
+            self.nodes.iter().filter(|holding| !holding.is_up && self.is_relevant(holding));
+        sentences
+            .extend(down_holdings.map(|holding| text!("{node} is down.", node = holding.node)));
         for Hint { holder, replica, values } in &self.hints {
             let contents = if values.is_empty() && self.data_type.is_none() {
                 text!("a tombstone").to_owned()
@@ -149,16 +151,16 @@ pub(super) fn describe_clocks(lab: &Lab, key: &str) -> Vec<String> {
             text!("The timestamp of {name} is {time} ms.", time = version.written.as_ms())
         } else if version.past.beyond().is_empty() && clock.get(actor) + 1 >= counter {
             clock.raise(actor, counter);
-            text!("The clock of {name} is {clock}.", clock = format_vector_clock(clock.iter()))
+            text!("The clock of {name} is {clock}.", clock = format_counters(clock.iter()))
         } else {
             // The clock has a gap, which a vector cannot express, so list the dots separately. For example, if the
             // write A3 has seen only A1, the vector `[(A,3)]` would wrongly claim that A3 has also seen A2.
-            let beyond = version.past.beyond().iter().map(|dot| (dot.actor, dot.counter));
-            let dots = beyond.chain([(actor, counter)]);
+            let extra_dots = version.past.beyond().iter().map(|dot| (dot.actor, dot.counter));
+            let dots = extra_dots.chain([(actor, counter)]);
             text!(
                 "The clock of {name} is {clock}, plus the writes {dots}.",
-                clock = format_vector_clock(version.past.vector().iter()),
-                dots = format_vector_clock(dots)
+                clock = format_counters(version.past.vector().iter()),
+                dots = format_counters(dots)
             )
         };
         if !sentences.contains(&sentence) {
@@ -169,7 +171,7 @@ pub(super) fn describe_clocks(lab: &Lab, key: &str) -> Vec<String> {
 }
 
 /// Writes counters as the Dynamo paper does: `[(A,2),(B,1)]`.
-fn format_vector_clock(counters: impl Iterator<Item = (Actor, u64)>) -> String {
+fn format_counters(counters: impl Iterator<Item = (Actor, u64)>) -> String {
     let pairs: Vec<String> =
         counters.map(|(actor, counter)| format!("({actor},{counter})")).collect();
     format!("[{}]", pairs.join(","))

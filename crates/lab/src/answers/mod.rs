@@ -94,7 +94,7 @@ pub enum Status {
 
 impl Answer {
     /// Returns the request with its result, or `None` for a `show` command.
-    pub const fn request(&self) -> Option<&RequestResult> {
+    pub const fn request_result(&self) -> Option<&RequestResult> {
         match &self.subject {
             AnswerSubject::Request(result) => Some(result),
             AnswerSubject::Show(_) => None,
@@ -104,7 +104,7 @@ impl Answer {
     /// Describes the request as a clause: `Ann writes x = v1`.
     pub fn describe_request(&self) -> String {
         let key = client_text(&self.key);
-        let Some(result) = self.request() else { return text!("show {key}") };
+        let Some(result) = self.request_result() else { return text!("show {key}") };
         let who = client_name(ClientId::of(result.request));
         match (result.operation, &result.written_value) {
             (Operation::Get, _) => text!("{who} reads {key}"),

@@ -25,7 +25,7 @@ const MAX_COMPARED_READS: usize = 10;
 /// Explains a successful read, using the requests on its key that began before the read ended.
 pub(super) struct ReadExplainer<'run> {
     /// The read to explain.
-    record: &'run RequestRecord,
+    read: &'run RequestRecord,
     result: &'run Siblings,
     earlier_requests: &'run [&'run RequestRecord],
     /// The nodes whose answers counted towards the quorum.
@@ -36,36 +36,36 @@ pub(super) struct ReadExplainer<'run> {
 
 impl<'run> ReadExplainer<'run> {
     pub(super) fn new(
-        record: &'run RequestRecord,
+        read: &'run RequestRecord,
         result: &'run Siblings,
         earlier_requests: &'run [&'run RequestRecord],
     ) -> Self {
         // `read.frame()` is the state of the request at the time when the client got its result.
-        let voters = record.frame().counted_votes.iter().map(|vote| vote.node).collect();
-        Self { record, result, earlier_requests, voters, result_context: result.context() }
+        let voters = read.frame().counted_votes.iter().map(|vote| vote.node).collect();
+        Self { read, result, earlier_requests, voters, result_context: result.context() }
     }
 
     /// Explains the result of a read of an ordinary key. `is_history_complete` is true if `earlier_requests` omits no
     /// earlier request on the key. Only then is it safe to say that nobody has written the key.
     pub(super) fn reasons(&self, anomalies: &[Anomaly], is_history_complete: bool) -> Vec<String> {
-        let missed = if anomalies.iter().any(Anomaly::is_stale) {
+        let staleness_reason = if anomalies.iter().any(Anomaly::is_stale) {
             self.explain_missed_write()
         } else {
             self.explain_newer_earlier_read()
         };
-        let surprises = [
-            missed,
+        let reasons = [
+            staleness_reason,
             self.explain_siblings(),
             self.explain_unconfirmed_write(),
             self.explain_dropped_write(),
         ];
-        let mut sentences: Vec<String> = surprises.into_iter().flatten().collect();
+        let mut sentences: Vec<String> = reasons.into_iter().flatten().collect();
         if sentences.is_empty() {
             if !anomalies.is_empty() {
                 sentences.push(format!("{}.", capitalised(&describe_anomalies(anomalies))));
             } else if is_history_complete && self.writes().next().is_none() {
                 sentences
-                    .push(text!("Nobody has written {key}.", key = client_text(&self.record.key)));
+                    .push(text!("Nobody has written {key}.", key = client_text(&self.read.key)));
             } else {
                 sentences.extend(self.explain_disagreement());
             }
@@ -76,7 +76,7 @@ impl<'run> ReadExplainer<'run> {
 
     /// Explains the result of a read of a counter or a set.
     pub(super) fn reasons_for_crdt(&self, anomalies: &[Anomaly]) -> Vec<String> {
-        let missed = self.explain_missed_write().or_else(|| {
+        let staleness_reason = self.explain_missed_write().or_else(|| {
             (!anomalies.is_empty())
                 .then(|| format!("{}.", capitalised(&describe_anomalies(anomalies))))
         });
@@ -86,13 +86,13 @@ impl<'run> ReadExplainer<'run> {
             .writes()
             .filter(|write| write.dot.is_some_and(|dot| self.result_context.contains(dot)))
             .collect();
-        let surprises = [
-            missed,
+        let reasons = [
+            staleness_reason,
             self.explain_merge(),
             surprise_among(&applied_writes, self.result),
             self.explain_repairs(),
         ];
-        surprises.into_iter().flatten().collect()
+        reasons.into_iter().flatten().collect()
     }
 
     /// Names two replicas whose counter or set states each lacked an update that the other replica had.
@@ -113,7 +113,7 @@ impl<'run> ReadExplainer<'run> {
 
     /// Lists the replicas' answers that counted towards the quorum.
     fn counted_answers(&self) -> impl Iterator<Item = (NodeId, &Siblings)> {
-        self.record.entries_until_result().iter().filter_map(|entry| match &entry.kind {
+        self.read.entries_until_result().iter().filter_map(|entry| match &entry.kind {
             EntryKind::Node { event: Event::Answered { from, siblings, .. }, .. }
                 if self.voters.contains(from) =>
             {
@@ -134,7 +134,7 @@ impl<'run> ReadExplainer<'run> {
 
     /// Lists the writes that were acknowledged before the read began, the latest first.
     fn acknowledged_writes(&self) -> impl Iterator<Item = (&'run RequestRecord, &'run Version)> {
-        let ended_writes = self.writes().filter(|write| write.has_ended_by(self.record.invoked));
+        let ended_writes = self.writes().filter(|write| write.has_ended_by(self.read.invoked));
         ended_writes.filter_map(|write| Some((write, &**write.acknowledged()?)))
     }
 
@@ -144,7 +144,7 @@ impl<'run> ReadExplainer<'run> {
 
     /// Whether the result contains `version`, or a version that replaces it.
     fn result_includes(&self, version: &Version) -> bool {
-        let is_last_write_wins = self.record.order == Some(Order::LastWriteWins);
+        let is_last_write_wins = self.read.order == Some(Order::LastWriteWins);
         match self.result.iter().next() {
             // Under last write wins, a key keeps only the version that sorts last, so compare the versions' places in
             // that order. The same goes for a linearizable register, whose versions have `rank > 0`. It does not go for
@@ -182,7 +182,7 @@ impl<'run> ReadExplainer<'run> {
             .earlier_requests
             .iter()
             .rev()
-            .filter(|other| other.has_ended_by(self.record.invoked));
+            .filter(|other| other.has_ended_by(self.read.invoked));
         // `found()` returns the result of a successful read, and `None` for any other request.
         ended_requests.filter(|other| other.found().is_some()).take(MAX_COMPARED_READS).find_map(|earlier_read| {
             let newer = earlier_read.found()?.iter().find(|version| !self.result_includes(version))?;
@@ -227,7 +227,7 @@ impl<'run> ReadExplainer<'run> {
 
     /// Names a write whose value the read returned, although the writer got no acknowledgement.
     fn explain_unconfirmed_write(&self) -> Option<String> {
-        let (read_end, _) = self.record.returned.as_ref()?;
+        let (read_end, _) = self.read.returned.as_ref()?;
         let mut writes = self.result.iter().filter_map(|version| self.write_that_created(version));
         let write =
             writes.find(|write| write.status() != Status::Ok || !write.has_ended_by(*read_end))?;
@@ -243,11 +243,8 @@ impl<'run> ReadExplainer<'run> {
 
     /// Names an acknowledged write that last write wins dropped in favour of a concurrent write.
     fn explain_dropped_write(&self) -> Option<String> {
-        let winning_version = self
-            .result
-            .iter()
-            .next()
-            .filter(|_| self.record.order == Some(Order::LastWriteWins))?;
+        let winning_version =
+            self.result.iter().next().filter(|_| self.read.order == Some(Order::LastWriteWins))?;
         let winner = self.write_that_created(winning_version)?;
         let (loser, losing_version) =
             self.acknowledged_writes().find(|(_, version)| version.dot != winning_version.dot)?;
@@ -286,20 +283,20 @@ impl<'run> ReadExplainer<'run> {
 
     /// Names the replicas that read repair updated.
     fn explain_repairs(&self) -> Option<String> {
-        let repaired = self.record.entries.iter().filter_map(|entry| match entry.kind {
+        let repaired = self.read.entries.iter().filter_map(|entry| match entry.kind {
             EntryKind::Node { node, event: Event::Repaired { changed: true, .. } } => Some(node),
             _ => None,
         });
         let repaired: Vec<NodeId> = repaired.collect();
-        let late_replicas: Vec<NodeId> =
+        let repaired_non_voters: Vec<NodeId> =
             repaired.iter().copied().filter(|node| !self.voters.contains(node)).collect();
         let nodes = list_nodes(&repaired);
-        if late_replicas.is_empty() {
+        if repaired_non_voters.is_empty() {
             (!repaired.is_empty()).then(|| text!("Read repair updates {nodes}."))
         } else {
             Some(text!(
                 "Read repair updates {nodes}: it also waits for the later answer of {late}.",
-                late = list_nodes(&late_replicas)
+                late = list_nodes(&repaired_non_voters)
             ))
         }
     }

@@ -175,10 +175,11 @@ impl Recorder {
             let end = key_records.partition_point(|other| {
                 !record.has_ended_by(other.invoked) || other.invoked == record.invoked
             });
-            let earlier = &key_records[end.saturating_sub(MAX_EARLIER_REQUESTS)..end];
+            let preceding_or_concurrent =
+                &key_records[end.saturating_sub(MAX_EARLIER_REQUESTS)..end];
             answers.push(Answer {
                 line: record.event_index.and_then(|event_index| example_line(lab, event_index)),
-                ..self.build_answer(lab, record, earlier)
+                ..self.build_answer(lab, record, preceding_or_concurrent)
             });
         }
         answers.extend(self.show_answers.iter().cloned());
@@ -192,7 +193,7 @@ impl Recorder {
         &self,
         lab: &Lab,
         record: &RequestRecord,
-        earlier: &[&RequestRecord],
+        preceding_or_concurrent: &[&RequestRecord],
     ) -> Answer {
         let key = lab.key(&record.key);
         let values = record.found().map(|found| values_of_key(&key, found)).unwrap_or_default();
@@ -206,15 +207,16 @@ impl Recorder {
         let mut sentences = reasons::of_outcome(record);
         if let Some(found) = record.found() {
             let anomalies = lab.checker.anomalies.for_request(record.request);
-            let is_history_complete = !self.has_workload && earlier.len() < MAX_EARLIER_REQUESTS;
-            let explainer = ReadExplainer::new(record, found, earlier);
+            let is_history_complete =
+                !self.has_workload && preceding_or_concurrent.len() < MAX_EARLIER_REQUESTS;
+            let explainer = ReadExplainer::new(record, found, preceding_or_concurrent);
             sentences.extend(if key.data_type().is_some() {
                 explainer.reasons_for_crdt(anomalies)
             } else {
                 explainer.reasons(anomalies, is_history_complete)
             });
         } else if record.operation.is_update() {
-            sentences.extend(update_reasons::of_update(record, earlier));
+            sentences.extend(update_reasons::of_update(record, preceding_or_concurrent));
         }
         Answer {
             line: None,

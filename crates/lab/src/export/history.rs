@@ -73,7 +73,7 @@ struct OpenOperation {
     /// The versions of the key that the client had seen when the operation began.
     seen_versions: Vec<Arc<Version>>,
     /// The ID of the operation that expires the written value, if the value has a time to live.
-    expiry: Option<OperationId>,
+    expiry_id: Option<OperationId>,
 }
 
 /// The value of a key in the history. In JSON it is `null`, a string, or an array of strings.
@@ -151,7 +151,7 @@ impl Transcript {
                     id,
                     operation: register_operation,
                     seen_versions,
-                    expiry: None,
+                    expiry_id: None,
                 };
                 if *operation == Operation::Put && (ttl.is_some() || self.has_default_ttl) {
                     self.begin_expiry(&mut open, file)?;
@@ -220,7 +220,7 @@ impl Transcript {
         versions: &[Arc<Version>],
     ) -> bool {
         let keeps_only_latest = self.keeps_only_latest;
-        let is_replaced = |older: &Arc<Version>| {
+        let is_included_or_replaced = |older: &Arc<Version>| {
             // `SeenWrite` pairs `older` with the rule that decides which versions replace it.
             let older = SeenWrite::new(older, keeps_only_latest);
             versions.iter().any(|version| older.is_replaced_by(version))
@@ -229,9 +229,9 @@ impl Transcript {
             .seen_versions
             .entry((ClientId::of(request), open.operation.key.clone()))
             .or_default();
-        seen.retain(|older| !is_replaced(older));
+        seen.retain(|older| !is_included_or_replaced(older));
         seen.extend(versions.iter().cloned());
-        open.seen_versions.iter().all(is_replaced)
+        open.seen_versions.iter().all(is_included_or_replaced)
     }
 
     /// Writes the line that ends an operation. For a put with an expiry, also writes the line that ends the expiry.
@@ -256,7 +256,7 @@ impl Transcript {
             Outcome::Answered(Response::Stored { version }) => {
                 open.operation.is_unordered =
                     !self.record_seen_versions(request, &open, &[Arc::clone(version)]);
-                if version.expires.is_some() && open.expiry.is_none() {
+                if version.expires.is_some() && open.expiry_id.is_none() {
                     self.begin_expiry(&mut open, file)?;
                 }
                 Phase::Ok
@@ -271,17 +271,17 @@ impl Transcript {
             }
         };
         write_line(file, open.id, phase, &open.operation)?;
-        let Some(expiry) = open.expiry else { return Ok(()) };
+        let Some(expiry_id) = open.expiry_id else { return Ok(()) };
         // No client learns when a value expires, so the outcome of the expiry is unknown. But if the put failed, there
         // is no value to expire, and the expiry fails too.
         let phase = if phase == Phase::Fail { phase } else { Phase::Info };
-        write_line(file, expiry, phase, &expiry_operation(&open.operation))
+        write_line(file, expiry_id, phase, &expiry_operation(&open.operation))
     }
 
     /// Writes the invocation of the operation that expires a put's value. The value may expire at any later time.
     fn begin_expiry(&mut self, open: &mut OpenOperation, file: &mut dyn Write) -> io::Result<()> {
         let id = self.allocate_id();
-        open.expiry = Some(id);
+        open.expiry_id = Some(id);
         write_line(file, id, Phase::Invoke, &expiry_operation(&open.operation))
     }
 
@@ -290,7 +290,7 @@ impl Transcript {
         let mut open_operations = std::mem::take(&mut self.open_operations);
         let mut puts = open_operations.values_mut().filter(|open| {
             let is_put = matches!(open.operation.call, Call::Write(Datum::Value(_)));
-            is_put && open.expiry.is_none()
+            is_put && open.expiry_id.is_none()
         });
         let result = puts.try_for_each(|open| self.begin_expiry(open, file));
         drop(puts);

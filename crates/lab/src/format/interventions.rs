@@ -170,17 +170,17 @@ pub(crate) fn describe_links(links: &[(NodeId, NodeId)]) -> String {
 /// write (`w`), its acknowledgement (`a`), a read (`r`) and its answer (`s`).
 fn describe_legs(legs: &Legs) -> String {
     let describe_leg = |leg: &Option<Latency>| leg.as_ref().map(describe_mean_latency);
-    let parts = [
+    let leg_texts = [
         describe_leg(&legs.w).map(|time| text!("writes take {time}")),
         describe_leg(&legs.a).map(|time| text!("their acknowledgements {time}")),
         describe_leg(&legs.r).map(|time| text!("reads {time}")),
         describe_leg(&legs.s).map(|time| text!("their answers {time}")),
     ];
-    let parts: Vec<String> = parts.into_iter().flatten().collect();
-    if parts.is_empty() {
+    let leg_texts: Vec<String> = leg_texts.into_iter().flatten().collect();
+    if leg_texts.is_empty() {
         return text!("read and write messages take as long as all other messages").to_owned();
     }
-    text!("between nodes: {times}", times = joined(&parts))
+    text!("between nodes: {times}", times = joined(&leg_texts))
 }
 
 fn describe_mean_latency(latency: &Latency) -> String {

@@ -82,14 +82,14 @@ pub fn moment(at: Instant) -> String {
 /// Formats a share from 0 to 1 as a percentage with at most two decimals. Very small shares get enough decimals for two
 /// significant digits: `0.5%`, `99.95%`, `0.0012%`.
 pub fn percent(share: f64) -> String {
-    let number = share * 100.0;
-    let decimals = match number.abs() {
+    let percentage = share * 100.0;
+    let decimals = match percentage.abs() {
         0.1.. => 2,
         0.01.. => 3,
         0.001.. => 4,
         _ => 6,
     };
-    text!("{number}%", number = rounded(number, decimals))
+    text!("{number}%", number = rounded(percentage, decimals))
 }
 
 /// Shortens a text to `max_chars` characters by replacing its middle with an ellipsis. The end is kept because values
@@ -126,19 +126,19 @@ pub fn share_of(part: u64, cases: u64) -> String {
 }
 
 /// Formats a number with at most `decimals` decimals, without trailing zeros: `2.5`, `12`.
-pub fn rounded(number: f64, decimals: u8) -> String {
+pub fn rounded(value: f64, decimals: u8) -> String {
     let scale = f64::from(10_u32.pow(decimals.into()));
-    without_minus_zero(&format!("{}", (number * scale).round() / scale))
+    localise_without_minus_zero(&format!("{}", (value * scale).round() / scale))
 }
 
 /// Formats a number with exactly `decimals` decimals: `2.5`, `12.0`.
-pub fn fixed(number: f64, decimals: u8) -> String {
-    without_minus_zero(&format!("{number:.*}", usize::from(decimals)))
+pub fn fixed(value: f64, decimals: u8) -> String {
+    localise_without_minus_zero(&format!("{value:.*}", usize::from(decimals)))
 }
 
 /// Turns a formatted `-0` or `-0.0` into a plain zero, and applies the decimal separator of the current language.
 /// Negative zero does occur, because in Rust the sum of an empty list of floats is `-0.0`.
-fn without_minus_zero(text: &str) -> String {
+fn localise_without_minus_zero(text: &str) -> String {
     number(match text.strip_prefix('-') {
         Some(digits) if digits.chars().all(|character| matches!(character, '0' | '.')) => digits,
         _ => text,
@@ -146,10 +146,10 @@ fn without_minus_zero(text: &str) -> String {
 }
 
 /// Formats a count of things whose plural ends in `s`: `1 key`, `12 keys`.
-pub fn count(number: impl Into<u64>, noun: &str) -> String {
-    let number = number.into();
-    let plural = if number == 1 { "" } else { "s" };
-    format!("{} {noun}{plural}", thousands(number))
+pub fn count(amount: impl Into<u64>, noun: &str) -> String {
+    let amount = amount.into();
+    let plural = if amount == 1 { "" } else { "s" };
+    format!("{} {noun}{plural}", thousands(amount))
 }
 
 /// Converts a number of milliseconds to a [`Duration`], rounded to microseconds.

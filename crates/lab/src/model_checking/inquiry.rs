@@ -228,8 +228,8 @@ impl ModelCheckResult {
     /// Describes the evidence for the result in a sentence: the states that were checked, or the length of the run.
     pub fn describe(&self) -> String {
         match self {
-            Self::Never { state_count: states, .. } => {
-                count!(*states, "# state was checked.", "All # states were checked.")
+            Self::Never { state_count, .. } => {
+                count!(*state_count, "# state was checked.", "All # states were checked.")
             }
             Self::Possible { step_count, run, .. } if !run.is_shortest => {
                 text!(
@@ -252,11 +252,15 @@ impl ModelCheckResult {
                     "The shortest such run takes # messages."
                 )
             }
-            Self::Undecided { state_count: states, step_count: 0 } => {
-                count!(*states, "Not decided: # state checked.", "Not decided: # states checked.")
+            Self::Undecided { state_count, step_count: 0 } => {
+                count!(
+                    *state_count,
+                    "Not decided: # state checked.",
+                    "Not decided: # states checked."
+                )
             }
-            Self::Undecided { state_count: states, step_count } => count!(
-                *states,
+            Self::Undecided { state_count, step_count } => count!(
+                *state_count,
                 "Not decided: # state checked, covering all runs of up to {moves} messages.",
                 "Not decided: # states checked, covering all runs of up to {moves} messages.",
                 moves = step_count
@@ -298,12 +302,12 @@ impl ShortestRun {
         story_steps[0].caption =
             [&self.start_description[..], &[story_steps[0].caption.clone()]].concat().join(" ");
         // A story's `rules` are its conclusions: a sentence or two for the reader to remember.
-        let rule = if self.is_shortest {
+        let conclusion = if self.is_shortest {
             text!("No run of these operations shows this in fewer steps.")
         } else {
             text!("The search reached its limit, so there may be a run with fewer steps.")
         };
-        let rules = vec![rule.to_owned()];
+        let rules = vec![conclusion.to_owned()];
         let suggestion = text!("Change R or W, and see whether it can still happen.").to_owned();
         Ok(Scenario {
             story: Some(Arc::new(Story { steps: story_steps, rules, suggestion })),

@@ -65,7 +65,7 @@ impl Question {
     pub(super) fn first_anomaly_in(self, lab: &Lab) -> Option<FirstAnomaly> {
         let is_match = |anomaly| match self {
             Self::StaleRead => matches!(anomaly, Anomaly::Stale { .. }),
-            Self::BackwardRead => anomaly == Anomaly::WentBack,
+            Self::BackwardRead => anomaly == Anomaly::BackwardRead,
             Self::OwnWriteMissed => anomaly == Anomaly::MissedOwnWrite,
             Self::Siblings => matches!(anomaly, Anomaly::Conflict { .. }),
             Self::LostWrite => matches!(anomaly, Anomaly::Lost { .. }),
@@ -80,12 +80,12 @@ impl Question {
 
     /// Returns the question whether an invariant can break, if there is one.
     pub fn of_invariant(invariant: Invariant) -> Option<Self> {
-        Self::of_moment(&invariant.violation_trigger()?)
+        Self::from_condition(&invariant.violation_trigger()?)
     }
 
     /// Returns the question whether a condition can be met, if there is one. One with a filter has none.
-    pub fn of_moment(moment: &Trigger) -> Option<Self> {
-        let (question, filter) = match moment {
+    pub fn from_condition(condition: &Trigger) -> Option<Self> {
+        let (question, filter) = match condition {
             Trigger::StaleRead(filter) => (Self::StaleRead, filter),
             Trigger::BackwardRead(filter) => (Self::BackwardRead, filter),
             Trigger::MissedOwnWrite(filter) => (Self::OwnWriteMissed, filter),

@@ -63,13 +63,13 @@ impl Replay {
         };
         let applied =
             interleaving.steps.iter().try_for_each(|step| replay.apply_step(script, *step));
-        let expected = interleaving.answers.iter().map(|answer| answer.as_ref().map(dots));
-        let actual = replay
+        let expected_dots = interleaving.answers.iter().map(|answer| answer.as_ref().map(dots));
+        let actual_dots = replay
             .operations
             .iter()
             .map(|operation| operation.as_ref().and_then(|(_, dots)| dots.clone()));
         // The model checker ignores time, so any difference means that the result depends on timing.
-        if applied.is_none() || !expected.eq(actual) {
+        if applied.is_none() || !expected_dots.eq(actual_dots) {
             return Err(ModelCheckError::DependsOnTime);
         }
         Ok(replay)
@@ -186,12 +186,12 @@ impl Replay {
         let operations = &mut self.operations;
         let mut record_answer = |entry: &Entry| {
             if let EntryKind::Returned { request, outcome } = &entry.kind
-                && let Some((_, answer)) =
+                && let Some((_, answer_dots)) =
                     operations.iter_mut().flatten().find(|operation| operation.0 == *request)
             {
                 let response =
                     if let Outcome::Answered(response) = outcome { Some(response) } else { None };
-                *answer = Some(dots(&response.map_or(Answer::Failed, Answer::from)));
+                *answer_dots = Some(dots(&response.map_or(Answer::Failed, Answer::from)));
             }
         };
         while !self.lab.advance_with(until, u64::MAX, &mut record_answer) {}
@@ -209,10 +209,10 @@ impl Replay {
     /// Returns the simulator's ID of a message that the model checker refers to.
     fn find_message(&self, wanted: MessageRef) -> Option<MessageId> {
         let request = self.operations[wanted.operation].as_ref()?.0;
-        let identity =
+        let wanted_fields =
             (Endpoint::Node(wanted.from), Endpoint::Node(wanted.to), wanted.kind, request);
         let mut matching = self.messages.iter().filter(|message| {
-            (message.from, message.to, message.kind, message.request) == identity
+            (message.from, message.to, message.kind, message.request) == wanted_fields
         });
         matching.nth(wanted.earlier_match_count).map(|message| message.id)
     }

@@ -27,7 +27,7 @@ pub struct Scope {
     /// The states in which the search begins.
     pub starting_states: Vec<String>,
     /// The behaviours that an ordinary run can have, but that the search does not cover.
-    pub left_out: Vec<String>,
+    pub omissions: Vec<String>,
 }
 
 impl Scope {
@@ -49,7 +49,7 @@ impl Scope {
             // A crash may wipe a disk only in a search that looks for lost writes.
             faults: describe_faults(setup.faults, script.looks_for_lost_writes),
             starting_states: describe_starting_states(setup, script),
-            left_out: describe_omissions(setup, script, question),
+            omissions: describe_omissions(setup, script, question),
         }
     }
 
@@ -69,14 +69,15 @@ impl Scope {
                 "# scheduled requests"
             ));
         }
-        let mut names: Vec<&str> = Vec::new();
+        let mut command_names: Vec<&str> = Vec::new();
         for command in commands().filter(|command| command.request().is_none()) {
-            if !names.contains(&command.name()) {
-                names.push(command.name());
+            if !command_names.contains(&command.name()) {
+                command_names.push(command.name());
             }
         }
-        if !names.is_empty() {
-            clauses.push(text!("the scheduled commands ({names})", names = names.join(", ")));
+        if !command_names.is_empty() {
+            clauses
+                .push(text!("the scheduled commands ({names})", names = command_names.join(", ")));
         }
         if commands().filter_map(Command::request).any(|request| request.ttl.is_some()) {
             clauses.push(text!("the time to live of scheduled writes").to_owned());
@@ -87,7 +88,7 @@ impl Scope {
             clauses.push(text!("the network\u{2019}s rates of loss and duplication").to_owned());
         }
         // Put the scenario's omissions before the general omissions.
-        self.left_out.splice(0..0, clauses);
+        self.omissions.splice(0..0, clauses);
     }
 
     /// Lists the sections of the scope, each with its heading and its clauses.
@@ -97,7 +98,7 @@ impl Scope {
             (text!("Cluster"), std::slice::from_ref(&self.cluster)),
             (text!("Faults"), &self.faults),
             (text!("Starting states"), &self.starting_states),
-            (text!("Left out"), &self.left_out),
+            (text!("Left out"), &self.omissions),
         ]
     }
 }
@@ -198,7 +199,7 @@ fn describe_starting_states(setup: &ModelSetup, script: &Script) -> Vec<String> 
 /// Lists the behaviours that an ordinary run with these settings can have, but that the search does not cover.
 fn describe_omissions(setup: &ModelSetup, script: &Script, question: Question) -> Vec<String> {
     let store = &setup.store;
-    let latest_wins = store.versions.order == Order::LastWriteWins && !store.quorum.register;
+    let is_last_write_wins = store.versions.order == Order::LastWriteWins && !store.quorum.register;
     // Each entry holds whether the omission applies, and its description.
     let omissions = [
         (true, text!("more operations, and overlapping requests by one client")),
@@ -215,7 +216,7 @@ fn describe_omissions(setup: &ModelSetup, script: &Script, question: Question) -
         ),
         (uses_timestamp_order(store), text!("clock drift, and writes with equal timestamps")),
         (
-            latest_wins && setup.has_skew() && question == Question::StaleRead,
+            is_last_write_wins && setup.has_skew() && question == Question::StaleRead,
             text!(
                 "a write that loses to an earlier write\u{2019}s timestamp, which counts as lost and not as missed"
             ),

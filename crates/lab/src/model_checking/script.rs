@@ -61,7 +61,7 @@ impl Script {
     pub(super) fn of_scenario(
         scenario: &Scenario,
         question: Question,
-        loses_disks: bool,
+        may_wipe_disks: bool,
     ) -> Option<Self> {
         let mut events: Vec<_> = scenario.events.iter().collect();
         ringside_sorted::sort_by_key(&mut events, |event| event.at);
@@ -84,7 +84,7 @@ impl Script {
         requests().find_map(|request| {
             let candidates = by_key.remove(request.key)?;
             let chosen = choose_three(&candidates, |operations| {
-                can_show_anomaly(operations, question, loses_disks)
+                can_show_anomaly(operations, question, may_wipe_disks)
             })?;
             Some(Self {
                 key: request.key.to_owned(),
@@ -211,7 +211,7 @@ fn choose_three(
 fn can_show_anomaly(
     operations: &[&ScriptedOperation],
     question: Question,
-    loses_disks: bool,
+    may_wipe_disks: bool,
 ) -> bool {
     let indices_of =
         |kind| (0..operations.len()).filter(move |index| operations[*index].operation == kind);
@@ -239,6 +239,6 @@ fn can_show_anomaly(
             gets().any(|read| writes().filter(|write| may_precede(*write, read)).count() > 1)
         }
         // A put can be lost when a disk is wiped, or when another write wins a conflict with it.
-        Question::LostWrite => puts().count() > 0 && (loses_disks || writes().count() > 1),
+        Question::LostWrite => puts().count() > 0 && (may_wipe_disks || writes().count() > 1),
     }
 }

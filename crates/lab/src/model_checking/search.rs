@@ -45,18 +45,18 @@ pub struct OutcomeSearch {
     limits: Limits,
     /// The starting states that have no explorer yet, as a stack. It is `None` until the first call of `advance`.
     pending_starts: Option<Vec<StartState>>,
-    searches: Vec<StartSearch>,
+    subsearches: Vec<Subsearch>,
     /// If some subsearches were abandoned at a limit, the depth up to which all runs had been checked by then.
     abandoned_at_depth: Option<u32>,
     /// The number of states that the ended subsearches explored.
-    finished_states: u32,
+    ended_subsearch_states: u32,
     /// The number of steps that the ended subsearches tried.
-    finished_steps: u64,
+    ended_subsearch_steps: u64,
 }
 
 /// The part of the search that begins in one starting state.
 #[derive(Debug)]
-struct StartSearch {
+struct Subsearch {
     start: StartState,
     /// A simulated cluster in the starting state.
     lab: Lab,
@@ -71,10 +71,10 @@ impl OutcomeSearch {
             script,
             limits,
             pending_starts: None,
-            searches: Vec::new(),
+            subsearches: Vec::new(),
             abandoned_at_depth: None,
-            finished_states: 0,
-            finished_steps: 0,
+            ended_subsearch_states: 0,
+            ended_subsearch_steps: 0,
         }
     }
 
@@ -90,12 +90,12 @@ impl OutcomeSearch {
 
     /// Returns the number of states that were explored so far.
     pub fn states(&self) -> u32 {
-        self.finished_states + self.explorers().map(Explorer::states).sum::<u32>()
+        self.ended_subsearch_states + self.explorers().map(Explorer::states).sum::<u32>()
     }
 
     /// Returns the number of steps that were tried so far.
     pub fn steps_tried(&self) -> u64 {
-        self.finished_steps + self.explorers().map(Explorer::steps_tried).sum::<u64>()
+        self.ended_subsearch_steps + self.explorers().map(Explorer::steps_tried).sum::<u64>()
     }
 
     /// Whether a run of `step_count` steps is known to be a shortest run to its outcome. Returns `false` if an
@@ -120,7 +120,7 @@ impl OutcomeSearch {
         if let Some(start) = pending_starts.pop() {
             let lab = start.open(&self.script)?;
             let explorer = Explorer::new(self.build_plan(&start, &lab), self.limits);
-            self.searches.push(StartSearch { start, lab, explorer });
+            self.subsearches.push(Subsearch { start, lab, explorer });
             return Ok(SearchProgress::Searching);
         }
         let depths = self.explorers().map(Explorer::depth).enumerate();
@@ -131,23 +131,23 @@ impl OutcomeSearch {
         };
         let megabytes = self.explorers().map(Explorer::bytes).sum::<u64>() / 1_000_000;
         let states: u32 = self.explorers().map(Explorer::states).sum();
-        if self.searches.len() > 1
+        if self.subsearches.len() > 1
             && (states >= self.limits.states || megabytes >= self.limits.megabytes.into())
         {
             self.abandoned_at_depth = Some(depth);
-            while self.searches.len() > 1 {
-                self.end_search(1);
+            while self.subsearches.len() > 1 {
+                self.end_subsearch(1);
             }
             return Ok(SearchProgress::Searching);
         }
-        let StartSearch { start, lab, explorer } = &mut self.searches[index];
+        let Subsearch { start, lab, explorer } = &mut self.subsearches[index];
         Ok(match explorer.advance(max_states.min(MAX_STATES_PER_CALL)) {
             Progress::Searching => SearchProgress::Searching,
             Progress::Outcome(run) => {
                 SearchProgress::Outcome(Box::new(Replay::new(start, lab, &self.script, &run)?))
             }
             Progress::Exhausted => {
-                self.end_search(index);
+                self.end_subsearch(index);
                 SearchProgress::Searching
             }
             Progress::Stopped(depth) => {
@@ -156,14 +156,14 @@ impl OutcomeSearch {
         })
     }
 
-    fn end_search(&mut self, index: usize) {
-        let StartSearch { explorer, .. } = self.searches.remove(index);
-        self.finished_states += explorer.states();
-        self.finished_steps += explorer.steps_tried();
+    fn end_subsearch(&mut self, index: usize) {
+        let Subsearch { explorer, .. } = self.subsearches.remove(index);
+        self.ended_subsearch_states += explorer.states();
+        self.ended_subsearch_steps += explorer.steps_tried();
     }
 
     fn explorers(&self) -> impl Iterator<Item = &Explorer> {
-        self.searches.iter().map(|search| &search.explorer)
+        self.subsearches.iter().map(|subsearch| &subsearch.explorer)
     }
 
     /// Builds the input of an explorer: the nodes of `lab`, which is in the starting state, and the script's

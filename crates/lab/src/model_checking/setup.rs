@@ -64,9 +64,9 @@ impl ModelSetup {
         }
         // Round the skews to whole milliseconds. Otherwise a drifting clock would give a different setup in every
         // frame.
-        let round_to_whole_ms = |us: i64| us.signum() * (us.abs() + 999) / 1_000 * 1_000;
+        let round_up_to_whole_ms = |us: i64| us.signum() * (us.abs() + 999) / 1_000 * 1_000;
         let skews: Vec<i64> =
-            frame.nodes.iter().map(|node| round_to_whole_ms(node.skew_us)).collect();
+            frame.nodes.iter().map(|node| round_up_to_whole_ms(node.skew_us)).collect();
         Self::new(quorum, &frame.settings, &skews)
     }
 

@@ -27,7 +27,7 @@ use crate::scenario::{
 /// replay. See [`StartState::message_delay`].
 const DEFAULT_MESSAGE_DELAY: Duration = Duration::from_ms(10);
 /// A generous upper bound on the time that the replay of an interleaving takes, as a multiple of the message delay.
-const MAX_MESSAGE_DELAYS: u64 = 200;
+const MAX_DELAYS_PER_REPLAY: u64 = 200;
 /// The maximum time, in microseconds, to wait for a slow clock to start. A clock that is behind shows zero until the
 /// virtual time exceeds its lag.
 const MAX_CLOCK_WAIT_US: i64 = 10_000_000;
@@ -36,13 +36,13 @@ const MAX_CLOCK_WAIT_US: i64 = 10_000_000;
 #[derive(Clone, Debug)]
 pub(super) struct StartState {
     cluster: Cluster,
-    store: Settings,
+    settings: Settings,
     /// All nodes in ring order, starting at the key, so the replicas come first.
     ring_order: Vec<NodeId>,
     /// The nodes that the script names as coordinators.
     named_nodes: Vec<NodeId>,
     /// Whether the initial value gets its timestamp from the fastest clock instead of the slowest.
-    is_initial_value_ahead: bool,
+    is_initial_writer_fastest: bool,
     /// The nodes on one side of a partition. Empty if there is no partition.
     partition_side: Vec<NodeId>,
     /// Sentences that describe how this state differs from the baseline, a healthy cluster with the setup's clocks.
@@ -82,19 +82,19 @@ impl StartState {
             exact_clocks.description.push(sentence.to_owned());
             starts.push(exact_clocks);
         }
-        if let Some(rule) = setup.store.versions.truncation
-            && rule.age > Duration::ZERO
+        if let Some(truncation) = setup.store.versions.truncation
+            && truncation.age > Duration::ZERO
         {
             starts = starts
                 .into_iter()
-                .flat_map(|start| start.with_and_without_truncation(rule))
+                .flat_map(|start| start.with_and_without_truncation(truncation))
                 .collect();
         }
         let starts_to_vary = starts.clone();
         let is_register = setup.store.quorum.register;
-        let latest_wins = setup.store.versions.order == Order::LastWriteWins && !is_register;
-        if setup.has_skew() && latest_wins && script.initial_value.is_some() {
-            starts.extend(starts_to_vary.iter().map(Self::with_initial_value_ahead));
+        let is_last_write_wins = setup.store.versions.order == Order::LastWriteWins && !is_register;
+        if setup.has_skew() && is_last_write_wins && script.initial_value.is_some() {
+            starts.extend(starts_to_vary.iter().map(Self::with_fastest_initial_writer));
         }
         if setup.is_sloppy() {
             for side in baseline.distinct_partition_sides() {
@@ -116,10 +116,10 @@ impl StartState {
         });
         let mut start = Self {
             cluster,
-            store: without_timers(setup),
+            settings: without_timers(setup),
             ring_order: Vec::new(),
             named_nodes: named_nodes.collect(),
-            is_initial_value_ahead: false,
+            is_initial_writer_fastest: false,
             partition_side: Vec::new(),
             description: Vec::new(),
         };
@@ -131,11 +131,12 @@ impl StartState {
     }
 
     /// Returns two states: in the first no vector clock entry is old enough to be truncated, and in the second all are.
-    fn with_and_without_truncation(self, rule: Truncation) -> [Self; 2] {
+    fn with_and_without_truncation(self, truncation: Truncation) -> [Self; 2] {
         let mut untruncated = self.clone();
-        untruncated.store.versions.truncation = None;
+        untruncated.settings.versions.truncation = None;
         let mut truncated = self;
-        truncated.store.versions.truncation = Some(Truncation { age: Duration::ZERO, ..rule });
+        truncated.settings.versions.truncation =
+            Some(Truncation { age: Duration::ZERO, ..truncation });
         let sentence = text!(
             "The writes are so far apart that vector clocks are truncated, so this run truncates them at once."
         );
@@ -144,8 +145,8 @@ impl StartState {
     }
 
     /// Returns this state, but with an initial value that was written by the node with the fastest clock.
-    fn with_initial_value_ahead(&self) -> Self {
-        let mut start = Self { is_initial_value_ahead: true, ..self.clone() };
+    fn with_fastest_initial_writer(&self) -> Self {
+        let mut start = Self { is_initial_writer_fastest: true, ..self.clone() };
         let node = start.initial_writer();
         start
             .description
@@ -208,7 +209,7 @@ impl StartState {
         // Every node's ID matters in two cases. With `Ask::Quorum`, a read asks only R replicas, chosen in ring order.
         // And truncation drops the entries of a vector clock in the order of node IDs.
         let every_id_matters =
-            self.store.quorum.ask == Ask::Quorum || self.store.versions.truncation.is_some();
+            self.settings.quorum.ask == Ask::Quorum || self.settings.versions.truncation.is_some();
         let id_matters =
             every_id_matters || self.named_nodes.contains(&node) || self.skew_us(node) != 0;
         NodeClass { role, id: id_matters.then_some(node) }
@@ -243,7 +244,7 @@ impl StartState {
     /// Returns the node that writes the initial value: the node with the slowest clock, or with the fastest clock if
     /// `is_initial_writer_fastest` is set.
     fn initial_writer(&self) -> NodeId {
-        let sign = if self.is_initial_value_ahead { -1 } else { 1 };
+        let sign = if self.is_initial_writer_fastest { -1 } else { 1 };
         self.ring_order
             .iter()
             .copied()
@@ -257,13 +258,18 @@ impl StartState {
     /// smallest skew between two clocks, and must end before gossip clears any suspicion.
     pub(super) fn message_delay(&self) -> Duration {
         let skews = || self.cluster.clocks.iter().map(|clock| clock.skew.0).chain([0]);
-        let gaps = skews().flat_map(|one| skews().map(move |other| one.abs_diff(other)));
-        let two_gossip_rounds = self.store.gossip.on.then(|| 2 * self.store.gossip.period.as_us());
-        let max_replay_us =
-            gaps.filter(|gap| *gap > 0).chain(two_gossip_rounds).min().unwrap_or(u64::MAX);
+        let skew_differences =
+            skews().flat_map(|one| skews().map(move |other| one.abs_diff(other)));
+        let two_gossip_rounds_us =
+            self.settings.gossip.on.then(|| 2 * self.settings.gossip.period.as_us());
+        let max_replay_us = skew_differences
+            .filter(|gap| *gap > 0)
+            .chain(two_gossip_rounds_us)
+            .min()
+            .unwrap_or(u64::MAX);
         // `& !1` makes the number even, because a replay advances time in steps of half a message delay.
         Duration::from_us(
-            (max_replay_us / MAX_MESSAGE_DELAYS).clamp(2, DEFAULT_MESSAGE_DELAY.as_us()) & !1,
+            (max_replay_us / MAX_DELAYS_PER_REPLAY).clamp(2, DEFAULT_MESSAGE_DELAY.as_us()) & !1,
         )
     }
 
@@ -292,7 +298,7 @@ impl StartState {
                 if is_partition_detected(&lab, &self.partition_side) {
                     break;
                 }
-                wait(&mut lab, self.store.gossip.period.as_us());
+                wait(&mut lab, self.settings.gossip.period.as_us());
             }
             lab.command(Command::Heal)?;
         }
@@ -332,7 +338,7 @@ impl StartState {
             seed: 1,
             duration: MAX_CLIENT_WAIT,
             cluster,
-            store: self.store.clone(),
+            store: self.settings.clone(),
             network,
             workload: Workload::default(),
             slo: Slo::default(),
@@ -354,11 +360,11 @@ fn is_partition_detected(lab: &Lab, side: &[NodeId]) -> bool {
 /// Returns the store's settings without the mechanisms that run on timers. Hint delivery is put off for an hour, which
 /// is longer than any replay. Gossip stays on for a sloppy quorum, which needs it to suspect nodes.
 fn without_timers(setup: &ModelSetup) -> Settings {
-    let mut store = setup.store.clone();
-    store.quorum.sloppy = setup.is_sloppy();
-    store.quorum.speculation = None;
-    store.gossip = Gossip { on: store.quorum.sloppy, ..Gossip::default() };
-    store.hints.period = Duration::from_secs(3_600);
-    store.hints.window = store.hints.period;
-    Settings { anti_entropy: AntiEntropy::default(), deletes: Deletes::default(), ..store }
+    let mut settings = setup.store.clone();
+    settings.quorum.sloppy = setup.is_sloppy();
+    settings.quorum.speculation = None;
+    settings.gossip = Gossip { on: settings.quorum.sloppy, ..Gossip::default() };
+    settings.hints.period = Duration::from_secs(3_600);
+    settings.hints.window = settings.hints.period;
+    Settings { anti_entropy: AntiEntropy::default(), deletes: Deletes::default(), ..settings }
 }

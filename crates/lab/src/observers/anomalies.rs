@@ -26,7 +26,8 @@ pub enum Anomaly {
         age: Duration,
     },
     /// The read missed a version that its client had read before, which violates monotonic reads.
-    WentBack,
+    #[serde(rename = "went_back")]
+    BackwardRead,
     /// The read missed a version that its client had written before, which violates read-your-writes.
     MissedOwnWrite,
     /// The read returned siblings.
@@ -56,7 +57,7 @@ impl Anomaly {
         let conflict = Self::Conflict { versions: read.branches };
         let all = [
             read.is_stale().then_some(stale),
-            read.went_back.then_some(Self::WentBack),
+            read.went_back.then_some(Self::BackwardRead),
             read.missed_own.then_some(Self::MissedOwnWrite),
             (read.branches > 1).then_some(conflict),
         ];
@@ -72,11 +73,11 @@ impl Anomaly {
     pub const fn mark_kind(self) -> MarkKind {
         match self {
             Self::Stale { .. } => MarkKind::StaleRead,
-            Self::WentBack => MarkKind::BackwardRead,
+            Self::BackwardRead => MarkKind::BackwardRead,
             Self::MissedOwnWrite => MarkKind::MissedOwnWrite,
             Self::Conflict { .. } => MarkKind::Conflict,
             Self::Lost { .. } => MarkKind::LostWrite,
-            Self::Overwritten { .. } => MarkKind::Overwritten,
+            Self::Overwritten { .. } => MarkKind::LostUpdate,
             Self::NotLinearizable => MarkKind::NotLinearizable,
         }
     }
@@ -93,7 +94,7 @@ impl Anomaly {
                 let age = measured_duration(age);
                 count!(writes, "stale by # write, {age}", "stale by # writes, {age}")
             }
-            Self::WentBack => text!("older than its client\u{2019}s earlier read").to_owned(),
+            Self::BackwardRead => text!("older than its client\u{2019}s earlier read").to_owned(),
             Self::MissedOwnWrite => text!("missed its client\u{2019}s own write").to_owned(),
             Self::Conflict { versions } => text!("conflict of {versions} versions"),
             Self::Lost { at } => {
@@ -126,7 +127,7 @@ const MAX_WORKLOAD_OPERATIONS_AT_CHECKPOINT: usize = 150;
 pub(crate) struct FirstAnomaly {
     pub(crate) at: Instant,
     /// The number of the journal entry.
-    pub(crate) entry: u64,
+    pub(crate) entry_number: u64,
     pub(crate) request: Option<RequestId>,
     pub(crate) anomaly: Anomaly,
 }
@@ -158,8 +159,8 @@ impl Anomalies {
     /// supplies the time, the journal entry and the operation.
     pub(crate) fn record_if_first(&mut self, mark: &Mark, anomaly: Anomaly) {
         if self.find_first(|other| discriminant(&other) == discriminant(&anomaly)).is_none() {
-            let Mark { at, entry_number: entry, request, .. } = *mark;
-            self.first_of_each_kind.push(FirstAnomaly { at, entry, request, anomaly });
+            let Mark { at, entry_number, request, .. } = *mark;
+            self.first_of_each_kind.push(FirstAnomaly { at, entry_number, request, anomaly });
         }
     }
 
@@ -219,10 +220,10 @@ mod tests {
     fn all_user_operations_and_the_latest_workload_operations_are_kept() {
         let mut anomalies = Anomalies::default();
         let own = ClientId::USER.request(0);
-        anomalies.add(own, Anomaly::WentBack);
+        anomalies.add(own, Anomaly::BackwardRead);
         let workload_request = |ordinal: usize| ClientId(1).request(ordinal as u64);
         for ordinal in 0..=MAX_WORKLOAD_OPERATIONS {
-            anomalies.add(workload_request(ordinal), Anomaly::WentBack);
+            anomalies.add(workload_request(ordinal), Anomaly::BackwardRead);
             anomalies.add(workload_request(ordinal), Anomaly::MissedOwnWrite);
         }
         assert_eq!(
@@ -233,7 +234,7 @@ mod tests {
             [0, 2]
         );
         anomalies.trim_for_checkpoint();
-        assert_eq!(anomalies.for_request(own), [Anomaly::WentBack]);
+        assert_eq!(anomalies.for_request(own), [Anomaly::BackwardRead]);
         assert_eq!(anomalies.by_request.len(), 1 + MAX_WORKLOAD_OPERATIONS_AT_CHECKPOINT);
         assert_eq!(anomalies.for_request(workload_request(MAX_WORKLOAD_OPERATIONS)).len(), 2);
     }

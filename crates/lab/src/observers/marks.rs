@@ -10,7 +10,7 @@ use super::metrics::{FoundAnomaly, MetricsObserver};
 
 /// The number of recent marks that [`MarkLog`] always keeps. When the log grows beyond twice this number, it drops the
 /// older marks.
-const MAX_MARKS: usize = 10_000;
+const KEPT_MARKS: usize = 10_000;
 
 /// A notable event in a run. Most marks belong to a journal entry. An SLO alert has no entry, because SLOs are
 /// evaluated outside the cluster, each time a full second of virtual time has passed.
@@ -47,7 +47,8 @@ pub enum MarkKind {
     #[serde(rename = "lost_update")]
     LostWrite,
     /// An operation that got no quorum or no answer.
-    Failure,
+    #[serde(rename = "failure")]
+    FailedOperation,
     /// An SLO alert began or ended.
     Alert,
     /// The operation whose result made a key's history non-linearizable. Only some keys are checked for linearizability,
@@ -55,7 +56,8 @@ pub enum MarkKind {
     NotLinearizable,
     /// A lost update: two read-modify-writes replaced the same version, and the marked operation's write was
     /// overwritten.
-    Overwritten,
+    #[serde(rename = "overwritten")]
+    LostUpdate,
 }
 
 impl MarkKind {
@@ -67,8 +69,8 @@ impl MarkKind {
         Self::MissedOwnWrite,
         Self::Conflict,
         Self::LostWrite,
-        Self::Overwritten,
-        Self::Failure,
+        Self::LostUpdate,
+        Self::FailedOperation,
         Self::Alert,
         Self::NotLinearizable,
     ];
@@ -82,8 +84,8 @@ impl MarkKind {
             Self::MissedOwnWrite => text!("missed own write"),
             Self::Conflict => text!("conflict"),
             Self::LostWrite => text!("lost write"),
-            Self::Overwritten => text!("lost update"),
-            Self::Failure => text!("failed operation"),
+            Self::LostUpdate => text!("lost update"),
+            Self::FailedOperation => text!("failed operation"),
             Self::Alert => text!("alert"),
             Self::NotLinearizable => text!("non-linearizable answer"),
         }
@@ -147,8 +149,8 @@ impl MarkLog {
     fn push(&mut self, mark: Mark) {
         self.0.push(mark);
         // Bound the memory, in case the caller never takes the marks.
-        if self.0.len() > 2 * MAX_MARKS {
-            self.0.drain(..self.0.len() - MAX_MARKS);
+        if self.0.len() > 2 * KEPT_MARKS {
+            self.0.drain(..self.0.len() - KEPT_MARKS);
         }
     }
 }
@@ -171,7 +173,7 @@ pub(super) fn mark_for_entry(entry: &Entry) -> Option<Mark> {
         ) => return None,
         EntryKind::Intervention(_) => (MarkKind::Fault, None),
         EntryKind::Returned { request, outcome } if !outcome.is_ok() => {
-            (MarkKind::Failure, Some(*request))
+            (MarkKind::FailedOperation, Some(*request))
         }
         _ => return None,
     };
@@ -187,14 +189,17 @@ mod tests {
     #[test]
     fn marks_that_nobody_takes_are_bounded() {
         let mut log = MarkLog::default();
-        for number in 0..5 * MAX_MARKS as u64 {
+        for number in 0..5 * KEPT_MARKS as u64 {
             let request = ClientId(1).request(number);
             let outcome = Outcome::Silence;
             let at = Instant::from_us(number);
             let kind = EntryKind::Returned { request, outcome };
             log.observe(&Entry { number, at, kind });
-            assert!(log.0.len() <= 2 * MAX_MARKS);
+            assert!(log.0.len() <= 2 * KEPT_MARKS);
         }
-        assert_eq!(log.take().last().map(|mark| mark.entry_number), Some(5 * MAX_MARKS as u64 - 1));
+        assert_eq!(
+            log.take().last().map(|mark| mark.entry_number),
+            Some(5 * KEPT_MARKS as u64 - 1)
+        );
     }
 }

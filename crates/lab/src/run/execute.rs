@@ -73,7 +73,7 @@ impl Run {
             Command::Clock(clock) => cluster.set_clock(clock.node, clock.to_sim())?,
             Command::Join(node) => cluster.join(*node)?,
             Command::Leave(node) => cluster.leave(*node)?,
-            Command::Remove { node, by } => cluster.remove(*node, *by)?,
+            Command::Remove { node, notified_node: by } => cluster.remove(*node, *by)?,
             Command::Partition(side) => cluster.partition(side)?,
             Command::Isolate(node) => cluster.isolate(*node)?,
             Command::Heal => cluster.heal(),

@@ -102,9 +102,9 @@ pub fn url_fragment(link: &str, key: Option<&str>, operation: Option<RequestId>)
     let key = key.map(|key| format!("key={}", utf8_percent_encode(key, NON_ALPHANUMERIC)));
     let operation =
         operation.filter(|_| key.is_some()).map(|request| format!("operation={}", request.0));
-    let view: Vec<String> = key.into_iter().chain(operation).collect();
-    let separator = if view.is_empty() { "" } else { "?" };
-    format!("#{link}{separator}{}", view.join("&"))
+    let view_parameters: Vec<String> = key.into_iter().chain(operation).collect();
+    let separator = if view_parameters.is_empty() { "" } else { "?" };
+    format!("#{link}{separator}{}", view_parameters.join("&"))
 }
 
 /// Recovers a link from text that was passed on by mail or chat. The text may include the app's URL before the `#`. The
@@ -127,12 +127,12 @@ pub fn clean_link(text: &str) -> String {
     let unwrapped = unwrap_redirect(text);
     let link = fragment(unwrapped.as_deref().unwrap_or(text));
     match link.split_once('?') {
-        Some((run_part, view)) => {
-            clean_run_and_view(&percent_decode_str(run_part).decode_utf8_lossy(), view)
+        Some((run_part, view_part)) => {
+            clean_run_and_view(&percent_decode_str(run_part).decode_utf8_lossy(), view_part)
         }
         // The question mark may be hidden as `%3F` if the whole link was percent-encoded, so decode it and look again.
         None => match percent_decode_str(link).decode_utf8_lossy().split_once('?') {
-            Some((run_part, view)) => clean_run_and_view(run_part, view),
+            Some((run_part, view_part)) => clean_run_and_view(run_part, view_part),
             None => clean_run_part(&percent_decode_str(link).decode_utf8_lossy()),
         },
     }
@@ -196,20 +196,21 @@ fn fragment(text: &str) -> &str {
 }
 
 /// Cleans both parts of a link, and joins them with a question mark.
-fn clean_run_and_view(run_part: &str, view: &str) -> String {
+fn clean_run_and_view(run_part: &str, view_part: &str) -> String {
     // Remove trailing punctuation and encoded white space, which come from the surrounding text. This is safe because
     // the app percent-encodes all punctuation in values except the dot, and never ends a link with a dot or an encoded
     // space.
     let is_trailing_junk =
         |character: char| !character.is_ascii_alphanumeric() && !"-_~%=&".contains(character);
-    let mut view = view.trim_end_matches(is_trailing_junk);
+    let mut view_part = view_part.trim_end_matches(is_trailing_junk);
     while let Some(shorter) =
-        ["%20", "%09", "%0A", "%0D"].iter().find_map(|suffix| view.strip_suffix(suffix))
+        ["%20", "%09", "%0A", "%0D"].iter().find_map(|suffix| view_part.strip_suffix(suffix))
     {
-        view = shorter.trim_end_matches(is_trailing_junk);
+        view_part = shorter.trim_end_matches(is_trailing_junk);
     }
-    let view: String = view.chars().filter(|character| !is_invisible(*character)).collect();
-    format!("{}?{view}", clean_run_part(run_part))
+    let view_part: String =
+        view_part.chars().filter(|character| !is_invisible(*character)).collect();
+    format!("{}?{view_part}", clean_run_part(run_part))
 }
 
 /// Extracts the base64url characters of a link's run part. Skips line breaks and the quote markers of mail, and stops

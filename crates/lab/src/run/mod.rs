@@ -150,7 +150,7 @@ impl Run {
 
     /// Like [`Run::link`], but includes future commands. `furthest` is the latest time that the run reached before any
     /// rewind. The link opens at that time, or at the last command if that is later.
-    pub(crate) fn whole_link(&self, furthest: Instant) -> LinkContent {
+    pub(crate) fn link_with_future_commands(&self, furthest: Instant) -> LinkContent {
         let scenario = self.scenario.clone();
         let commands = self.commands.clone();
         let opens_at = commands.last().map_or(furthest, |(at, _)| furthest.max(*at));

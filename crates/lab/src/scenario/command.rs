@@ -151,7 +151,8 @@ pub enum Command {
         node: NodeId,
         /// The node that is notified; `None` uses the lowest-numbered other node that is up.
         #[serde(default)]
-        by: Option<NodeId>,
+        #[serde(rename = "by")]
+        notified_node: Option<NodeId>,
     },
     /// Set separate delays for the four legs of an operation: write, acknowledgement, read and answer. `None` makes
     /// these messages use the general latency model.
@@ -334,9 +335,10 @@ impl Command {
             }
             Self::Clock(clock) => clock.check(node_count),
             Self::Join(node) => check_join(*node, node_count),
-            Self::Remove { node, by } => {
+            Self::Remove { node, notified_node } => {
                 check_node("node", *node, node_count)?;
-                by.map_or(Ok(()), |by| check_node("by", by, node_count))
+                notified_node
+                    .map_or(Ok(()), |notified_node| check_node("by", notified_node, node_count))
             }
             Self::Partition(side) => check_partition(side, node_count),
             Self::Isolate(node) => {

@@ -35,7 +35,8 @@ pub enum Legs {
     /// regions, 75 ms apart, unless the scenario defines its own regions.
     Preset(Preset),
     /// A custom latency model for each leg.
-    Own(LegModels),
+    #[serde(rename = "Own")]
+    Custom(LegModels),
 }
 
 /// A latency model for each leg. If a leg has no model, its messages take as long as other messages between nodes.
@@ -61,7 +62,7 @@ impl Legs {
     pub(crate) fn to_sim(&self) -> Result<SimLegs, ScenarioError> {
         match self {
             Self::Preset(preset) => Ok(preset_to_sim(&preset.legs())),
-            Self::Own(models) => models.to_sim(),
+            Self::Custom(models) => models.to_sim(),
         }
     }
 
@@ -151,7 +152,7 @@ impl Serialize for Legs {
             // This is not recursion: it calls the inherent function that `remote = "Self"` derives.
             _ if !serializer.is_human_readable() => Self::serialize(self, serializer),
             Self::Preset(preset) => serializer.collect_str(preset),
-            Self::Own(models) => models.serialize(serializer),
+            Self::Custom(models) => models.serialize(serializer),
         }
     }
 }
@@ -182,6 +183,6 @@ impl<'de> Visitor<'de> for LegsVisitor {
     }
 
     fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<Legs, A::Error> {
-        Deserialize::deserialize(MapAccessDeserializer::new(map)).map(Legs::Own)
+        Deserialize::deserialize(MapAccessDeserializer::new(map)).map(Legs::Custom)
     }
 }

@@ -77,9 +77,11 @@ pub enum Distribution {
     /// popular, and so are the keys outside it.
     Hotspot {
         /// The share of the keys that are in the set, from 0 to 1.
-        keys: f64,
+        #[serde(rename = "keys")]
+        key_share: f64,
         /// The share of the operations that are on these keys, from 0 to 1.
-        operations: f64,
+        #[serde(rename = "operations")]
+        operation_share: f64,
     },
 }
 
@@ -138,7 +140,7 @@ impl Workload {
             Distribution::Latest { exponent } => {
                 (Popularity::latest(1, exponent), "latest.exponent")
             }
-            Distribution::Hotspot { keys, operations } => {
+            Distribution::Hotspot { key_share: keys, operation_share: operations } => {
                 (Popularity::hotspot(1, keys, operations), "hotspot")
             }
         };
@@ -154,7 +156,7 @@ impl Workload {
             Distribution::Uniform => (0.0, PopularKeys::First),
             Distribution::Zipf { exponent } => (exponent, PopularKeys::First),
             Distribution::Latest { exponent } => (exponent, PopularKeys::Newest),
-            Distribution::Hotspot { keys, operations } => {
+            Distribution::Hotspot { key_share: keys, operation_share: operations } => {
                 (0.0, PopularKeys::Hotspot { keys, operations })
             }
         };
@@ -189,7 +191,7 @@ fn is_zero(share: &f64) -> bool {
 
 /// The part of a workload's binary form that holds `keys`. The two shares were added to the link format later, and are
 /// stored here so that older links stay valid.
-struct PackedKeys {
+struct KeyCountAndShares {
     key_count: u32,
     modify_share: f64,
     insert_share: f64,
@@ -208,10 +210,10 @@ impl Serialize for Workload {
         }
         let Self { on, rate, read_share, distribution, clients, .. } = self;
         let Self { keys, modify_share, insert_share, delete_share, .. } = *self;
-        let packed_keys = PackedKeys { key_count: keys, modify_share, insert_share };
+        let count_and_shares = KeyCountAndShares { key_count: keys, modify_share, insert_share };
         let Self { blind, shared_keys, ttl, .. } = self;
         let fields =
-            (on, rate, read_share, packed_keys, distribution, clients, delete_share, blind);
+            (on, rate, read_share, count_and_shares, distribution, clients, delete_share, blind);
         (fields, shared_keys, ttl).serialize(serializer)
     }
 }
@@ -223,9 +225,9 @@ impl<'de> Deserialize<'de> for Workload {
             return Self::deserialize(deserializer);
         }
         let (fields, shared_keys, ttl) = Deserialize::deserialize(deserializer)?;
-        let (on, rate, read_share, packed_keys, distribution, clients, delete_share, blind) =
+        let (on, rate, read_share, count_and_shares, distribution, clients, delete_share, blind) =
             fields;
-        let PackedKeys { key_count: keys, modify_share, insert_share } = packed_keys;
+        let KeyCountAndShares { key_count: keys, modify_share, insert_share } = count_and_shares;
         Ok(Self {
             on,
             rate,
@@ -243,7 +245,7 @@ impl<'de> Deserialize<'de> for Workload {
     }
 }
 
-impl Serialize for PackedKeys {
+impl Serialize for KeyCountAndShares {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let Self { key_count, modify_share, insert_share } = *self;
         if modify_share == 0.0 && insert_share == 0.0 {
@@ -254,30 +256,34 @@ impl Serialize for PackedKeys {
     }
 }
 
-impl<'de> Deserialize<'de> for PackedKeys {
+impl<'de> Deserialize<'de> for KeyCountAndShares {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         // 4 is the length of the longer layout: the marker and three fields.
-        deserializer.deserialize_tuple(4, PackedKeysVisitor)
+        deserializer.deserialize_tuple(4, KeyCountAndSharesVisitor)
     }
 }
 
 /// The visitor of the binary form of [`KeyCountAndShares`].
-struct PackedKeysVisitor;
+struct KeyCountAndSharesVisitor;
 
-impl<'de> Visitor<'de> for PackedKeysVisitor {
-    type Value = PackedKeys;
+impl<'de> Visitor<'de> for KeyCountAndSharesVisitor {
+    type Value = KeyCountAndShares;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("the number of keys")
     }
 
-    fn visit_seq<A: SeqAccess<'de>>(self, mut sequence: A) -> Result<PackedKeys, A::Error> {
+    fn visit_seq<A: SeqAccess<'de>>(self, mut sequence: A) -> Result<KeyCountAndShares, A::Error> {
         let missing_field_error = || de::Error::invalid_length(0, &Self);
-        let key_count = sequence.next_element()?.ok_or_else(missing_field_error)?;
-        if key_count != HAS_SHARES_MARKER {
-            return Ok(PackedKeys { key_count, modify_share: 0.0, insert_share: 0.0 });
+        let count_or_marker = sequence.next_element()?.ok_or_else(missing_field_error)?;
+        if count_or_marker != HAS_SHARES_MARKER {
+            return Ok(KeyCountAndShares {
+                key_count: count_or_marker,
+                modify_share: 0.0,
+                insert_share: 0.0,
+            });
         }
-        Ok(PackedKeys {
+        Ok(KeyCountAndShares {
             key_count: sequence.next_element()?.ok_or_else(missing_field_error)?,
             modify_share: sequence.next_element()?.ok_or_else(missing_field_error)?,
             insert_share: sequence.next_element()?.ok_or_else(missing_field_error)?,

@@ -219,31 +219,31 @@ impl Trigger {
 
     /// Whether a mark fires the trigger. A mark is a notable event that an observer has found, such as a stale read or
     /// an alert. `watched` is the operation that the mark is about, if any.
-    pub fn matches_mark(&self, mark: &Mark, operation: Option<&WatchedOperation>) -> bool {
+    pub fn matches_mark(&self, mark: &Mark, watched: Option<&WatchedOperation>) -> bool {
         let filter = match (self, mark.kind) {
             (Self::StaleRead(filter), MarkKind::StaleRead)
             | (Self::BackwardRead(filter), MarkKind::BackwardRead)
             | (Self::MissedOwnWrite(filter), MarkKind::MissedOwnWrite)
             | (Self::Conflict(filter), MarkKind::Conflict)
             | (Self::LostWrite(filter), MarkKind::LostWrite)
-            | (Self::Overwritten(filter), MarkKind::Overwritten) => filter,
+            | (Self::Overwritten(filter), MarkKind::LostUpdate) => filter,
             (Self::Alert(_), MarkKind::Alert) => return true,
             _ => return false,
         };
-        let (Some(request), Some(operation)) = (mark.request, operation) else { return false };
-        filter.matches_ignoring_value(request, operation)
+        let (Some(request), Some(watched)) = (mark.request, watched) else { return false };
+        filter.matches_ignoring_value(request, watched)
     }
 
     /// Whether a journal entry fires the trigger. `watched` is the operation that the entry belongs to, if any.
-    pub fn matches_entry(&self, entry: &Entry, operation: Option<&WatchedOperation>) -> bool {
-        let request_key = operation.map(|operation| operation.key.as_str());
-        match (&entry.kind, operation) {
-            (EntryKind::Invoked { request, .. }, Some(operation)) => {
-                matches!(self, Self::Begins(filter) if filter.matches_request(*request, operation))
+    pub fn matches_entry(&self, entry: &Entry, watched: Option<&WatchedOperation>) -> bool {
+        let request_key = watched.map(|watched| watched.key.as_str());
+        match (&entry.kind, watched) {
+            (EntryKind::Invoked { request, .. }, Some(watched)) => {
+                matches!(self, Self::Begins(filter) if filter.matches_request(*request, watched))
             }
-            (EntryKind::Returned { request, outcome }, Some(operation)) => self
+            (EntryKind::Returned { request, outcome }, Some(watched)) => self
                 .filter_for_outcome(outcome)
-                .is_some_and(|filter| filter.matches_outcome(*request, operation, outcome)),
+                .is_some_and(|filter| filter.matches_outcome(*request, watched, outcome)),
             (EntryKind::Intervention(intervention), _) => {
                 matches!(self, Self::Changed(change) if Some(*change) == change_of(intervention))
             }

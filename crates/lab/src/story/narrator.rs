@@ -65,8 +65,9 @@ impl Narrator {
     pub fn is_caption_read(&self, timed_story: &TimedStory) -> bool {
         let shown_step =
             self.steps_shown.checked_sub(1).and_then(|index| timed_story.steps.get(index));
-        shown_step
-            .is_none_or(|shown_step| self.since_shown_ms >= reading_ms(&shown_step.step.caption))
+        shown_step.is_none_or(|shown_step| {
+            self.since_shown_ms >= reading_ms(&shown_step.definition.caption)
+        })
     }
 
     /// Continues a story that has stopped.
@@ -99,12 +100,12 @@ impl Narrator {
                 return Cue::Run(Stretch::paused(now));
             }
             (self.since_shown_ms, self.gap_start, self.is_stopped) =
-                (0.0, None, next_step.step.stop);
+                (0.0, None, next_step.definition.stop);
             self.steps_shown += 1;
             return Cue::Show(self.steps_shown - 1);
         }
         // From `slow_motion_from` on, the next step's operation is in progress, so play it slowly enough to watch.
-        if now >= next_step.follow_from {
+        if now >= next_step.slow_motion_from {
             // Let the user finish reading the caption before the run continues.
             if !is_caption_read {
                 return Cue::Run(Stretch::paused(now));
@@ -117,18 +118,18 @@ impl Narrator {
             && let Some(stretch) = shown_step
                 .and_then(|shown_step| stretch_after_step(shown_step, is_caption_read, lab))
         {
-            return Cue::Run(stretch.ending_by(next_step.follow_from));
+            return Cue::Run(stretch.ending_by(next_step.slow_motion_from));
         }
         // Fast-forward over the gap to the next step's operation. This takes `GAP_MS` of real time, unless the step
         // gives another duration in its `playback_time` field.
         let gap_start = *self.gap_start.get_or_insert(now);
         let gap_ms =
-            next_step.step.playback_time.map_or(GAP_MS, |duration| duration.as_ms().max(1.0));
-        let us_per_ms = next_step.follow_from.since(gap_start).as_us().max(1) as f64 / gap_ms;
+            next_step.definition.playback_time.map_or(GAP_MS, |duration| duration.as_ms().max(1.0));
+        let us_per_ms = next_step.slow_motion_from.since(gap_start).as_us().max(1) as f64 / gap_ms;
         Cue::Run(Stretch {
-            until: next_step.follow_from,
+            until: next_step.slow_motion_from,
             us_per_ms,
-            is_skipping: next_step.step.playback_time.is_none(),
+            is_skipping: next_step.definition.playback_time.is_none(),
         })
     }
 }

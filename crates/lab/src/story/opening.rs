@@ -136,11 +136,11 @@ impl Opening {
         let last_request = lab.observers.user_operations.last();
         // An operation has a deadline only while it is in progress. Play such an operation slowly enough to watch its
         // messages. `Attention::Secondary` is the speed for an operation that the user has not selected.
-        if let Some(open_request) =
+        if let Some(running_request) =
             last_request.filter(|request| lab.cluster().deadline(*request).is_some())
         {
             self.idle_ms = 0.0;
-            return OpeningCue::Run(lab.pace(Attention::Secondary(open_request)));
+            return OpeningCue::Run(lab.pace(Attention::Secondary(running_request)));
         }
         match (self.stage, self.planned_count) {
             // The first write and the first read have both ended.
@@ -186,9 +186,9 @@ impl Opening {
 fn pace_for_remaining_messages(lab: &Lab) -> Option<Stretch> {
     /// The playback speed, in virtual microseconds per real millisecond: a tenth of real-time speed.
     const SLOW_SPEED_US_PER_MS: f64 = 100.0;
-    let user_messages = lab
+    let remaining_messages = lab
         .in_flight()
         .filter(|message| message.held.is_none() && ClientId::of(message.request).is_user());
-    let until = user_messages.map(|message| message.arrives).min()?;
+    let until = remaining_messages.map(|message| message.arrives).min()?;
     Some(Stretch { until, us_per_ms: SLOW_SPEED_US_PER_MS, is_skipping: false })
 }

@@ -84,12 +84,12 @@ impl Trigger {
             | Self::Expired(_)
             | Self::TombstoneDropped(_)
             | Self::Truncated(_)
-            | Self::MailboxFull(_) => self.describe_node_condition(),
+            | Self::MailboxFull(_) => self.describe_node_trigger(),
         }
     }
 
     /// Describes a trigger that waits for an event at a node.
-    fn describe_node_condition(&self) -> String {
+    fn describe_node_trigger(&self) -> String {
         // The preposition introduces the peer, the other node in the event: B in "A keeps a hint for B". A colon is
         // used where no preposition fits. In `text!("for" in "node")`, the part after `in` is not printed. It only
         // selects the right translation.

@@ -35,12 +35,12 @@ pub struct TimedStory {
 #[derive(Clone, Debug, PartialEq)]
 pub struct TimedStep {
     /// The step as the story defines it.
-    pub step: Step,
+    pub definition: Step,
     /// The virtual time at which the step's condition is met.
     pub at: Instant,
     /// The virtual time from which the run is played slowly to show the step's operation. This is the start of the
     /// operation or the time of the previous step, whichever is later.
-    pub follow_from: Instant,
+    pub slow_motion_from: Instant,
     /// The virtual time at which the caption appears while the story plays. This is usually `at`, but a caption that
     /// introduces a write appears when the write begins.
     pub caption_at: Instant,
@@ -91,7 +91,7 @@ pub struct StepSearch {
     /// The time at which the scenario ends.
     end: Instant,
     /// The steps that have been found so far. The next step to find is `story.steps[timed_steps.len()]`.
-    steps: Vec<TimedStep>,
+    timed_steps: Vec<TimedStep>,
     /// The operations that the search has seen, which the steps' conditions are tested against.
     operations: WatchedOperations,
 }
@@ -110,7 +110,7 @@ impl StepSearch {
             story,
             lab,
             end,
-            steps: Vec::new(),
+            timed_steps: Vec::new(),
             operations: WatchedOperations::default(),
         }))
     }
@@ -119,7 +119,7 @@ impl StepSearch {
     pub fn advance(&mut self, max_entries: u64) -> bool {
         let end = self.end;
         let entry_limit = self.lab.entries_written().saturating_add(max_entries);
-        while self.steps.len() < self.story.steps.len() {
+        while self.timed_steps.len() < self.story.steps.len() {
             let mut entries = Vec::new();
             let has_reached_end = self
                 .lab
@@ -141,18 +141,18 @@ impl StepSearch {
 
     /// Returns the steps that have been found so far.
     pub fn steps(&self) -> &[TimedStep] {
-        &self.steps
+        &self.timed_steps
     }
 
     /// Ends the search, and returns the steps that were found.
     pub fn into_timed_story(self) -> TimedStory {
-        let step_index = self.steps.len();
+        let step_index = self.timed_steps.len();
         let unreached = self
             .story
             .steps
             .get(step_index)
             .map(|next_step| UnreachedStep { step_index, condition: next_step.when.name() });
-        TimedStory { steps: self.steps, unreached }
+        TimedStory { steps: self.timed_steps, unreached }
     }
 
     /// Adds the steps that are triggered by a journal entry or by that entry's marks. An entry's marks are those that
@@ -161,7 +161,7 @@ impl StepSearch {
     fn add_steps_triggered_by(&mut self, entry: &Entry, marks: &[Mark]) {
         self.add_steps_due_by(entry.at);
         let request = self.operations.observe(entry);
-        let Some(next_step) = self.story.steps.get(self.steps.len()) else { return };
+        let Some(next_step) = self.story.steps.get(self.timed_steps.len()) else { return };
         let operation = self.operations.get(request);
         let mut has_triggered = next_step.when.matches_entry(entry, operation);
         if has_triggered {
@@ -186,7 +186,7 @@ impl StepSearch {
     /// Tests a mark against the next step's condition, and adds the step if the condition is met. Returns whether it
     /// was met.
     fn add_step_if_triggered(&mut self, mark: &Mark) -> bool {
-        let Some(next_step) = self.story.steps.get(self.steps.len()) else { return false };
+        let Some(next_step) = self.story.steps.get(self.timed_steps.len()) else { return false };
         let operation = self.operations.get(mark.request);
         let is_met = next_step.when.matches_mark(mark, operation);
         if is_met {
@@ -198,7 +198,8 @@ impl StepSearch {
 
     /// Adds the upcoming steps that are triggered by a fixed time, as long as that time is not after `now`.
     fn add_steps_due_by(&mut self, now: Instant) {
-        while let Some(Step { when: Trigger::At(at), .. }) = self.story.steps.get(self.steps.len())
+        while let Some(Step { when: Trigger::At(at), .. }) =
+            self.story.steps.get(self.timed_steps.len())
         {
             let at = Instant::ZERO + *at;
             if at > now {
@@ -210,21 +211,30 @@ impl StepSearch {
 
     /// Returns the time of the last step that was found.
     fn last_step_time(&self) -> Instant {
-        self.steps.last().map_or(Instant::ZERO, |step| step.at)
+        self.timed_steps.last().map_or(Instant::ZERO, |step| step.at)
     }
 
     /// Records that the story's next step happens at `at`. `request` and `key` belong to the operation that triggered
     /// the step.
     fn add_step(&mut self, at: Instant, request: Option<RequestId>, key: Option<String>) {
-        let step = self.story.steps[self.steps.len()].clone();
+        let definition = self.story.steps[self.timed_steps.len()].clone();
         let operation_start = request.and_then(|request| self.operations.start_time(request));
-        let follow_from = operation_start.unwrap_or(at).max(self.last_step_time());
-        let previous_key = self.steps.last().and_then(|step| step.key.clone());
+        let slow_motion_from = operation_start.unwrap_or(at).max(self.last_step_time());
+        let previous_key = self.timed_steps.last().and_then(|step| step.key.clone());
         // `definition.look` holds the key and the view that the story's author has chosen for the step.
-        let key = step.look.key.clone().or(key).or(previous_key);
-        let view = step.look.view.or(self.steps.last().and_then(|step| step.view));
-        let caption_at = if self.introduces_write(&step, request) { follow_from } else { at };
-        self.steps.push(TimedStep { step, at, follow_from, caption_at, request, key, view });
+        let key = definition.look.key.clone().or(key).or(previous_key);
+        let view = definition.look.view.or(self.timed_steps.last().and_then(|step| step.view));
+        let caption_at =
+            if self.introduces_write(&definition, request) { slow_motion_from } else { at };
+        self.timed_steps.push(TimedStep {
+            definition,
+            at,
+            slow_motion_from,
+            caption_at,
+            request,
+            key,
+            view,
+        });
     }
 
     /// Whether a step is about a successful write that no earlier step mentions. The caption of such a step can appear
@@ -237,12 +247,13 @@ impl StepSearch {
             .operations
             .get(request)
             .is_some_and(|operation| operation.operation != Operation::Get);
-        let is_near_pause = step.stop || self.steps.last().is_some_and(|last| last.step.stop);
+        let is_near_stop =
+            step.stop || self.timed_steps.last().is_some_and(|last| last.definition.stop);
         let is_already_mentioned =
-            self.steps.iter().any(|timed_step| timed_step.request == request);
+            self.timed_steps.iter().any(|timed_step| timed_step.request == request);
         matches!(step.when, Trigger::Succeeds(_))
             && is_write
-            && !is_near_pause
+            && !is_near_stop
             && !is_already_mentioned
     }
 }

@@ -134,10 +134,10 @@ impl FrameDiff {
             },
             || text!("the consistency levels were: {levels}", levels = describe_levels(to.levels)),
         );
-        let visible_settings = |workload: &crate::scenario::Workload| {
+        let state_and_rate = |workload: &crate::scenario::Workload| {
             (workload.on, workload.on.then_some(workload.rate))
         };
-        let differs = visible_settings(&from.workload) != visible_settings(&to.workload);
+        let differs = state_and_rate(&from.workload) != state_and_rate(&to.workload);
         if to.workload.on {
             let rate = number(&to.workload.rate.to_string());
             self.add_phrase_if(
@@ -277,7 +277,7 @@ fn node_differences(from: &NodeFrame, to: &NodeFrame, is_backward: bool) -> Vec<
         (text!("went down"), text!("down" in "node"))
     };
     add(from.up != to.up, forward_text, backward_text);
-    add(from.wipes != to.wipes, text!("lost its disk"), text!("still had its disk"));
+    add(from.wipe_count != to.wipe_count, text!("lost its disk"), text!("still had its disk"));
     let (forward_text, backward_text) = if to.paused {
         (text!("paused" in "node"), text!("paused" in "node"))
     } else {

@@ -131,7 +131,7 @@ impl Timeline {
     pub fn first_present_entry(&self) -> u64 {
         let entries_written = self.lab.entries_written();
         if let Some(last_seek) = self.current_seek() {
-            return last_seek.first_entry;
+            return last_seek.first_entry_of_step;
         }
         let now = self.now();
         let current_entries =
@@ -195,7 +195,7 @@ impl Timeline {
                 self.last_seek = Some(EntrySeek {
                     at,
                     target_entry: number,
-                    first_entry: written_before,
+                    first_entry_of_step: written_before,
                     entries_written: written_after,
                 });
                 return SearchForward::Found { number, request };

@@ -79,7 +79,7 @@ struct EntrySeek {
     /// The number of the target entry.
     target_entry: u64,
     /// The number of the first entry that was written in the same step as the target.
-    first_entry: u64,
+    first_entry_of_step: u64,
     /// The number of entries that the run had written after the seek.
     entries_written: u64,
 }
@@ -329,35 +329,40 @@ impl Timeline {
     /// Seeks to just after the journal entry with this number, in the past or the future. A seek cannot stop within a
     /// step, so the run also writes the remaining entries of that entry's step. Returns `false` if the run has no such
     /// entry up to its furthest moment.
-    pub fn seek_entry(&mut self, number: u64) -> bool {
-        if number < self.lab.entries_written() {
-            self.restore_checkpoint(|lab| lab.entries_written() <= number);
+    pub fn seek_entry(&mut self, entry_number: u64) -> bool {
+        if entry_number < self.lab.entries_written() {
+            self.restore_checkpoint(|lab| lab.entries_written() <= entry_number);
         }
-        let mut first_entry = self.lab.entries_written();
-        while self.lab.entries_written() <= number {
-            first_entry = self.lab.entries_written();
+        let mut first_entry_of_step = self.lab.entries_written();
+        while self.lab.entries_written() <= entry_number {
+            first_entry_of_step = self.lab.entries_written();
             // Advance in large slices while the entry is far away, and in single steps near it.
-            let is_far = number.saturating_sub(first_entry) > ENTRIES_PER_SEEK_SLICE;
+            let is_far = entry_number.saturating_sub(first_entry_of_step) > ENTRIES_PER_SEEK_SLICE;
             if self.lab.now() > self.furthest || !self.advance_by_slice_or_step(is_far) {
                 return false;
             }
         }
         let at = self.now();
         let entries_written = self.lab.entries_written();
-        self.last_seek = Some(EntrySeek { at, target_entry: number, first_entry, entries_written });
+        self.last_seek = Some(EntrySeek {
+            at,
+            target_entry: entry_number,
+            first_entry_of_step,
+            entries_written,
+        });
         true
     }
 
     /// Does one slice of a seek to just after the entry with this number, which was written at `at`. Returns `true`
     /// once the run is there. See [`Timeline::seek_entry`].
-    pub fn seek_entry_slice(&mut self, number: u64, at: Instant) -> bool {
+    pub fn seek_entry_slice(&mut self, entry_number: u64, at: Instant) -> bool {
         let just_before = Instant::from_us(at.as_us().saturating_sub(1));
-        let is_close = self.lab.entries_written() <= number && self.now() >= just_before;
+        let is_close = self.lab.entries_written() <= entry_number && self.now() >= just_before;
         if !is_close && !self.seek_slice(just_before) {
             return false;
         }
         // Only the few entries with the time `at` remain to be replayed, so one call can finish the seek.
-        self.seek_entry(number);
+        self.seek_entry(entry_number);
         true
     }
 
@@ -371,18 +376,18 @@ impl Timeline {
         self.checkpoint_shortly_before(entries_written);
         let start_state = self.lab.clone();
         // One step can write several entries, so count the steps up to the old position, and replay all but the last.
-        let mut steps = 0_u32;
+        let mut step_count = 0_u32;
         while self.step() && self.lab.entries_written() < entries_written {
-            steps += 1;
+            step_count += 1;
         }
         self.lab = start_state;
-        (0..steps).for_each(|_| _ = self.step());
+        (0..step_count).for_each(|_| _ = self.step());
         true
     }
 
     /// Returns a copy of the run at the last checkpoint before the entry with this number.
-    pub(crate) fn lab_before(&self, number: u64) -> Lab {
-        let checkpoint = self.checkpoints.last(|lab| lab.entries_written() <= number).clone();
+    pub(crate) fn lab_before(&self, entry_number: u64) -> Lab {
+        let checkpoint = self.checkpoints.last(|lab| lab.entries_written() <= entry_number).clone();
         checkpoint.with_commands_of(&self.lab)
     }
 
@@ -413,8 +418,8 @@ impl Timeline {
     }
 
     /// If the entry with this number is far ahead, runs to shortly before it and saves a checkpoint there.
-    fn checkpoint_shortly_before(&mut self, number: u64) {
-        let distance = number
+    fn checkpoint_shortly_before(&mut self, entry_number: u64) {
+        let distance = entry_number
             .saturating_sub(NEAR_CHECKPOINT_DISTANCE)
             .saturating_sub(self.lab.entries_written());
         if distance <= NEAR_CHECKPOINT_DISTANCE {
@@ -422,7 +427,7 @@ impl Timeline {
         }
         let start_state = self.lab.clone();
         self.lab.advance(self.furthest, distance);
-        if self.lab.entries_written() < number {
+        if self.lab.entries_written() < entry_number {
             self.checkpoints.save_near(&mut self.lab);
         } else {
             // A single step wrote so many entries that it passed the target, so go back and save no checkpoint.

@@ -20,11 +20,11 @@ pub struct AnswerMeasurements {
     /// The staleness of the reads.
     pub staleness: Staleness,
     /// The number of reads that returned siblings.
-    pub conflicts: u64,
+    pub reads_with_siblings: u64,
     /// The number of reads that lack what their client had read before.
-    pub went_back: u64,
+    pub backward_reads: u64,
     /// The number of reads that lack what their client had written before.
-    pub missed_own: u64,
+    pub reads_missing_own_write: u64,
 }
 
 /// The outcomes and latencies of operations of one sort.
@@ -108,9 +108,9 @@ impl Meter {
             reads: operations(reads.ok, reads.failed, &reads.latency_us),
             writes: operations(writes.ok, writes.failed, &writes.latency_us),
             staleness: self.meters.measured(0, gauges, sessions, 0).staleness,
-            conflicts,
-            went_back: self.went_back,
-            missed_own: self.missed_own,
+            reads_with_siblings: conflicts,
+            backward_reads: self.went_back,
+            reads_missing_own_write: self.missed_own,
         }
     }
 }

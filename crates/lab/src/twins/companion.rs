@@ -4,7 +4,7 @@ use ringside_sim::Entry;
 use ringside_store::Instant;
 
 use super::answered::AnswerMeasurements;
-use super::comparison::{ComparedAnswers, Comparison, Difference, Unpaired};
+use super::comparison::{Comparison, ComparisonSummary, Difference, UnpairedCounts};
 use super::reader::JournalReader;
 use super::setting::TwinSetting;
 use crate::lab::Lab;
@@ -132,7 +132,7 @@ impl Companion {
     }
 
     /// Returns the comparison for export to a file. Its texts are in English, whatever the reader's language.
-    pub fn compared_in_english(&self) -> ComparedAnswers {
+    pub fn comparison_in_english(&self) -> ComparisonSummary {
         self.comparison.in_english()
     }
 
@@ -143,8 +143,8 @@ impl Companion {
     }
 
     /// Counts the operations that have ended in only one run: first for the shown run, then for the companion.
-    pub fn unpaired(&self) -> [Unpaired; 2] {
-        self.comparison.unpaired()
+    pub fn unpaired_counts(&self) -> [UnpairedCounts; 2] {
+        self.comparison.unpaired_counts()
     }
 
     /// Returns the time of the latest journal entry that was compared.
@@ -160,11 +160,11 @@ impl Companion {
         if self.shown_commands == commands {
             return;
         }
-        let common_prefix =
+        let common_prefix_len =
             self.shown_commands.iter().zip(commands).take_while(|(old, new)| old == new).count();
-        let keeps_old_commands = common_prefix == self.shown_commands.len();
+        let keeps_old_commands = common_prefix_len == self.shown_commands.len();
         if !keeps_old_commands
-            || commands.get(common_prefix).is_some_and(|(at, _)| *at < self.compared_until)
+            || commands.get(common_prefix_len).is_some_and(|(at, _)| *at < self.compared_until)
         {
             self.readers = [JournalReader::default(), JournalReader::default()];
             self.comparison = new_comparison(shown, &self.timeline);

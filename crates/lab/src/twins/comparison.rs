@@ -61,14 +61,14 @@ struct EndedOperation {
     client_request: ClientRequest,
     answer: ClientAnswer,
     outcome: Outcome,
-    took_us: u64,
+    latency_us: u64,
     /// What the checker measured for the operation, such as its staleness.
     finding: Option<Finding>,
 }
 
 /// A summary of how two runs differ in the operations that both have answered.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
-pub struct ComparedAnswers {
+pub struct ComparisonSummary {
     /// The number of operations that both runs have answered.
     pub compared: u64,
     /// The number of operations that got different answers.
@@ -81,9 +81,9 @@ pub struct ComparedAnswers {
 
 /// The operations that one run has answered and the other has not.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Unpaired {
+pub struct UnpairedCounts {
     /// The number of these operations that are still in progress in the other run.
-    pub open: u64,
+    pub in_progress: u64,
     /// The number of these operations that were never requested in the other run.
     pub never_requested: u64,
 }
@@ -96,7 +96,7 @@ enum ClientAnswer {
     /// The coordinator answered that the operation failed, for example because it had no quorum.
     Unavailable,
     /// No answer came before the client's timeout.
-    Silence,
+    TimedOut,
     /// No node accepted the request.
     Refused,
 }
@@ -114,7 +114,7 @@ pub struct Difference {
     #[serde(rename = "told")]
     pub answers: [String; 2],
     /// The time that the client waited in each run, in milliseconds.
-    pub took_ms: [f64; 2],
+    pub latencies_ms: [f64; 2],
     /// The time of the later of the two answers.
     pub both_answered_at: Instant,
 }
@@ -149,13 +149,13 @@ impl Comparison {
                 let Some(client_request) = self.open_requests[run_index].remove(request) else {
                     return;
                 };
-                let took_us = entry.at.since(client_request.at).as_us();
+                let latency_us = entry.at.since(client_request.at).as_us();
                 let answer = answer_of(outcome);
                 let outcome = outcome.clone();
                 self.pair_with_other_run(
                     run_index,
                     *request,
-                    EndedOperation { client_request, answer, outcome, took_us, finding },
+                    EndedOperation { client_request, answer, outcome, latency_us, finding },
                 );
             }
             _ => {}
@@ -179,13 +179,13 @@ impl Comparison {
     }
 
     /// Returns the comparison for export to a file. Its texts are in English, whatever the reader's language.
-    pub(super) fn in_english(&self) -> ComparedAnswers {
+    pub(super) fn in_english(&self) -> ComparisonSummary {
         let to_english = |first: &Option<FirstDifference>| {
             first.as_ref().map(|first| {
                 in_english(|| build_difference(first.difference.request, &first.operations))
             })
         };
-        ComparedAnswers {
+        ComparisonSummary {
             compared: self.compared_count,
             different: self.different_count,
             first_difference: to_english(&self.first_difference),
@@ -199,14 +199,14 @@ impl Comparison {
     }
 
     /// Counts, for each run, the operations that have ended only in that run.
-    pub(super) fn unpaired(&self) -> [Unpaired; 2] {
+    pub(super) fn unpaired_counts(&self) -> [UnpairedCounts; 2] {
         [0, 1].map(|run_index| {
             let ended = self.unpaired_operations[run_index].keys();
             let open_in_other_run = &self.open_requests[1 - run_index];
             let open =
                 ended.filter(|request| open_in_other_run.contains_key(request)).count() as u64;
-            Unpaired {
-                open,
+            UnpairedCounts {
+                in_progress: open,
                 never_requested: self.unpaired_operations[run_index].len() as u64 - open,
             }
         })
@@ -237,7 +237,7 @@ impl Comparison {
         }
         let answers_differ = a.answer != b.answer;
         self.different_count += u64::from(answers_differ);
-        if !answers_differ && a.took_us == b.took_us {
+        if !answers_differ && a.latency_us == b.latency_us {
             return;
         }
         if answers_differ {
@@ -257,7 +257,7 @@ fn answer_of(outcome: &Outcome) -> ClientAnswer {
         }
         Outcome::Answered(Response::Stored { .. }) => ClientAnswer::Stored,
         Outcome::Answered(Response::Unavailable { .. }) => ClientAnswer::Unavailable,
-        Outcome::Silence => ClientAnswer::Silence,
+        Outcome::Silence => ClientAnswer::TimedOut,
         Outcome::Refused => ClientAnswer::Refused,
     }
 }
@@ -277,14 +277,14 @@ fn describe_outcome(outcome: &Outcome) -> String {
 fn build_difference(request_id: RequestId, operations: &[EndedOperation; 2]) -> Difference {
     let [a, b] = operations;
     let ClientRequest { at, operation, key, .. } = &a.client_request;
-    let who = capitalised(&client_name(ClientId::of(request_id)));
+    let client = capitalised(&client_name(ClientId::of(request_id)));
     Difference {
         request: request_id,
         invoked: *at,
-        description: format!("{who}: {} {key}", operation_name(*operation)),
+        description: format!("{client}: {} {key}", operation_name(*operation)),
         answers: [describe_outcome(&a.outcome), describe_outcome(&b.outcome)],
-        took_ms: [a.took_us as f64 / 1e3, b.took_us as f64 / 1e3],
-        both_answered_at: Instant::from_us(at.as_us() + a.took_us.max(b.took_us)),
+        latencies_ms: [a.latency_us as f64 / 1e3, b.latency_us as f64 / 1e3],
+        both_answered_at: Instant::from_us(at.as_us() + a.latency_us.max(b.latency_us)),
     }
 }
 
@@ -344,7 +344,7 @@ mod tests {
         let same = compare(&[silent("cart", 5), silent("cart", 7)]);
         assert_eq!((same.comparison_counts(), same.first_answer_difference()), ((1, 0), None));
         assert_eq!(
-            same.first_difference().map(|difference| difference.took_ms),
+            same.first_difference().map(|difference| difference.latencies_ms),
             Some([0.005, 0.007])
         );
         let apart = compare(&[silent("cart", 5), silent("purse", 7)]);

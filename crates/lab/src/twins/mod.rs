@@ -8,7 +8,7 @@ mod setting;
 
 pub use answered::{AnswerMeasurements, AnsweredOperations};
 pub use companion::Companion;
-pub use comparison::{ComparedAnswers, Difference, Unpaired};
+pub use comparison::{ComparisonSummary, Difference, UnpairedCounts};
 pub use setting::TwinSetting;
 
 use ringside_sim::Entry;
@@ -107,7 +107,7 @@ impl Twins {
     }
 
     /// Returns the comparison for a file, whose texts are English in any language.
-    pub fn compared_in_english(&self) -> ComparedAnswers {
+    pub fn compared_in_english(&self) -> ComparisonSummary {
         self.comparison.in_english()
     }
 

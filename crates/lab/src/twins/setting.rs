@@ -51,23 +51,24 @@ pub enum TwinSetting {
 }
 
 /// The selectable shares of lost messages.
-const LOSS_RATES: [f64; 5] = [0.0, 0.01, 0.05, 0.1, 0.2];
+const LOSS_SHARES: [f64; 5] = [0.0, 0.01, 0.05, 0.1, 0.2];
 /// The highest N that can be selected.
-const MAX_REPLICAS: u16 = 7;
+const MAX_SELECTABLE_N: u16 = 7;
 
 impl TwinSetting {
     /// Lists the alternatives for a run: for each setting, all selectable values except the current value. A setting
     /// without alternatives is left out.
     pub fn alternatives(lab: &Lab) -> Vec<Vec<Self>> {
         let quorum = lab.cluster().quorum();
-        let max_n = lab.cluster().nodes().count().min(usize::from(MAX_REPLICAS)) as u16;
+        let max_n = lab.cluster().nodes().count().min(usize::from(MAX_SELECTABLE_N)) as u16;
         let min_n = quorum.r().max(quorum.w());
         // With data centres, N is the sum of their replica counts, so the twin cannot change N.
         let is_fixed =
             |setting: &Self| matches!(setting, Self::N(_)) && lab.cluster().placement().is_some();
         let alternatives = all_values(min_n..=max_n, 1..=quorum.n()).into_iter().map(|values| {
-            let is_alternative =
-                |setting: &Self| setting.current(lab) != Some(*setting) && !is_fixed(setting);
+            let is_alternative = |setting: &Self| {
+                setting.with_current_value(lab) != Some(*setting) && !is_fixed(setting)
+            };
             values.into_iter().filter(is_alternative).collect()
         });
         alternatives.filter(|values: &Vec<Self>| !values.is_empty()).collect()
@@ -79,13 +80,13 @@ impl TwinSetting {
         // Only one value of each variant is needed, because `with_current_value` replaces the value.
         let one_of_each =
             all_values(1..=1, 1..=1).into_iter().filter_map(|values| values.first().copied());
-        one_of_each.filter_map(|setting| setting.current(lab)).collect()
+        one_of_each.filter_map(|setting| setting.with_current_value(lab)).collect()
     }
 
     /// Finds a setting by the [name](Self::url_name) and the [value](Self::url_value) that it has in URLs. Returns
     /// `None` if there is no such setting or selectable value. A particular run may still not allow the value.
     pub fn find(name: &str, value: &str) -> Option<Self> {
-        let all = all_values(1..=MAX_REPLICAS, 1..=MAX_NODES);
+        let all = all_values(1..=MAX_SELECTABLE_N, 1..=MAX_NODES);
         all.into_iter()
             .flatten()
             .find(|setting| setting.url_name() == name && setting.url_value() == value)
@@ -93,7 +94,7 @@ impl TwinSetting {
 
     /// Returns the same variant as `self`, but with the value that the run has now. Returns `None` for `Latency` if the
     /// run has custom delays instead of a preset.
-    pub fn current(self, lab: &Lab) -> Option<Self> {
+    pub fn with_current_value(self, lab: &Lab) -> Option<Self> {
         let cluster = lab.cluster();
         let quorum = cluster.quorum();
         let settings = cluster.settings();
@@ -110,11 +111,11 @@ impl TwinSetting {
             Self::Streaming(_) => Self::Streaming(settings.streaming.on),
             Self::Versions(_) => Self::Versions(settings.versions.order),
             Self::Register(_) => Self::Register(settings.quorum.register),
-            // The legs are the messages of reads and writes. `Legs::Own` gives them custom delays.
+            // The legs are the messages of reads and writes. `Legs::Custom` gives them custom delays.
             Self::Latency(_) => match &lab.run.legs {
                 None => Self::Latency(None),
                 Some(Legs::Preset(preset)) => Self::Latency(Some(*preset)),
-                Some(Legs::Own(_)) => return None,
+                Some(Legs::Custom(_)) => return None,
             },
             Self::Loss(_) => Self::Loss(cluster.channels().loss),
             Self::Coordinator(_) => Self::Coordinator(cluster.coordinator()),
@@ -321,7 +322,7 @@ fn all_values(
         off_and_on.map(TwinSetting::Sloppy).to_vec(),
         version_orders.map(TwinSetting::Versions).to_vec(),
         presets.map(TwinSetting::Latency).collect(),
-        LOSS_RATES.map(TwinSetting::Loss).to_vec(),
+        LOSS_SHARES.map(TwinSetting::Loss).to_vec(),
         off_and_on.map(TwinSetting::Gossip).to_vec(),
         off_and_on.map(TwinSetting::Streaming).to_vec(),
         [Ask::All, Ask::Quorum].map(TwinSetting::Ask).to_vec(),

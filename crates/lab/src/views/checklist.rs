@@ -69,7 +69,7 @@ pub fn actions(task: Task, frame: &Frame) -> Result<Vec<TaskAction>, TaskError> 
     match task {
         Task::ReadBack => Ok(planner.read_back()),
         Task::StaleRead => planner.stale_read(),
-        Task::FailedPut => planner.failed_put(),
+        Task::FailedPut => planner.failed_write(),
         Task::Siblings => planner.siblings(),
         Task::Repair => planner.repair(),
     }
@@ -109,7 +109,7 @@ impl ActionPlanner<'_> {
     }
 
     /// Plans a write that fails because it needs all N replicas while one of them is cut off.
-    fn failed_put(&self) -> Result<Vec<TaskAction>, TaskError> {
+    fn failed_write(&self) -> Result<Vec<TaskAction>, TaskError> {
         if self.frame.settings.quorum.sloppy {
             return Err(TaskError::SloppyQuorum);
         }
@@ -145,7 +145,7 @@ impl ActionPlanner<'_> {
         let first_value = self.unused_value(0);
         let second_value = self.unused_value(1);
         let [first_node, second_node] = [0, 1].map(|index| self.coordinator(index));
-        let puts =
+        let writes =
             [(Person::FIRST, first_value, first_node), (Person::SECOND, second_value, second_node)];
         actions.push(TaskAction {
             label: text!(
@@ -153,7 +153,7 @@ impl ActionPlanner<'_> {
                 one = first_value,
                 other = second_value
             ),
-            commands: puts
+            commands: writes
                 .map(|(person, value, node)| self.request_command(person, Some(value), Some(node)))
                 .into(),
         });

@@ -134,14 +134,16 @@ fn an_exchange_costs_less_than_a_tenth_of_copying_all_keys() {
     lab.advance_to(at(13));
     let exchanges = lab.exchanges().into_iter();
     let found: Vec<_> = exchanges
-        .filter(|line| line.began > at(9) && line.differing_key_count > 0 && line.ended.is_some())
+        .filter(|line| {
+            line.began_at > at(9) && line.differing_key_count > 0 && line.ended.is_some()
+        })
         .map(|line| lab.exchange(line.id, None).expect("it is kept").bytes)
         .collect();
     assert!(found.len() >= 3, "{found:?}");
     for bytes in found {
-        assert!(bytes.key_count > 300 && bytes.sent * 10 < bytes.all_versions, "{bytes:?}");
+        assert!(bytes.key_count > 300 && bytes.sent * 10 < bytes.all_versions_bytes, "{bytes:?}");
         assert!(
-            bytes.sent < bytes.digest_list,
+            bytes.sent < bytes.digest_list_bytes,
             "{bytes:?}: the digests of all keys would be cheaper"
         );
     }

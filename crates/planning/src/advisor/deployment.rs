@@ -50,7 +50,8 @@ pub struct Deployment {
     /// as in the PBS paper.
     pub nodes: Option<u16>,
     /// Whether a read uses the same coordinator as the write before it. This applies only if `nodes` is known.
-    pub through: pbs::Through,
+    #[serde(rename = "through")]
+    pub coordinator_relation: pbs::Through,
 }
 
 impl Deployment {
@@ -59,8 +60,15 @@ impl Deployment {
     pub fn new(latencies: impl Into<Models>) -> Self {
         let Models { all: models, reads_to, .. } = latencies.into();
         let write_every = Duration::from_secs(1);
-        let through = pbs::Through::Any;
-        Self { models, reads_to, write_every, value_bytes: 1_000, nodes: None, through }
+        let coordinator_relation = pbs::Through::Any;
+        Self {
+            models,
+            reads_to,
+            write_every,
+            value_bytes: 1_000,
+            nodes: None,
+            coordinator_relation,
+        }
     }
 
     /// Checks that there is at least one latency model, and that `write_every` and `nodes` are in range. The delays
@@ -78,7 +86,7 @@ impl Deployment {
     pub(super) fn wars_model(&self, n: u16, legs: &pbs::Legs) -> Result<pbs::Wars, pbs::WarsError> {
         let wars = pbs::Wars::new(n, 1, 1, self.reads_to, legs.clone())?;
         Ok(match self.nodes {
-            Some(nodes) => wars.with_cluster(nodes, self.through),
+            Some(nodes) => wars.with_cluster(nodes, self.coordinator_relation),
             None => wars,
         })
     }

@@ -18,7 +18,8 @@ struct JsonRow<'a> {
     #[serde(flatten)]
     facts: QuorumFacts,
     /// Whether the choice meets the SLO.
-    meets: bool,
+    #[serde(rename = "meets")]
+    meets_slo: bool,
     /// `yes`, `no` or `not measured`. Unlike `meets_slo`, this distinguishes a choice that misses the SLO from a
     /// choice whose latencies were not measured in enough detail to decide.
     verdict: &'static str,
@@ -32,16 +33,18 @@ struct JsonRow<'a> {
     guaranteed_replicas: u16,
     monotonic_reads: bool,
     /// Whether the choice is on the Pareto front of read latency, write latency and staleness.
-    is_on_front: bool,
+    #[serde(rename = "is_on_front")]
+    is_on_pareto_front: bool,
     /// The reasons why the choice does not meet the SLO.
-    failures: Vec<String>,
+    #[serde(rename = "failures")]
+    reasons: Vec<String>,
 }
 
 impl<'a> From<&'a AdviceRow> for JsonRow<'a> {
     fn from(row: &'a AdviceRow) -> Self {
         Self {
             facts: row.facts,
-            meets: row.meets_slo(),
+            meets_slo: row.meets_slo(),
             verdict: in_english(|| row.verdict()),
             all_up: &row.all_up,
             with_nodes_down: row.with_nodes_down.as_ref(),
@@ -49,8 +52,8 @@ impl<'a> From<&'a AdviceRow> for JsonRow<'a> {
             bytes: row.bytes,
             guaranteed_replicas: row.guaranteed_replicas(),
             monotonic_reads: row.has_monotonic_reads(),
-            is_on_front: row.is_on_pareto_front,
-            failures: english_reasons(row),
+            is_on_pareto_front: row.is_on_pareto_front,
+            reasons: english_reasons(row),
         }
     }
 }
@@ -64,7 +67,7 @@ impl Advice {
             // `{:#}` formats the SLO with the same wording as in the JSON of earlier releases.
             "objective": format!("{:#}", self.slo),
             "write_every": self.write_every,
-            "down": self.down,
+            "down": self.replicas_down,
             "reads_to": self.reads_to,
             // A sentence that lists what the predictions do not model.
             "left_out": in_english(Self::describe_model_limits),
@@ -105,8 +108,8 @@ impl Advice {
             ("bytes_per_write", row.bytes.write.to_string()),
             ("overlap", facts.overlap.to_string()),
             ("copies", row.guaranteed_replicas().to_string()),
-            ("reads_survive", facts.reads_survive.to_string()),
-            ("writes_survive", facts.writes_survive.to_string()),
+            ("reads_survive", facts.max_down_for_reads.to_string()),
+            ("writes_survive", facts.max_down_for_writes.to_string()),
             ("monotonic_reads", row.has_monotonic_reads().to_string()),
         ]
         .map(|(name, value)| (name.to_owned(), value))
@@ -125,13 +128,13 @@ impl Advice {
         // Repeat every figure for the case that the given number of replicas is down. If operations would then fail,
         // there are no such figures. The row still needs the columns, so the column names come from `all_up` and the
         // values are empty.
-        if self.down > 0 {
+        if self.replicas_down > 0 {
             for (index, (name, _)) in all_up.iter().enumerate() {
                 let band = with_nodes_down
                     .as_ref()
                     .and_then(|figures| figures.get(index))
                     .and_then(|(_, band)| *band);
-                add_band(&format!("{name}_with_{}_down", self.down), band);
+                add_band(&format!("{name}_with_{}_down", self.replicas_down), band);
             }
         }
         // Reasons contain no quotation marks, so they need no escaping.
@@ -172,8 +175,8 @@ impl Advice {
         let mut names: Vec<String> = ["N", "R", "W"].map(str::to_owned).into();
         let fresh_shares = self.rows.first().map_or(&[][..], |row| &row.all_up.p_fresh);
         let column_name = |fresh: &FreshAfter| {
-            let after = duration(fresh.t_ms);
-            if after == Duration::ZERO { "at once".to_owned() } else { after.to_string() }
+            let delay = duration(fresh.t_ms);
+            if delay == Duration::ZERO { "at once".to_owned() } else { delay.to_string() }
         };
         names.extend(fresh_shares.iter().map(column_name));
         let other_names = ["stale", "t 99.9%", "read p99", "write p99", "msgs", "down", "meets"];
@@ -190,7 +193,7 @@ impl Advice {
                 format_ms(figures.read_ms.p99),
                 format_ms(figures.write_ms.p99),
                 (row.messages.read + row.messages.write).to_string(),
-                format!("{}/{}", facts.reads_survive, facts.writes_survive),
+                format!("{}/{}", facts.max_down_for_reads, facts.max_down_for_writes),
                 if row.is_undecided() { "?" } else { in_english(|| row.verdict()) }.to_owned(),
             ]);
             cells

@@ -25,7 +25,7 @@ pub(super) fn legs(legs: &pbs::Legs) -> Legs {
     Preset::ALL.into_iter().find(matches_legs).map_or_else(
         || {
             let [w, a, r, s] = [&legs.w, &legs.a, &legs.r, &legs.s].map(|leg| Some(model(leg)));
-            Legs::Own(LegModels { w, a, r, s })
+            Legs::Custom(LegModels { w, a, r, s })
         },
         Legs::Preset,
     )

@@ -46,7 +46,7 @@ use ringside_store::Duration;
 use serde::{Deserialize, Serialize};
 
 use crate::latencies::RangePlan;
-use predictions::{Choice, Predictions};
+use predictions::{ChoiceResults, Predictions};
 use ranking::rank;
 use ringside_lab::ScenarioError;
 use ringside_lab::format::Reason;
@@ -73,7 +73,7 @@ pub struct Advisor {
     replicas_down: u16,
     /// Several sets of one-way delays can explain the same measurements. The advisor predicts for each set in
     /// `range_plan.legs`, and reports each figure as a range from the lowest to the highest result.
-    ranges: RangePlan,
+    range_plan: RangePlan,
     /// The times after a write at which the chance of a fresh read is predicted.
     times_ms: Vec<f64>,
     grids_by_n: Vec<GridsForN>,
@@ -98,7 +98,7 @@ pub struct Advice {
     /// The mean time between two writes of a key, on which the share of stale reads depends.
     pub write_every: Duration,
     /// The number of a key's replicas that are down in [`AdviceRow::with_nodes_down`].
-    pub down: u16,
+    pub replicas_down: u16,
     /// The replicas that a read asks.
     pub reads_to: ReadsTo,
     /// The number of trials behind each prediction.
@@ -126,23 +126,27 @@ impl Advisor {
         deployment.check()?;
         check_range("n", *n_range.start(), 1..=MAX_REPLICAS)?;
         check_range("n", *n_range.end(), *n_range.start()..=MAX_REPLICAS)?;
-        let nodes = deployment.max_replicas();
-        if *n_range.end() > nodes {
-            let reason = text!("n is {n}, but there are only {nodes} nodes", n = n_range.end());
+        let node_count = deployment.max_replicas();
+        if *n_range.end() > node_count {
+            let reason = text!(
+                "n is {n}, but there are only {nodes} nodes",
+                n = n_range.end(),
+                nodes = node_count
+            );
             return Err(ScenarioError::new("n", reason));
         }
-        let ranges = RangePlan::new(&deployment.models);
+        let range_plan = RangePlan::new(&deployment.models);
         // The SLO asks for the chance of a fresh read at certain times after a write. Computing the lowest and the
         // highest value of that chance needs predictions at a few other times too.
-        let times_ms = ranges.times_to_predict_ms(&slo.times_ms());
-        let build_grids = |n, down| {
-            let leg_sets = ranges.legs.iter();
+        let times_ms = range_plan.times_to_predict_ms(&slo.times_ms());
+        let build_grids = |n, down_count| {
+            let leg_sets = range_plan.leg_sets.iter();
             let build_grid = |legs: &Legs| {
                 // WARS is the model of PBS. It is named after its four legs, which are the one-way delays of a write,
                 // its acknowledgement, a read and the read's response.
                 let wars = deployment.wars_model(n, legs);
                 let wars = wars.map_err(|error| ScenarioError::new("", error.reason()))?;
-                let grid = QuorumGrid::new(wars, down, &times_ms, seed);
+                let grid = QuorumGrid::new(wars, down_count, &times_ms, seed);
                 grid.map_err(|error| ScenarioError::new("", error.reason()))
             };
             leg_sets.map(build_grid).collect::<Result<Vec<_>, _>>()
@@ -156,7 +160,7 @@ impl Advisor {
             Ok(GridsForN { n, all_up: build_grids(n, 0)?, with_nodes_down })
         };
         let grids_by_n = n_range.map(grids_for_n).collect::<Result<_, ScenarioError>>()?;
-        Ok(Self { deployment, slo, replicas_down, ranges, times_ms, grids_by_n })
+        Ok(Self { deployment, slo, replicas_down, range_plan, times_ms, grids_by_n })
     }
 
     /// Runs the trials whose numbers are in `trial_numbers`, and skips any that have already run.
@@ -214,7 +218,7 @@ impl Advisor {
         Advice {
             slo: self.slo.clone(),
             write_every: self.deployment.write_every,
-            down: self.replicas_down,
+            replicas_down: self.replicas_down,
             reads_to: self.deployment.reads_to,
             trials: first_grid.map_or(0, QuorumGrid::trials),
             rows,
@@ -225,16 +229,16 @@ impl Advisor {
     fn rows<'a>(&'a self, n_grids: &'a GridsForN) -> impl Iterator<Item = AdviceRow> + 'a {
         let pairs = (1..=n_grids.n).flat_map(|r| (1..=n_grids.n).map(move |w| (r, w)));
         pairs.filter_map(move |(r, w)| {
-            let predictions_from = |grids: &'a [QuorumGrid], down: u16| Predictions {
-                ranges: &self.ranges,
-                choices: grids
+            let predictions_from = |grids: &'a [QuorumGrid], down_count: u16| Predictions {
+                range_plan: &self.range_plan,
+                results_by_legs: grids
                     .iter()
-                    .map(|grid| Choice { grid, r, w, times_ms: &self.times_ms })
+                    .map(|grid| ChoiceResults { grid, r, w, times_ms: &self.times_ms })
                     .collect(),
                 write_every_ms: self.deployment.write_every.as_ms(),
                 // Both quorums are drawn from the replicas that are up, so they overlap if R + W exceeds the number
                 // of those replicas.
-                overlaps: r + w > n_grids.n.saturating_sub(down),
+                overlaps: r + w > n_grids.n.saturating_sub(down_count),
             };
             let all_up = predictions_from(&n_grids.all_up, 0);
             let with_nodes_down = predictions_from(&n_grids.with_nodes_down, self.replicas_down);
@@ -268,14 +272,14 @@ impl Advisor {
         with_nodes_down: &Predictions<'_>,
         all_up_failures: &[Failure],
     ) -> Vec<Failure> {
-        let down = self.replicas_down;
-        let reads_fail = facts.reads_survive < down;
-        let writes_fail = facts.writes_survive < down;
+        let down_count = self.replicas_down;
+        let reads_fail = facts.max_down_for_reads < down_count;
+        let writes_fail = facts.max_down_for_writes < down_count;
         if reads_fail || writes_fail {
-            let read_failure = reads_fail.then_some(Failure::NoReads { down });
+            let read_failure = reads_fail.then_some(Failure::NoReads { down: down_count });
             return read_failure
                 .into_iter()
-                .chain(writes_fail.then_some(Failure::NoWrites { down }))
+                .chain(writes_fail.then_some(Failure::NoWrites { down: down_count }))
                 .collect();
         }
         // Do not repeat a requirement that is already in `all_up_failures`. The exception is a requirement that was
@@ -286,7 +290,7 @@ impl Advisor {
                     && (!existing.is_undecided() || failure.is_undecided())
             })
         };
-        with_nodes_down.failures(&self.slo, down).into_iter().filter(is_new).collect()
+        with_nodes_down.failures(&self.slo, down_count).into_iter().filter(is_new).collect()
     }
 }
 

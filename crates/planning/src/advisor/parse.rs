@@ -136,9 +136,9 @@ fn parse_requirement(text: &str) -> Result<Vec<Requirement>, RequirementProblem>
         [["read", "reads"], ["write", "writes"]].map(|keywords| remove_any(&keywords));
     let is_upper_limit = remove_any(&AT_MOST);
     let is_lower_limit = remove_any(&AT_LEAST);
-    let is_at_once = remove_any(&["once", "immediately"]);
+    let mentions_at_once = remove_any(&["once", "immediately"]);
     remove_any(&FILLERS);
-    if is_at_once {
+    if mentions_at_once {
         words.push("0s".to_owned());
     }
     let values: Vec<&str> = words.iter().map(String::as_str).collect();
@@ -173,8 +173,8 @@ fn parse_requirement(text: &str) -> Result<Vec<Requirement>, RequirementProblem>
             // mentions both or neither, keep both limits. So each limit is paired with a flag that says
             // whether the text mentions the opposite kind of operation.
             let candidates = [
-                (mentions_writes, Requirement::Read { percentile, within }),
-                (mentions_reads, Requirement::Write { percentile, within }),
+                (mentions_writes, Requirement::ReadLatency { percentile, within }),
+                (mentions_reads, Requirement::WriteLatency { percentile, within }),
             ];
             candidates
                 .into_iter()

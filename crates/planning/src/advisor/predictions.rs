@@ -7,7 +7,7 @@ use crate::latencies::{RangePlan, ShareRange, TimeKind, TimeRange, TrialResults}
 
 /// The results of one choice in a grid.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Choice<'a> {
+pub(super) struct ChoiceResults<'a> {
     pub(super) grid: &'a QuorumGrid,
     pub(super) r: u16,
     pub(super) w: u16,
@@ -15,17 +15,17 @@ pub(super) struct Choice<'a> {
     pub(super) times_ms: &'a [f64],
 }
 
-impl TrialResults for Choice<'_> {
-    fn trials(&self) -> u32 {
+impl TrialResults for ChoiceResults<'_> {
+    fn trial_count(&self) -> u32 {
         self.grid.trials()
     }
 
-    fn fresh(&self, t_ms: f64) -> Option<[f64; 2]> {
+    fn fresh_bounds(&self, t_ms: f64) -> Option<[f64; 2]> {
         let index = self.times_ms.iter().position(|time_ms| time_ms.to_bits() == t_ms.to_bits())?;
         Some([*self.grid.p_fresh(self.r, self.w)?.get(index)?; 2])
     }
 
-    fn time(&self, time: TimeKind, quantile: f64) -> Option<Quantile> {
+    fn time_quantile(&self, time: TimeKind, quantile: f64) -> Option<Quantile> {
         let value_ms = match time {
             TimeKind::Visibility => self.grid.t_visibility_ms(self.r, self.w, quantile),
             TimeKind::Read => self.grid.read_ms(self.r, quantile),
@@ -38,9 +38,9 @@ impl TrialResults for Choice<'_> {
 /// The predictions for one choice, over all of the deployment's models.
 #[derive(Clone, Debug)]
 pub(super) struct Predictions<'a> {
-    pub(super) ranges: &'a RangePlan,
+    pub(super) range_plan: &'a RangePlan,
     /// The results for each entry of [`RangePlan::legs`]. Empty if nothing is predicted.
-    pub(super) choices: Vec<Choice<'a>>,
+    pub(super) results_by_legs: Vec<ChoiceResults<'a>>,
     pub(super) write_every_ms: f64,
     /// Whether every read quorum overlaps every write quorum, so that reads are fresh whatever the delays are.
     pub(super) overlaps: bool,
@@ -49,7 +49,7 @@ pub(super) struct Predictions<'a> {
 impl Predictions<'_> {
     /// Returns the figures, or `None` if fewer than R or W replicas are up, and before the first trial.
     pub(super) fn figures(&self, slo: &AdvisorSlo) -> Option<Figures> {
-        self.choices.first()?;
+        self.results_by_legs.first()?;
         let percentiles = |time: TimeKind| {
             let band_at = |quantile| {
                 let TimeRange { low, high } = self.time(time, quantile)?;
@@ -85,13 +85,13 @@ impl Predictions<'_> {
                 Band { low, high: high.unwrap_or(f64::INFINITY) },
             ))
         };
-        let replicas = Band::from([self.choices.first()?.w.into(); 2]);
+        let replicas = Band::from([self.results_by_legs.first()?.w.into(); 2]);
         // The range from measured times alone, and the full range, which includes the unmeasured tail.
         let (measured, value) = match requirement {
             Requirement::Fresh { after, .. } => share_bands(self.p_fresh(after.as_ms())?),
             Requirement::Stale { .. } => share_bands(self.p_stale()?),
-            Requirement::Read { .. } => time_bands(TimeKind::Read)?,
-            Requirement::Write { .. } => time_bands(TimeKind::Write)?,
+            Requirement::ReadLatency { .. } => time_bands(TimeKind::Read)?,
+            Requirement::WriteLatency { .. } => time_bands(TimeKind::Write)?,
             Requirement::Replicas { .. } => (replicas, replicas),
         };
         let requirement = requirement.clone();
@@ -106,24 +106,31 @@ impl Predictions<'_> {
         if time == TimeKind::Visibility && self.overlaps {
             return Some(TimeRange { low: 0.0, high: Some(0.0) });
         }
-        let per_model =
-            self.ranges.models.iter().map(|model| model.time(&self.choices, time, quantile));
+        let per_model = self
+            .range_plan
+            .models
+            .iter()
+            .map(|model| model.time_range(&self.results_by_legs, time, quantile));
         per_model.reduce(|one, other| Some(one?.union(other?)))?
     }
 
     fn p_fresh(&self, t_ms: f64) -> Option<ShareRange> {
-        let per_model = self.ranges.models.iter().map(|model| model.fresh(&self.choices, t_ms));
+        let per_model = self
+            .range_plan
+            .models
+            .iter()
+            .map(|model| model.fresh_range(&self.results_by_legs, t_ms));
         per_model.reduce(|one, other| Some(one?.union(other?)))?
     }
 
     fn p_stale(&self) -> Option<ShareRange> {
         // Scaling all delays by a ratio has the same effect as scaling the write rate by that ratio.
         let share = |index: usize, ratio: f64| {
-            let Choice { grid, r, w, .. } = self.choices[index];
+            let ChoiceResults { grid, r, w, .. } = self.results_by_legs[index];
             grid.p_stale(r, w, self.write_every_ms / ratio)
         };
         let per_model =
-            self.ranges.models.iter().map(|model| model.range_of_increasing_share(share));
+            self.range_plan.models.iter().map(|model| model.range_of_increasing_share(share));
         per_model.reduce(|one, other| Some(one?.union(other?)))?
     }
 }

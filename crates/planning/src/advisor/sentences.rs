@@ -61,7 +61,7 @@ impl AdviceRow {
     }
 
     fn availability(&self) -> String {
-        match self.facts.reads_survive.min(self.facts.writes_survive) {
+        match self.facts.max_down_for_reads.min(self.facts.max_down_for_writes) {
             0 => text!("No replica may fail, because reads or writes need all of them.").to_owned(),
             nodes => count!(
                 nodes,
@@ -109,7 +109,9 @@ impl Failure {
             | Self::Undecided { requirement, value, down } => {
                 let value = match requirement {
                     Requirement::Fresh { .. } | Requirement::Stale { .. } => share(*value),
-                    Requirement::Read { .. } | Requirement::Write { .. } => time(*value),
+                    Requirement::ReadLatency { .. } | Requirement::WriteLatency { .. } => {
+                        time(*value)
+                    }
                     Requirement::Replicas { .. } => value.low.to_string(),
                 };
                 let value = match self {

@@ -44,14 +44,14 @@ pub enum Requirement {
         percent: f64,
     },
     /// A limit on the latency of reads.
-    Read {
+    ReadLatency {
         /// The percentile that the limit applies to.
         percentile: f64,
         /// The maximum latency.
         within: Duration,
     },
     /// A limit on the latency of writes.
-    Write {
+    WriteLatency {
         /// The percentile that the limit applies to.
         percentile: f64,
         /// The maximum latency.
@@ -123,8 +123,8 @@ impl Requirement {
         let percent = match self {
             Self::Fresh { percent, .. }
             | Self::Stale { percent }
-            | Self::Read { percentile: percent, .. }
-            | Self::Write { percentile: percent, .. } => *percent,
+            | Self::ReadLatency { percentile: percent, .. }
+            | Self::WriteLatency { percentile: percent, .. } => *percent,
             Self::Replicas { .. } => 100.0,
         };
         // Round the result, because in floating point 99.9 / 100 is not exactly 0.999.
@@ -137,7 +137,9 @@ impl Requirement {
         match self {
             Self::Fresh { .. } => value.low >= self.share(),
             Self::Stale { .. } => value.high <= self.share(),
-            Self::Read { within, .. } | Self::Write { within, .. } => value.high <= within.as_ms(),
+            Self::ReadLatency { within, .. } | Self::WriteLatency { within, .. } => {
+                value.high <= within.as_ms()
+            }
             Self::Replicas { min } => value.low >= f64::from(*min),
         }
     }
@@ -172,8 +174,10 @@ impl fmt::Display for Requirement {
         match self {
             Self::Fresh { percent, after } => write!(f, "{percent}% fresh after {after}"),
             Self::Stale { percent } => write!(f, "stale <= {percent}%"),
-            Self::Read { percentile, within } => write!(f, "read p{percentile} <= {within}"),
-            Self::Write { percentile, within } => write!(f, "write p{percentile} <= {within}"),
+            Self::ReadLatency { percentile, within } => write!(f, "read p{percentile} <= {within}"),
+            Self::WriteLatency { percentile, within } => {
+                write!(f, "write p{percentile} <= {within}")
+            }
             Self::Replicas { min } if f.alternate() => write!(f, "copies >= {min}"),
             Self::Replicas { min } => write!(f, "replicas >= {min}"),
         }
@@ -208,9 +212,9 @@ mod tests {
             (1..9_u16).prop_map(|min| Requirement::Replicas { min }),
             percent().prop_map(|percent| Requirement::Stale { percent }),
             (percentile(), time())
-                .prop_map(|(percentile, within)| Requirement::Read { percentile, within }),
+                .prop_map(|(percentile, within)| Requirement::ReadLatency { percentile, within }),
             (percentile(), time())
-                .prop_map(|(percentile, within)| Requirement::Write { percentile, within }),
+                .prop_map(|(percentile, within)| Requirement::WriteLatency { percentile, within }),
         ]
     }
 

@@ -54,7 +54,7 @@ pub(super) fn chosen(
     find(wanted).map(|column| vec![column]).or_else(find_each).ok_or_else(|| {
         LatencyProblem::UnknownColumn {
             wanted: wanted.to_owned(),
-            names: (0..width).map(|column| name(names, column)).collect(),
+            known_columns: (0..width).map(|column| name(names, column)).collect(),
         }
     })
 }

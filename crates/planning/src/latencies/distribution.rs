@@ -148,12 +148,12 @@ impl Distribution {
 
     /// Returns a lower and an upper bound, in milliseconds, for the time at `quantile`, which is from 0 to 1. Returns
     /// `None` above the highest known quantile, or if the time has no upper bound.
-    pub fn quantile(&self, quantile: f64) -> Option<(f64, f64)> {
-        if !(0.0..=self.max_known_quantile + EPSILON).contains(&quantile) {
+    pub fn quantile_bounds_ms(&self, quantile_bounds_ms: f64) -> Option<(f64, f64)> {
+        if !(0.0..=self.max_known_quantile + EPSILON).contains(&quantile_bounds_ms) {
             return None;
         }
         let slack = EPSILON * self.total_weight;
-        let rank = quantile * self.total_weight - slack;
+        let rank = quantile_bounds_ms * self.total_weight - slack;
         let mut cumulative = 0.0;
         let mut buckets = self.buckets.iter().peekable();
         while let Some(bucket) = buckets.next() {
@@ -206,20 +206,26 @@ impl Distribution {
     /// Returns [`SAMPLE_COUNT`] samples at evenly spaced quantiles, in ascending order. The callback `compute_ms`
     /// computes each sample from three arguments: the sample's bucket, its position in that bucket from 0 to 1, and
     /// its quantile.
-    fn sample_with(&self, time_ms: impl Fn(&Bucket, f64, f64) -> f64) -> Vec<f64> {
+    fn sample_with(&self, compute_ms: impl Fn(&Bucket, f64, f64) -> f64) -> Vec<f64> {
         let mut buckets = self.buckets.iter();
         let mut bucket = buckets.next();
         let mut weight_below = 0.0;
         let sample_ms = |index: u32| {
             let quantile = (f64::from(index) + 0.5) / f64::from(SAMPLE_COUNT);
             let rank = quantile * self.total_weight;
-            while let Some(passed) = bucket.filter(|bucket| weight_below + bucket.weight < rank) {
+            while let Some(passed_bucket) =
+                bucket.filter(|bucket| weight_below + bucket.weight < rank)
+            {
                 let Some(next) = buckets.next() else { break };
-                weight_below += passed.weight;
+                weight_below += passed_bucket.weight;
                 bucket = Some(next);
             }
             bucket.map_or(0.0, |bucket| {
-                time_ms(bucket, ((rank - weight_below) / bucket.weight).clamp(0.0, 1.0), quantile)
+                compute_ms(
+                    bucket,
+                    ((rank - weight_below) / bucket.weight).clamp(0.0, 1.0),
+                    quantile,
+                )
             })
         };
         let mut samples: Vec<f64> = (0..SAMPLE_COUNT).map(sample_ms).collect();
@@ -274,7 +280,7 @@ impl Distribution {
         let longest_ms = bounding_bucket.map_or(f64::INFINITY, |bucket| bucket.to_ms);
         let mut buckets = Vec::new();
         let mut operation_share = 0.0;
-        let mut covered_share = 0.0;
+        let mut previous_replica_share = 0.0;
         let mut from_ms = 0.0;
         for bucket in &self.buckets {
             operation_share += bucket.weight / self.total_weight;
@@ -283,17 +289,22 @@ impl Distribution {
             // replicas that have answered by then.
             let replica_share =
                 quorum.replica_quantile(operation_share.min(self.max_known_quantile));
-            if replica_share > covered_share + EPSILON {
-                buckets.push(Bucket { weight: replica_share - covered_share, ..*bucket });
-                covered_share = replica_share;
+            if replica_share > previous_replica_share + EPSILON {
+                buckets.push(Bucket { weight: replica_share - previous_replica_share, ..*bucket });
+                previous_replica_share = replica_share;
             }
             if operation_share > self.max_known_quantile + EPSILON {
                 break;
             }
         }
         // The remaining share is the tail, about which the operations' times say nothing more.
-        buckets.push(Bucket { from_ms, to_ms: longest_ms, weight: 1.0 - covered_share });
-        Self { buckets, total_weight: 1.0, max_known_quantile: covered_share, has_counts: false }
+        buckets.push(Bucket { from_ms, to_ms: longest_ms, weight: 1.0 - previous_replica_share });
+        Self {
+            buckets,
+            total_weight: 1.0,
+            max_known_quantile: previous_replica_share,
+            has_counts: false,
+        }
     }
 }
 
@@ -315,10 +326,10 @@ mod tests {
             bucket(1.0, 5.0, 480.0),
         ];
         let distribution = Distribution::new(buckets, true).expect("it has times");
-        assert_eq!(distribution.quantile(0.5), Some((0.0, 1.0)));
-        assert_eq!(distribution.quantile(0.501), Some((1.0, 5.0)));
-        assert_eq!(distribution.quantile(0.98), Some((1.0, 5.0)));
-        assert_eq!(distribution.quantile(0.99), None);
+        assert_eq!(distribution.quantile_bounds_ms(0.5), Some((0.0, 1.0)));
+        assert_eq!(distribution.quantile_bounds_ms(0.501), Some((1.0, 5.0)));
+        assert_eq!(distribution.quantile_bounds_ms(0.98), Some((1.0, 5.0)));
+        assert_eq!(distribution.quantile_bounds_ms(0.99), None);
         assert!((distribution.max_known_quantile() - 0.98).abs() < 1e-12);
         assert_eq!(distribution.count(), Some(1_000.0));
         let table = distribution.samples();
@@ -329,8 +340,8 @@ mod tests {
     #[test]
     fn few_times_know_no_rare_ones() {
         let of = |count: f64| Distribution::new(vec![bucket(1.0, 2.0, count)], true);
-        assert_eq!(of(500.0).expect("it has times").quantile(0.999), None);
-        assert_eq!(of(1_000.0).expect("it has times").quantile(0.999), Some((1.0, 2.0)));
+        assert_eq!(of(500.0).expect("it has times").quantile_bounds_ms(0.999), None);
+        assert_eq!(of(1_000.0).expect("it has times").quantile_bounds_ms(0.999), Some((1.0, 2.0)));
         assert_eq!(of(0.0), None);
     }
 
@@ -339,10 +350,10 @@ mod tests {
         let percentiles = [(0.5, 12.0), (0.95, 24.0), (0.99, 24.0)];
         let distribution = Distribution::from_percentiles(1.0, &percentiles, 600.0, 1.2);
         let distribution = distribution.expect("it has percentiles");
-        assert_eq!(distribution.quantile(0.5), Some((10.0, 12.0)));
-        assert_eq!(distribution.quantile(0.95), Some((20.0, 24.0)));
-        assert_eq!(distribution.quantile(0.99), Some((20.0, 24.0)));
-        assert_eq!(distribution.quantile(0.999), None);
+        assert_eq!(distribution.quantile_bounds_ms(0.5), Some((10.0, 12.0)));
+        assert_eq!(distribution.quantile_bounds_ms(0.95), Some((20.0, 24.0)));
+        assert_eq!(distribution.quantile_bounds_ms(0.99), Some((20.0, 24.0)));
+        assert_eq!(distribution.quantile_bounds_ms(0.999), None);
         let table = distribution.samples();
         assert!(table.is_sorted());
         assert!(table[9_949] < 120.0, "half of the last percent is far below the maximum");

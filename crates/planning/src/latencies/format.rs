@@ -213,7 +213,7 @@ fn read_json_latencies(
     if prometheus::is_response(&json) {
         return prometheus::read_api(file_name, &json, options);
     }
-    let summary = if json.get("network").is_some() {
+    let description = if json.get("network").is_some() {
         text!("a scenario\u{2019}s network")
     } else {
         text!("one-way delays as JSON")
@@ -223,5 +223,5 @@ fn read_json_latencies(
     let unit_note =
         options.unit.map(|_| text!("its times are read in the units that they give").to_owned());
     let notes = unit_note.into_iter().chain(duplicate_field_warnings(text)).map(Into::into);
-    Ok(Latencies::from_legs(summary.to_owned(), legs, notes.collect()))
+    Ok(Latencies::from_legs(description.to_owned(), legs, notes.collect()))
 }

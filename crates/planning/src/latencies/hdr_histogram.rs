@@ -130,10 +130,14 @@ fn parse_header(mut bytes: &[u8]) -> Option<(BucketLayout, Option<usize>, &[u8])
     }
     // A histogram starts with the buckets that are one unit wide (see `BucketLayout`). Their number is
     // `2 * 10^significant_digits`, rounded up to a power of two. That power of two is `2^(group_bits + 1)`.
-    let half_bits = (2 * 10_u64.pow(significant_digits)).next_power_of_two().ilog2() - 1;
-    let layout = BucketLayout { unit_bits: lowest_discernible_value.ilog2(), half_bits };
+    let group_bits = (2 * 10_u64.pow(significant_digits)).next_power_of_two().ilog2() - 1;
+    let layout = BucketLayout { unit_bits: lowest_discernible_value.ilog2(), group_bits };
     // Refuse a layout whose unit is so large that the bucket bounds could overflow.
-    (layout.unit_bits + half_bits < 62).then_some((layout, count_size, bytes.get(..counts_length)?))
+    (layout.unit_bits + group_bits < 62).then_some((
+        layout,
+        count_size,
+        bytes.get(..counts_length)?,
+    ))
 }
 
 /// Removes and returns the first `SIZE` bytes of a slice.
@@ -149,21 +153,21 @@ fn take_bytes<const SIZE: usize>(bytes: &mut &[u8]) -> Option<[u8; SIZE]> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct BucketLayout {
     unit_bits: u32,
-    half_bits: u32,
+    group_bits: u32,
 }
 
 impl BucketLayout {
     /// Returns the number of buckets that cover all 63-bit values.
     const fn bucket_count(self) -> usize {
-        ((64 - self.unit_bits - self.half_bits) as usize) << self.half_bits
+        ((64 - self.unit_bits - self.group_bits) as usize) << self.group_bits
     }
 
     /// Returns a bucket's inclusive lower bound and exclusive upper bound.
     const fn bounds(self, index: usize) -> (u64, u64) {
         // `doublings` is how often the bucket width has doubled before this bucket. `lower_in_widths` is the bucket's
         // lower bound, as a multiple of its own width.
-        let doublings = ((index >> self.half_bits) as u32).saturating_sub(1);
-        let lower_in_widths = index as u64 - ((doublings as u64) << self.half_bits);
+        let doublings = ((index >> self.group_bits) as u32).saturating_sub(1);
+        let lower_in_widths = index as u64 - ((doublings as u64) << self.group_bits);
         let width_bits = self.unit_bits + doublings;
         (lower_in_widths << width_bits, (lower_in_widths + 1) << width_bits)
     }
@@ -387,7 +391,7 @@ mod tests {
             let distribution = distribution(&sums);
             prop_assert_eq!(distribution.count(), Some(histogram.len() as f64));
             for quantile in (0..=8).map(|eighths| f64::from(eighths) / 8.0) {
-                let Some((low, high)) = distribution.quantile(quantile) else { continue };
+                let Some((low, high)) = distribution.quantile_bounds_ms(quantile) else { continue };
                 let value = histogram.value_at_quantile(quantile);
                 prop_assert!(low <= histogram.lowest_equivalent(value) as f64, "{} {}", low, value);
                 prop_assert!((histogram.next_non_equivalent(value) as f64) <= high, "{}", value);

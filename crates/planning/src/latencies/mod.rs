@@ -158,15 +158,15 @@ impl Latencies {
         // `describe_used_series` returns one description for each kind of operation, such as `reads: READ`. Joining the
         // files can change the number of descriptions. In that case, the files' own summaries no longer say which
         // series are used, so a note is added below.
-        let mut separate_uses = parse_report::describe_used_series(series);
-        separate_uses.extend(parse_report::describe_used_series(&other_series));
+        let mut separate_descriptions = parse_report::describe_used_series(series);
+        separate_descriptions.extend(parse_report::describe_used_series(&other_series));
         series.extend(other_series);
         // If one file has `READ` and the other has `Intended-READ`, use only `READ`.
         series::prefer_plain_names(series);
         self.notes.extend(other.notes);
-        let combined_uses = parse_report::describe_used_series(series);
-        if combined_uses.len() != separate_uses.len() {
-            let uses = combined_uses.join("; ");
+        let joined_descriptions = parse_report::describe_used_series(series);
+        if joined_descriptions.len() != separate_descriptions.len() {
+            let uses = joined_descriptions.join("; ");
             self.notes.push(text!("from these files together, only this is used: {uses}").into());
         }
         self.summary = format!("{}; {}", self.summary, other.summary);

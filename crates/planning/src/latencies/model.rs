@@ -179,10 +179,12 @@ impl MeasuredTimes {
         write_kind: SeriesKind,
     ) -> Result<Option<Self>, LatencyProblem> {
         // If the kind of every series is unknown, treat the series as `SeriesKind::Read`, but never as `LocalRead`.
-        let is_unnamed = read_kind == SeriesKind::Read
+        let uses_unknown_series = read_kind == SeriesKind::Read
             && series.iter().all(|series| series.kind == SeriesKind::Unknown);
-        let reads =
-            merge_series_of_kind(series, if is_unnamed { SeriesKind::Unknown } else { read_kind })?;
+        let reads = merge_series_of_kind(
+            series,
+            if uses_unknown_series { SeriesKind::Unknown } else { read_kind },
+        )?;
         let writes = merge_series_of_kind(series, write_kind)?;
         let reads_and_writes = reads.clone().or_else(|| writes.clone()).zip(writes.or(reads));
         Ok(reads_and_writes.map(|(reads, writes)| Self {

@@ -296,9 +296,9 @@ Max             3.00         464228.84          74975.55               258      
         let whats: Vec<SeriesKind> = proxy.iter().map(|series| series.kind).collect();
         assert_eq!(whats, [SeriesKind::Read, SeriesKind::Write]);
         assert_eq!(proxy[1].name, "proxy");
-        let (low, high) = proxy[1].distribution.quantile(0.99).expect("it ends at 99%");
+        let (low, high) = proxy[1].distribution.quantile_bounds_ms(0.99).expect("it ends at 99%");
         assert!((high - 4.05527).abs() < 1e-9 && (low - high / 1.2).abs() < 1e-9);
-        assert_eq!(proxy[1].distribution.quantile(0.999), None);
+        assert_eq!(proxy[1].distribution.quantile_bounds_ms(0.999), None);
 
         // Cassandra 4 has the latencies first.
         let moved = |line: &str| {
@@ -323,7 +323,8 @@ Max             3.00         464228.84          74975.55               258      
                 [SeriesKind::LocalRead, SeriesKind::LocalWrite],
                 [table[0].kind, table[1].kind]
             );
-            let median = |at: usize| table[at].distribution.quantile(0.5).expect("known").1;
+            let median =
+                |at: usize| table[at].distribution.quantile_bounds_ms(0.5).expect("known").1;
             assert!((median(0) - 0.06121).abs() < 1e-9 && (median(1) - 0.01186).abs() < 1e-9);
         }
     }

@@ -24,7 +24,7 @@ use super::{Format, Latencies, LatencyFileError, Options, Unit, columns, delay_t
 const LATENCY_WORDS: [&str; 7] =
     ["latency", "latencies", "lat", "duration", "elapsed", "took", "rtt"];
 /// Names of a column that says how many operations each row stands for. Such a column suggests a histogram.
-const COUNT_HEADERS: [&str; 11] = [
+const COUNT_COLUMN_NAMES: [&str; 11] = [
     "operations",
     "ops",
     "hits",
@@ -46,7 +46,7 @@ const DROPPED_BITS: u32 = 42;
 
 /// Whether these column names are the header of a table of operations.
 pub(super) fn is_header(names: &[String]) -> bool {
-    names.iter().any(|name| is_latency_header(name))
+    names.iter().any(|name| is_latency_column_name(name))
         && !names.iter().any(|name| delay_table::is_summary(name))
 }
 
@@ -67,7 +67,7 @@ pub(super) fn rows_name_operations(sheet: &Sheet) -> bool {
 }
 
 /// Whether a column's name suggests latencies of whole operations, such as `duration`, `read_us` or `response time`.
-fn is_latency_header(name: &str) -> bool {
+fn is_latency_column_name(name: &str) -> bool {
     let is_one_word_or_has_unit =
         series::split_words(name).count() == 1 || Unit::in_name(name).is_some();
     let mentions_operation = SeriesKind::from_name(name) != SeriesKind::Unknown
@@ -98,7 +98,7 @@ fn find_latency_columns<'a>(
     let has_numbers = |column: &usize| rows.iter().any(|row| sheet::is_number(row.cell(*column)));
     let numeric_columns: Vec<usize> = (0..width).filter(has_numbers).collect();
     let mut candidates: Vec<usize> =
-        (0..names.len()).filter(|column| is_latency_header(&names[*column])).collect();
+        (0..names.len()).filter(|column| is_latency_column_name(&names[*column])).collect();
     // Also consider every column with a unit if no name matched, or if only `elapsed` did. A column `elapsed` is weak
     // evidence, because it may hold the time since the test began.
     if candidates.iter().all(|column| has_word(&names[*column], &["elapsed"])) {
@@ -109,10 +109,10 @@ fn find_latency_columns<'a>(
     if candidates.is_empty() {
         candidates.clone_from(&numeric_columns);
     }
-    let candidate_headers: Vec<String> =
+    let candidate_names: Vec<String> =
         candidates.iter().map(|column| columns::name(names, *column)).collect();
     // If the tag matches some of these names, keep only those columns. `take` marks the tag as used.
-    if let Ok(selection) = Selection::new(tag, candidate_headers.iter().map(String::as_str))
+    if let Ok(selection) = Selection::new(tag, candidate_names.iter().map(String::as_str))
         && tag.take().is_some()
     {
         candidates.retain(|column| selection.contains(&columns::name(names, *column)));
@@ -146,7 +146,7 @@ fn check_rows_are_operations(
     let is_row_number =
         |column: usize| values(column).is_sorted_by(|one, next| (next - one - 1.0).abs() < 1e-9);
     let is_count =
-        |column: usize| COUNT_HEADERS.contains(&&*columns::name(names, column).to_lowercase());
+        |column: usize| COUNT_COLUMN_NAMES.contains(&&*columns::name(names, column).to_lowercase());
     // Another column is suspect in two cases:
     // - It holds counts, and not just row numbers.
     // - Its values go up and down, while the latency column only rises. The supposed latencies may then be bucket
@@ -173,9 +173,9 @@ pub(super) fn read(
     options: &Options,
 ) -> Result<Latencies, LatencyFileError> {
     let header = sheet.best_header(is_header);
-    let (names, header_rows) =
+    let (names, header_row_count) =
         header.map_or((Vec::new(), 0), |header| (header.names, header.rows_before_data));
-    let data_rows = || sheet.rows().skip(header_rows);
+    let data_rows = || sheet.rows().skip(header_row_count);
     let sample: Vec<SheetRow> = data_rows().take(SAMPLE_ROWS).collect();
     let (latency_columns, tag) = find_latency_columns(&names, &sample, options)?;
     let is_not_latency = |column: usize| !latency_columns.contains(&column);
@@ -190,30 +190,31 @@ pub(super) fn read(
         .collect();
     let decimal_mark =
         sheet::detect_decimal_mark(data_rows(), |column| latency_columns.contains(&column))?;
-    let latency_headers: Vec<String> =
+    let latency_column_names: Vec<String> =
         latency_columns.iter().map(|column| columns::name(&names, *column)).collect();
-    let units: Vec<Option<Unit>> = latency_headers.iter().map(|name| Unit::in_name(name)).collect();
+    let units: Vec<Option<Unit>> =
+        latency_column_names.iter().map(|name| Unit::in_name(name)).collect();
     let mut parse_report = ParseReport::default();
     // Maps each operation's name to a histogram: the number of latencies in each bucket (see `DROPPED_BITS`).
     let mut histograms: BTreeMap<String, BTreeMap<u64, f64>> = BTreeMap::new();
     let mut failed_count = 0_u64;
     for row in data_rows() {
-        check_cells_have_headers(&row, &names)?;
-        if outcome_columns
-            .iter()
-            .any(|column| columns::is_failure(&names[*column], row.cell(*column)))
-        {
+        check_cells_are_in_named_columns(&row, &names)?;
+        let says_failure = |column: &usize| columns::is_failure(&names[*column], row.cell(*column));
+        if outcome_columns.iter().any(says_failure) {
             failed_count += 1;
             continue;
         }
         for (index, column) in
             latency_columns.iter().enumerate().filter(|(_, column)| !row.cell(**column).is_empty())
         {
-            let name = operation_column.map_or(&*latency_headers[index], |column| row.cell(column));
+            let operation_name =
+                operation_column.map_or(&*latency_column_names[index], |column| row.cell(column));
             let time_ms =
                 parse_report.parse_time_ms(&row, *column, decimal_mark, units[index], options)?;
             let bucket = time_ms.abs().to_bits() >> DROPPED_BITS;
-            *histograms.entry(name.to_owned()).or_default().entry(bucket).or_default() += 1.0;
+            *histograms.entry(operation_name.to_owned()).or_default().entry(bucket).or_default() +=
+                1.0;
         }
     }
     if failed_count > 0 {
@@ -233,7 +234,7 @@ pub(super) fn read(
     {
         parse_report.leave_out_column(name);
     }
-    parse_report.columns = latency_headers;
+    parse_report.columns = latency_column_names;
     let series = series_from_histograms(&histograms, tag)?;
     // Ask the user for a tag if the names do not make clear which series to use.
     series::check_names_are_clear(&series)?;
@@ -249,7 +250,10 @@ pub(super) fn read(
 }
 
 /// Fails if the row has a cell to the right of the last named column. Always succeeds if there are no column `names`.
-fn check_cells_have_headers(row: &SheetRow, names: &[String]) -> Result<(), LatencyFileError> {
+fn check_cells_are_in_named_columns(
+    row: &SheetRow,
+    names: &[String],
+) -> Result<(), LatencyFileError> {
     if !names.is_empty()
         && let Some((_, cell)) = row.non_empty_cells().find(|(column, _)| *column >= names.len())
     {

@@ -21,7 +21,7 @@ pub(super) enum UnitSource {
     /// A Prometheus metric states the unit.
     Metric,
     /// The unit is the default of the tool that wrote the file.
-    Format,
+    ToolDefault,
     User,
     /// Nothing states the unit, so it is a guess.
     Assumed,
@@ -125,12 +125,12 @@ impl ParseReport {
         series::prefer_plain_names(&mut series);
         // List the unused series before everything else that was left out.
         self.left_out.splice(0..0, series::unused_names(&series));
-        let mut used_series = describe_used_series(&series);
+        let mut series_descriptions = describe_used_series(&series);
         if is_kind_from_file_name {
-            used_series =
-                vec![text!("{uses}, based on the file name", uses = used_series.concat())];
+            series_descriptions =
+                vec![text!("{uses}, based on the file name", uses = series_descriptions.concat())];
         }
-        let summary = self.summary(format_description, used_series);
+        let summary = self.summary(format_description, series_descriptions);
         Ok(Latencies {
             summary,
             content: LatencyData::Measured(series),
@@ -141,7 +141,11 @@ impl ParseReport {
 
     /// Returns the one-line summary. `series_descriptions` are texts such as `reads: READ`; see
     /// [`describe_used_series`].
-    pub(super) fn summary(&self, format_description: &str, used_series: Vec<String>) -> String {
+    pub(super) fn summary(
+        &self,
+        format_description: &str,
+        series_descriptions: Vec<String>,
+    ) -> String {
         let units = self
             .units
             .iter()
@@ -159,7 +163,7 @@ impl ParseReport {
                 "times from # columns, {names}"
             ));
         }
-        parts.extend(used_series);
+        parts.extend(series_descriptions);
         if !self.summed_labels.is_empty() {
             parts.push(text!(
                 "summed over all values of {labels}",
@@ -182,7 +186,7 @@ impl UnitSource {
             Self::Cells => text!("from the cells"),
             Self::Header => text!("from the header"),
             Self::Metric => text!("from the metric"),
-            Self::Format => text!("the default for this tool"),
+            Self::ToolDefault => text!("the default for this tool"),
             Self::User => text!("as given"),
             Self::Assumed => text!("assumed"),
         }

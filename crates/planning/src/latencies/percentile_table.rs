@@ -16,7 +16,7 @@ use super::parse_report::ParseReport;
 use super::percentiles::{self, Percentiles};
 use super::problem::LatencyProblem;
 use super::selection::Selection;
-use super::series::{self, FILLERS, Series, SeriesKind, has_word};
+use super::series::{self, IGNORED_WORDS, Series, SeriesKind, has_word};
 use super::sheet::{self, Sheet, SheetRow};
 use super::{Format, Latencies, LatencyFileError, Options, Unit, columns};
 
@@ -49,7 +49,7 @@ struct LatencyCell<'a> {
     quantile: f64,
     /// The text that the column contributes to the name of the cell's series. In a long table, this is the column's
     /// whole header. In a wide table, it is the header without the percentile and the unit: `read` for `read_p99_ms`.
-    heading: String,
+    name_part: String,
 }
 
 /// The cells of one series.
@@ -76,7 +76,7 @@ pub(super) fn may_be_percentile_table(sheet: &Sheet) -> bool {
     let numbers: Vec<f64> =
         sheet.rows().map(first_number).collect::<Option<_>>().unwrap_or_default();
     let contains = |wanted: f64| numbers.iter().any(|number| (number - wanted).abs() < 1e-9);
-    let are_percentiles_up_to = |scale: f64| {
+    let are_percentiles_on_scale = |scale: f64| {
         numbers.last() <= Some(&scale)
             && [0.5, 0.75, 0.9, 0.95, 0.99]
                 .iter()
@@ -85,7 +85,7 @@ pub(super) fn may_be_percentile_table(sheet: &Sheet) -> bool {
                 > 1
     };
     numbers.is_sorted_by(|one, other| one < other)
-        && (are_percentiles_up_to(1.0) || are_percentiles_up_to(100.0))
+        && (are_percentiles_on_scale(1.0) || are_percentiles_on_scale(100.0))
 }
 
 fn is_header(headers: &[String]) -> bool {
@@ -130,7 +130,7 @@ fn percentile_in_name(name: &str) -> Option<(f64, String)> {
     words.retain(|word| {
         let is_filler = Unit::in_name(word).is_some()
             || has_word(word, &PERCENTILE_HEADERS)
-            || has_word(word, &FILLERS);
+            || has_word(word, &IGNORED_WORDS);
         percentiles::parse_quantile(word).is_none() && !is_filler
     });
     Some((quantile, words.join(" ")))
@@ -300,19 +300,20 @@ impl NameColumns {
         let operation = self.operation.map_or("", |column| cell.row.cell(column));
         // Leave the column's `name_part` out of the name if it adds nothing: the row names the operation, and the only
         // latency column has a neutral header such as `latency`.
-        let needs_heading = operation.is_empty()
+        let needs_name_part = operation.is_empty()
             || !has_one_latency_column
-            || SeriesKind::from_name(&cell.heading) != SeriesKind::Unknown;
-        let heading = if needs_heading { &*cell.heading } else { "" };
+            || SeriesKind::from_name(&cell.name_part) != SeriesKind::Unknown;
+        let name_part = if needs_name_part { &*cell.name_part } else { "" };
         let qualifiers = self.qualifiers.iter().map(|column| cell.row.cell(*column));
         let parts: Vec<&str> =
-            qualifiers.chain([operation, heading]).filter(|part| !part.is_empty()).collect();
+            qualifiers.chain([operation, name_part]).filter(|part| !part.is_empty()).collect();
         let name = if parts.is_empty() && is_wide {
             format!("line {}", cell.row.line)
         } else {
             parts.join(" ")
         };
-        let kind = Some(SeriesKind::from_name(heading)).filter(|kind| *kind != SeriesKind::Unknown);
+        let kind =
+            Some(SeriesKind::from_name(name_part)).filter(|kind| *kind != SeriesKind::Unknown);
         (name, kind.unwrap_or_else(|| SeriesKind::from_name(operation)))
     }
 
@@ -332,7 +333,7 @@ fn long_cells<'a>(
     percentile_column: usize,
 ) -> Result<Vec<LatencyCell<'a>>, LatencyFileError> {
     // If any label is above 1, bare numbers are percentages such as 99. Otherwise they are quantiles such as 0.99.
-    let is_percent = rows.iter().any(|row| {
+    let are_percentages = rows.iter().any(|row| {
         percentiles::number(row.cell(percentile_column)).is_some_and(|number| number > 1.0)
     });
     let mut cells = Vec::new();
@@ -341,7 +342,7 @@ fn long_cells<'a>(
         let label = row.cell(percentile_column);
         let bare_number = || {
             percentiles::number(label)
-                .map(|number| if is_percent { number / 100.0 } else { number })
+                .map(|number| if are_percentages { number / 100.0 } else { number })
         };
         let Some(quantile) = percentiles::parse_quantile(label)
             .or_else(bare_number)
@@ -361,33 +362,36 @@ fn long_cells<'a>(
                 row,
                 column,
                 quantile,
-                heading: columns::name(headers, column),
+                name_part: columns::name(headers, column),
             });
         }
     }
     let numeric_cells = cells.iter().filter(|cell| sheet::is_number(cell.row.cell(cell.column)));
     let latency_columns = SortedSet::from_unsorted(numeric_cells.map(|cell| cell.column));
-    cells
-        .retain(|cell| latency_columns.contains(&cell.column) && is_latency_heading(&cell.heading));
+    cells.retain(|cell| latency_columns.contains(&cell.column) && is_latency_name(&cell.name_part));
     Ok(cells)
 }
 
 /// Returns the latency cells of a wide table.
 fn wide_cells<'a>(headers: &[String], rows: &'a [SheetRow]) -> Vec<LatencyCell<'a>> {
-    let headings: Vec<Option<(f64, String)>> =
+    let parsed_headers: Vec<Option<(f64, String)>> =
         headers.iter().map(|name| percentile_in_name(name)).collect();
-    let cell = |row: &'a SheetRow, column: usize| {
-        let (quantile, heading) =
-            headings.get(column)?.clone().filter(|(_, heading)| is_latency_heading(heading))?;
-        Some(LatencyCell { row, column, quantile, heading })
+    let latency_cell = |row: &'a SheetRow, column: usize| {
+        let (quantile, name_part) = parsed_headers
+            .get(column)?
+            .clone()
+            .filter(|(_, name_part)| is_latency_name(name_part))?;
+        Some(LatencyCell { row, column, quantile, name_part })
     };
     rows.iter()
-        .flat_map(|row| row.non_empty_cells().filter_map(move |(column, _)| cell(row, column)))
+        .flat_map(|row| {
+            row.non_empty_cells().filter_map(move |(column, _)| latency_cell(row, column))
+        })
         .collect()
 }
 
-fn is_latency_heading(heading: &str) -> bool {
-    !has_word(heading, &NON_LATENCY_WORDS)
-        && !has_word(heading, &PERCENTILE_HEADERS)
-        && !Unit::is_rate(heading)
+fn is_latency_name(name: &str) -> bool {
+    !has_word(name, &NON_LATENCY_WORDS)
+        && !has_word(name, &PERCENTILE_HEADERS)
+        && !Unit::is_rate(name)
 }

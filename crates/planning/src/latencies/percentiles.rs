@@ -117,7 +117,7 @@ mod tests {
         let distribution =
             of(&[(0.99, 9.0), (0.5, 1.0)]).expect("they rise").expect("it has times");
         assert_eq!(
-            [distribution.quantile(0.99), distribution.quantile(0.995)],
+            [distribution.quantile_bounds_ms(0.99), distribution.quantile_bounds_ms(0.995)],
             [Some((9.0, 9.0)), None]
         );
         assert_eq!(of(&[(0.5, 0.0), (0.99, f64::NAN)]), Ok(None));

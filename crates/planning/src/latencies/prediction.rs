@@ -28,11 +28,11 @@ pub struct Unmeasured {
 }
 
 impl TrialResults for Prediction {
-    fn trials(&self) -> u32 {
+    fn trial_count(&self) -> u32 {
         self.trials()
     }
 
-    fn fresh(&self, t_ms: f64) -> Option<[f64; 2]> {
+    fn fresh_bounds(&self, t_ms: f64) -> Option<[f64; 2]> {
         let point = self
             .p_consistent()
             .into_iter()
@@ -40,7 +40,7 @@ impl TrialResults for Prediction {
         Some([point.share.low, point.share.high])
     }
 
-    fn time(&self, time: TimeKind, quantile: f64) -> Option<Quantile> {
+    fn time_quantile(&self, time: TimeKind, quantile: f64) -> Option<Quantile> {
         match time {
             TimeKind::Visibility => self.t_visibility(quantile),
             TimeKind::Read => self.read_latency(quantile),
@@ -70,8 +70,11 @@ pub fn predict<E>(
     let best_estimates: Vec<(usize, Option<usize>)> =
         models.iter().map(add_best_estimate).collect();
     let all_times_ms = ranges.times_to_predict_ms(times_ms);
-    let outcomes: Vec<Prediction> =
-        ranges.legs.into_iter().map(|legs| run(legs, &all_times_ms)).collect::<Result<_, _>>()?;
+    let outcomes: Vec<Prediction> = ranges
+        .leg_sets
+        .into_iter()
+        .map(|legs| run(legs, &all_times_ms))
+        .collect::<Result<_, _>>()?;
     let predicted =
         ranges.models.iter().zip(best_estimates).map(|(ranges, (legs_index, round_trip_index))| {
             let mut report = outcomes[legs_index].report();
@@ -82,7 +85,7 @@ pub fn predict<E>(
                 return ModelPrediction { report, not_measured };
             };
             let with_range = |point: &Point| {
-                let [low, high] = ranges.fresh(&outcomes, point.t_ms)?.overall;
+                let [low, high] = ranges.fresh_range(&outcomes, point.t_ms)?.overall;
                 let value = point.share.value;
                 Some(Point {
                     share: Share { value, low: low.min(value), high: high.max(value) },
@@ -92,7 +95,7 @@ pub fn predict<E>(
             report.p_consistent = report.p_consistent.iter().filter_map(with_range).collect();
             let with_ranges = |time: TimeKind, quantiles: &[Quantile], left_out: &mut Vec<f64>| {
                 let measured = quantiles.iter().filter_map(|quantile| {
-                    let span = ranges.time(&outcomes, time, quantile.quantile)?;
+                    let span = ranges.time_range(&outcomes, time, quantile.quantile)?;
                     let high_ms = span.high.or_else(|| {
                         left_out.push(quantile.quantile);
                         None

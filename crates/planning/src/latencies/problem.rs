@@ -48,9 +48,9 @@ pub(super) enum LatencyProblem {
     NoTags,
     #[error("{}", text!(
         "there is no tag {tag}; the file has {names}",
-        names = first_few(names, MAX_LISTED_NAMES)
+        names = first_few(known_tags, MAX_LISTED_NAMES)
     ))]
-    UnknownTag { tag: String, names: Vec<String> },
+    UnknownTag { tag: String, known_tags: Vec<String> },
     #[error("{}", text!("it has {name} twice, and the two can't be combined: keep only one"))]
     DuplicateSeries { name: String },
     #[error("{}", text!("it has {names}: choose one of them as the tag", names = list_series(.0)))]
@@ -94,9 +94,9 @@ pub(super) enum LatencyProblem {
     UnnamedColumn { cell: String },
     #[error("{}", text!(
         "there is no column {wanted}; the file has {names}",
-        names = list_columns(names)
+        names = list_columns(known_columns)
     ))]
-    UnknownColumn { wanted: String, names: Vec<String> },
+    UnknownColumn { wanted: String, known_columns: Vec<String> },
     #[error("{}", text!("the latencies could be in {names}", names = list_columns(.0)))]
     SeveralColumns(Vec<String>),
     #[error("{}", text!(
@@ -197,8 +197,8 @@ pub(super) enum LatencyProblem {
     NotAMeasurement,
 
     // Metrics of Prometheus.
-    #[error("{}", text!("Prometheus answered with an error: {error}", error = answer))]
-    QueryFailed { answer: String },
+    #[error("{}", text!("Prometheus answered with an error: {error}", error = error_message))]
+    QueryFailed { error_message: String },
     #[error("{}", text!(
         "Prometheus found nothing: query for buckets, such as latency_seconds_bucket"
     ))]

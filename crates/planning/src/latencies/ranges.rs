@@ -39,14 +39,14 @@ pub(crate) enum TimeKind {
 
 /// The results of one prediction, which runs many random trials with one set of legs.
 pub(crate) trait TrialResults {
-    fn trials(&self) -> u32;
+    fn trial_count(&self) -> u32;
 
     /// Returns the lower and upper bound of the chance that a read `t_ms` after a write is fresh. `t_ms` must be one of
     /// the times that [`RangePlan::times_to_predict_ms`] returns.
-    fn fresh(&self, t_ms: f64) -> Option<[f64; 2]>;
+    fn fresh_bounds(&self, t_ms: f64) -> Option<[f64; 2]>;
 
     /// Returns a quantile of one kind of time, such as p99 of the read latency.
-    fn time(&self, kind: TimeKind, quantile: f64) -> Option<Quantile>;
+    fn time_quantile(&self, kind: TimeKind, quantile: f64) -> Option<Quantile>;
 }
 
 /// The range of a time in milliseconds.
@@ -71,7 +71,7 @@ pub(crate) struct ShareRange {
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct RangePlan {
     /// The distinct sets of legs to run a prediction for.
-    pub(crate) legs: Vec<Legs>,
+    pub(crate) leg_sets: Vec<Legs>,
     pub(crate) models: Vec<ModelRangePlan>,
 }
 
@@ -88,14 +88,14 @@ pub(crate) struct ModelRangePlan {
     max_known_quantile: f64,
     /// The minimum and maximum of `true time / sample`, over reads and writes. For example, a sample of 10 ms from a
     /// bucket of 9 to 12 ms gives `[0.9, 1.2]`.
-    ratios: [f64; 2],
+    error_ratios: [f64; 2],
     /// The same ratios for slow writes only: at p99, or at the highest measured quantile if that is lower.
-    slow_write_ratios: [f64; 2],
+    slow_write_error_ratios: [f64; 2],
 }
 
 impl RangePlan {
     pub(crate) fn new(models: &[Model]) -> Self {
-        let mut plan = Self { legs: Vec::new(), models: Vec::new() };
+        let mut plan = Self { leg_sets: Vec::new(), models: Vec::new() };
         plan.models = models.iter().map(|model| plan.add_model(model)).collect();
         plan
     }
@@ -103,13 +103,13 @@ impl RangePlan {
     fn add_model(&mut self, model: &Model) -> ModelRangePlan {
         let Some(MeasuredTimes { reads, writes, max_known_quantile }) = &model.measured else {
             let tail_predictions = [self.intern(model.legs.clone()); 2];
-            let ratios = [1.0; 2];
+            let error_ratios = [1.0; 2];
             return ModelRangePlan {
                 tail_predictions,
                 round_trip_predictions: None,
                 max_known_quantile: 1.0,
-                ratios,
-                slow_write_ratios: ratios,
+                error_ratios,
+                slow_write_error_ratios: error_ratios,
             };
         };
         let [read_lower, read_upper] = reads.sample_bounds();
@@ -118,34 +118,40 @@ impl RangePlan {
             legs_from_round_trips(read_lower, write_lower),
             legs_from_round_trips(read_upper, write_upper),
         ];
-        let read_ratios = error_ratios(reads, &REFERENCE_QUANTILES);
-        let write_ratios = error_ratios(writes, &REFERENCE_QUANTILES);
+        let read_ratios = error_ratios_at(reads, &REFERENCE_QUANTILES);
+        let write_ratios = error_ratios_at(writes, &REFERENCE_QUANTILES);
         ModelRangePlan {
             tail_predictions: legs_with_extreme_tails(&model.legs, writes)
                 .map(|legs| self.intern(legs)),
             round_trip_predictions: Some(bound_legs.map(|legs| self.intern(legs))),
             max_known_quantile: *max_known_quantile,
-            ratios: [read_ratios[0].min(write_ratios[0]), read_ratios[1].max(write_ratios[1])],
-            slow_write_ratios: error_ratios(writes, &[writes.max_known_quantile().min(0.99)]),
+            error_ratios: [
+                read_ratios[0].min(write_ratios[0]),
+                read_ratios[1].max(write_ratios[1]),
+            ],
+            slow_write_error_ratios: error_ratios_at(
+                writes,
+                &[writes.max_known_quantile().min(0.99)],
+            ),
         }
     }
 
     /// Returns the index of these legs in [`Self::leg_sets`], and adds them if they are new.
     pub(super) fn intern(&mut self, legs: Legs) -> usize {
-        self.legs.iter().position(|other| *other == legs).unwrap_or_else(|| {
-            self.legs.push(legs);
-            self.legs.len() - 1
+        self.leg_sets.iter().position(|other| *other == legs).unwrap_or_else(|| {
+            self.leg_sets.push(legs);
+            self.leg_sets.len() - 1
         })
     }
 
     /// Returns all times after a write at which freshness must be predicted, so that the caller can get a range of
     /// freshness at each of `times_ms`. The result contains `times_ms` and their [`ModelRangePlan::equivalent_times`].
     pub(crate) fn times_to_predict_ms(&self, times_ms: &[f64]) -> Vec<f64> {
-        let scaled = self
+        let equivalent_times = self
             .models
             .iter()
             .flat_map(|model| times_ms.iter().flat_map(|ms| model.equivalent_times(*ms)));
-        let mut all_times_ms: Vec<f64> = scaled.chain(times_ms.iter().copied()).collect();
+        let mut all_times_ms: Vec<f64> = equivalent_times.chain(times_ms.iter().copied()).collect();
         all_times_ms.sort_by(f64::total_cmp);
         all_times_ms.dedup();
         all_times_ms
@@ -180,11 +186,11 @@ fn legs_with_extreme_tails(legs: &Legs, writes: &Distribution) -> [Legs; 2] {
 
 /// Returns the minimum and maximum of `true time / sample` over the given quantiles. The true time may be anywhere in
 /// the bucket of its quantile.
-fn error_ratios(distribution: &Distribution, quantiles: &[f64]) -> [f64; 2] {
+fn error_ratios_at(distribution: &Distribution, quantiles: &[f64]) -> [f64; 2] {
     let samples = distribution.samples();
     quantiles.iter().fold([1.0; 2], |[min, max], &quantile| {
         let sample_ms = samples[((quantile * samples.len() as f64) as usize).saturating_sub(1)];
-        match distribution.quantile(quantile) {
+        match distribution.quantile_bounds_ms(quantile) {
             Some((low_ms, high_ms)) if sample_ms > 0.0 => {
                 [min.min(low_ms / sample_ms), max.max(high_ms / sample_ms)]
             }
@@ -198,16 +204,23 @@ impl ModelRangePlan {
     /// cluster. For example, if the true delays are twice their samples, a real read after 10 ms is as likely to be
     /// fresh as a predicted read after 5 ms.
     fn equivalent_times(&self, ms: f64) -> [f64; 2] {
-        let [min, max] = self.ratios;
+        let [min, max] = self.error_ratios;
         // `min` may be zero. Capping at `FOREVER_MS` then avoids an infinite time, and testing `ms > 0.0` avoids 0 / 0.
         [ms / max, if ms > 0.0 { (ms / min).min(FOREVER_MS.max(ms)) } else { ms }]
     }
 
     /// Returns the range of the chance that a read `t_ms` after a write is fresh.
-    pub(crate) fn fresh(&self, results: &[impl TrialResults], t_ms: f64) -> Option<ShareRange> {
+    pub(crate) fn fresh_range(
+        &self,
+        results: &[impl TrialResults],
+        t_ms: f64,
+    ) -> Option<ShareRange> {
         let [earliest, latest] = self.equivalent_times(t_ms);
         self.over_both_tails(|index| {
-            Some([results[index].fresh(earliest)?[0], results[index].fresh(latest)?[1]])
+            Some([
+                results[index].fresh_bounds(earliest)?[0],
+                results[index].fresh_bounds(latest)?[1],
+            ])
         })
     }
 
@@ -218,26 +231,26 @@ impl ModelRangePlan {
         share: impl Fn(usize, f64) -> Option<f64>,
     ) -> Option<ShareRange> {
         self.over_both_tails(|index| {
-            Some([share(index, self.ratios[0])?, share(index, self.ratios[1])?])
+            Some([share(index, self.error_ratios[0])?, share(index, self.error_ratios[1])?])
         })
     }
 
     /// Calls `bounds` with the index of each prediction in `tail_predictions`, and combines the two results.
     fn over_both_tails(&self, bounds: impl Fn(usize) -> Option<[f64; 2]>) -> Option<ShareRange> {
         let measured = bounds(self.tail_predictions[0])?;
-        let slow = bounds(self.tail_predictions[1])?;
-        Some(ShareRange { overall: range_union(measured, slow), measured })
+        let with_slow_tail = bounds(self.tail_predictions[1])?;
+        Some(ShareRange { overall: range_union(measured, with_slow_tail), measured })
     }
 
     /// Returns the range of a quantile of one kind of time, such as p99 of the read latency.
-    pub(crate) fn time(
+    pub(crate) fn time_range(
         &self,
         results: &[impl TrialResults],
         kind: TimeKind,
         quantile: f64,
     ) -> Option<TimeRange> {
         let Some([lower_index, upper_index]) = self.round_trip_predictions else {
-            let predicted = results[self.tail_predictions[0]].time(kind, quantile)?;
+            let predicted = results[self.tail_predictions[0]].time_quantile(kind, quantile)?;
             return Some(TimeRange {
                 low: predicted.low_ms,
                 high: Some(predicted.high_ms.unwrap_or(predicted.value_ms)),
@@ -246,17 +259,17 @@ impl ModelRangePlan {
         // If the quantile is near the edge of a bucket, sampling error can move a result into the neighbouring bucket,
         // which would widen the range by that whole bucket. To prevent this, `low` is read at a slightly higher
         // quantile, and `high` at a slightly lower quantile. `low` may then exceed `high`, so the two are sorted below.
-        let trials = f64::from(results[lower_index].trials());
-        let slack = SLACK_DEVIATIONS * (quantile * (1.0 - quantile) / trials).sqrt();
+        let trial_count = f64::from(results[lower_index].trial_count());
+        let slack = SLACK_DEVIATIONS * (quantile * (1.0 - quantile) / trial_count).sqrt();
         let value_at = |index: usize, offset: f64| {
-            Some(results[index].time(kind, quantile + offset)?.value_ms)
+            Some(results[index].time_quantile(kind, quantile + offset)?.value_ms)
         };
         let (indices, [min_ratio, max_ratio]) = match kind {
             // The high quantiles of visibility depend on the slow writes.
             TimeKind::Visibility if quantile > 0.5 => {
-                (self.tail_predictions, self.slow_write_ratios)
+                (self.tail_predictions, self.slow_write_error_ratios)
             }
-            TimeKind::Visibility => (self.tail_predictions, self.ratios),
+            TimeKind::Visibility => (self.tail_predictions, self.error_ratios),
             TimeKind::Read | TimeKind::Write => ([lower_index, upper_index], [1.0; 2]),
         };
         let low = value_at(indices[0], slack)?;

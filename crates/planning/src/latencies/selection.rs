@@ -45,7 +45,7 @@ impl<'text> Selection<'text> {
             (true, true) => Err(LatencyProblem::NoTags),
             (true, false) => Err(LatencyProblem::UnknownTag {
                 tag: tag.to_owned(),
-                names: all_names.into_iter().map(str::to_owned).collect(),
+                known_tags: all_names.into_iter().map(str::to_owned).collect(),
             }),
         }
     }

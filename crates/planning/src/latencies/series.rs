@@ -60,7 +60,7 @@ const LOCAL_WORDS: [&str; 8] =
 const LEVEL_WORDS: [&str; 7] = ["one", "two", "three", "quorum", "all", "any", "serial"];
 /// Words that are ignored in a name. Among them are `st` and `raw`, with which cassandra-stress and scylla-bench mark
 /// service times (latencies without queueing at the client).
-pub(super) const FILLERS: [&str; 12] = [
+pub(super) const IGNORED_WORDS: [&str; 12] = [
     "latency",
     "latencies",
     "lat",
@@ -122,18 +122,18 @@ impl SeriesKind {
     /// `operation`.
     pub(super) fn from_metric(name: &str) -> Self {
         let words = significant_words(name);
-        let has = |keywords: &[&str]| words.iter().any(|word| keywords.contains(&&**word));
-        Self::from_words("", &words, has(&LOCAL_WORDS) && !has(&["coordinator"]))
+        let has_any_of = |keywords: &[&str]| words.iter().any(|word| keywords.contains(&&**word));
+        Self::from_words("", &words, has_any_of(&LOCAL_WORDS) && !has_any_of(&["coordinator"]))
     }
 
     /// Infers the kind from a name's significant words. `name` is used only to rule out rates such as `reads/s`, and an
     /// empty `name` skips that check.
     fn from_words(name: &str, words: &[String], is_local: bool) -> Self {
-        let has = |keywords: &[&str]| words.iter().any(|word| keywords.contains(&&**word));
+        let has_any_of = |keywords: &[&str]| words.iter().any(|word| keywords.contains(&&**word));
         match (
-            has(&READ_WORDS),
-            has(&WRITE_WORDS),
-            has(&OTHER_OPERATION_WORDS) || Unit::is_rate(name),
+            has_any_of(&READ_WORDS),
+            has_any_of(&WRITE_WORDS),
+            has_any_of(&OTHER_OPERATION_WORDS) || Unit::is_rate(name),
             is_local,
         ) {
             (true, false, false, false) => Self::Read,
@@ -152,7 +152,7 @@ fn significant_words(name: &str) -> Vec<String> {
         if LEVEL_WORDS.contains(&&*word) {
             // In `LOCAL_QUORUM` and `EACH_QUORUM`, the previous word is part of the level too.
             significant.pop_if(|previous| previous == "local" || previous == "each");
-        } else if !FILLERS.contains(&&*word) && Unit::find(&word).is_none() {
+        } else if !IGNORED_WORDS.contains(&&*word) && Unit::find(&word).is_none() {
             significant.push(word);
         }
     }
@@ -167,8 +167,8 @@ pub(super) fn is_plain_name(name: &str) -> bool {
 /// If a kind of operation has a series with a plain name, changes the other series of that kind to `Unknown`, so that
 /// predictions do not use them. For example, `READ` is preferred to `Intended-READ` or `read_input`.
 pub(super) fn prefer_plain_names(series: &mut [Series]) {
-    let plain = series.iter().filter(|series| is_plain_name(&series.name));
-    let kinds_with_plain_name = SortedSet::from_unsorted(plain.map(|series| series.kind));
+    let plainly_named = series.iter().filter(|series| is_plain_name(&series.name));
+    let kinds_with_plain_name = SortedSet::from_unsorted(plainly_named.map(|series| series.kind));
     for series in series.iter_mut().filter(|series| {
         kinds_with_plain_name.contains(&series.kind) && !is_plain_name(&series.name)
     }) {
@@ -200,9 +200,10 @@ pub(super) fn check_names_are_clear(series: &[Series]) -> Result<(), LatencyProb
 
 /// Lists the names of the series that are not used for predictions.
 pub(super) fn unused_names(series: &[Series]) -> Vec<String> {
-    let used = SortedSet::from_unsorted(used_for_predictions(series).map(|series| &*series.name));
+    let used_names =
+        SortedSet::from_unsorted(used_for_predictions(series).map(|series| &*series.name));
     selection::distinct(
-        series.iter().map(|series| &*series.name).filter(|name| !used.contains(name)),
+        series.iter().map(|series| &*series.name).filter(|name| !used_names.contains(name)),
     )
 }
 

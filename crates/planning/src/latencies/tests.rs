@@ -85,7 +85,7 @@ fn quantiles(text: &str, quantile: f64) -> Vec<(SeriesKind, u32)> {
     let us = |series: &Series| {
         series
             .distribution
-            .quantile(quantile)
+            .quantile_bounds_ms(quantile)
             .map_or(0, |ends| (ends.1 * 100.0).round() as u32 * 10)
     };
     series.iter().map(|series| (series.kind, us(series))).collect()

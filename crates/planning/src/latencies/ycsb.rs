@@ -71,7 +71,7 @@ pub(super) fn read(
     let mut parse_report = ParseReport::default();
     let unit = parse_report.record_unit(
         options.resolve_unit(Some(Unit::Microseconds), None)?,
-        UnitSource::Format,
+        UnitSource::ToolDefault,
         options,
     );
     let series = counts.iter().filter_map(|(name, counts)| {
@@ -153,7 +153,8 @@ mod tests {
         );
         let LatencyData::Measured(series) = latencies.content else { panic!("they were measured") };
         assert_eq!([series[0].kind, series[1].kind], [SeriesKind::Read, SeriesKind::Write]);
-        let (low_ms, high_ms) = series[1].distribution.quantile(0.99).expect("it is known");
+        let (low_ms, high_ms) =
+            series[1].distribution.quantile_bounds_ms(0.99).expect("it is known");
         assert!((low_ms - 1.98).abs() < 1e-9 && (high_ms - 1.981).abs() < 1e-9, "{low_ms}");
     }
 

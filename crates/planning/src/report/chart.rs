@@ -91,7 +91,7 @@ fn draw(chart: &Chart, id: usize, attributes: &str, style: &str) -> String {
     );
     let plot = &chart.plot;
     draw_axes(&mut svg, plot);
-    plot.lines.iter().for_each(|series| draw_line(&mut svg, plot, series));
+    plot.lines.iter().for_each(|line| draw_line(&mut svg, plot, line));
     plot.point_series.iter().for_each(|series| draw_points(&mut svg, plot, series));
     draw_legend(&mut svg, plot);
     svg + "</svg>"
@@ -145,12 +145,12 @@ fn draw_line(svg: &mut String, plot: &Plot, line: &Line) {
     let mut path = String::new();
     // The next SVG path command: `M` begins a new piece of the line after a gap, and `L` continues the line.
     let mut command = 'M';
-    for (x_value, value) in &line.values {
-        let Some(value) = value else {
+    for (x_value, y_value) in &line.values {
+        let Some(y_value) = y_value else {
             command = 'M';
             continue;
         };
-        let (x, y) = to_svg_coordinates(plot, *x_value, *value);
+        let (x, y) = to_svg_coordinates(plot, *x_value, *y_value);
         // `h0` adds a segment of length zero, which round line caps draw as a dot. Without it, a single value between
         // two gaps would be invisible.
         let dot = if command == 'M' { "h0" } else { "" };
@@ -167,9 +167,9 @@ fn draw_points(svg: &mut String, plot: &Plot, PointSeries { stroke, points, .. }
     let (colour, _) = run_style(*stroke);
     let mut interval_path = String::new();
     for point in points {
-        let (x, low) = to_svg_coordinates(plot, point.at, point.low);
-        let (_, high) = to_svg_coordinates(plot, point.at, point.high);
-        _ = write!(interval_path, "M{x:.1} {low:.1}V{high:.1}");
+        let (x, low_y) = to_svg_coordinates(plot, point.at, point.low);
+        let (_, high_y) = to_svg_coordinates(plot, point.at, point.high);
+        _ = write!(interval_path, "M{x:.1} {low_y:.1}V{high_y:.1}");
     }
     _ = write!(svg, "<path d=\"{interval_path}\" {}/>", colour.stroke_attributes());
     points.iter().for_each(|point| {

@@ -3,10 +3,10 @@
 use super::document::Block;
 use super::run::{ReportedRun, format_time, table_by_run};
 use ringside_lab::format::{count, moment, thousands};
-use ringside_lab::twins::{ComparedAnswers, Difference};
+use ringside_lab::twins::{ComparisonSummary, Difference};
 
 /// Returns the section about the answers of two runs.
-pub(super) fn blocks(runs: &[ReportedRun<'_>], answers: &ComparedAnswers) -> Vec<Block> {
+pub(super) fn blocks(runs: &[ReportedRun<'_>], answers: &ComparisonSummary) -> Vec<Block> {
     let mut blocks = vec![Block::Heading("The first difference")];
     let seeds: Vec<u64> = runs.iter().map(|run| run.lab.scenario().seed).collect();
     if let [one, other] = seeds[..]
@@ -19,12 +19,8 @@ pub(super) fn blocks(runs: &[ReportedRun<'_>], answers: &ComparedAnswers) -> Vec
         blocks.push(Block::Text(text));
         return blocks;
     }
-    let ComparedAnswers {
-        compared,
-        different,
-        first_difference: first,
-        first_answer_difference: first_answer,
-    } = answers;
+    let ComparisonSummary { compared, different, first_difference, first_answer_difference } =
+        answers;
     blocks.push(Block::Text(match compared {
         0 => "No request was made in both runs.".to_owned(),
         _ => format!(
@@ -33,20 +29,20 @@ pub(super) fn blocks(runs: &[ReportedRun<'_>], answers: &ComparedAnswers) -> Vec
             thousands(*different)
         ),
     }));
-    if let Some(difference) = first_answer {
+    if let Some(difference) = first_answer_difference {
         blocks.extend(table("The first operation with different answers", runs, difference));
     }
     let is_earlier = |difference: &&Difference| {
-        first_answer.as_ref().is_none_or(|answer| answer.request != difference.request)
+        first_answer_difference.as_ref().is_none_or(|answer| answer.request != difference.request)
     };
-    if let Some(difference) = first.as_ref().filter(is_earlier) {
+    if let Some(difference) = first_difference.as_ref().filter(is_earlier) {
         blocks.extend(table("The first operation with different latencies", runs, difference));
     }
     blocks
 }
 
 fn table(title: &str, runs: &[ReportedRun<'_>], difference: &Difference) -> [Block; 2] {
-    let Difference { invoked, description, answers, took_ms, .. } = difference;
+    let Difference { invoked, description, answers, latencies_ms: took_ms, .. } = difference;
     let rows = [
         ("answer", answers.to_vec()),
         ("latency", took_ms.iter().map(|ms| format_time(Some(*ms))).collect()),

@@ -39,7 +39,7 @@ const ROWS: [MeasurementRow; 23] = [
     ("hints, now", |run| thousands(run.measured.hint_queue.held)),
     ("hints, max", |run| thousands(run.measured.hint_queue.most)),
     ("messages sent", |run| thousands(run.counts.messages.sent.values().sum())),
-    ("messages lost", |run| thousands(run.counts.messages.dropped.values().sum())),
+    ("messages lost", |run| thousands(run.counts.messages.lost.values().sum())),
 ];
 
 /// Returns the section with the measurements.

@@ -38,7 +38,7 @@ use ringside_language::in_english;
 
 use document::{Block, Document};
 use ringside_lab::Lab;
-use ringside_lab::twins::ComparedAnswers;
+use ringside_lab::twins::ComparisonSummary;
 use run::ReportedRun;
 
 /// The format of a report.
@@ -59,7 +59,7 @@ pub struct Subject<'a> {
     /// ([`Interest::Everything`](ringside_lab::Interest)).
     pub run: &'a Lab,
     /// The run that it is compared with, and the comparison of their answers, or `None` for one run.
-    pub other: Option<(&'a Lab, &'a ComparedAnswers)>,
+    pub other: Option<(&'a Lab, &'a ComparisonSummary)>,
     /// The URL of the app, for links that open the runs. If `None`, the report describes how to open them instead.
     pub base_url: Option<&'a str>,
 }

@@ -31,9 +31,9 @@ struct Quantity {
     /// The name in the table.
     name: &'static str,
     /// Returns the value for the windows of one interval, or `None` if nothing was measured.
-    value: fn(&[Window]) -> Option<f64>,
+    value_of: fn(&[Window]) -> Option<f64>,
     /// Creates the vertical axis, given the largest value to show.
-    axis: fn(f64) -> Axis,
+    make_axis: fn(f64) -> Axis,
     format: fn(f64) -> String,
 }
 
@@ -41,41 +41,41 @@ const QUANTITIES: [Quantity; 4] = [
     Quantity {
         title: "Stale reads over time",
         name: "stale reads",
-        value: |windows| {
-            let sum = |count: fn(&Window) -> u64| windows.iter().map(count).sum::<u64>();
+        value_of: |windows| {
+            let sum = |count_of: fn(&Window) -> u64| windows.iter().map(count_of).sum::<u64>();
             let stale = sum(|window| window.stale);
             let reads = sum(|window| window.reads);
             (reads > 0).then(|| stale as f64 / reads as f64)
         },
-        axis: |max| Axis::shares("share of stale reads", max),
+        make_axis: |max| Axis::shares("share of stale reads", max),
         format: percent,
     },
     Quantity {
         title: "Staleness age over time",
         name: "staleness age",
-        value: |windows| highest(windows, |window| window.age_ms.max),
-        axis: |max| Axis::ms("age of the stalest read", max),
+        value_of: |windows| highest(windows, |window| window.age_ms.max),
+        make_axis: |max| Axis::linear_ms("age of the stalest read", max),
         format: |ms| format_time(Some(ms)),
     },
     Quantity {
         title: "Hints over time",
         name: "hints",
-        value: |windows| highest(windows, |window| Some(window.hints as f64)),
-        axis: |max| Axis::counts("hints that nodes keep for others", max),
+        value_of: |windows| highest(windows, |window| Some(window.hints as f64)),
+        make_axis: |max| Axis::counts("hints that nodes keep for others", max),
         format: |count| thousands(count as u64),
     },
     Quantity {
         title: "Repair backlog over time",
         name: "repair backlog",
         // `debt` is the size of the repair backlog.
-        value: |windows| highest(windows, |window| Some(window.debt as f64)),
-        axis: |max| Axis::counts("replicas that lack an acknowledged write", max),
+        value_of: |windows| highest(windows, |window| Some(window.debt as f64)),
+        make_axis: |max| Axis::counts("replicas that lack an acknowledged write", max),
         format: |count| thousands(count as u64),
     },
 ];
 
-fn highest(windows: &[Window], value: fn(&Window) -> Option<f64>) -> Option<f64> {
-    windows.iter().filter_map(value).reduce(f64::max)
+fn highest(windows: &[Window], value_of: fn(&Window) -> Option<f64>) -> Option<f64> {
+    windows.iter().filter_map(value_of).reduce(f64::max)
 }
 
 /// Returns the section with a chart for each quantity, and a table of the same data. A quantity that is always zero
@@ -84,15 +84,15 @@ pub(super) fn blocks(runs: &[ReportedRun<'_>]) -> Vec<Block> {
     let windows_by_run: Vec<Vec<Window>> = runs.iter().map(|run| run.lab.series()).collect();
     let end_ms = windows_by_run.iter().flatten().map(|window| window.to_ms).fold(0.0, f64::max);
     let mut blocks = vec![Block::Heading("Over time")];
-    let mut always_zero = Vec::new();
+    let mut always_zero_names = Vec::new();
     for quantity in QUANTITIES {
         match chart(&quantity, runs, &windows_by_run, end_ms) {
             Some(chart) => blocks.push(Block::Chart(chart)),
-            None => always_zero.push(quantity.name),
+            None => always_zero_names.push(quantity.name),
         }
     }
-    if !always_zero.is_empty() {
-        blocks.push(Block::Text(format!("Always zero: {}.", always_zero.join(", "))));
+    if !always_zero_names.is_empty() {
+        blocks.push(Block::Text(format!("Always zero: {}.", always_zero_names.join(", "))));
     }
     if end_ms > 0.0 {
         blocks.push(Block::Table(table(runs, &windows_by_run, end_ms)));
@@ -104,7 +104,7 @@ pub(super) fn blocks(runs: &[ReportedRun<'_>]) -> Vec<Block> {
 fn interval_values(
     windows: &[Window],
     interval_ms: f64,
-    value: fn(&[Window]) -> Option<f64>,
+    value_of: fn(&[Window]) -> Option<f64>,
 ) -> IntervalValues {
     let mut intervals = Vec::new();
     let mut remaining = windows;
@@ -115,7 +115,7 @@ fn interval_values(
             f64::midpoint(window.from_ms, window.to_ms) <= interval_end_ms
         });
         let (interval_windows, later_windows) = remaining.split_at(window_count);
-        intervals.push((interval_end_ms.min(last_window.to_ms), value(interval_windows)));
+        intervals.push((interval_end_ms.min(last_window.to_ms), value_of(interval_windows)));
         remaining = later_windows;
     }
     intervals
@@ -131,17 +131,17 @@ fn chart(
     // `round_step` rounds up to 1, 2 or 5 times a power of ten.
     let interval_ms = round_step(end_ms / MAX_POINTS).max(MIN_INTERVAL_MS);
     let mut lines = Vec::new();
-    let mut description = Vec::new();
+    let mut run_descriptions = Vec::new();
     let mut max = 0.0;
     for ((run, windows), stroke) in runs.iter().zip(windows_by_run).zip(RUN_STROKES) {
-        let values = interval_values(windows, interval_ms, quantity.value);
+        let values = interval_values(windows, interval_ms, quantity.value_of);
         let points = values
             .iter()
             .filter_map(|(interval_end_ms, value)| Some((*interval_end_ms, (*value)?)));
         // The end time and the value of the interval with the highest value.
         let peak =
             points.fold((0.0, 0.0), |best, point| if point.1 > best.1 { point } else { best });
-        description.push(format!(
+        run_descriptions.push(format!(
             "{}: at most {}, at about {}.",
             run.name,
             (quantity.format)(peak.1),
@@ -152,10 +152,10 @@ fn chart(
     }
     (max > 0.0).then(|| Chart {
         title: quantity.title.to_owned(),
-        description: description.join(" "),
+        description: run_descriptions.join(" "),
         plot: Box::new(Plot::of_lines(
             Axis::virtual_time(0.0, end_ms),
-            (quantity.axis)(max),
+            (quantity.make_axis)(max),
             lines,
         )),
     })
@@ -174,7 +174,7 @@ fn table(runs: &[ReportedRun<'_>], windows_by_run: &[Vec<Window>], end_ms: f64) 
         .iter()
         .flat_map(|windows| {
             QUANTITIES.map(|quantity| {
-                (quantity.format, interval_values(windows, interval_ms, quantity.value))
+                (quantity.format, interval_values(windows, interval_ms, quantity.value_of))
             })
         })
         .collect();

@@ -17,7 +17,7 @@ use ringside_lab::scenario::Legs;
 use ringside_lab::twins::TwinSetting;
 
 /// The maximum number of differing scenario fields that are listed.
-const MAX_FIELDS: usize = 40;
+const MAX_LISTED_FIELDS: usize = 40;
 /// The maximum number of events that are listed for a run.
 const MAX_EVENTS: usize = 25;
 /// The maximum number of characters that are shown of a scenario field's value.
@@ -58,7 +58,7 @@ fn settings_table(runs: &[ReportedRun<'_>]) -> ReportTable {
     const LAST_ROWS: [FixedRow; 5] = [
         ("Consistency levels", levels_cell),
         ("Delay between nodes", |lab| describe_mean(lab.latency().mean_ms())),
-        ("Delays of reads and writes", |lab| lab.delays().map_or_else(empty_cell, describe_legs)),
+        ("Delays of reads and writes", |lab| lab.legs().map_or_else(empty_cell, describe_legs)),
         ("Regions", describe_regions),
         ("Load", describe_workload),
     ];
@@ -67,10 +67,10 @@ fn settings_table(runs: &[ReportedRun<'_>]) -> ReportTable {
     };
     // A `TwinSetting` is a setting that the app can vary in a side-by-side comparison, such as N or read repair. These
     // settings go between `FIRST_ROWS` and `LAST_ROWS`.
-    let settings: Vec<Vec<TwinSetting>> =
+    let twin_settings_by_run: Vec<Vec<TwinSetting>> =
         runs.iter().map(|run| TwinSetting::all_current(run.lab)).collect();
     let mut names: Vec<&'static str> = Vec::new();
-    for setting in settings.iter().flatten() {
+    for setting in twin_settings_by_run.iter().flatten() {
         // `TwinSetting::Latency` can only name a preset, but a run may have custom delays. So it is skipped here, and
         // `LAST_ROWS` describes the delays.
         if !matches!(setting, TwinSetting::Latency(_)) && !names.contains(&setting.display_name()) {
@@ -82,7 +82,7 @@ fn settings_table(runs: &[ReportedRun<'_>]) -> ReportTable {
             let setting = settings.iter().find(|setting| setting.display_name() == name);
             setting.map_or_else(empty_cell, TwinSetting::display_value)
         };
-        (name, settings.iter().map(cell_of).collect::<Vec<String>>())
+        (name, twin_settings_by_run.iter().map(cell_of).collect::<Vec<String>>())
     };
     let is_in_use = |(_, values): &(&str, Vec<String>)| {
         values.iter().any(|value| !matches!(value.as_str(), "off" | EMPTY_CELL))
@@ -115,7 +115,7 @@ fn describe_mean(ms: Option<f64>) -> String {
 fn describe_legs(legs: &Legs) -> String {
     match legs {
         Legs::Preset(preset) => format!("{preset}. {}", legs.describe()),
-        Legs::Own(_) => legs.describe(),
+        Legs::Custom(_) => legs.describe(),
     }
 }
 
@@ -156,8 +156,8 @@ fn scenario_differences(first: &Lab, second: &Lab) -> Vec<Block> {
             )
         }
     };
-    let left_out_count = rows.len().saturating_sub(MAX_FIELDS) as u64;
-    rows.truncate(MAX_FIELDS);
+    let left_out_count = rows.len().saturating_sub(MAX_LISTED_FIELDS) as u64;
+    rows.truncate(MAX_LISTED_FIELDS);
     let mut blocks = vec![Block::Text(text)];
     if !rows.is_empty() {
         let headers = ["field", "Run 1", "Run 2"].map(str::to_owned).into();

@@ -34,11 +34,12 @@ pub(super) fn blocks(runs: &[ReportedRun<'_>]) -> Vec<Block> {
         ),
         Block::Table(table(runs)),
     ];
-    let notes: Vec<String> = runs.iter().flat_map(|run| caveats(run, runs.len() > 1)).collect();
-    if !notes.is_empty() {
+    let all_caveats: Vec<String> =
+        runs.iter().flat_map(|run| caveats(run, runs.len() > 1)).collect();
+    if !all_caveats.is_empty() {
         blocks.extend([
             Block::Text("The prediction may be inaccurate:".to_owned()),
-            Block::List(notes),
+            Block::List(all_caveats),
         ]);
     }
     blocks.extend(chart(runs).map(Block::Chart));
@@ -104,8 +105,11 @@ fn row(
 }
 
 /// Returns the text that `format_cell` makes from the run's prediction, or an empty cell if there is no such text.
-fn predicted_cell(run: &ReportedRun<'_>, cell: impl Fn(&Forecast) -> Option<String>) -> String {
-    run.forecast.as_ref().ok().and_then(cell).unwrap_or_else(|| EMPTY_CELL.to_owned())
+fn predicted_cell(
+    run: &ReportedRun<'_>,
+    format_cell: impl Fn(&Forecast) -> Option<String>,
+) -> String {
+    run.forecast.as_ref().ok().and_then(format_cell).unwrap_or_else(|| EMPTY_CELL.to_owned())
 }
 
 /// Returns two cells: the predicted and the measured share of fresh reads, over all reads that `points` cover.
@@ -128,14 +132,14 @@ fn measured_share(points: &[CurvePoint]) -> Option<(Share, u64)> {
 
 /// Returns three rows for the latency of reads or of writes: the median, p99 and p99.9.
 fn latency_rows(
-    name: &str,
+    operations_name: &str,
     runs: &[ReportedRun<'_>],
     predicted_quantiles: fn(&PredictionReport) -> &Vec<Quantile>,
     measured_operations: for<'a> fn(&'a ReportedRun<'_>) -> &'a OperationReport,
 ) -> Vec<Vec<String>> {
     let quantiles = [("half", 0), ("99%", 1), ("99.9%", 2)];
     let row_of = |(share_label, index): (&str, usize)| {
-        row(&format!("{share_label} of the {name} take at most"), runs, |run| {
+        row(&format!("{share_label} of the {operations_name} take at most"), runs, |run| {
             let latency = &measured_operations(run).latency_ms;
             let measured = [latency.p50, latency.p99, latency.p99_9][index];
             let predicted_latency = |forecast: &Forecast| {
@@ -149,14 +153,14 @@ fn latency_rows(
 
 /// Lists the reasons why a prediction may differ from the measurements.
 fn caveats(run: &ReportedRun<'_>, prefix_run_name: bool) -> Vec<String> {
-    let mut notes = match &run.forecast {
+    let mut reasons = match &run.forecast {
         Ok(forecast) => forecast.caveats.clone(),
         Err(reason) => vec![format!("There is no prediction: {reason}.")],
     };
     let lab = run.lab;
     let one_way_ms = lab.scenario().network.client_latency.mean_ms().filter(|ms| *ms > 0.0);
     if let Some(one_way_ms) = one_way_ms.filter(|one_way_ms| one_way_ms.is_finite()) {
-        notes.push(format!(
+        reasons.push(format!(
             "A client also waits for the trip to its coordinator and back, {} each way. The \
              predicted latencies do not include it.",
             measured_duration(duration(one_way_ms))
@@ -165,16 +169,16 @@ fn caveats(run: &ReportedRun<'_>, prefix_run_name: bool) -> Vec<String> {
     // `by_quorum` has an entry for each (N, R, W) that the run has used. `by_quorum_since` is the time at which a
     // setting other than N, R and W last changed.
     if lab.by_quorum().len() > 1 || lab.by_quorum_since() > ringside_store::Instant::ZERO {
-        notes.push(
+        reasons.push(
             "The settings changed during the run. Predictions and shares of fresh reads are for the \
              final settings; measured latencies are for the whole run."
                 .to_owned(),
         );
     }
     if prefix_run_name {
-        notes.iter_mut().for_each(|note| *note = format!("{}: {note}", run.name));
+        reasons.iter_mut().for_each(|reason| *reason = format!("{}: {reason}", run.name));
     }
-    notes
+    reasons
 }
 
 /// Returns the chart of the staleness curves, or `None` if there are neither predictions nor measurements.

@@ -95,7 +95,7 @@ pub fn rules(
         let plan = RulesPlan::new(scenario, store, timescale);
         match format {
             RulesFormat::Prometheus => prometheus::rules_text(&plan),
-            RulesFormat::OpenSlo => openslo::write(&plan),
+            RulesFormat::OpenSlo => openslo::file_text(&plan),
             RulesFormat::Sloth => sloth::write(&plan),
             RulesFormat::Grafana => grafana::write(&plan),
         }

@@ -15,7 +15,7 @@ use ringside_lab::format::capitalised;
 
 /// The name of the recipient of all alerts, which `OpenSLO` calls a notification target. It is a placeholder that users
 /// replace with their own recipient.
-const NOTIFICATION_TARGET: &str = "on-call";
+const ALERT_RECIPIENT: &str = "on-call";
 
 /// The maximum length of an object's title, in characters.
 const MAX_TITLE_LENGTH: usize = 63;
@@ -24,7 +24,7 @@ const MAX_TITLE_LENGTH: usize = 63;
 const MINUTE_MS: u64 = 60_000;
 
 /// Returns the text of the file, in which each `OpenSLO` object is a separate YAML document.
-pub(super) fn write(plan: &RulesPlan) -> String {
+pub(super) fn file_text(plan: &RulesPlan) -> String {
     let mut text = comment(
         0,
         &format!(
@@ -46,7 +46,7 @@ pub(super) fn write(plan: &RulesPlan) -> String {
         object("Service", &plan.name, &plan.title, Vec::new()),
         object(
             "AlertNotificationTarget",
-            NOTIFICATION_TARGET,
+            ALERT_RECIPIENT,
             "On call",
             vec![("target", Yaml::text("pager"))],
         ),
@@ -141,7 +141,7 @@ fn slo_objects(plan: &RulesPlan, target: &ExportedTarget) -> Vec<Yaml> {
             ("isRolling", Yaml::Plain("true".to_owned())),
         ];
         let budget = vec![
-            ("displayName", Yaml::text(sli.describe_budget(target.allowed_share))),
+            ("displayName", Yaml::text(sli.describe_allowed_share(target.allowed_share))),
             ("target", Yaml::Plain(decimal(1.0 - target.allowed_share))),
         ];
         let policies = conditions.iter().map(|condition| {
@@ -203,13 +203,13 @@ fn alert_policy_object(
         ("metadata", Yaml::Map(vec![("name", Yaml::text(&*name))])),
         ("spec", Yaml::Map(condition_spec)),
     ]);
-    let notification_target = Yaml::Map(vec![("targetRef", Yaml::text(NOTIFICATION_TARGET))]);
+    let recipient = Yaml::Map(vec![("targetRef", Yaml::text(ALERT_RECIPIENT))]);
     let spec = vec![
         ("alertWhenNoData", Yaml::Plain("false".to_owned())),
         ("alertWhenResolved", Yaml::Plain("false".to_owned())),
         ("alertWhenBreaching", Yaml::Plain("true".to_owned())),
         ("conditions", Yaml::List(vec![alert_condition])),
-        ("notificationTargets", Yaml::List(vec![notification_target])),
+        ("notificationTargets", Yaml::List(vec![recipient])),
     ];
     object("AlertPolicy", &name, &format!("{}: {severity}", target.title), spec)
 }

@@ -187,10 +187,11 @@ impl ExportedTarget {
         let page = condition(slo_target.page, Severity::Page);
         // A real store's metrics do not depend on an alert's limit, such as 500 ms of staleness. So the warning and the
         // paging alert may end up with the same condition. In that case, only the paging alert is kept.
-        let is_same = warning.sli == page.sli
+        let has_equal_conditions = warning.sli == page.sli
             && warning.allowed_share.total_cmp(&page.allowed_share).is_eq()
             && warning.lasting == page.lasting;
-        let conditions = if store.is_some() && is_same { vec![page] } else { vec![warning, page] };
+        let conditions =
+            if store.is_some() && has_equal_conditions { vec![page] } else { vec![warning, page] };
         let runbook_texts = slo_target
             .look_at
             .iter()
@@ -225,19 +226,19 @@ pub(super) fn distinct_slis<'a>(slis: impl Iterator<Item = &'a Sli>) -> Vec<&'a 
 
 /// Returns the bucket bounds that two histograms need for a scenario's alerts, in milliseconds. The first list is for
 /// the histogram of staleness age, and the second is for the histogram of convergence time.
-pub(super) fn bucket_limits_ms(scenario: &Scenario) -> [Vec<f64>; 2] {
-    let mut limits = [Vec::new(), Vec::new()];
+pub(super) fn bucket_bounds_ms(scenario: &Scenario) -> [Vec<f64>; 2] {
+    let mut bounds = [Vec::new(), Vec::new()];
     for slo_target in &scenario.slo.objectives {
-        let histogram_limits = match slo_target.indicator {
-            Indicator::StalenessAge { .. } => &mut limits[0],
-            Indicator::Convergence { .. } => &mut limits[1],
+        let histogram_bounds = match slo_target.indicator {
+            Indicator::StalenessAge { .. } => &mut bounds[0],
+            Indicator::Convergence { .. } => &mut bounds[1],
             Indicator::StaleReadRate | Indicator::LostWrites => continue,
         };
         for limit in [slo_target.warning.above, slo_target.page.above] {
-            if !histogram_limits.contains(&limit) {
-                histogram_limits.push(limit);
+            if !histogram_bounds.contains(&limit) {
+                histogram_bounds.push(limit);
             }
         }
     }
-    limits
+    bounds
 }

@@ -98,13 +98,13 @@ fn group(plan: &RulesPlan, name: &str, targets: &[ExportedTarget]) -> Yaml {
 /// The `PromQL` selectors of the series that [`recording_rules`] records for an indicator.
 struct RecordedSeries {
     /// The number of bad events in each part of the window.
-    bad: String,
+    bad_events: String,
     /// The number of all events in each part of the window.
-    events: String,
+    all_events: String,
     /// The bad events that are still in progress, such as overdue writes. `None` if the indicator has no gauge.
-    bad_gauge: Option<String>,
+    bad_events_gauge: Option<String>,
     /// All events that are still in progress. `None` if the indicator has no gauge.
-    events_gauge: Option<String>,
+    all_events_gauge: Option<String>,
 }
 
 impl RecordedSeries {
@@ -113,11 +113,11 @@ impl RecordedSeries {
         let part = plan.part_text();
         let has_gauges = |count: &EventCount| !count.gauges.is_empty();
         Self {
-            bad: format!("ringside:bad_events:increase{part}{labels}"),
-            events: format!("ringside:events:increase{part}{labels}"),
-            bad_gauge: has_gauges(&sli.bad_events)
+            bad_events: format!("ringside:bad_events:increase{part}{labels}"),
+            all_events: format!("ringside:events:increase{part}{labels}"),
+            bad_events_gauge: has_gauges(&sli.bad_events)
                 .then(|| format!("ringside:bad_events:present{labels}")),
-            events_gauge: has_gauges(&sli.all_events)
+            all_events_gauge: has_gauges(&sli.all_events)
                 .then(|| format!("ringside:events:present{labels}")),
         }
     }
@@ -129,8 +129,8 @@ impl RecordedSeries {
             Some(gauge) => format!("(\n  {}\n  + {gauge}\n)", aggregate(per_part_series)),
             None => aggregate(per_part_series),
         };
-        let bad = count_query(&self.bad, &self.bad_gauge);
-        format!("{bad}\n/ {}", count_query(&self.events, &self.events_gauge))
+        let bad = count_query(&self.bad_events, &self.bad_events_gauge);
+        format!("{bad}\n/ {}", count_query(&self.all_events, &self.all_events_gauge))
     }
 }
 
@@ -191,8 +191,8 @@ fn alert_rules(plan: &RulesPlan, target: &ExportedTarget, condition: &AlertCondi
     // A range as long as the window would hold one more sample in Prometheus 2 than in Prometheus 3, because only
     // version 2 includes the start of a range. Shortening the range by half a part gives the same samples in both
     // versions.
-    let window = duration(plan.window_ms() - plan.part_ms() / 2);
-    let over_window = |series: &str| format!("sum_over_time({series}[{window}])");
+    let window_range = duration(plan.window_ms() - plan.part_ms() / 2);
+    let over_window = |series: &str| format!("sum_over_time({series}[{window_range}])");
     let part_exceeds_query =
         |threshold: &str| format!("{}\n> {threshold}", series.bad_share_query(ToOwned::to_owned));
     let mut rules = Vec::new();
@@ -200,7 +200,7 @@ fn alert_rules(plan: &RulesPlan, target: &ExportedTarget, condition: &AlertCondi
         // `AtOnce` raises the alert as soon as the share of bad events over the whole window exceeds the limit.
         Lasting::AtOnce if condition.min_events > 0 => {
             let share = series.bad_share_query(over_window);
-            let events = over_window(&series.events);
+            let events = over_window(&series.all_events);
             (format!("{share}\n> {limit}\nand {events} >= {}", condition.min_events), None)
         }
         Lasting::AtOnce => (format!("{}\n> {limit}", series.bad_share_query(over_window)), None),

@@ -150,7 +150,7 @@ impl Sli {
     }
 
     /// Describes the allowed share of bad events: `At most 5% of the reads were more than 500 ms stale.`
-    pub(super) fn describe_budget(&self, allowed_share: f64) -> String {
+    pub(super) fn describe_allowed_share(&self, allowed_share: f64) -> String {
         let percent = names::decimal(allowed_share * 100.0);
         format!("At most {percent}% of the {} {}.", self.subject, self.bad_predicate)
     }

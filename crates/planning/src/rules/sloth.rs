@@ -58,7 +58,7 @@ fn slo_entry(plan: &RulesPlan, target: &ExportedTarget) -> Yaml {
     let entry = Yaml::Map(vec![
         ("name", Yaml::text(name)),
         ("objective", Yaml::Plain(decimal((1.0 - target.allowed_share) * 100.0))),
-        ("description", Yaml::text(target.sli.describe_budget(target.allowed_share))),
+        ("description", Yaml::text(target.sli.describe_allowed_share(target.allowed_share))),
         ("sli", Yaml::Map(vec![("events", Yaml::Map(events))])),
         ("alerting", Yaml::Map(alerting)),
     ]);

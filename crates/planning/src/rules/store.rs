@@ -34,9 +34,9 @@ struct ProxyMetrics {
     /// The words after `subject` that say what makes an event bad, such as "repaired a replica".
     bad_predicate: &'static str,
     /// The counters whose sum is the number of bad events.
-    bad_counters: &'static [&'static str],
+    bad_event_counters: &'static [&'static str],
     /// The counters whose sum is the number of all events.
-    event_counters: &'static [&'static str],
+    all_event_counters: &'static [&'static str],
     /// An explanation for the user of how these metrics differ from the indicator.
     caveat: &'static str,
 }
@@ -106,8 +106,8 @@ impl Store {
             name: format!("{}-{}", self.id(), proxy.name),
             subject: proxy.subject,
             bad_predicate: proxy.bad_predicate.to_owned(),
-            bad_events: EventCount::from_counters(proxy.bad_counters),
-            all_events: EventCount::from_counters(proxy.event_counters),
+            bad_events: EventCount::from_counters(proxy.bad_event_counters),
+            all_events: EventCount::from_counters(proxy.all_event_counters),
             proxy_caveat: Some(proxy.caveat),
         })
     }
@@ -119,8 +119,8 @@ impl Store {
                 name: "read-repairs",
                 subject: "reads",
                 bad_predicate: "found replicas that disagreed",
-                bad_counters: &["cassandra_readrepair_repairedblocking_count"],
-                event_counters: &[
+                bad_event_counters: &["cassandra_readrepair_repairedblocking_count"],
+                all_event_counters: &[
                     "cassandra_clientrequest_latency_seconds_count{clientrequest=\"Read\"}",
                 ],
                 caveat: "This metric misses reads at ONE and reads whose replicas are all stale, \
@@ -132,8 +132,8 @@ impl Store {
                 name: "read-repairs",
                 subject: "reads",
                 bad_predicate: "found replicas that disagreed",
-                bad_counters: &[SCYLLA_REPAIRS],
-                event_counters: &[SCYLLA_READS],
+                bad_event_counters: &[SCYLLA_REPAIRS],
+                all_event_counters: &[SCYLLA_READS],
                 caveat: "This metric misses reads at ONE and reads whose replicas are all stale, \
                      because nothing differs then. It does not show how stale an answer was. It \
                      also counts fresh reads that saw one stale replica. The repair counter is \
@@ -144,8 +144,8 @@ impl Store {
                 name: "read-repairs",
                 subject: "reads",
                 bad_predicate: "repaired a replica",
-                bad_counters: &["riak_read_repairs_total"],
-                event_counters: &["riak_node_gets_total"],
+                bad_event_counters: &["riak_read_repairs_total"],
+                all_event_counters: &["riak_node_gets_total"],
                 caveat: "This metric does not show how stale an answer was. It also counts fresh reads: \
                      Riak compares the answers of all N replicas, including late ones, so a repair \
                      shows that some replica was stale, not that a client saw it.",
@@ -160,8 +160,8 @@ impl Store {
                 name: "writes-not-on-all-replicas",
                 subject: "writes",
                 bad_predicate: "did not reach all replicas in time",
-                bad_counters: &["cassandra_keyspace_writefailedidealcl_count"],
-                event_counters: &[
+                bad_event_counters: &["cassandra_keyspace_writefailedidealcl_count"],
+                all_event_counters: &[
                     "cassandra_keyspace_writefailedidealcl_count",
                     "cassandra_keyspace_idealclwritelatency_seconds_count",
                 ],
@@ -173,8 +173,8 @@ impl Store {
                 name: "hints",
                 subject: "writes",
                 bad_predicate: "left a hint for a replica",
-                bad_counters: &["scylla_hints_manager_written"],
-                event_counters: &["scylla_storage_proxy_coordinator_write_latency_count"],
+                bad_event_counters: &["scylla_hints_manager_written"],
+                all_event_counters: &["scylla_storage_proxy_coordinator_write_latency_count"],
                 caveat: "A write leaves one hint for each replica that was down or did not answer \
                      within the write timeout, whatever the SLO's limit is. This metric does not \
                      show when hints are delivered, and misses all writes for a node that has been \
@@ -184,11 +184,11 @@ impl Store {
                 name: "replicas-behind",
                 subject: "reads",
                 bad_predicate: "found a stale primary replica",
-                bad_counters: &[
+                bad_event_counters: &[
                     "riak_read_repairs_primary_outofdate_count",
                     "riak_read_repairs_primary_notfound_count",
                 ],
-                event_counters: &["riak_node_gets_total"],
+                all_event_counters: &["riak_node_gets_total"],
                 caveat: "A write that has not converged is counted only when its key is read, and its \
                      age is not shown. This metric misses what active anti-entropy finds (riak \
                      admin aae-status).",

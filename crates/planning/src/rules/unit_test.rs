@@ -5,7 +5,7 @@ use ringside_staleness::slo::{AlertRule, Lasting, Severity, Slo, WindowParts};
 use ringside_store::Instant;
 
 use super::names::{bucket_label, duration};
-use super::plan::{AlertCondition, ExportedTarget, RulesPlan, bucket_limits_ms};
+use super::plan::{AlertCondition, ExportedTarget, RulesPlan, bucket_bounds_ms};
 use super::prometheus::{Alert, alert};
 use super::store::Store;
 use super::yaml::{Yaml, comment};
@@ -62,15 +62,15 @@ impl RulesTest {
     pub fn new(lab: &Lab, until: Instant, store: Store, timescale: Timescale) -> Self {
         let scenario = lab.scenario();
         let plan = in_english(|| RulesPlan::new(scenario, store, timescale));
-        let bucket_limits_ms = bucket_limits_ms(scenario);
+        let bucket_limits_ms = bucket_bounds_ms(scenario);
         let slo = with_one_second_parts(&scenario.slo, plan.window_parts);
         // Replacing the SLO does not change what happens in the run. The restart should not fail, because the rescaled
         // SLO is as valid as the original. `Interest::Operations` saves time by not observing individual messages.
         let replay = lab.restart_with_scenario(Scenario { slo, ..scenario.clone() });
         let mut replay =
             replay.unwrap_or_else(|_| lab.at_start()).for_interest(Interest::Operations);
-        let [ages, convergence] = bucket_limits_ms.clone();
-        replay.export_metrics(AlertMetrics::new(ages, convergence));
+        let [age_limits, convergence_limits] = bucket_limits_ms.clone();
+        replay.export_metrics(AlertMetrics::new(age_limits, convergence_limits));
         let duration_s = until.as_us() / SECOND_US;
         let mut test = Self {
             lab: replay,
@@ -250,7 +250,7 @@ impl RulesTest {
 
     /// Lists the names of the series, in the order of [`RulesTest::sample`].
     fn series_names(&self) -> Vec<String> {
-        let [ages, convergence] = &self.bucket_limits_ms;
+        let [age_limits, convergence_limits] = &self.bucket_limits_ms;
         let buckets = |metric: &'static str, limits: &[f64]| {
             let limits = limits.iter().map(|limit| bucket_label(*limit)).collect::<Vec<_>>();
             limits.into_iter().map(move |limit| format!("{metric}_bucket{{le=\"{limit}\"}}"))
@@ -266,11 +266,11 @@ impl RulesTest {
         ]
         .map(ToOwned::to_owned)
         .into_iter()
-        .chain(buckets(age_metric, ages))
+        .chain(buckets(age_metric, age_limits))
         .chain([format!("{age_metric}_count")])
-        .chain(buckets(convergence_metric, convergence))
+        .chain(buckets(convergence_metric, convergence_limits))
         .chain([format!("{convergence_metric}_count")])
-        .chain(buckets(pending_metric, convergence))
+        .chain(buckets(pending_metric, convergence_limits))
         .chain([format!("{pending_metric}_bucket{{le=\"+Inf\"}}")])
         .collect()
     }

@@ -62,7 +62,7 @@ impl Grid {
     }
 
     /// Returns the number of combinations. They are numbered from zero.
-    pub const fn combinations(&self) -> u32 {
+    pub const fn combination_count(&self) -> u32 {
         self.combinations
     }
 
@@ -114,7 +114,7 @@ mod tests {
     fn the_first_field_varies_slowest() {
         let grid = grid(&["cluster.r=1..2", "network.loss=0,0.1,0.2"]).expect("a grid");
         let descriptions: Vec<_> =
-            (0..grid.combinations()).map(|combination| grid.describe(combination)).collect();
+            (0..grid.combination_count()).map(|combination| grid.describe(combination)).collect();
         assert_eq!(
             descriptions,
             [
@@ -131,7 +131,10 @@ mod tests {
     #[test]
     fn a_grid_without_fields_has_one_combination() {
         let grid = grid(&[]).expect("a grid");
-        assert_eq!((grid.combinations(), grid.describe(0)), (1, "the unchanged scenario".into()));
+        assert_eq!(
+            (grid.combination_count(), grid.describe(0)),
+            (1, "the unchanged scenario".into())
+        );
     }
 
     #[test]

@@ -32,7 +32,7 @@ const MAX_CELLS: u64 = 1_000_000;
 #[derive(Clone, Debug)]
 pub struct SweepPlan {
     /// The version of the program that runs the sweep. Shard files record it.
-    pub program: String,
+    pub program_version: String,
     /// The scenario in its JSON form. The varied fields may be invalid here, because each combination overwrites them.
     pub scenario: Value,
     /// The varied fields, each with its values.
@@ -191,7 +191,7 @@ impl Sweep {
     /// Fails if a varied field or a combination is invalid, or if the number of seeds or cells is out of range.
     pub fn new(plan: SweepPlan) -> Result<Self, PlanError> {
         let SweepPlan {
-            program,
+            program_version: program,
             scenario,
             vary,
             seeds,
@@ -236,9 +236,9 @@ impl Sweep {
     ///
     /// Fails if the line is not a header of this format, or if its plan is invalid.
     pub fn from_header_line(line: &str) -> Result<Self, HeaderError> {
-        let format = serde_json::from_str::<Value>(line).ok();
+        let json = serde_json::from_str::<Value>(line).ok();
         let format =
-            format.as_ref().and_then(|json| json.get("sweep_format")).and_then(Value::as_u64);
+            json.as_ref().and_then(|json| json.get("sweep_format")).and_then(Value::as_u64);
         let format = format.ok_or(HeaderError::NotAHeader)?;
         if format != u64::from(SHARD_FORMAT) {
             return Err(HeaderError::OtherFormat(format));
@@ -250,24 +250,25 @@ impl Sweep {
     /// Builds and checks the scenario of every combination. `header_line` is `header` in its serialised form.
     fn from_parsed_header(header: SweepHeader, header_line: String) -> Result<Self, PlanError> {
         let grid = Grid::new(header.vary.clone()).map_err(PlanError::Grid)?;
-        let combination_count = grid.combinations();
+        let combination_count = grid.combination_count();
         header.check_seeds()?;
         let mut sweep = Self { header, header_line, grid, rows: Vec::new(), skipped: Vec::new() };
-        for combination in 0..combination_count {
-            match sweep.scenario(combination) {
+        for grid_index in 0..combination_count {
+            match sweep.scenario(grid_index) {
                 Ok(Scenario { title, cluster, .. }) => {
                     // A consistency level such as QUORUM overrides the scenario's R or W.
-                    let sizes = cluster.quorum_in_force();
-                    let quorum = sizes.map_or([cluster.n, cluster.r, cluster.w], |quorum| {
-                        [quorum.n(), quorum.r(), quorum.w()]
-                    });
-                    sweep.rows.push(SweepCombination { grid_index: combination, title, quorum });
+                    let effective_quorum = cluster.quorum_in_force();
+                    let quorum = effective_quorum
+                        .map_or([cluster.n, cluster.r, cluster.w], |quorum| {
+                            [quorum.n(), quorum.r(), quorum.w()]
+                        });
+                    sweep.rows.push(SweepCombination { grid_index, title, quorum });
                 }
                 Err(error) if sweep.header.vary.is_empty() => {
                     return Err(PlanError::Scenario(error));
                 }
                 Err(error) => {
-                    let combination = sweep.grid.describe(combination);
+                    let combination = sweep.grid.describe(grid_index);
                     sweep.skipped.push(ImpossibleCombination { combination, reason: error });
                 }
             }
@@ -286,9 +287,9 @@ impl Sweep {
     }
 
     /// Returns the scenario of a combination, with the scenario's own seed.
-    pub(super) fn scenario(&self, combination: u32) -> Result<Scenario, ScenarioError> {
+    pub(super) fn scenario(&self, grid_index: u32) -> Result<Scenario, ScenarioError> {
         let mut scenario = self.header.scenario.clone();
-        self.grid.apply(&mut scenario, combination)?;
+        self.grid.apply(&mut scenario, grid_index)?;
         Scenario::from_value(scenario)
     }
 
@@ -298,7 +299,7 @@ impl Sweep {
     }
 
     /// Returns the version of the program that runs the sweep.
-    pub fn program(&self) -> &str {
+    pub fn program_version(&self) -> &str {
         &self.header.program
     }
 
@@ -309,17 +310,17 @@ impl Sweep {
     pub fn differing_input(&self, other: &Self) -> Option<&'static str> {
         let ours = &self.header;
         let theirs = &other.header;
-        let combinations =
+        let grid_indices =
             |sweep: &Self| -> Vec<u32> { sweep.rows.iter().map(|row| row.grid_index).collect() };
-        let has_other_rows = combinations(self) != combinations(other);
+        let differs_in_rows = grid_indices(self) != grid_indices(other);
         let differs_in_skipping = ours.skip_impossible != theirs.skip_impossible;
         let comparisons = [
             (ours.vary != theirs.vary, "--vary"),
             (ours.first_seed != theirs.first_seed, "--seed"),
             (ours.seeds != theirs.seeds, "--seeds"),
             (ours.trials != theirs.trials, "--trials"),
-            (has_other_rows && differs_in_skipping, "--skip-impossible"),
-            (has_other_rows, SCENARIO_INPUTS),
+            (differs_in_rows && differs_in_skipping, "--skip-impossible"),
+            (differs_in_rows, SCENARIO_INPUTS),
         ];
         if let Some((_, input)) = comparisons.into_iter().find(|(differs, _)| *differs) {
             return Some(input);
@@ -333,9 +334,9 @@ impl Sweep {
 
     /// Compares the runs of one combination in two sweeps. Returns the name of the input that makes them differ, or
     /// `None` if they are the same.
-    fn differing_input_for(&self, other: &Self, combination: u32) -> Option<&'static str> {
-        let mut ours = self.scenario(combination).ok()?;
-        let theirs = other.scenario(combination).ok()?;
+    fn differing_input_for(&self, other: &Self, grid_index: u32) -> Option<&'static str> {
+        let mut ours = self.scenario(grid_index).ok()?;
+        let theirs = other.scenario(grid_index).ok()?;
         // The scenarios' own seeds do not matter, because the sweep replaces them.
         ours.seed = theirs.seed;
         let [until, other_until] = [self, other].map(|sweep| sweep.header.until);
@@ -354,7 +355,7 @@ impl Sweep {
     }
 
     /// Lists the possible combinations.
-    pub fn combinations(&self) -> &[SweepCombination] {
+    pub fn rows(&self) -> &[SweepCombination] {
         &self.rows
     }
 
@@ -379,15 +380,17 @@ impl Sweep {
     }
 
     /// Returns the row and the seed of the cell with this number.
-    pub(super) fn row_and_seed(&self, cell: u64) -> (&SweepCombination, u64) {
+    pub(super) fn row_and_seed(&self, cell_number: u64) -> (&SweepCombination, u64) {
         let seed_count = u64::from(self.header.seeds);
-        (&self.rows[(cell / seed_count) as usize], self.header.first_seed + cell % seed_count)
+        (
+            &self.rows[(cell_number / seed_count) as usize],
+            self.header.first_seed + cell_number % seed_count,
+        )
     }
 
     /// Finds the cell that runs a combination with `seed`. Returns its number, or `None` if the sweep has no such cell.
-    pub(super) fn cell_number(&self, combination: u32, seed: u64) -> Option<u64> {
-        let row_index =
-            self.rows.binary_search_by_key(&combination, |row_index| row_index.grid_index).ok()?;
+    pub(super) fn cell_number(&self, grid_index: u32, seed: u64) -> Option<u64> {
+        let row_index = self.rows.binary_search_by_key(&grid_index, |row| row.grid_index).ok()?;
         let seed_index = seed.checked_sub(self.header.first_seed)?;
         let seed_count = u64::from(self.header.seeds);
         (seed_index < seed_count).then_some(row_index as u64 * seed_count + seed_index)
@@ -396,14 +399,14 @@ impl Sweep {
     /// Whether a cell also computes the PBS prediction for its row. The prediction does not depend on the seed, so only
     /// one cell in each row computes it. To spread this work over the shards, the choice rotates: row 0 uses its first
     /// seed, row 1 its second seed, and so on.
-    pub(super) fn has_prediction(&self, cell: u64) -> bool {
+    pub(super) fn has_prediction(&self, cell_number: u64) -> bool {
         let seed_count = u64::from(self.header.seeds);
-        cell % seed_count == (cell / seed_count) % seed_count
+        cell_number % seed_count == (cell_number / seed_count) % seed_count
     }
 
     /// Describes a cell, such as `cluster.r=1 seed 4`.
-    pub fn describe_cell(&self, cell: u64) -> String {
-        let (row, seed) = self.row_and_seed(cell);
+    pub fn describe_cell(&self, cell_number: u64) -> String {
+        let (row, seed) = self.row_and_seed(cell_number);
         format!("{} seed {seed}", self.grid.describe(row.grid_index))
     }
 }

@@ -228,13 +228,15 @@ impl FinishedCells {
         };
         let combination = cell.combination;
         let seed = cell.seed;
-        let number = sweep
+        let cell_number = sweep
             .cell_number(combination, seed)
             .ok_or(ShardLineError::UnknownCell { combination, seed })?;
-        if sweep.has_prediction(number) != cell.predicted.is_some() {
-            return Err(ShardLineError::InvalidPrediction { cell: sweep.describe_cell(number) });
+        if sweep.has_prediction(cell_number) != cell.predicted.is_some() {
+            return Err(ShardLineError::InvalidPrediction {
+                cell: sweep.describe_cell(cell_number),
+            });
         }
-        match self.header_and_line(number).or_else(|| new_cells.header_and_line(number)) {
+        match self.header_and_line(cell_number).or_else(|| new_cells.header_and_line(cell_number)) {
             // A repeated cell is accepted if its results are the same. The parsed cells are compared too, because
             // another version of the program may format the same results differently.
             Some((_, known_line))
@@ -243,22 +245,22 @@ impl FinishedCells {
                 Ok(())
             }
             Some((other_header, _)) => Err(ShardLineError::ConflictingResults {
-                cell: sweep.describe_cell(number),
+                cell: sweep.describe_cell(cell_number),
                 programs: [other_header, header].map(program_version_of),
             }),
             None => {
                 let lines = new_cells.lines_by_header.entry(header.to_owned()).or_default();
-                lines.insert(number, line.to_owned());
+                lines.insert(cell_number, line.to_owned());
                 Ok(())
             }
         }
     }
 
     /// Returns the header and the line of a cell, or `None` if the cell is not finished.
-    fn header_and_line(&self, number: u64) -> Option<(&str, &str)> {
+    fn header_and_line(&self, cell_number: u64) -> Option<(&str, &str)> {
         self.lines_by_header
             .iter()
-            .find_map(|(header, lines)| Some((&**header, &**lines.get(&number)?)))
+            .find_map(|(header, lines)| Some((&**header, &**lines.get(&cell_number)?)))
     }
 
     /// Adds a cell that this program has run. Returns its line for the shard file, without a line feed.
@@ -266,10 +268,10 @@ impl FinishedCells {
     /// # Errors
     ///
     /// Fails only if the cell cannot be serialised, which does not happen in practice.
-    pub fn add(&mut self, sweep: &Sweep, number: u64, cell: Cell) -> serde_json::Result<&str> {
+    pub fn add(&mut self, sweep: &Sweep, cell_number: u64, cell: Cell) -> serde_json::Result<&str> {
         let line = serde_json::to_string(&Line::Cell(Box::new(cell)))?;
         let lines = self.lines_by_header.entry(sweep.header_line().to_owned()).or_default();
-        Ok(lines.entry(number).insert_entry(line).into_mut())
+        Ok(lines.entry(cell_number).insert_entry(line).into_mut())
     }
 
     /// Records that a shard was assigned to a process. Returns the shard's line for the shard file, without a line
@@ -288,14 +290,14 @@ impl FinishedCells {
     }
 
     /// Whether a cell is finished.
-    pub fn contains(&self, number: u64) -> bool {
-        self.header_and_line(number).is_some()
+    pub fn contains(&self, cell_number: u64) -> bool {
+        self.header_and_line(cell_number).is_some()
     }
 
     /// Returns a cell by its number, or `None` if the cell is not finished.
-    pub(super) fn get(&self, number: u64) -> Option<Cell> {
+    pub(super) fn get(&self, cell_number: u64) -> Option<Cell> {
         // Parsing succeeds, because every stored line was read or written as a cell.
-        parse_cell(self.header_and_line(number)?.1)
+        parse_cell(self.header_and_line(cell_number)?.1)
     }
 
     /// Returns the versions of the program that made the cells.
@@ -305,7 +307,7 @@ impl FinishedCells {
 
     /// Lists the numbers of the cells that are not finished.
     pub fn missing_cells(&self, sweep: &Sweep) -> Vec<u64> {
-        (0..sweep.cell_count()).filter(|number| !self.contains(*number)).collect()
+        (0..sweep.cell_count()).filter(|cell_number| !self.contains(*cell_number)).collect()
     }
 
     /// Lists the shards that contain the given cells. Returns `None` if no shard is recorded, or if the recorded shards

@@ -127,10 +127,10 @@ struct CombinedRuns {
 }
 
 impl CombinedRuns {
-    fn add(&mut self, cell: &Cell) {
+    fn add(&mut self, run: &Cell) {
         self.run_count += 1;
-        self.virtual_us = self.virtual_us.saturating_add(cell.virtual_us);
-        self.tallies.merge(&cell.tallies);
+        self.virtual_us = self.virtual_us.saturating_add(run.virtual_us);
+        self.tallies.merge(&run.tallies);
     }
 }
 
@@ -138,40 +138,46 @@ impl CombinedRuns {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RowMode {
     /// One row for each combination whose runs are all finished.
-    Finished,
+    FinishedCombinations,
     /// One row for each combination with at least one finished run. The column `seeds` counts the finished runs.
-    Begun,
+    BegunCombinations,
     /// One row for each finished run.
-    EachSeed,
+    EachRun,
 }
 
 impl Sweep {
     /// Makes the table of the finished runs.
-    pub fn table(&self, cells: &FinishedCells, mode: RowMode) -> SweepTable {
+    pub fn table(&self, finished_runs: &FinishedCells, mode: RowMode) -> SweepTable {
         let seed_count = u64::from(self.seed_count());
         let axes = self.grid().axes();
         let mut columns: Vec<String> = axes.iter().map(|axis| axis.field.clone()).collect();
         let varied_count = columns.len();
-        if mode == RowMode::EachSeed {
+        if mode == RowMode::EachRun {
             columns.push("seed".into());
         }
         let mut rows = Vec::new();
         // The runs of one combination have consecutive numbers.
-        for (index, combination) in self.combinations().iter().enumerate() {
-            let first_cell = index as u64 * seed_count;
-            let finished: Vec<Cell> = (first_cell..first_cell + seed_count)
-                .filter_map(|number| cells.get(number))
+        for (index, combination) in self.rows().iter().enumerate() {
+            let first_run_number = index as u64 * seed_count;
+            let runs_of_combination: Vec<Cell> = (first_run_number..first_run_number + seed_count)
+                .filter_map(|number| finished_runs.get(number))
                 .collect();
             // Only one run of each combination holds the PBS prediction.
-            let predicted = finished.iter().find_map(|cell| cell.predicted.as_ref());
+            let predicted = runs_of_combination.iter().find_map(|run| run.predicted.as_ref());
             // One entry for each table row of this combination. The seed is `Some` only if the row is a single run.
             let table_rows: Vec<(Option<u64>, CombinedRuns)> = match mode {
-                RowMode::EachSeed => {
-                    finished.iter().map(|cell| (Some(cell.seed), combine([cell]))).collect()
+                RowMode::EachRun => {
+                    runs_of_combination.iter().map(|run| (Some(run.seed), combine([run]))).collect()
                 }
-                RowMode::Finished if (finished.len() as u64) < seed_count => Vec::new(),
-                RowMode::Begun if finished.is_empty() => Vec::new(),
-                RowMode::Finished | RowMode::Begun => vec![(None, combine(&finished))],
+                RowMode::FinishedCombinations
+                    if (runs_of_combination.len() as u64) < seed_count =>
+                {
+                    Vec::new()
+                }
+                RowMode::BegunCombinations if runs_of_combination.is_empty() => Vec::new(),
+                RowMode::FinishedCombinations | RowMode::BegunCombinations => {
+                    vec![(None, combine(&runs_of_combination))]
+                }
             };
             for (seed, runs) in table_rows {
                 let settings = self.grid().values(combination.grid_index);
@@ -196,10 +202,10 @@ impl Sweep {
     }
 }
 
-fn combine<'a>(cells: impl IntoIterator<Item = &'a Cell>) -> CombinedRuns {
-    let mut runs = CombinedRuns::default();
-    cells.into_iter().for_each(|cell| runs.add(cell));
-    runs
+fn combine<'a>(runs: impl IntoIterator<Item = &'a Cell>) -> CombinedRuns {
+    let mut combined = CombinedRuns::default();
+    runs.into_iter().for_each(|run| combined.add(run));
+    combined
 }
 
 /// A field with the name of its column.

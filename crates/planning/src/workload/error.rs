@@ -40,9 +40,9 @@ pub(super) enum WorkloadProblem {
     ContinuedProperty,
     #[error("{}", text!("{text} is not a property, such as readproportion=0.5"))]
     NotAProperty { text: String },
-    /// `meant` is the supported property with a similar name.
-    #[error("{}", describe_unknown_property(name, *meant))]
-    UnknownProperty { name: String, meant: Option<&'static str> },
+    /// `intended_name` is the supported property with a similar name.
+    #[error("{}", describe_unknown_property(name, *intended_name))]
+    UnknownProperty { name: String, intended_name: Option<&'static str> },
     #[error("{}", text!("{name} must be a number of 0 or more, not {value}"))]
     NotANumber { name: String, value: String },
     #[error("{}", text!("{name} must be from 0 to 1, not {share}"))]

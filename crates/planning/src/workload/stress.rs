@@ -17,7 +17,7 @@ const PROGRAM_NAME: &str = "cassandra-stress";
 
 /// The kind of statement that a query runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Statement {
+enum StatementKind {
     Read,
     Write,
     Delete,
@@ -83,9 +83,9 @@ pub(super) fn read(
             WorkloadProblem::NotARatio { part: part.trim().to_owned() }.at_line(line)
         })?;
         match classify_operation(operation, &queries, line)? {
-            Statement::Read => reads += weight,
-            Statement::Write => writes += weight,
-            Statement::Delete => deletes += weight,
+            StatementKind::Read => reads += weight,
+            StatementKind::Write => writes += weight,
+            StatementKind::Delete => deletes += weight,
         }
     }
     let total = reads + writes + deletes;
@@ -113,10 +113,10 @@ fn classify_operation(
     operation: &str,
     queries: &SortedMap<&str, Query<'_>>,
     command_line_number: u32,
-) -> Result<Statement, WorkloadError> {
+) -> Result<StatementKind, WorkloadError> {
     match operation {
-        "insert" | "write" | "counter_write" => return Ok(Statement::Write),
-        "read" | "counter_read" => return Ok(Statement::Read),
+        "insert" | "write" | "counter_write" => return Ok(StatementKind::Write),
+        "read" | "counter_read" => return Ok(StatementKind::Read),
         _ => {}
     }
     let Some(Query { line, cql }) = queries.get(operation) else {
@@ -125,9 +125,9 @@ fn classify_operation(
     };
     let cql = cql.unwrap_or_default();
     match cql.split_whitespace().next().unwrap_or_default().to_lowercase().as_str() {
-        "select" => Ok(Statement::Read),
-        "insert" | "update" => Ok(Statement::Write),
-        "delete" => Ok(Statement::Delete),
+        "select" => Ok(StatementKind::Read),
+        "insert" | "update" => Ok(StatementKind::Write),
+        "delete" => Ok(StatementKind::Delete),
         _ => {
             let problem = WorkloadProblem::UnsupportedStatement {
                 operation: operation.to_owned(),
@@ -205,8 +205,8 @@ fn find_mix_command(text: &str) -> Option<MixCommand> {
 /// Like [`find_mix_command`], but considers a command only if `is_eligible` returns true for its first line.
 fn find_mix_command_among(text: &str, is_eligible: fn(&str) -> bool) -> Option<MixCommand> {
     let mut lines = (1..).zip(text.lines());
-    let mut with_ratios = None;
-    let mut with_implied_ratios = None;
+    let mut last_with_ratios = None;
+    let mut last_with_implied_ratios = None;
     while let Some((line, line_text)) = lines.next() {
         if !line_text.contains(PROGRAM_NAME) || !is_eligible(line_text) {
             continue;
@@ -220,7 +220,7 @@ fn find_mix_command_among(text: &str, is_eligible: fn(&str) -> bool) -> Option<M
         // Remove the backslashes and quotes that protect parentheses from the shell.
         command.retain(|character| !matches!(character, '\\' | '"' | '\''));
         if command.contains("ops(") || command.contains("ratio(") {
-            with_ratios = Some(MixCommand { line, command });
+            last_with_ratios = Some(MixCommand { line, command });
             continue;
         }
         // The subcommand implies the ratios. Append them, so that both forms are parsed in the same way.
@@ -234,9 +234,9 @@ fn find_mix_command_among(text: &str, is_eligible: fn(&str) -> bool) -> Option<M
             Some("mixed") => " ratio(read=1,write=1)",
             _ => continue,
         };
-        with_implied_ratios = Some(MixCommand { line, command });
+        last_with_implied_ratios = Some(MixCommand { line, command });
     }
-    with_ratios.or(with_implied_ratios)
+    last_with_ratios.or(last_with_implied_ratios)
 }
 
 /// Splits a command into the text inside `ops(...)` or `ratio(...)`, and the rest of the command. Returns `None` if the
@@ -282,13 +282,14 @@ fn apply_options(
             "seq" | "dist" => {
                 let range = value.rsplit('(').next().unwrap_or_default();
                 let range = range.split([',', ')']).next().unwrap_or_default();
-                let default_first = if name == "seq" { "1" } else { range };
-                let (first, last) = range.split_once("..").unwrap_or((default_first, range));
-                let keys = (parse_number(last)? - parse_number(first)? + 1.0).max(1.0);
+                let default_first_key = if name == "seq" { "1" } else { range };
+                let (first, last) = range.split_once("..").unwrap_or((default_first_key, range));
+                let key_count = (parse_number(last)? - parse_number(first)? + 1.0).max(1.0);
                 workload.keys =
-                    clamp_with_note(name, keys, Popularity::MAX_KEYS.into(), notes) as u32;
+                    clamp_with_note(name, key_count, Popularity::MAX_KEYS.into(), notes) as u32;
                 specified.has_keys = true;
-                if name == "dist" && keys > 1.0 && !value.to_lowercase().starts_with("uniform") {
+                if name == "dist" && key_count > 1.0 && !value.to_lowercase().starts_with("uniform")
+                {
                     notes.push(text!("All keys are equally popular here, instead of {value}."));
                 }
             }

@@ -38,23 +38,22 @@ struct Properties<'text>(BTreeMap<&'text str, (u32, &'text str)>);
 impl<'text> Properties<'text> {
     fn read(text: &'text str) -> Result<Self, WorkloadError> {
         let mut properties = BTreeMap::new();
-        for (line, line_text) in (1..).zip(text.lines()) {
+        for (line_number, line_text) in (1..).zip(text.lines()) {
             let line_text = line_text.trim();
             if line_text.is_empty() || line_text.starts_with(['#', '!']) {
                 continue;
             }
             if line_text.ends_with('\\') {
-                return Err(WorkloadProblem::ContinuedProperty.at_line(line));
+                return Err(WorkloadProblem::ContinuedProperty.at_line(line_number));
             }
             // In a Java properties file, a name ends at an equals sign, a colon or whitespace.
             let Some((name, value)) = line_text.split_once(['=', ':', ' ', '\t']) else {
-                return Err(
-                    WorkloadProblem::NotAProperty { text: line_text.to_owned() }.at_line(line)
-                );
+                return Err(WorkloadProblem::NotAProperty { text: line_text.to_owned() }
+                    .at_line(line_number));
             };
             let value = value.trim_start();
             let value = value.strip_prefix(['=', ':']).unwrap_or(value).trim();
-            properties.insert(name, (line, value));
+            properties.insert(name, (line_number, value));
         }
         Ok(Self(properties))
     }
@@ -119,10 +118,8 @@ impl<'text> Properties<'text> {
                 lowercase_name.ends_with("proportion") && !lowercase_name.contains('.');
             let is_zero = || self.number(name, 0.0).is_ok_and(|share| share == 0.0);
             if intended_name.is_some() || (is_operation_share && !is_zero()) {
-                let problem = WorkloadProblem::UnknownProperty {
-                    name: name.to_owned(),
-                    meant: intended_name,
-                };
+                let problem =
+                    WorkloadProblem::UnknownProperty { name: name.to_owned(), intended_name };
                 return Err(problem.at_line(line));
             }
             ignored_names.push(name);
@@ -142,8 +139,8 @@ impl<'text> Properties<'text> {
             "zipfian" => Distribution::Zipf { exponent: ZIPF_EXPONENT },
             "latest" => Distribution::Latest { exponent: ZIPF_EXPONENT },
             "hotspot" => Distribution::Hotspot {
-                keys: self.share("hotspotdatafraction", 0.2)?,
-                operations: self.share("hotspotopnfraction", 0.8)?,
+                key_share: self.share("hotspotdatafraction", 0.2)?,
+                operation_share: self.share("hotspotopnfraction", 0.8)?,
             },
             _ => {
                 let problem = WorkloadProblem::UnsupportedDistribution { name: name.to_owned() };
@@ -168,11 +165,11 @@ pub(super) fn read(name: &str, text: &str) -> Result<ImportedWorkload, WorkloadE
     let updates = properties.number("updateproportion", 0.05)?;
     let inserts = properties.number("insertproportion", 0.0)?;
     let read_modify_writes = properties.number("readmodifywriteproportion", 0.0)?;
-    let puts = updates + inserts + read_modify_writes;
-    if reads + puts == 0.0 {
+    let writes = updates + inserts + read_modify_writes;
+    if reads + writes == 0.0 {
         return Err(WorkloadProblem::NoOperations.into());
     }
-    let share_of_puts = |proportion: f64| if puts > 0.0 { proportion / puts } else { 0.0 };
+    let share_of_writes = |proportion: f64| if writes > 0.0 { proportion / writes } else { 0.0 };
     // Zero means that the file does not specify the setting. YCSB's `target` is the rate in operations per second.
     let [keys, rate, clients] = [
         properties.number("recordcount", 0.0)?,
@@ -187,10 +184,10 @@ pub(super) fn read(name: &str, text: &str) -> Result<ImportedWorkload, WorkloadE
     };
     let mut workload = Workload {
         on: true,
-        read_share: reads / (reads + puts),
-        modify_share: share_of_puts(read_modify_writes),
+        read_share: reads / (reads + writes),
+        modify_share: share_of_writes(read_modify_writes),
         // `min` keeps rounding errors from pushing `modify_share + insert_share` above 1.
-        insert_share: share_of_puts(inserts).min(1.0 - share_of_puts(read_modify_writes)),
+        insert_share: share_of_writes(inserts).min(1.0 - share_of_writes(read_modify_writes)),
         distribution: properties.distribution()?,
         // In YCSB, all clients share all keys.
         shared_keys: true,

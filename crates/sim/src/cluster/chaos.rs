@@ -29,9 +29,9 @@ enum Undo {
     /// Let messages flow again on the clogged link. The fields are the link's sender and receiver.
     Unclog(NodeId, NodeId),
     /// The fault set the loss rate to `burst_rate`. Restore `previous`, unless an intervention has changed the rate.
-    Loss { previous: f64, burst: f64 },
+    Loss { previous: f64, burst_rate: f64 },
     /// Like `Loss`, for the duplication rate.
-    Duplication { previous: f64, burst: f64 },
+    Duplication { previous: f64, burst_rate: f64 },
     /// End the swizzle with this ID. A swizzle isolates nodes one after another, and reconnects them in another order.
     Swizzle(u64),
 }
@@ -170,18 +170,18 @@ impl Cluster {
             {
                 return Ok(None);
             }
-            Fault::Loss(burst) => {
-                self.set_loss(burst);
-                Undo::Loss { previous: loss, burst }
+            Fault::Loss(burst_rate) => {
+                self.set_loss(burst_rate);
+                Undo::Loss { previous: loss, burst_rate }
             }
             Fault::Duplication(_)
                 if active_faults.values().any(|undo| matches!(undo, Undo::Duplication { .. })) =>
             {
                 return Ok(None);
             }
-            Fault::Duplication(burst) => {
-                self.set_duplication(burst);
-                Undo::Duplication { previous: duplication, burst }
+            Fault::Duplication(burst_rate) => {
+                self.set_duplication(burst_rate);
+                Undo::Duplication { previous: duplication, burst_rate }
             }
             Fault::Swizzle(nodes, interval) => {
                 let seed = self.chaos_seed().child(ordinal).child(purpose::SWIZZLE);
@@ -208,14 +208,14 @@ impl Cluster {
                 _ => Ok(()),
             },
             Undo::Unclog(from, to) => self.unclog(from, to),
-            Undo::Loss { previous, burst } => {
-                if self.network.channels.loss.to_bits() == burst.to_bits() {
+            Undo::Loss { previous, burst_rate } => {
+                if self.network.channels.loss.to_bits() == burst_rate.to_bits() {
                     self.set_loss(previous);
                 }
                 Ok(())
             }
-            Undo::Duplication { previous, burst } => {
-                if self.network.channels.duplication.to_bits() == burst.to_bits() {
+            Undo::Duplication { previous, burst_rate } => {
+                if self.network.channels.duplication.to_bits() == burst_rate.to_bits() {
                     self.set_duplication(previous);
                 }
                 Ok(())
@@ -229,6 +229,6 @@ impl Cluster {
 
     /// Whether all nodes other than `node` are down or paused.
     fn is_last_working_node(&self, node: NodeId) -> bool {
-        self.ids().all(|other| other == node || !self.hosts[other].is_working())
+        self.ids().all(|other| other == node || !self.hosts[other].is_responsive())
     }
 }

@@ -19,7 +19,7 @@ use ringside_store::{
 };
 
 use super::{Cluster, Handling, ObservationKind, QueuedEvent, purpose};
-use crate::clients::{Modification, add_response_writes};
+use crate::clients::{FollowUpPut, add_response_writes};
 use crate::journal::{EntryKind, Outcome};
 use crate::message::Payload;
 use crate::workload::{Arrival, ArrivalKind, Arrivals};
@@ -35,9 +35,9 @@ struct ClientOperation {
     /// The versions that a write replaces, or `None` to replace every version that its client has seen.
     replaced_versions: Option<Siblings>,
     /// For the get of a read-modify-write, the put that follows.
-    modification: Option<Modification>,
+    modification: Option<FollowUpPut>,
     /// The only node to ask, or `None` to choose a coordinator.
-    through: Option<NodeId>,
+    coordinator: Option<NodeId>,
 }
 
 impl Cluster {
@@ -57,9 +57,9 @@ impl Cluster {
         operation: Operation,
         key: &Key,
         value: Option<Value>,
-        through: Option<NodeId>,
+        coordinator: Option<NodeId>,
     ) -> Result<RequestId, ClusterError> {
-        self.request_as(ClientId::through(through), operation, key, value, None, through)
+        self.request_as(ClientId::through(coordinator), operation, key, value, None, coordinator)
     }
 
     /// Starts a put like [`Cluster::request`], with a time to live for its value.
@@ -72,10 +72,10 @@ impl Cluster {
         ttl: Duration,
         key: &Key,
         value: Value,
-        through: Option<NodeId>,
+        coordinator: Option<NodeId>,
     ) -> Result<RequestId, ClusterError> {
-        let client = ClientId::through(through);
-        self.request_as(client, Operation::Put, key, Some(value), Some(ttl), through)
+        let client = ClientId::through(coordinator);
+        self.request_as(client, Operation::Put, key, Some(value), Some(ttl), coordinator)
     }
 
     /// Starts an operation of one of the user's clients now, and returns its request ID. If the client is a person
@@ -91,19 +91,19 @@ impl Cluster {
         key: &Key,
         value: Option<Value>,
         ttl: Option<Duration>,
-        through: Option<NodeId>,
+        coordinator: Option<NodeId>,
     ) -> Result<RequestId, ClusterError> {
-        self.check_request(operation, key, value.as_ref(), through)?;
+        self.check_request(operation, key, value.as_ref(), coordinator)?;
         let id = self.clients.allocate_request_id(client);
         let own_node = client.person().map(NodeId::of_person);
         let own_node = own_node.filter(|own_node| self.hosts.get(*own_node).is_some());
-        let through = match (through, own_node) {
+        let coordinator = match (coordinator, own_node) {
             (None, Some(own_node)) if operation.is_update() => {
                 self.reachable_replica(id, own_node, key)
             }
-            _ => through,
+            _ => coordinator,
         };
-        let through = through.or(own_node);
+        let coordinator = coordinator.or(own_node);
         self.start_operation(ClientOperation {
             id,
             operation,
@@ -112,7 +112,7 @@ impl Cluster {
             ttl,
             replaced_versions: None,
             modification: None,
-            through,
+            coordinator,
         });
         Ok(id)
     }
@@ -122,17 +122,17 @@ impl Cluster {
         operation: Operation,
         key: &Key,
         value: Option<&Value>,
-        through: Option<NodeId>,
+        coordinator: Option<NodeId>,
     ) -> Result<(), ClusterError> {
         let value = value.map_or("", Value::as_str);
         Update::of(key.data_type(), operation, value).map_err(ClusterError::WrongType)?;
-        through.map_or(Ok(()), |node| self.check_node(node))
+        coordinator.map_or(Ok(()), |node| self.check_node(node))
     }
 
     /// Returns the first running replica that the request `id` can reach from a person's own node without being lost or
     /// held back. A person's update goes straight to that replica, because only a replica can apply an update.
     fn reachable_replica(&self, id: RequestId, own_node: NodeId, key: &Key) -> Option<NodeId> {
-        let handling = self.handlings.get(&id);
+        let handling = self.request_handlings.get(&id);
         self.preference_list(key).into_iter().find(|replica| {
             self.check_live(*replica).is_ok()
                 && !self.cuts().contains(&(own_node, *replica))
@@ -153,14 +153,14 @@ impl Cluster {
         operation: Operation,
         key: &Key,
         value: Option<Value>,
-        through: Option<NodeId>,
+        coordinator: Option<NodeId>,
         handling: Handling,
     ) -> Result<RequestId, ClusterError> {
-        self.check_request(operation, key, value.as_ref(), through)?;
+        self.check_request(operation, key, value.as_ref(), coordinator)?;
         if handling != Handling::default() {
-            self.handlings.insert(self.clients.peek_request_id(client), handling);
+            self.request_handlings.insert(self.clients.peek_request_id(client), handling);
         }
-        self.request_as(client, operation, key, value, None, through)
+        self.request_as(client, operation, key, value, None, coordinator)
     }
 
     /// Writes an initial value to all replicas of a key without delay, and adds the write to every person's session.
@@ -172,15 +172,15 @@ impl Cluster {
     pub fn preload(&mut self, key: &Key, value: Value) -> Result<RequestId, ClusterError> {
         let replicas = self.preference_list(key);
         replicas.iter().try_for_each(|replica| self.check_live(*replica))?;
-        let through = replicas.first().copied();
+        let coordinator = replicas.first().copied();
         let quorum = Some(replicas.len() as u16);
         let handling = Handling { quorum, is_preload: true, ..Handling::default() };
         self.request_with(
-            ClientId::through(through),
+            ClientId::through(coordinator),
             if key.data_type().is_some() { Operation::Add } else { Operation::Put },
             key,
             Some(value),
-            through,
+            coordinator,
             handling,
         )
     }
@@ -192,7 +192,7 @@ impl Cluster {
 
     /// Returns the context for a key that one of the user's clients would have after [`Cluster::inform`].
     pub fn informed_context(&self, key: &Key, client: ClientId) -> Context {
-        self.clients.informed_context(client, key)
+        self.clients.context_with_offered_writes(client, key)
     }
 
     /// Whether a client waits for the answer to a write of a key.
@@ -210,11 +210,11 @@ impl Cluster {
     /// # Errors
     ///
     /// Refuses an unknown node; nothing has changed then.
-    pub fn inform(&mut self, key: &Key, through: Option<NodeId>) -> Result<(), ClusterError> {
-        if let Some(node) = through {
+    pub fn inform(&mut self, key: &Key, client_node: Option<NodeId>) -> Result<(), ClusterError> {
+        if let Some(node) = client_node {
             self.check_node(node)?;
         }
-        self.inform_client(ClientId::through(through), key);
+        self.inform_client(ClientId::through(client_node), key);
         Ok(())
     }
 
@@ -236,7 +236,7 @@ impl Cluster {
 
     /// Updates a client's session with the writes to `key` that the client has been offered, and tells the observers.
     fn inform_client(&mut self, client: ClientId, key: &Key) {
-        if let Some(learned_writes) = self.clients.inform(client, key) {
+        if let Some(learned_writes) = self.clients.accept_offered_writes(client, key) {
             let writes = Box::new(learned_writes);
             self.observe_client(ObservationKind::Told { client, key: key.clone(), writes });
         }
@@ -244,7 +244,7 @@ impl Cluster {
 
     /// Offers the writes in `seen` to every client that the client `from` can reach. The possible receivers are the
     /// clients at nodes and [`ClientId::USER`].
-    fn share_writes(&mut self, from: ClientId, key: &Key, seen: &Context) {
+    fn offer_to_reachable_clients(&mut self, from: ClientId, key: &Key, seen: &Context) {
         let clients: Vec<ClientId> = self.ids().map(ClientId::at).chain([ClientId::USER]).collect();
         for to in clients {
             let is_reachable = match (from.node(), to.node()) {
@@ -295,39 +295,40 @@ impl Cluster {
     /// Queues the arrival of the workload's next operation.
     fn schedule_arrival(&mut self) {
         if let Some(workload) = &self.workload {
-            let at = self.now + workload.gap(self.arrival_count);
-            self.queue.push(at, QueuedEvent::Arrival { epoch: self.workload_epoch });
+            let at = self.now + workload.gap(self.workload_operation_count);
+            self.queue.push(at, QueuedEvent::WorkloadOperation { epoch: self.workload_epoch });
         }
     }
 
     /// Starts the workload's next operation.
     pub(super) fn start_next_operation(&mut self) {
-        let ordinal = self.arrival_count;
+        let operation_number = self.workload_operation_count;
         let Some(workload) = &mut self.workload else {
             debug_assert!(
                 false,
-                "no operation may arrive while the workload is off, but number {ordinal} does"
+                "no operation may arrive while the workload is off, but number {operation_number} does"
             );
             return;
         };
         // A blind write carries an empty context, as if its client had seen no version.
-        let Arrival { client, kind, key_number, blind } =
-            workload.arrival(ordinal, &self.inserted_keys);
+        let Arrival { client, kind, key_number, is_blind: blind } =
+            workload.arrival(operation_number, &self.inserted_keys);
         let key = workload.key(key_number);
         let ttl = workload.workload().ttl;
         // The scenario may have declared a type or a ring position for a key of this name.
         let key = if self.declared_keys.is_empty() { key } else { self.key(key.name()) };
-        let id = client.request(ordinal);
+        let id = client.request(operation_number);
         if kind == ArrivalKind::Insert {
             // Other clients use a newly inserted key only after its insert has ended.
             self.inserted_keys.begin(id);
         }
-        self.arrival_count += 1;
+        self.workload_operation_count += 1;
         self.schedule_arrival();
         let operation = kind.operation();
         // On a counter or a set, every write of the workload becomes an update.
         if let Some(data_type) = key.data_type().filter(|_| kind != ArrivalKind::Get) {
-            let (operation, value) = Workload::counter_or_set_update(data_type, kind, ordinal);
+            let (operation, value) =
+                Workload::counter_or_set_update(data_type, kind, operation_number);
             return self.start_operation(ClientOperation {
                 id,
                 operation,
@@ -336,7 +337,7 @@ impl Cluster {
                 ttl: None,
                 replaced_versions: None,
                 modification: None,
-                through: None,
+                coordinator: None,
             });
         }
         let is_put = operation == Operation::Put;
@@ -345,11 +346,11 @@ impl Cluster {
             operation,
             key,
             // Values are unique, so that a checker can tell which write a read returned.
-            value: is_put.then(|| Workload::value(ordinal)),
+            value: is_put.then(|| Workload::value(operation_number)),
             ttl: ttl.filter(|_| is_put),
             replaced_versions: blind.then(Siblings::new),
-            modification: (kind == ArrivalKind::Modify).then_some(Modification { ttl }),
-            through: None,
+            modification: (kind == ArrivalKind::Modify).then_some(FollowUpPut { ttl }),
+            coordinator: None,
         });
     }
 
@@ -363,7 +364,7 @@ impl Cluster {
             ttl,
             replaced_versions,
             modification,
-            through,
+            coordinator,
         } = client_operation;
         let context = || match &replaced_versions {
             Some(versions) => versions.context(),
@@ -380,7 +381,7 @@ impl Cluster {
             }
             (_, value) => self.update_request(id, operation, &key, value.as_ref()),
         };
-        let candidates = match through {
+        let candidates = match coordinator {
             Some(node) => PreferenceList::from_slice(&[node]),
             None => self.candidates(id, &key),
         };
@@ -484,7 +485,7 @@ impl Cluster {
     pub(super) fn finish_operation(&mut self, id: RequestId, outcome: Outcome) {
         let Some(pending) = self.clients.remove_pending(id) else { return };
         self.inserted_keys.end(id);
-        let put = match (pending.modification, &outcome) {
+        let put = match (pending.follow_up_put, &outcome) {
             (Some(modification), Outcome::Answered(Response::Found { siblings, .. })) => {
                 Some(modifying_put(id, pending.request.key(), siblings, modification))
             }
@@ -498,11 +499,11 @@ impl Cluster {
                 // Offer what this client has just seen to the user's other clients.
                 let mut seen = Context::new();
                 add_response_writes(&mut seen, response);
-                self.share_writes(client, key, &seen);
+                self.offer_to_reachable_clients(client, key, &seen);
             }
         }
         self.journal.write(self.now, EntryKind::Returned { request: id, outcome });
-        if self.handlings.get(&id).is_some_and(|handling| handling.is_preload) {
+        if self.request_handlings.get(&id).is_some_and(|handling| handling.is_preload) {
             self.inform_people(pending.request.key());
         }
         if let Some(put) = put {
@@ -512,7 +513,7 @@ impl Cluster {
 
     /// Ends the operations that have exceeded their clients' timeout.
     pub(super) fn end_overdue_operations(&mut self) {
-        self.client_wake_at = None;
+        self.client_deadline_at = None;
         while let Some(id) = self.clients.pop_due(self.now) {
             self.finish_operation(id, Outcome::Silence);
         }
@@ -521,9 +522,9 @@ impl Cluster {
 
     /// Queues a wake-up for the earliest client deadline, unless a wake-up is already queued.
     fn schedule_client_deadline(&mut self) {
-        if self.client_wake_at.is_none() {
-            self.client_wake_at = self.clients.next_deadline();
-            if let Some(at) = self.client_wake_at {
+        if self.client_deadline_at.is_none() {
+            self.client_deadline_at = self.clients.next_deadline();
+            if let Some(at) = self.client_deadline_at {
                 self.queue.push(at, QueuedEvent::ClientDeadline);
             }
         }
@@ -536,7 +537,7 @@ fn modifying_put(
     read_id: RequestId,
     key: &Key,
     siblings: &Siblings,
-    Modification { ttl }: Modification,
+    FollowUpPut { ttl }: FollowUpPut,
 ) -> ClientOperation {
     ClientOperation {
         id: ClientId::modification_of(read_id),
@@ -546,6 +547,6 @@ fn modifying_put(
         ttl,
         replaced_versions: Some(siblings.clone()),
         modification: None,
-        through: None,
+        coordinator: None,
     }
 }

@@ -16,7 +16,7 @@ use crate::journal::Envelope;
 
 /// Measuring the buckets of an exchange visits every key of both nodes. To keep that cheap, a run has a budget of key
 /// visits, which starts at this number and grows by one with each journal entry.
-const KEY_BUDGET_BASE: u64 = 20_000;
+const INITIAL_VISIT_BUDGET: u64 = 20_000;
 
 /// An anti-entropy exchange that a node began.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -81,8 +81,8 @@ impl Cluster {
 
     /// Returns the heartbeat statistics that `node` currently keeps about `peer`, or `None` if `node` is stopped or
     /// does not expect heartbeats from that peer.
-    pub fn heartbeat_stats(&self, (observer, peer): (NodeId, NodeId)) -> Option<HeartbeatStats> {
-        self.hosts.get(observer).and_then(|host| host.node()?.heartbeat_stats(peer))
+    pub fn heartbeat_stats(&self, (node, peer): (NodeId, NodeId)) -> Option<HeartbeatStats> {
+        self.hosts.get(node).and_then(|host| host.node()?.heartbeat_stats(peer))
     }
 
     /// Records an observation of the watched failure detector, if its statistics have changed.
@@ -109,11 +109,11 @@ impl Cluster {
 
     /// Records the size of a message that is being sent, if it belongs to an exchange. Only such messages have a
     /// `payload_size`.
-    pub(super) fn observe_message(&mut self, message: Envelope, content: &Message) {
+    pub(super) fn observe_message(&mut self, envelope: Envelope, content: &Message) {
         if self.observations.is_some()
             && let Some(size) = content.payload_size()
         {
-            self.observe(ObservationKind::ExchangeSent(ExchangeSent { message, size }));
+            self.observe(ObservationKind::ExchangeSent(ExchangeSent { message: envelope, size }));
         }
     }
 
@@ -160,16 +160,16 @@ impl Cluster {
         let disks = ends.map(|end| self.hosts[end].disk());
         let key_counts =
             disks.map(|disk| u64::from(disk.live_keys()) + u64::from(disk.tombstones()));
-        let key_budget = self.journal.written() + KEY_BUDGET_BASE;
-        let keys_visited =
+        let visit_budget = self.journal.written() + INITIAL_VISIT_BUDGET;
+        let visits_after_measuring =
             self.observations.as_ref().map_or(0, |observations| observations.keys_visited)
                 + key_counts[0]
                 + key_counts[1];
-        let bucket_sizes = (keys_visited <= key_budget).then(|| {
+        let bucket_sizes = (visits_after_measuring <= visit_budget).then(|| {
             disks.map(|disk| ranges.iter().map(|&range| disk.bucket_sizes(range, depth)).collect())
         });
         if let (true, Some(observations)) = (bucket_sizes.is_some(), &mut self.observations) {
-            observations.keys_visited = keys_visited;
+            observations.keys_visited = visits_after_measuring;
         }
         ExchangeBegun { exchange, ends, depth, ranges, bucket_sizes }
     }

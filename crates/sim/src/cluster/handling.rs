@@ -49,7 +49,7 @@ impl Cluster {
         let is_named = |node: &NodeId| nodes.is_empty() || nodes.contains(node);
         let late = self.held_messages.values().filter(|packet| {
             let envelope = packet.envelope;
-            let handling = self.handlings.get(&envelope.request);
+            let handling = self.request_handlings.get(&envelope.request);
             !packet.clogged
                 && handling.is_some_and(|handling| handling.holds(envelope.from, envelope.to))
                 && matches!(envelope.to, Endpoint::Node(node) if is_named(&node))
@@ -59,7 +59,7 @@ impl Cluster {
             assert!(self.release(id).is_ok(), "the message is held");
         }
         let mut freed = Vec::new();
-        for (request, handling) in &mut self.handlings {
+        for (request, handling) in &mut self.request_handlings {
             if !handling.late_to.is_empty() {
                 handling.late_to.retain(|node| !is_named(node));
                 freed.extend(handling.late_to.is_empty().then_some(*request));
@@ -82,7 +82,7 @@ impl Cluster {
 
     /// Returns what the coordinator of a request has to know of its handling.
     pub(super) fn options_of(&self, request: RequestId) -> RequestOptions {
-        self.handlings.get(&request).map_or_else(RequestOptions::default, |handling| {
+        self.request_handlings.get(&request).map_or_else(RequestOptions::default, |handling| {
             RequestOptions {
                 quorum: handling.quorum,
                 postpones_timeout: !handling.late_to.is_empty(),

@@ -135,7 +135,7 @@ impl Host {
     }
 
     /// Whether the node is running and is not paused.
-    pub(super) fn is_working(&self) -> bool {
+    pub(super) fn is_responsive(&self) -> bool {
         self.node().is_some() && !self.mailbox.is_paused()
     }
 

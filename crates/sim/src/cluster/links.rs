@@ -82,7 +82,7 @@ impl Cluster {
             self.impairments().iter().map(|(link, impairment)| (*link, *impairment)).collect();
         for (link, impairment) in impaired {
             if impairment.slower > Duration::ZERO {
-                self.set_link_delay(link, Duration::ZERO);
+                self.set_link_extra_delay(link, Duration::ZERO);
             }
             if impairment.loss.is_some() {
                 self.set_link_loss(link, None);
@@ -103,7 +103,7 @@ impl Cluster {
         by: Duration,
     ) -> Result<(), ClusterError> {
         self.check_link((from, to))?;
-        self.set_link_delay((from, to), by);
+        self.set_link_extra_delay((from, to), by);
         Ok(())
     }
 
@@ -117,10 +117,10 @@ impl Cluster {
         &mut self,
         from: NodeId,
         to: NodeId,
-        share: Option<f64>,
+        loss_rate: Option<f64>,
     ) -> Result<(), ClusterError> {
         self.check_link((from, to))?;
-        self.set_link_loss((from, to), share);
+        self.set_link_loss((from, to), loss_rate);
         Ok(())
     }
 
@@ -249,16 +249,16 @@ impl Cluster {
         self.record_intervention(Intervention::Mend(healed));
     }
 
-    fn set_link_delay(&mut self, (from, to): Link, by: Duration) {
+    fn set_link_extra_delay(&mut self, (from, to): Link, by: Duration) {
         let impairment = self.network.impairment(from, to);
         self.network.set_impairment(from, to, LinkImpairment { slower: by, ..impairment });
         self.record_intervention(Intervention::SlowLink { from, to, by });
     }
 
-    fn set_link_loss(&mut self, (from, to): Link, share: Option<f64>) {
+    fn set_link_loss(&mut self, (from, to): Link, loss_rate: Option<f64>) {
         let impairment = self.network.impairment(from, to);
-        self.network.set_impairment(from, to, LinkImpairment { loss: share, ..impairment });
-        self.record_intervention(Intervention::LossyLink { from, to, share });
+        self.network.set_impairment(from, to, LinkImpairment { loss: loss_rate, ..impairment });
+        self.record_intervention(Intervention::LossyLink { from, to, share: loss_rate });
     }
 
     /// Unclogs a link, and releases the messages that wait on it.

@@ -73,7 +73,7 @@ impl Cluster {
     pub fn remove(&mut self, id: NodeId, by: Option<NodeId>) -> Result<(), ClusterError> {
         self.check_gossip()?;
         self.check_node(id)?;
-        let live = |&other: &NodeId| other != id && self.hosts[other].is_working();
+        let live = |&other: &NodeId| other != id && self.hosts[other].is_responsive();
         let by = match by {
             Some(by) => by,
             None => self.ids().find(live).ok_or(ClusterError::NoRemover)?,

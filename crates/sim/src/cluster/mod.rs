@@ -69,7 +69,7 @@ enum QueuedEvent {
     /// A node's timeout is due.
     Wake(NodeId),
     /// The workload's next operation is due. It is skipped if `epoch` is no longer the current `workload_epoch`.
-    Arrival { epoch: u64 },
+    WorkloadOperation { epoch: u64 },
     /// A client's operation exceeds its timeout.
     ClientDeadline,
     /// A node has spent the time that it needs to process a message, and now handles the message. `turn` is a serial
@@ -118,7 +118,7 @@ pub struct Cluster {
     /// loss).
     held_messages: SortedMap<MessageId, Packet>,
     /// The special settings of individual requests, such as a request's own quorum size or "lost to C".
-    handlings: SortedMap<RequestId, Handling>,
+    request_handlings: SortedMap<RequestId, Handling>,
     /// The number of messages sent so far, which is also the id of the next message.
     messages_sent: u64,
     swizzles: Swizzles,
@@ -129,13 +129,13 @@ pub struct Cluster {
     coordinator_choice: CoordinatorChoice,
     client_timeout: Duration,
     /// The time of the queued `ClientDeadline` event, if there is one.
-    client_wake_at: Option<Instant>,
+    client_deadline_at: Option<Instant>,
     /// The generator of the workload's operations, or `None` if the workload is off.
     workload: Option<Arrivals>,
     /// The number of times that the workload was set. A `WorkloadOperation` event from an earlier epoch is skipped.
     workload_epoch: u64,
     /// The number of workload operations started so far.
-    arrival_count: u64,
+    workload_operation_count: u64,
     /// The keys that workloads have inserted. They stay when the workload changes.
     inserted_keys: InsertedKeys,
     events_handled: u64,
@@ -190,17 +190,17 @@ impl Cluster {
             service: config.service,
             network: Network::new(config.channels, seed.child(purpose::CHANNELS)),
             held_messages: SortedMap::new(),
-            handlings: SortedMap::new(),
+            request_handlings: SortedMap::new(),
             messages_sent: 0,
             swizzles: Swizzles::default(),
             chaos: Chaos::default(),
             clients: Clients::default(),
             coordinator_choice: config.coordinator,
             client_timeout: config.client_timeout,
-            client_wake_at: None,
+            client_deadline_at: None,
             workload: None,
             workload_epoch: 0,
-            arrival_count: 0,
+            workload_operation_count: 0,
             inserted_keys: InsertedKeys::default(),
             events_handled: 0,
             seed,
@@ -372,14 +372,14 @@ impl Cluster {
                 let host = &mut self.hosts[node];
                 host.next_wake = None;
                 // A paused node handles its timeouts when it resumes.
-                if host.is_working() {
+                if host.is_responsive() {
                     self.call_node(node, Node::handle_timeout);
                 }
             }
-            QueuedEvent::Arrival { epoch } if epoch == self.workload_epoch => {
+            QueuedEvent::WorkloadOperation { epoch } if epoch == self.workload_epoch => {
                 self.start_next_operation();
             }
-            QueuedEvent::Arrival { .. } => {}
+            QueuedEvent::WorkloadOperation { .. } => {}
             QueuedEvent::ClientDeadline => self.end_overdue_operations(),
             QueuedEvent::Served { node, turn } => self.finish_service(node, turn),
             QueuedEvent::Swizzle(id) => self.step_swizzle(id),

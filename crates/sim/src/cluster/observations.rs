@@ -127,7 +127,7 @@ pub(super) struct Observations {
     /// The failure detector that is watched.
     pub(super) detector: Option<WatchedDetector>,
     /// The number of keys visited so far to measure the buckets of Merkle trees. A measurement is skipped if it would
-    /// exceed the budget of key visits (see `KEY_BUDGET_BASE`).
+    /// exceed the budget of key visits (see `INITIAL_VISIT_BUDGET`).
     pub(super) keys_visited: u64,
     /// The ring last observed.
     ring: Arc<Ring>,

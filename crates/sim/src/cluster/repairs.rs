@@ -22,7 +22,7 @@ impl Cluster {
     pub fn deliver_hints(&mut self) {
         self.record_intervention(Intervention::DeliverHints);
         for id in self.hosts.ids() {
-            if self.hosts[id].is_working() {
+            if self.hosts[id].is_responsive() {
                 self.call_node(id, Node::deliver_hints);
             }
         }

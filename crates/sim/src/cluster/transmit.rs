@@ -24,7 +24,7 @@ pub(super) struct Packet {
     /// The reason why the message will be lost halfway, or `None` if it will arrive.
     planned_loss: Option<Loss>,
     /// A number that tells this message apart from others with the same request, kind, sender and receiver.
-    step: u32,
+    sequence_number: u32,
     is_duplicate: bool,
     pub(super) payload: Payload,
 }
@@ -62,16 +62,16 @@ impl Packet {
     /// earlier, so that the proportion stays the same. `sent` cannot precede the start of the run, so a small jump may
     /// remain.
     pub(super) fn delay(&mut self, now: Instant, by: Duration) {
-        let reference_time = self.held_since.unwrap_or(now);
-        let elapsed = reference_time.since(self.sent);
-        let remaining = self.arrives.since(reference_time);
+        let last_moved_at = self.held_since.unwrap_or(now);
+        let elapsed = last_moved_at.since(self.sent);
+        let remaining = self.arrives.since(last_moved_at);
         self.arrives = self.arrives + by;
         if remaining > Duration::ZERO {
-            let new_remaining = u128::from(self.arrives.since(reference_time).as_us());
+            let new_remaining = u128::from(self.arrives.since(last_moved_at).as_us());
             let scaled_elapsed_us =
                 u128::from(elapsed.as_us()) * new_remaining / u128::from(remaining.as_us());
             let scaled_elapsed_us = u64::try_from(scaled_elapsed_us).unwrap_or(u64::MAX);
-            self.sent = Instant::from_us(reference_time.as_us().saturating_sub(scaled_elapsed_us));
+            self.sent = Instant::from_us(last_moved_at.as_us().saturating_sub(scaled_elapsed_us));
         }
     }
 
@@ -98,7 +98,14 @@ impl Packet {
     /// Returns the fields that identify the message. They are the seed for its random delay and loss.
     pub(super) const fn identity(&self) -> Identity {
         let Envelope { kind, request, from, to, .. } = self.envelope;
-        Identity { request, kind, from, to, step: self.step, is_duplicate: self.is_duplicate }
+        Identity {
+            request,
+            kind,
+            from,
+            to,
+            sequence_number: self.sequence_number,
+            is_duplicate: self.is_duplicate,
+        }
     }
 
     pub(super) const fn in_flight(&self) -> InFlight {
@@ -119,9 +126,15 @@ impl Packet {
 impl Cluster {
     /// Sends a message from one node to another.
     pub(super) fn send_between(&mut self, from: NodeId, to: NodeId, message: Message) {
-        let cause = message.cause();
-        let step = message.step();
-        self.send(cause, step, Endpoint::Node(from), Endpoint::Node(to), Payload::Node(message));
+        let request = message.cause();
+        let sequence_number = message.step();
+        self.send(
+            request,
+            sequence_number,
+            Endpoint::Node(from),
+            Endpoint::Node(to),
+            Payload::Node(message),
+        );
     }
 
     /// Sends a coordinator's response to the client that asked.
@@ -130,7 +143,8 @@ impl Cluster {
             // The coordinator is the hidden node of a person, such as Ann in a typed example. That node stands for the
             // client itself, so the client learns the outcome without a message. The example can still script the loss
             // of the reply, and `handlings` holds such scripts by request.
-            let is_lost = self.handlings.get(&request).is_some_and(|handling| handling.loses_reply);
+            let is_lost =
+                self.request_handlings.get(&request).is_some_and(|handling| handling.loses_reply);
             return self.finish_operation(
                 request,
                 if is_lost { Outcome::Silence } else { Outcome::Answered(response) },
@@ -145,21 +159,27 @@ impl Cluster {
     pub(super) fn send(
         &mut self,
         request: RequestId,
-        step: u32,
+        sequence_number: u32,
         from: Endpoint,
         to: Endpoint,
         payload: Payload,
     ) {
-        let identity =
-            Identity { request, kind: payload.kind(), from, to, step, is_duplicate: false };
-        if let Some(payload) = self.put_on_channel(identity, payload) {
-            self.put_on_channel(Identity { is_duplicate: true, ..identity }, payload);
+        let identity = Identity {
+            request,
+            kind: payload.kind(),
+            from,
+            to,
+            sequence_number,
+            is_duplicate: false,
+        };
+        if let Some(payload) = self.put_on_link(identity, payload) {
+            self.put_on_link(Identity { is_duplicate: true, ..identity }, payload);
         }
     }
 
     /// Puts a message on its link. If the network duplicates the message, returns the payload for the duplicate.
-    fn put_on_channel(&mut self, identity: Identity, payload: Payload) -> Option<Payload> {
-        let Identity { request, kind, from, to, step, is_duplicate } = identity;
+    fn put_on_link(&mut self, identity: Identity, payload: Payload) -> Option<Payload> {
+        let Identity { request, kind, from, to, sequence_number, is_duplicate } = identity;
         let id = MessageId(self.messages_sent);
         self.messages_sent += 1;
         let envelope = Envelope { id, kind, request, from, to };
@@ -171,7 +191,7 @@ impl Cluster {
         let mut is_held = false;
         // A `Handling` scripts the fate of a request's messages, as in a typed example, and overrides the random fate.
         // The messages that write an initial value (a preload) are not lost at random.
-        if let Some(handling) = self.handlings.get(&request) {
+        if let Some(handling) = self.request_handlings.get(&request) {
             if handling.loses(&identity) {
                 planned_loss = Some(Loss::Dropped);
             } else if handling.is_preload {
@@ -200,7 +220,7 @@ impl Cluster {
             held_since,
             clogged,
             planned_loss,
-            step,
+            sequence_number,
             is_duplicate,
             payload,
         };
@@ -277,7 +297,7 @@ impl Cluster {
     pub(super) fn deliver(&mut self, packet: Packet) {
         let Packet { envelope, payload, .. } = packet;
         debug_assert!(
-            !matches!(envelope.to, Endpoint::Node(node) if !self.hosts[node].is_working()),
+            !matches!(envelope.to, Endpoint::Node(node) if !self.hosts[node].is_responsive()),
             "a stopped or paused node must not handle messages, but {envelope:?} is delivered"
         );
         self.journal.write(self.now, EntryKind::Delivered { message: envelope });

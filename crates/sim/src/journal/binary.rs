@@ -222,7 +222,7 @@ impl ser::Error for NoBinaryForm {
 type WriteResult = Result<(), NoBinaryForm>;
 
 // Implements the `Serializer` methods for primitive types, each of which is written as one number.
-macro_rules! numbers {
+macro_rules! impl_number_methods {
     ($($method:ident: $type:ty,)*) => {
         $(#[inline]
         fn $method(self, number: $type) -> WriteResult {
@@ -243,7 +243,7 @@ impl Serializer for &mut BinarySerializer<'_> {
     type SerializeStruct = Self;
     type SerializeStructVariant = Self;
 
-    numbers! {
+    impl_number_methods! {
         serialize_bool: bool, serialize_char: char,
         serialize_i8: i8, serialize_i16: i16, serialize_i32: i32, serialize_i64: i64,
         serialize_u8: u8, serialize_u16: u16, serialize_u32: u32, serialize_u64: u64,
@@ -365,7 +365,7 @@ impl Serializer for &mut BinarySerializer<'_> {
 }
 
 // Implements serde's traits for sequences, tuples and structs. Each writes its elements in order, without field names.
-macro_rules! compounds {
+macro_rules! impl_compound_traits {
     ($($trait:ident :: $method:ident ( $($key:ident)? ),)*) => {
         $(impl ser::$trait for &mut BinarySerializer<'_> {
             type Ok = ();
@@ -384,7 +384,7 @@ macro_rules! compounds {
     };
 }
 
-compounds! {
+impl_compound_traits! {
     SerializeSeq::serialize_element(),
     SerializeTuple::serialize_element(),
     SerializeTupleStruct::serialize_field(),

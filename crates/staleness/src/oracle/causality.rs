@@ -29,7 +29,7 @@ use smallvec::SmallVec;
 use super::StoreModel;
 
 /// The maximum number of vertices for a key. Beyond this limit, the oldest write is forgotten even if it is open.
-const VERTICES_MAX: usize = 1_000_000;
+const MAX_VERTICES: usize = 1_000_000;
 
 /// A list of vertex IDs. Vertices are numbered in the order in which they are added.
 type VertexIds = SmallVec<[u64; 2]>;
@@ -71,7 +71,7 @@ pub(super) struct Past {
 
 impl Past {
     /// Whether the write with this vertex ID is in the causal past, or `None` if the search did not cover the write.
-    pub(super) fn has(&self, id: u64) -> Option<bool> {
+    pub(super) fn contains(&self, id: u64) -> Option<bool> {
         self.is_in_past.get(id.checked_sub(self.oldest_searched_id)? as usize).copied()
     }
 }
@@ -88,7 +88,7 @@ impl<S: StoreModel> Causality<S> {
     }
 
     /// Adds an open write. Its parents are all the writes that its client has received so far.
-    pub(super) fn begin(&mut self, request: u64, client: S::Client) {
+    pub(super) fn begin_write(&mut self, request: u64, client: S::Client) {
         let mut parents = VertexIds::new();
         if let Some(received) = self.received.get_mut(&client) {
             // If the list has outgrown the inline storage of its `SmallVec`, replace it by one summary vertex.
@@ -137,7 +137,7 @@ impl<S: StoreModel> Causality<S> {
     }
 
     /// Closes the write of a request that has failed.
-    pub(super) fn fail(&mut self, request: u64) {
+    pub(super) fn close_failed_write(&mut self, request: u64) {
         if let Some(index) = self.index_of(request) {
             self.vertices[index].is_open = false;
             self.forget_old_vertices();
@@ -145,7 +145,7 @@ impl<S: StoreModel> Causality<S> {
     }
 
     /// Closes an acknowledged write that the oracle no longer needs to query.
-    pub(super) fn allow_forgetting(&mut self, write: S::Write) {
+    pub(super) fn close_acknowledged_write(&mut self, write: S::Write) {
         if let Some(id) = self.vertex_id(write) {
             self.vertices[(id - self.first_id) as usize].is_open = false;
             self.forget_old_vertices();
@@ -160,8 +160,8 @@ impl<S: StoreModel> Causality<S> {
     /// Returns the causal past of `versions`, searching back as far as the vertex `oldest_searched_id`. That vertex must
     /// still be in the graph. The cost is linear in the number of writes since that vertex.
     pub(super) fn past(&self, versions: &S::Copy, oldest_searched_id: u64) -> Past {
-        let skipped = (oldest_searched_id - self.first_id) as usize;
-        let mut is_in_past = vec![false; self.vertices.len() - skipped];
+        let skipped_count = (oldest_searched_id - self.first_id) as usize;
+        let mut is_in_past = vec![false; self.vertices.len() - skipped_count];
         let offset_of = |id: u64| id.checked_sub(oldest_searched_id).map(|offset| offset as usize);
         for index in self.vertex_ids(versions).filter_map(offset_of) {
             is_in_past[index] = true;
@@ -169,7 +169,7 @@ impl<S: StoreModel> Causality<S> {
         // Parents are always older than their children, so one pass from newest to oldest marks all ancestors.
         for child in (0..is_in_past.len()).rev() {
             if is_in_past[child] {
-                let parents = self.vertices[skipped + child].parents.iter().copied();
+                let parents = self.vertices[skipped_count + child].parents.iter().copied();
                 for parent in parents.filter_map(offset_of) {
                     is_in_past[parent] = true;
                 }
@@ -206,7 +206,7 @@ impl<S: StoreModel> Causality<S> {
     /// Forgets the vertices before the oldest open write, and the oldest vertices beyond `MAX_VERTICES`.
     fn forget_old_vertices(&mut self) {
         while let Some(oldest) = self.vertices.front()
-            && (!oldest.is_open || self.vertices.len() > VERTICES_MAX)
+            && (!oldest.is_open || self.vertices.len() > MAX_VERTICES)
         {
             self.vertices.pop_front();
             self.first_id += 1;

@@ -26,7 +26,7 @@ impl<S: StoreModel> KeyIndex<S> {
     }
 
     /// Returns the number of a key, and gives it the next one if it has none yet.
-    pub(super) fn number(&mut self, key: &S::Key) -> u32 {
+    pub(super) fn index_or_insert(&mut self, key: &S::Key) -> u32 {
         let hash = S::hash(key);
         match self.find(hash, |known| known == key) {
             Ok(number) => number,

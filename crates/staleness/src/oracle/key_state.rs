@@ -33,7 +33,7 @@ const CHAINS_MAX: usize = 64;
 #[derive(Clone, Debug)]
 pub(super) struct KeyState<S: StoreModel> {
     /// The key's index in the oracle's list of keys.
-    index: u32,
+    key_index: u32,
     /// The acknowledged writes, numbered from 1 in the order of their acknowledgement.
     pub(super) history: WriteHistory<S>,
     /// The intended replicas in ring order, followed by all other nodes that hold versions of the key.
@@ -50,7 +50,7 @@ pub(super) struct KeyState<S: StoreModel> {
     /// The pending writes, in causal chains. One empty chain is kept for reuse.
     chains: SmallVec<[WriteChain<S>; 1]>,
     /// Whether a write was lost because the disks that held it were wiped, and no write has been acknowledged since.
-    pub(super) is_lost: bool,
+    pub(super) has_unrecovered_loss: bool,
     /// The number of operations on the key.
     pub(super) operation_count: u32,
     /// The next time at which the key must be re-examined because a value vanishes, or `NEVER`.
@@ -67,14 +67,14 @@ struct Holder<S: StoreModel> {
 }
 
 impl<S: StoreModel> KeyState<S> {
-    pub(super) fn new(index: u32, replicas: &[S::Node]) -> Self {
+    pub(super) fn new(key_index: u32, replicas: &[S::Node]) -> Self {
         let new_holder = |node: &S::Node| Holder {
             node: *node,
             versions: S::Copy::default(),
             diverged_since: None,
         };
         Self {
-            index,
+            key_index,
             history: WriteHistory::new(),
             holders: replicas.iter().map(new_holder).collect(),
             n: replicas.len(),
@@ -83,7 +83,7 @@ impl<S: StoreModel> KeyState<S> {
             frontier: Frontier::new(),
             overwrites: Overwrites::new(),
             chains: SmallVec::new(),
-            is_lost: false,
+            has_unrecovered_loss: false,
             operation_count: 0,
             wake_at: NEVER,
         }
@@ -143,7 +143,7 @@ impl<S: StoreModel> KeyState<S> {
             return;
         }
         if changed_slot.is_some() {
-            self.compare_chains(slot, at, old_sibling_count > 0 && sibling_count > 0);
+            self.compare_with_chains(slot, at, old_sibling_count > 0 && sibling_count > 0);
         } else if sibling_count == 0 {
             self.holders.remove(slot);
         }
@@ -202,17 +202,21 @@ impl<S: StoreModel> KeyState<S> {
         versions: &S::Copy,
         ledger: &mut Ledger,
     ) {
-        let number = self.history.append(write, committed_at);
+        let write_number = self.history.append(write, committed_at);
         // This is the earliest time at which the write, or a write that replaces it, vanishes.
         let earliest_vanishing =
             self.frontier.add(request.into(), write.write, versions, write.vanishes_at);
-        self.is_lost = false;
+        self.has_unrecovered_loss = false;
         let AcknowledgedWrite { acknowledged_at: at, vanishes_at: own_vanishing, .. } = write;
         let request = request.into();
         // `overwrites` guards the write, which means that it watches whether the write gets overwritten.
-        let guarded =
-            GuardedWrite { write: write.write, number, request, vanishes_at: own_vanishing };
-        self.overwrites.acknowledge(guarded, versions);
+        let guarded_write = GuardedWrite {
+            write: write.write,
+            number: write_number,
+            request,
+            vanishes_at: own_vanishing,
+        };
+        self.overwrites.acknowledge(guarded_write, versions);
         // Fast path: the write has already converged, so it never becomes pending.
         if earliest_vanishing == NEVER && self.is_settled() && self.is_everywhere(write.write, at) {
             self.overwrites.leave_pending(write.write);
@@ -220,12 +224,17 @@ impl<S: StoreModel> KeyState<S> {
             return;
         }
         let chain_index = self.find_or_start_chain(versions, ledger);
-        let list_slot = ledger.track_pending(PendingEntry { key: self.index, number, at, request });
+        let pending_list_slot = ledger.track_pending(PendingEntry {
+            key_index: self.key_index,
+            number: write_number,
+            at,
+            request,
+        });
         self.chains[chain_index].push(PendingWrite {
-            number,
+            number: write_number,
             write: write.write,
-            list_slot,
-            dropped: false,
+            pending_list_slot,
+            is_dropped: false,
         });
         if earliest_vanishing != NEVER {
             self.chains
@@ -238,12 +247,13 @@ impl<S: StoreModel> KeyState<S> {
 
     /// Whether no write is pending and no intended replica diverges. This is the common case, which has a fast path.
     fn is_settled(&self) -> bool {
-        let is_idle = match &self.chains[..] {
+        let are_chains_idle = match &self.chains[..] {
             [] => true,
             [chain] => chain.is_idle(),
             _ => false,
         };
-        is_idle && self.holders[..self.n].iter().all(|holder| holder.diverged_since.is_none())
+        are_chains_idle
+            && self.holders[..self.n].iter().all(|holder| holder.diverged_since.is_none())
     }
 
     /// Whether all intended replicas contain a write that was just acknowledged, and have every other write of the
@@ -305,7 +315,7 @@ impl<S: StoreModel> KeyState<S> {
             }
         }
         self.n = replicas.len();
-        self.chains.iter_mut().for_each(|chain| chain.reassign(replicas.len()));
+        self.chains.iter_mut().for_each(|chain| chain.reset_prefix_lengths(replicas.len()));
         self.reexamine_all(at, ledger);
     }
 
@@ -314,8 +324,8 @@ impl<S: StoreModel> KeyState<S> {
     pub(super) fn advance_to(&mut self, at: u64, ledger: &mut Ledger) {
         for slot in 0..self.n {
             if is_empty::<S>(&self.holders[slot].versions) {
-                self.compare_chains(slot, at, false);
-                self.compare_frontier(slot, at, ledger, false);
+                self.compare_with_chains(slot, at, false);
+                self.compare_with_frontier(slot, at, ledger, false);
             }
         }
         self.remove_converged(at, ledger);
@@ -331,8 +341,8 @@ impl<S: StoreModel> KeyState<S> {
     }
 
     /// Stops tracking the pending write with this number, because the oracle has too many pending writes.
-    pub(super) fn give_up(&mut self, number: u64, ledger: &mut Ledger) {
-        if let Some(pending) = self.chains.iter_mut().find_map(|chain| chain.remove(number)) {
+    pub(super) fn give_up(&mut self, write_number: u64, ledger: &mut Ledger) {
+        if let Some(pending) = self.chains.iter_mut().find_map(|chain| chain.remove(write_number)) {
             self.overwrites.leave_pending(pending.write);
             ledger.give_up(&pending);
         }
@@ -342,13 +352,13 @@ impl<S: StoreModel> KeyState<S> {
     /// Updates, for each chain, how many of its writes the intended replica in `slot` has. `is_merge` is true if the
     /// replica's versions have just changed from one nonempty set to another. In that case, any write that the replica
     /// no longer has was dropped by the merge, and not lost with a disk.
-    fn compare_chains(&mut self, slot: usize, at: u64, is_merge: bool) {
+    fn compare_with_chains(&mut self, slot: usize, at: u64, is_merge: bool) {
         let versions = &self.holders[slot].versions;
         self.chains.iter_mut().for_each(|chain| chain.update_replica(slot, versions, at, is_merge));
     }
 
     /// Updates whether the intended replica in `slot` diverges, and updates the backlog.
-    fn compare_frontier(
+    fn compare_with_frontier(
         &mut self,
         slot: usize,
         at: u64,
@@ -371,7 +381,7 @@ impl<S: StoreModel> KeyState<S> {
 
     /// Compares all intended replicas with the pending writes and the frontier, and removes converged and lost writes.
     fn reexamine_all(&mut self, at: u64, ledger: &mut Ledger) {
-        (0..self.n).for_each(|slot| self.compare_chains(slot, at, false));
+        (0..self.n).for_each(|slot| self.compare_with_chains(slot, at, false));
         self.remove_converged_and_lost(at, ledger);
         if self.holders[..self.n]
             .iter()
@@ -379,7 +389,7 @@ impl<S: StoreModel> KeyState<S> {
         {
             self.forget_unrecoverable(at, ledger);
         }
-        (0..self.n).for_each(|slot| self.compare_frontier(slot, at, ledger, false));
+        (0..self.n).for_each(|slot| self.compare_with_frontier(slot, at, ledger, false));
     }
 
     /// A cheaper form of `reexamine_all` for a change at one node. Removes converged and lost writes, and updates the
@@ -396,10 +406,10 @@ impl<S: StoreModel> KeyState<S> {
                 self.frontier.is_lacked_by(&holder.versions, at)
             }
         });
-        let has_removed_writes = diverges && self.forget_unrecoverable(at, ledger);
+        let has_forgotten_writes = diverges && self.forget_unrecoverable(at, ledger);
         for slot in 0..self.n {
-            if has_lost_writes || has_removed_writes || changed_slot == Some(slot) {
-                self.compare_frontier(slot, at, ledger, changed_slot == Some(slot));
+            if has_lost_writes || has_forgotten_writes || changed_slot == Some(slot) {
+                self.compare_with_frontier(slot, at, ledger, changed_slot == Some(slot));
             }
         }
     }
@@ -410,11 +420,11 @@ impl<S: StoreModel> KeyState<S> {
         if self.chains.iter().any(WriteChain::replicas_differ) && self.replicas_agree() {
             // Replicas with equal versions have the same writes, even if a truncated clock hides some of them. So
             // credit every replica with the writes that any of them is known to have.
-            self.chains.iter_mut().for_each(WriteChain::equalize);
+            self.chains.iter_mut().for_each(WriteChain::equalize_prefix_lengths);
         }
         self.remove_converged(at, ledger);
         // Only a write that no intended replica has (an *unheld* write) can be lost.
-        self.chains.iter().any(WriteChain::has_unheld) && self.remove_lost(ledger)
+        self.chains.iter().any(WriteChain::has_writes_on_no_replica) && self.remove_lost(ledger)
     }
 
     /// Whether all intended replicas hold the same versions.
@@ -429,18 +439,18 @@ impl<S: StoreModel> KeyState<S> {
     /// that was not allowed to replace it, the write counts as lost instead of converged.
     /// [`WriteOrder`](super::WriteOrder) defines which versions may replace a write.
     fn remove_converged(&mut self, at: u64, ledger: &mut Ledger) {
-        let Self { holders: nodes, n, chains, overwrites, history, .. } = self;
-        let version_sets = nodes[..*n]
+        let Self { holders, n, chains, overwrites, history, .. } = self;
+        let version_sets = holders[..*n]
             .iter()
             .map(|holder| &holder.versions)
             .filter(|versions| !is_empty::<S>(versions));
         let mut causal_past_cache = Vec::new();
         for chain in chains {
             while let Some(pending) = chain.pop_converged() {
-                let began = history.invoked_at_by_number(pending.number);
+                let invoked_at = history.invoked_at_by_number(pending.number);
                 if overwrites.is_wrongly_replaced(
                     pending.write,
-                    began,
+                    invoked_at,
                     history,
                     version_sets.clone(),
                     &mut causal_past_cache,
@@ -482,16 +492,16 @@ impl<S: StoreModel> KeyState<S> {
         let is_lost = |pending: &PendingWrite<S::Write>| {
             let no_other_node_has_it =
                 || !non_replicas.iter().any(|other| S::has(&other.versions, pending.write));
-            (pending.dropped || !is_hinted::<S>(&self.hints, pending.write))
+            (pending.is_dropped || !is_hinted::<S>(&self.hints, pending.write))
                 && no_other_node_has_it()
         };
         let mut found_any = false;
         for chain in &mut self.chains {
-            while let Some(pending) = chain.pop_unheld(is_lost) {
+            while let Some(pending) = chain.pop_lost_write(is_lost) {
                 ledger.lost(&pending);
                 self.frontier.remove(pending.write);
-                self.overwrites.release(pending.write);
-                self.is_lost |= !pending.dropped;
+                self.overwrites.stop_guarding(pending.write);
+                self.has_unrecovered_loss |= !pending.is_dropped;
                 found_any = true;
             }
         }
@@ -503,10 +513,10 @@ impl<S: StoreModel> KeyState<S> {
     /// that write back. The write is reported as lost, unless its value has vanished anyway. Returns whether any write
     /// was removed.
     fn forget_unrecoverable(&mut self, at: u64, ledger: &mut Ledger) -> bool {
-        let Self { holders: nodes, hints, frontier, is_lost, .. } = self;
+        let Self { holders, hints, frontier, has_unrecovered_loss: is_lost, .. } = self;
         let is_gone = |write, has_vanished| {
             (has_vanished || !is_hinted::<S>(hints, write))
-                && !nodes.iter().any(|holder| S::has(&holder.versions, write))
+                && !holders.iter().any(|holder| S::has(&holder.versions, write))
         };
         frontier.remove_gone(at, is_gone, |request| {
             *is_lost = true;

@@ -79,7 +79,7 @@ impl<'a, S: StoreModel> KeyStatus<'a, S> {
 
     /// Whether the last acknowledged write was lost with its disks: every read misses it.
     pub const fn is_lost(&self) -> bool {
-        self.state.is_lost
+        self.state.has_unrecovered_loss
     }
 
     /// Whether a version set has everything that any intended replica has.

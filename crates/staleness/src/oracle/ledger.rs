@@ -47,7 +47,7 @@ impl Ledger {
 
     /// Stops following a write and returns its entry.
     fn leave<W>(&mut self, write: &PendingWrite<W>) -> PendingEntry {
-        let entry = self.pending.remove(write.list_slot);
+        let entry = self.pending.remove(write.pending_list_slot);
         let second = entry.at / SECOND_US;
         if let Some(count) = self.by_second.get_mut(&second) {
             *count -= 1;
@@ -102,7 +102,7 @@ impl Ledger {
     }
 
     /// Adds the findings about the pairs that began and stopped diverging in this call.
-    pub(super) fn close(&mut self) {
+    pub(super) fn report_backlog_changes(&mut self) {
         if self.accrued > 0 {
             self.findings.push(Finding::Accrued { pairs: self.accrued });
         }

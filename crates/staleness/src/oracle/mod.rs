@@ -217,13 +217,16 @@ impl<S: StoreModel> Oracle<S> {
         let operation_count = &mut self.keys[key_index as usize].operation_count;
         *operation_count = operation_count.saturating_add(1);
         let session_slot = self.sessions.find_or_create(key_index, client);
-        let (newest, session_at_start) = match kind {
+        let (newest_write, session_at_start) = match kind {
             OperationKind::Read => {
-                let newest = self.keys[key_index as usize].history.newest();
-                (newest, self.sessions.get_mut(session_slot).state.clone())
+                let newest_write = self.keys[key_index as usize].history.newest();
+                (newest_write, self.sessions.get_mut(session_slot).state.clone())
             }
             OperationKind::Write => {
-                self.keys[key_index as usize].overwrites.causality.begin(request.into(), client);
+                self.keys[key_index as usize]
+                    .overwrites
+                    .causality
+                    .begin_write(request.into(), client);
                 (None, SessionState::default())
             }
         };
@@ -234,9 +237,9 @@ impl<S: StoreModel> Oracle<S> {
             kind,
             start: at,
             sequence: self.operations.next_sequence(),
-            coordinated: None,
+            coordinated_at: None,
             committed: None,
-            newest,
+            newest_write,
             session_at_start,
             vanishes,
         };
@@ -279,7 +282,7 @@ impl<S: StoreModel> Oracle<S> {
     pub fn coordinated(&mut self, at: u64, request: S::Request, write: Option<S::Announced>) {
         self.process_wakes(at);
         if let Some(operation) = self.operations.get_mut(request) {
-            operation.coordinated = Some(at);
+            operation.coordinated_at = Some(at);
             if let Some(write) = write {
                 let history = &mut self.keys[operation.key_index as usize].history;
                 history.announced.add(write, operation.start);
@@ -345,7 +348,7 @@ impl<S: StoreModel> Oracle<S> {
             schedule_wake(state, key_index, at, &mut self.wakes);
             let session_slot = self.sessions.find_again(session_slot, key_index, client);
             let session = self.sessions.get_mut(session_slot);
-            session.state.last_write_began = session.state.last_write_began.max(Some(start));
+            session.state.last_write_began_at = session.state.last_write_began_at.max(Some(start));
             session.own_writes.add(write, sequence, self.operations.next_sequence());
             self.remember_write(key_index);
         }
@@ -369,7 +372,7 @@ impl<S: StoreModel> Oracle<S> {
         if let Some(operation) = self.operations.remove(request) {
             let state = &mut self.keys[operation.key_index as usize];
             if operation.kind == OperationKind::Write {
-                state.overwrites.causality.fail(request.into());
+                state.overwrites.causality.close_failed_write(request.into());
             }
             let vanishing_writes = &mut state.history.vanishing_writes;
             // A failed delete or expiring write may still take effect at any time, unless `has_no_effect` rules it out.
@@ -444,7 +447,8 @@ impl<S: StoreModel> Oracle<S> {
 
     /// Measures how stale a read is, and updates its client's session.
     fn check_read(&mut self, at: u64, operation: &OpenOperation<S>, answer: &S::Copy) -> Read {
-        let OpenOperation { key_index, client, start, sequence, newest, .. } = operation;
+        let OpenOperation { key_index, client, start, sequence, newest_write: newest, .. } =
+            operation;
         // Only counters and sets have `updates`. In the result, `missed` describes the writes that a stale read missed,
         // `went_back` is a violation of monotonic reads, and `missed_own` is a violation of read-your-writes.
         let Lacking { missed, went_back, missed_own } =
@@ -458,7 +462,7 @@ impl<S: StoreModel> Oracle<S> {
                 None => self.check_ordinary_read(at, operation, answer),
             };
         self.sessions.count_violations(*client, went_back, missed_own);
-        let coordinated_at = operation.coordinated.unwrap_or(*start);
+        let coordinated_at = operation.coordinated_at.unwrap_or(*start);
         Read {
             latency_us: at.saturating_sub(*start),
             age_us: missed.map_or(0, |missed| start.saturating_sub(missed.since)),
@@ -484,7 +488,7 @@ impl<S: StoreModel> Oracle<S> {
             session_slot,
             start,
             sequence,
-            newest,
+            newest_write: newest,
             session_at_start,
             ..
         } = operation;
@@ -508,7 +512,7 @@ impl<S: StoreModel> Oracle<S> {
 
     /// Returns the index of a key, and creates its state if the key is new.
     fn intern_key(&mut self, key: &S::Key) -> u32 {
-        let key_index = self.key_indices.number(key);
+        let key_index = self.key_indices.index_or_insert(key);
         if key_index as usize == self.keys.len() {
             let mut state = KeyState::new(key_index, &S::replicas(&self.ring, key));
             state.updates = S::merges(key).then(Box::default);
@@ -543,11 +547,11 @@ impl<S: StoreModel> Oracle<S> {
     /// Ends a call of a public method: adds the findings about changes of the backlog, and gives up the oldest pending
     /// writes beyond `limits.pending`.
     fn finish_call(&mut self) {
-        self.ledger.close();
+        self.ledger.report_backlog_changes();
         while self.ledger.pending.len() > self.limits.pending
             && let Some(oldest) = self.ledger.pending.first()
         {
-            self.keys[oldest.key as usize].give_up(oldest.number, &mut self.ledger);
+            self.keys[oldest.key_index as usize].give_up(oldest.number, &mut self.ledger);
         }
     }
 }

@@ -20,11 +20,11 @@ pub(super) struct OpenOperation<S: StoreModel> {
     /// The sequence number of its invocation. Sequence numbers order events that happen at the same instant.
     pub(super) sequence: u64,
     /// The instant at which a coordinator accepted it.
-    pub(super) coordinated: Option<u64>,
+    pub(super) coordinated_at: Option<u64>,
     /// The instant at which it met its quorum, and the number of replicas that lagged then.
     pub(super) committed: Option<(u64, u16)>,
     /// The newest write that had been acknowledged when it began.
-    pub(super) newest: Option<NewestWrite<S::Write>>,
+    pub(super) newest_write: Option<NewestWrite<S::Write>>,
     /// The state of its client's session when it began.
     pub(super) session_at_start: SessionState<S>,
     /// Whether it is a write that leaves no value in the end: a delete, or a value that expires.

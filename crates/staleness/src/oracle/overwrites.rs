@@ -39,12 +39,12 @@ pub(super) struct GuardedWrite<W> {
 }
 
 /// The state of a guarded write.
-enum Fate {
+enum GuardedStatus {
     /// A node still has the write, or it is too early to tell whether the write was overwritten.
     Kept,
     /// The write is gone for another reason: a writer who had seen it replaced it, its value was deleted or expired, or
     /// the disks that held it were wiped. It needs no further checks here.
-    Released,
+    NeedsNoGuard,
     /// The write was replaced, and no remaining version's writer had seen it.
     Overwritten,
 }
@@ -64,13 +64,13 @@ impl<S: StoreModel> Overwrites<S> {
             let is_replaced =
                 S::has(versions, old.write) && has_seen(causality, versions, old.write);
             if is_replaced {
-                causality.allow_forgetting(old.write);
+                causality.close_acknowledged_write(old.write);
             }
             !is_replaced
         });
         if S::order(new_write.write) == WriteOrder::Causal {
             if guarded.len() == GUARDED_MAX {
-                causality.allow_forgetting(guarded.remove(0).write);
+                causality.close_acknowledged_write(guarded.remove(0).write);
             }
             guarded.push(new_write);
         }
@@ -80,14 +80,14 @@ impl<S: StoreModel> Overwrites<S> {
     /// then forget the write, unless its order is `Causal`, in which case the write stays guarded.
     pub(super) fn leave_pending(&mut self, write: S::Write) {
         if S::order(write) != WriteOrder::Causal {
-            self.causality.allow_forgetting(write);
+            self.causality.close_acknowledged_write(write);
         }
     }
 
     /// Stops checking a write, for example because it was counted as lost.
-    pub(super) fn release(&mut self, write: S::Write) {
+    pub(super) fn stop_guarding(&mut self, write: S::Write) {
         self.guarded.retain(|guarded| guarded.write != write);
-        self.causality.allow_forgetting(write);
+        self.causality.close_acknowledged_write(write);
     }
 
     /// Removes and returns a guarded write that was overwritten. That means that some node's clock claims to replace
@@ -103,11 +103,11 @@ impl<S: StoreModel> Overwrites<S> {
     {
         for index in (0..self.guarded.len()).rev() {
             let guarded = self.guarded[index];
-            match self.fate(&guarded, at, version_sets) {
-                Fate::Kept => {}
-                Fate::Released => self.release(guarded.write),
-                Fate::Overwritten => {
-                    self.release(guarded.write);
+            match self.status(&guarded, at, version_sets) {
+                GuardedStatus::Kept => {}
+                GuardedStatus::NeedsNoGuard => self.stop_guarding(guarded.write),
+                GuardedStatus::Overwritten => {
+                    self.stop_guarding(guarded.write);
                     return Some(guarded);
                 }
             }
@@ -116,18 +116,18 @@ impl<S: StoreModel> Overwrites<S> {
     }
 
     /// Decides what has happened to a guarded write by the time `at`.
-    fn fate<'a>(
+    fn status<'a>(
         &self,
         guarded: &GuardedWrite<S::Write>,
         at: u64,
         version_sets: &(impl Iterator<Item = &'a S::Copy> + Clone),
-    ) -> Fate
+    ) -> GuardedStatus
     where
         S::Copy: 'a,
     {
         let write = guarded.write;
         if version_sets.clone().any(|versions| contains::<S>(versions, write)) {
-            return Fate::Kept;
+            return GuardedStatus::Kept;
         }
         let uses_vector_clocks =
             |versions| S::writes(versions).all(|other| S::order(other) == WriteOrder::Causal);
@@ -137,7 +137,7 @@ impl<S: StoreModel> Overwrites<S> {
             .clone()
             .any(|versions| S::has(versions, write) && uses_vector_clocks(versions));
         if !is_claimed_replaced || guarded.vanishes_at <= at {
-            return Fate::Released;
+            return GuardedStatus::NeedsNoGuard;
         }
         let mut unseen_count = 0;
         let mut seen_count = 0;
@@ -149,11 +149,11 @@ impl<S: StoreModel> Overwrites<S> {
             }
         }
         match (seen_count, unseen_count) {
-            (0, _) => Fate::Overwritten,
-            (_, 0) => Fate::Released,
+            (0, _) => GuardedStatus::Overwritten,
+            (_, 0) => GuardedStatus::NeedsNoGuard,
             // Only some of the nodes hold a version whose writer had seen the write. Wait until the nodes have merged
             // their version sets.
-            _ => Fate::Kept,
+            _ => GuardedStatus::Kept,
         }
     }
 
@@ -190,12 +190,12 @@ impl<S: StoreModel> Overwrites<S> {
                 // The replacement is wrong if some replica holds only versions whose writers had not seen this write.
                 let Some(vertex_id) = self.causality.vertex_id(write) else { return false };
                 // Compute the pasts again if the cached pasts do not reach back to this write.
-                if pasts.first().is_none_or(|past| past.has(vertex_id).is_none()) {
+                if pasts.first().is_none_or(|past| past.contains(vertex_id).is_none()) {
                     *pasts = version_sets
                         .map(|versions| self.causality.past(versions, vertex_id))
                         .collect();
                 }
-                pasts.iter().any(|past| past.has(vertex_id) == Some(false))
+                pasts.iter().any(|past| past.contains(vertex_id) == Some(false))
             }
         }
     }
@@ -205,6 +205,7 @@ impl<S: StoreModel> Overwrites<S> {
 /// counts as seen.
 fn has_seen<S: StoreModel>(causality: &Causality<S>, versions: &S::Copy, write: S::Write) -> bool {
     let vertex_id = causality.vertex_id(write);
-    vertex_id
-        .is_none_or(|vertex_id| causality.past(versions, vertex_id).has(vertex_id) == Some(true))
+    vertex_id.is_none_or(|vertex_id| {
+        causality.past(versions, vertex_id).contains(vertex_id) == Some(true)
+    })
 }

@@ -6,7 +6,7 @@ const NONE: u32 = u32::MAX;
 /// A pending write as [`PendingList`] holds it.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct PendingEntry {
-    pub(super) key: u32,
+    pub(super) key_index: u32,
     /// Its number among the acknowledged writes of its key.
     pub(super) number: u64,
     /// The instant of its acknowledgement.

@@ -23,7 +23,7 @@ use super::write_history::{NewestWrite, WriteHistory};
 use crate::report::{ClientSessions, Sessions};
 
 /// The maximum number of versions that a session remembers having read.
-const SEEN_MAX: usize = 32;
+const MAX_SEEN_VERSIONS: usize = 32;
 
 /// What a client's reads have shown of a version's value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,7 +54,7 @@ pub(super) struct SeenVersion<W> {
     /// or forgotten, it has no number in the history, and this count serves as an estimate of that number.
     pub(super) acknowledged_count: u64,
     /// The start time of the latest read that returned the version.
-    pub(super) began: u64,
+    pub(super) read_began_at: u64,
     pub(super) value: SeenValue,
     /// Whether a later read returned a different version, which may have been written after this version.
     pub(super) is_superseded: bool,
@@ -73,12 +73,12 @@ pub(super) struct SessionState<S: StoreModel> {
     /// or replaces it.
     pub(super) seen_versions: SmallVec<[SeenVersion<S::Write>; 1]>,
     /// The latest invocation time among the client's acknowledged writes.
-    pub(super) last_write_began: Option<u64>,
+    pub(super) last_write_began_at: Option<u64>,
 }
 
 impl<S: StoreModel> Default for SessionState<S> {
     fn default() -> Self {
-        Self { seen_versions: SmallVec::new(), last_write_began: None }
+        Self { seen_versions: SmallVec::new(), last_write_began_at: None }
     }
 }
 
@@ -87,21 +87,21 @@ impl<S: StoreModel> Clone for SessionState<S> {
         // `from_slice` is much faster than cloning each element.
         Self {
             seen_versions: SmallVec::from_slice(&self.seen_versions),
-            last_write_began: self.last_write_began,
+            last_write_began_at: self.last_write_began_at,
         }
     }
 }
 
 /// The maximum number of a client's own writes whose order is tracked.
-const OWN_WRITES_MAX: usize = 8;
+const MAX_OWN_WRITES: usize = 8;
 
 /// The latest acknowledged writes of a client. If writes overlapped, any of them may have taken effect last, but all of
 /// the client's reads must agree on which write that was.
 #[derive(Clone, Debug)]
-pub(super) struct OwnWrites<W>(SmallVec<[OrderedWrite<W>; 1]>);
+pub(super) struct OwnWrites<W>(SmallVec<[OwnWrite<W>; 1]>);
 
 #[derive(Clone, Copy, Debug)]
-struct OrderedWrite<W> {
+struct OwnWrite<W> {
     write: W,
     /// The sequence number of the write's invocation.
     invoked_sequence: u64,
@@ -118,10 +118,10 @@ struct OrderedWrite<W> {
 impl<W: Copy + PartialEq> OwnWrites<W> {
     /// Records an acknowledged write, with the sequence numbers of its invocation and its acknowledgement.
     pub(super) fn add(&mut self, write: W, invoked_sequence: u64, acknowledged_sequence: u64) {
-        if self.0.len() == OWN_WRITES_MAX {
+        if self.0.len() == MAX_OWN_WRITES {
             self.0.remove(0);
         }
-        self.0.push(OrderedWrite {
+        self.0.push(OwnWrite {
             write,
             invoked_sequence,
             acknowledged_sequence,
@@ -148,10 +148,10 @@ impl<W: Copy + PartialEq> OwnWrites<W> {
         //
         // This read is a violation only while such a write has more accepted reads than `returned` has violating reads.
         // That limit gives the bound `min(a, b)`.
-        let is_newer = |other: &OrderedWrite<W>| {
-            let may_be_last =
+        let is_newer = |other: &OwnWrite<W>| {
+            let may_be_later =
                 other.write != write && other.acknowledged_sequence > returned.invoked_sequence;
-            may_be_last
+            may_be_later
                 && other.acknowledged_sequence < read_sequence
                 && other.last_read_sequence > returned.acknowledged_sequence
         };
@@ -175,7 +175,7 @@ pub(super) struct Session<S: StoreModel> {
     pub(super) own_writes: OwnWrites<S::Write>,
     /// Whether the session was used again since it was created, or since `choose_slot_to_evict` last passed it. This is
     /// the reference bit of the CLOCK cache eviction algorithm.
-    used: bool,
+    is_recently_used: bool,
 }
 
 /// The answer to a read, with the data that is needed to check it against a session.
@@ -189,7 +189,7 @@ pub(super) struct ReadAnswer<'a, S: StoreModel> {
     /// `SeenVersion::acknowledged_count`). It is `u64::MAX`, which means no cap, if no write is forgotten.
     estimated_number_cap: u64,
     /// The time at which the read began.
-    began: u64,
+    read_began_at: u64,
     /// The earliest time by which every version in the answer had reached some client. A write that began before this
     /// time may have taken effect before these versions, so the answer may lack that write without a violation. For an
     /// empty answer, it is the time from which clients knew that the key had no value.
@@ -202,10 +202,11 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
         versions: &'a S::Copy,
         history: &'a WriteHistory<S>,
         newest: Option<&NewestWrite<S::Write>>,
-        began: u64,
+        read_began_at: u64,
         known_at: u64,
     ) -> Self {
-        let vanished_up_to = || newest.map_or(0, |newest| history.highest_vanished(newest, began));
+        let vanished_up_to =
+            || newest.map_or(0, |newest| history.highest_vanished(newest, read_began_at));
         // The number of a forgotten write is unknown, so `includes` estimates it. The estimate is capped, so that
         // forgetting a write does not make a correct answer look like a violation.
         let estimated_number_cap = match (history.forgotten_count(), newest) {
@@ -215,7 +216,7 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
             }
         };
         let vanished_up_to = is_empty::<S>(versions).then(vanished_up_to);
-        Self { versions, history, vanished_up_to, estimated_number_cap, began, known_at }
+        Self { versions, history, vanished_up_to, estimated_number_cap, read_began_at, known_at }
     }
 
     /// Whether the answer contains a version that the client read earlier, or replaces that version.
@@ -224,11 +225,11 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
             // If no write has vanished, an empty answer includes no write.
             Some(0) => false,
             Some(vanished_up_to) => {
-                let number = self.history.number_of(seen.write);
-                let number =
-                    number.unwrap_or(seen.acknowledged_count.min(self.estimated_number_cap));
+                let write_number = self.history.number_of(seen.write);
+                let write_number =
+                    write_number.unwrap_or(seen.acknowledged_count.min(self.estimated_number_cap));
                 // An unacknowledged write that was invoked after `known_at` is newer than the empty answer.
-                number <= vanished_up_to
+                write_number <= vanished_up_to
                     && !self.history.is_unacknowledged_and_invoked_after(seen.write, self.known_at)
             }
             None if S::writes(self.versions).any(|write| write == seen.write) => true,
@@ -253,7 +254,7 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
         // 2. the invocation of the seen version's write. A tie counts here, because a read-modify-write invokes its
         //    write at the very instant at which its read returns.
         let is_newer_than_answer = |seen: &SeenVersion<S::Write>| {
-            self.known_at < seen.began
+            self.known_at < seen.read_began_at
                 || has_value
                     && seen.last_read_had_value()
                     && self.history.invoked_at(seen.write) >= Some(self.known_at)
@@ -281,9 +282,9 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
     pub(super) fn missed_own(&self, state: &SessionState<S>) -> bool {
         // `adjusted_start` normally returns `write_began_at` unchanged. For an answer without a value, it turns time 0
         // into 1, so that the key's initial empty state counts as older even than a write at time 0.
-        state
-            .last_write_began
-            .is_some_and(|began| self.known_at < adjusted_start::<S>(self.versions, began))
+        state.last_write_began_at.is_some_and(|write_began_at| {
+            self.known_at < adjusted_start::<S>(self.versions, write_began_at)
+        })
     }
 }
 
@@ -296,18 +297,20 @@ impl<S: StoreModel> SessionState<S> {
         state_at_start: &Self,
         went_back: bool,
     ) {
-        let acknowledged_count = answer.history.len();
-        let began = answer.began;
+        let acknowledged_count = answer.history.acknowledged_count();
+        let read_began_at = answer.read_began_at;
         let has_value = S::has_value(answer.versions);
-        let new_version = |write, value| SeenVersion {
+        let seen_version_of = |write, value| SeenVersion {
             write,
             acknowledged_count,
-            began,
+            read_began_at,
             value,
             is_superseded: false,
         };
         let returned: SmallVec<[SeenVersion<S::Write>; 1]> = if has_value {
-            S::values(answer.versions).map(|write| new_version(write, SeenValue::Present)).collect()
+            S::values(answer.versions)
+                .map(|write| seen_version_of(write, SeenValue::Present))
+                .collect()
         } else {
             let previous_value = |write| {
                 self.seen_versions
@@ -315,12 +318,14 @@ impl<S: StoreModel> SessionState<S> {
                     .find(|version| version.write == write)
                     .map(|version| version.value)
             };
-            let value = |write| {
+            let seen_value_of = |write| {
                 previous_value(write)
                     .unwrap_or(SeenValue::NeverRead)
-                    .after_read_without_value(began)
+                    .after_read_without_value(read_began_at)
             };
-            S::writes(answer.versions).map(|write| new_version(write, value(write))).collect()
+            S::writes(answer.versions)
+                .map(|write| seen_version_of(write, seen_value_of(write)))
+                .collect()
         };
         // Update the seen versions that the answer includes. A nonempty answer replaces these versions, so they are
         // removed. An empty answer only shows that their values are gone, so the versions stay and are marked as
@@ -331,7 +336,7 @@ impl<S: StoreModel> SessionState<S> {
             self.seen_versions.retain(|seen| !answer.includes(seen) || !seen.last_read_had_value());
         } else if answer.vanished_up_to.is_some() {
             for seen in self.seen_versions.iter_mut().filter(|seen| answer.includes(seen)) {
-                seen.value = seen.value.after_read_without_value(began);
+                seen.value = seen.value.after_read_without_value(read_began_at);
             }
         } else {
             self.seen_versions.retain(|seen| !answer.includes(seen));
@@ -347,7 +352,7 @@ impl<S: StoreModel> SessionState<S> {
                 state_at_start.seen_versions.iter().any(|version| version.write == seen.write);
         }
         self.seen_versions.extend(returned);
-        let surplus = self.seen_versions.len().saturating_sub(SEEN_MAX);
+        let surplus = self.seen_versions.len().saturating_sub(MAX_SEEN_VERSIONS);
         self.seen_versions.drain(..surplus);
     }
 }
@@ -384,12 +389,12 @@ impl<S: StoreModel> SessionTable<S> {
             self.slots_by_key.resize_with(key as usize + 1, BTreeMap::new);
         }
         if let Some(slot) = self.slots_by_key[key as usize].get(&client) {
-            self.sessions[*slot as usize].used = true;
+            self.sessions[*slot as usize].is_recently_used = true;
             return *slot;
         }
         let state = SessionState::default();
         let own_writes = OwnWrites(SmallVec::new());
-        let session = Session { key, client, state, own_writes, used: false };
+        let session = Session { key, client, state, own_writes, is_recently_used: false };
         let slot = if self.sessions.len() < self.limit {
             self.sessions.push(session);
             self.sessions.len() - 1
@@ -454,7 +459,7 @@ impl<S: StoreModel> SessionTable<S> {
         loop {
             let slot = self.next_candidate;
             self.next_candidate = (self.next_candidate + 1) % self.sessions.len();
-            if !std::mem::take(&mut self.sessions[slot].used) {
+            if !std::mem::take(&mut self.sessions[slot].is_recently_used) {
                 return slot;
             }
         }

@@ -22,9 +22,9 @@ pub(super) struct PendingWrite<W> {
     pub(super) number: u64,
     pub(super) write: W,
     /// The write's slot in the list of the pending writes of all keys.
-    pub(super) list_slot: u32,
+    pub(super) pending_list_slot: u32,
     /// Whether an intended replica had the write, and then dropped it in a merge with other versions.
-    pub(super) dropped: bool,
+    pub(super) is_dropped: bool,
 }
 
 /// A list of pending writes in the order of their acknowledgement, in which each write replaces the previous write.
@@ -146,7 +146,7 @@ impl<S: StoreModel> WriteChain<S> {
         if is_merge {
             self.writes
                 .range_mut(new_len.min(old_len)..old_len)
-                .for_each(|pending| pending.dropped = true);
+                .for_each(|pending| pending.is_dropped = true);
         }
         self.prefix_lengths[replica_index] = new_len as u32;
     }
@@ -171,7 +171,7 @@ impl<S: StoreModel> WriteChain<S> {
 
     /// Resets the prefix lengths after the intended replicas have changed. Call `update_replica` for each replica
     /// afterwards.
-    pub(super) fn reassign(&mut self, replica_count: usize) {
+    pub(super) fn reset_prefix_lengths(&mut self, replica_count: usize) {
         self.prefix_lengths = SmallVec::from_elem(0, replica_count);
     }
 
@@ -192,13 +192,13 @@ impl<S: StoreModel> WriteChain<S> {
     }
 
     /// Sets every replica's prefix length to the longest prefix length.
-    pub(super) fn equalize(&mut self) {
+    pub(super) fn equalize_prefix_lengths(&mut self) {
         let max_len = self.prefix_lengths.iter().max().copied().unwrap_or(0);
         self.prefix_lengths.fill(max_len);
     }
 
     /// Whether there are writes that no intended replica has.
-    pub(super) fn has_unheld(&self) -> bool {
+    pub(super) fn has_writes_on_no_replica(&self) -> bool {
         self.prefix_lengths
             .iter()
             .max()
@@ -206,7 +206,7 @@ impl<S: StoreModel> WriteChain<S> {
     }
 
     /// Removes and returns the newest write that no intended replica has and that satisfies `is_lost`.
-    pub(super) fn pop_unheld(
+    pub(super) fn pop_lost_write(
         &mut self,
         mut is_lost: impl FnMut(&PendingWrite<S::Write>) -> bool,
     ) -> Option<PendingWrite<S::Write>> {

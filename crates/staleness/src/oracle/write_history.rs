@@ -95,7 +95,7 @@ pub(super) struct WriteHistory<S: StoreModel> {
     vanishing_count: usize,
     /// Whether any of the forgotten writes vanishes.
     has_forgotten_vanishing_write: bool,
-    comparison_cache: SmallVec<[Box<ComparedAnswer<S>>; 1]>,
+    comparison_cache: SmallVec<[Box<CachedComparison<S>>; 1]>,
     /// The entry of `comparison_cache` that is replaced next once the cache is full.
     next_cache_slot: usize,
 }
@@ -103,7 +103,7 @@ pub(super) struct WriteHistory<S: StoreModel> {
 /// The cached result of comparing an answer that is far behind. A partitioned replica gives the same answer repeatedly,
 /// and is further behind each time. With the cache, only the writes since the last comparison need to be checked.
 #[derive(Clone, Debug)]
-struct ComparedAnswer<S: StoreModel> {
+struct CachedComparison<S: StoreModel> {
     answer: S::Copy,
     /// The answer was compared with all writes up to this number.
     compared_up_to: u64,
@@ -131,7 +131,7 @@ impl<S: StoreModel> WriteHistory<S> {
     }
 
     /// Returns how many writes were ever acknowledged.
-    pub(super) const fn len(&self) -> u64 {
+    pub(super) const fn acknowledged_count(&self) -> u64 {
         self.newest_number
     }
 
@@ -248,7 +248,7 @@ impl<S: StoreModel> WriteHistory<S> {
         //
         // `adjusted_start` changes an invocation time only for an answer without a value, and only from 0 to 1. This
         // puts the key's initial empty state before a write that was invoked at time 0.
-        let missed = if highest_included == newest.number
+        let first_missed_number = if highest_included == newest.number
             || known_at >= adjusted_start::<S>(answer, self.latest_invoked_at)
         {
             None
@@ -263,7 +263,10 @@ impl<S: StoreModel> WriteHistory<S> {
             };
             (highest_included + 1..=newest.number).find(is_invoked_after_answer)
         };
-        Comparison { known_at, missed: missed.map(|first| self.missed_from(first, newest)) }
+        Comparison {
+            known_at,
+            missed: first_missed_number.map(|first_missed| self.missed_from(first_missed, newest)),
+        }
     }
 
     /// Returns the earliest time by which every version in an answer had reached some client. Versions that no client
@@ -369,21 +372,22 @@ impl<S: StoreModel> WriteHistory<S> {
             uncached_floor,
         );
         let highest_included = newly_included.unwrap_or(highest_included);
-        self.remember_comparison(
+        self.cache_comparison(
             cache_index,
-            ComparedAnswer { answer: answer.clone(), compared_up_to: limit, highest_included },
+            CachedComparison { answer: answer.clone(), compared_up_to: limit, highest_included },
         );
         highest_included.max(forgotten_count)
     }
 
     /// Among the writes numbered `low + 1..=high`, finds the newest that the answer has, and returns its number.
     fn highest_included_between(&self, answer: &S::Copy, low: u64, high: u64) -> Option<u64> {
-        let has = |number: &u64| self.get(*number).is_some_and(|entry| S::has(answer, entry.write));
-        (low + 1..=high).rev().find(has)
+        let answer_has =
+            |number: &u64| self.get(*number).is_some_and(|entry| S::has(answer, entry.write));
+        (low + 1..=high).rev().find(answer_has)
     }
 
     /// Caches a comparison. `index` is the position of the cached comparison of the same answer, if there is one.
-    fn remember_comparison(&mut self, index: Option<usize>, entry: ComparedAnswer<S>) {
+    fn cache_comparison(&mut self, index: Option<usize>, entry: CachedComparison<S>) {
         match index {
             // Keep the cached result if it covers more writes. This happens when a read that began earlier returns
             // later.
@@ -403,12 +407,12 @@ impl<S: StoreModel> WriteHistory<S> {
     ///
     /// The staleness counts from the acknowledgement of the first missed write. If that write is forgotten and is not
     /// write 1, the time is unknown. The acknowledgement time of `newest` is then used, which understates the staleness.
-    fn missed_from(&self, first: u64, newest: &NewestWrite<S::Write>) -> MissedWrites {
-        let since = match self.get(first) {
+    fn missed_from(&self, first_missed: u64, newest: &NewestWrite<S::Write>) -> MissedWrites {
+        let since = match self.get(first_missed) {
             Some(write) => write.acknowledged_at,
-            None if first == 1 => self.first_acknowledged_at,
+            None if first_missed == 1 => self.first_acknowledged_at,
             None => newest.acknowledged.acknowledged_at,
         };
-        MissedWrites { version_lag: newest.number + 1 - first, since }
+        MissedWrites { version_lag: newest.number + 1 - first_missed, since }
     }
 }

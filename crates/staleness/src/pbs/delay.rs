@@ -109,8 +109,8 @@ impl Delay {
             Self::Mixture(_) if depth >= MAX_MIXTURE_DEPTH => Err(LatencyError::TooDeep.into()),
             Self::Mixture(parts) if parts.is_empty() => Err(LatencyError::EmptyMixture.into()),
             Self::Mixture(parts) => {
-                let total: f64 = parts.iter().map(|(weight, _)| weight).sum();
-                check_positive("the sum of the weights", total)?;
+                let total_weight: f64 = parts.iter().map(|(weight, _)| weight).sum();
+                check_positive("the sum of the weights", total_weight)?;
                 parts.iter().try_for_each(|(weight, part)| {
                     check_positive("weight", *weight)?;
                     part.check_at_depth(depth + 1)
@@ -137,12 +137,15 @@ impl Delay {
             Self::Exponential { mean_ms } => libm::exp(-ms / mean_ms),
             Self::Pareto { scale_ms, shape } => libm::pow((scale_ms / ms).min(1.0), *shape),
             Self::Mixture(parts) => {
-                let total: f64 = parts.iter().map(|(weight, _)| weight).sum();
-                parts.iter().map(|(weight, part)| weight / total * part.chance_above(ms)).sum()
+                let total_weight: f64 = parts.iter().map(|(weight, _)| weight).sum();
+                parts
+                    .iter()
+                    .map(|(weight, part)| weight / total_weight * part.chance_above(ms))
+                    .sum()
             }
             Self::Table(values) => {
-                let above = values.iter().filter(|value| **value > ms).count();
-                above as f64 / values.len() as f64
+                let count_above = values.iter().filter(|value| **value > ms).count();
+                count_above as f64 / values.len() as f64
             }
         }
     }
@@ -156,8 +159,8 @@ impl Delay {
             Self::Pareto { shape, .. } if *shape <= 1.0 => f64::INFINITY,
             Self::Pareto { scale_ms, shape } => scale_ms * shape / (shape - 1.0),
             Self::Mixture(parts) => {
-                let total: f64 = parts.iter().map(|(weight, _)| weight).sum();
-                parts.iter().map(|(weight, part)| weight / total * part.mean_ms()).sum()
+                let total_weight: f64 = parts.iter().map(|(weight, _)| weight).sum();
+                parts.iter().map(|(weight, part)| weight / total_weight * part.mean_ms()).sum()
             }
             Self::Table(values) => values.iter().sum::<f64>() / values.len() as f64,
         }

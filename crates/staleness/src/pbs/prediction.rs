@@ -60,7 +60,7 @@ pub struct Prediction {
     thresholds: DelayHistogram,
     read_latencies: DelayHistogram,
     write_latencies: DelayHistogram,
-    times: Times,
+    times: RequestedTimes,
 }
 
 /// The requested times, with extra counts that make the share of fresh reads exact at each time.
@@ -69,7 +69,7 @@ pub struct Prediction {
 /// thresholds in all earlier buckets. But it cannot tell how many thresholds in the time's own bucket lie before the
 /// time.
 #[derive(Clone, Debug)]
-struct Times {
+struct RequestedTimes {
     /// The times, without duplicates.
     ascending_ms: Vec<f64>,
     /// For each time, the number of positive thresholds that are in the same bucket and do not exceed the time.
@@ -78,7 +78,7 @@ struct Times {
     bucket_has_time: Vec<bool>,
 }
 
-impl Times {
+impl RequestedTimes {
     fn new(times_ms: &[f64]) -> Result<Self, TimesError> {
         check_times(times_ms)?;
         // Adding zero turns -0.0 into 0.0.
@@ -88,8 +88,8 @@ impl Times {
         let ascending_ms = times_ms;
         let mut bucket_has_time = vec![false; bucket(f64::INFINITY) as usize + 1];
         // A time of zero needs no extra count, because every positive threshold exceeds it.
-        let positive = ascending_ms.iter().filter(|ms| **ms > 0.0);
-        positive.for_each(|&ms| bucket_has_time[bucket(ms) as usize] = true);
+        let positive_times = ascending_ms.iter().filter(|ms| **ms > 0.0);
+        positive_times.for_each(|&ms| bucket_has_time[bucket(ms) as usize] = true);
         Ok(Self { counts_in_bucket: vec![0; ascending_ms.len()], ascending_ms, bucket_has_time })
     }
 
@@ -128,7 +128,7 @@ impl Prediction {
     /// Returns an error if a time is negative, NaN or above 1,000 days, or if there are more than 4,096 times.
     pub fn new(wars: Wars, times_ms: &[f64], seed: u64) -> Result<Self, TimesError> {
         let [thresholds, read_latencies, write_latencies] = [(); 3].map(|()| DelayHistogram::new());
-        let times = Times::new(times_ms)?;
+        let times = RequestedTimes::new(times_ms)?;
         let trial_runner = Trials::new(&wars, seed);
         Ok(Self {
             wars,
@@ -192,24 +192,24 @@ impl Prediction {
     /// Returns the probability of a fresh read at each time, in ascending order of time. Bailis et al. call a fresh
     /// read *consistent*. The list is empty before the first trial. The underlying counts are exact.
     pub fn p_consistent(&self) -> Vec<Point> {
-        let trials = self.trials();
-        if trials == 0 {
+        let trial_count = self.trials();
+        if trial_count == 0 {
             return Vec::new();
         }
-        let Times { ascending_ms, counts_in_bucket, .. } = &self.times;
+        let RequestedTimes { ascending_ms, counts_in_bucket, .. } = &self.times;
         let counts_before =
             self.thresholds.counts_before(ascending_ms.iter().map(|&ms| bucket(ms)));
         let counts =
             counts_before.iter().zip(counts_in_bucket).map(|(before, within)| before + within);
-        let to_point = |(&t_ms, count)| Point { t_ms, share: Share::of(count, trials) };
+        let to_point = |(&t_ms, count)| Point { t_ms, share: Share::of(count, trial_count) };
         ascending_ms.iter().zip(counts).map(to_point).collect()
     }
 
     /// Returns the probability that a read is fresh when it starts at the moment of the write's acknowledgement, or
     /// `None` before the first trial.
     pub fn p_at_once(&self) -> Option<Share> {
-        let trials = self.trials();
-        (trials > 0).then(|| Share::of(self.thresholds.zeros(), trials))
+        let trial_count = self.trials();
+        (trial_count > 0).then(|| Share::of(self.thresholds.zeros(), trial_count))
     }
 
     /// Returns t-visibility (Bailis et al., section 3.4): how long after the acknowledgement it takes until `share` of
@@ -229,8 +229,8 @@ impl Prediction {
     }
 
     fn quantile(&self, histogram: &DelayHistogram, quantile: f64) -> Option<Quantile> {
-        let trials = self.trials();
-        (trials > 0).then(|| Quantile::of(histogram, trials, quantile))
+        let trial_count = self.trials();
+        (trial_count > 0).then(|| Quantile::of(histogram, trial_count, quantile))
     }
 
     /// Returns a summary as plain data: the probabilities of a fresh read, t-visibility, latencies and k-staleness.
@@ -243,7 +243,7 @@ impl Prediction {
         };
         // For each k, report the probability that a read returns one of the last k versions. The formula assumes plain
         // R and W, so nothing is reported if a consistency level counts answers by data centre.
-        let staleness_for = |k| KStaleness { k, within: 1.0 - k_staleness(n, r, w, k) };
+        let k_staleness_for = |k| KStaleness { k, within: 1.0 - k_staleness(n, r, w, k) };
         let k_values = if self.wars.counts_by_data_centre() { &[][..] } else { &[1, 2, 3, 5, 10] };
         PredictionReport {
             trials: self.trials(),
@@ -251,7 +251,7 @@ impl Prediction {
             t_visibility_ms: quantiles_of(&self.thresholds, &[0.99, 0.999]),
             read_ms: quantiles_of(&self.read_latencies, &[0.5, 0.99, 0.999]),
             write_ms: quantiles_of(&self.write_latencies, &[0.5, 0.99, 0.999]),
-            k_staleness: k_values.iter().map(|&k| staleness_for(k)).collect(),
+            k_staleness: k_values.iter().map(|&k| k_staleness_for(k)).collect(),
         }
     }
 }

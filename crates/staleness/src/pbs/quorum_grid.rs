@@ -70,12 +70,12 @@ impl QuorumPair {
         count: usize,
         times_ms: &[f64],
     ) {
-        let threshold_ms: Column =
+        let thresholds_ms: Column =
             std::array::from_fn(|index| threshold_ms(fresh_from_ms[index], write_ms[index]));
-        let threshold_ms = &threshold_ms[..count];
-        self.thresholds.record(threshold_ms);
-        for (fresh, time_ms) in self.fresh_counts.iter_mut().zip(times_ms) {
-            *fresh += threshold_ms.iter().map(|ms| u32::from(ms <= time_ms)).sum::<u32>();
+        let thresholds_ms = &thresholds_ms[..count];
+        self.thresholds.record(thresholds_ms);
+        for (fresh_count, time_ms) in self.fresh_counts.iter_mut().zip(times_ms) {
+            *fresh_count += thresholds_ms.iter().map(|ms| u32::from(ms <= time_ms)).sum::<u32>();
         }
     }
 }
@@ -88,10 +88,15 @@ impl QuorumGrid {
     /// # Errors
     ///
     /// Returns the same errors as [`Prediction::new`](super::Prediction::new).
-    pub fn new(wars: Wars, down: u16, times_ms: &[f64], seed: u64) -> Result<Self, TimesError> {
+    pub fn new(
+        wars: Wars,
+        down_count: u16,
+        times_ms: &[f64],
+        seed: u64,
+    ) -> Result<Self, TimesError> {
         let n = wars.n();
         check_times(times_ms)?;
-        let up_count = n.saturating_sub(down);
+        let up_count = n.saturating_sub(down_count);
         let histograms = || (0..up_count).map(|_| CoarseHistogram::new()).collect();
         let new_pair = |r, w| {
             let thresholds = CoarseHistogram::new();
@@ -123,7 +128,7 @@ impl QuorumGrid {
             // `outcomes.reads[r - 1]` has the read latencies and the `fresh_from_ms` values for R = r, and
             // `outcomes.writes[w - 1]` has the write latencies for W = w.
             self.trial_runner.run_ranked(range.clone(), usize::from(self.up_count), |outcomes| {
-                let count = outcomes.count;
+                let count = outcomes.trial_count;
                 for (histogram, [read_ms, _]) in self.read_latencies.iter_mut().zip(outcomes.reads)
                 {
                     histogram.record(&read_ms[..count]);
@@ -165,7 +170,7 @@ impl QuorumGrid {
             pair.fresh_counts
                 .iter_mut()
                 .zip(&other.fresh_counts)
-                .for_each(|(fresh, other_count)| *fresh += other_count);
+                .for_each(|(fresh_count, other_count)| *fresh_count += other_count);
         }
         Ok(())
     }
@@ -178,11 +183,11 @@ impl QuorumGrid {
     /// Returns the probability of a fresh read at each time that was passed to [`QuorumGrid::new`], in the same order.
     /// Like the methods below, this returns `None` before the first trial, or if fewer than R or W replicas are up.
     pub fn p_fresh(&self, r: u16, w: u16) -> Option<Vec<f64>> {
-        let trials = self.trial_count_if_reachable(r.max(w))?;
-        let shares = |pair: &QuorumPair| {
-            pair.fresh_counts.iter().map(|count| f64::from(*count) / trials).collect()
+        let trial_count = self.trial_count_if_quorum_is_up(r.max(w))?;
+        let probabilities = |pair: &QuorumPair| {
+            pair.fresh_counts.iter().map(|count| f64::from(*count) / trial_count).collect()
         };
-        Some(self.pair(r, w).map_or_else(|| vec![1.0; self.times_ms.len()], shares))
+        Some(self.pair(r, w).map_or_else(|| vec![1.0; self.times_ms.len()], probabilities))
     }
 
     /// Returns the probability that a read is stale, if reads and writes happen at random moments. `write_every_ms` is
@@ -193,34 +198,38 @@ impl QuorumGrid {
     /// The model assumes that a read can miss only the last write, which is a good approximation if writes to a key
     /// rarely overlap.
     pub fn p_stale(&self, r: u16, w: u16, write_every_ms: f64) -> Option<f64> {
-        let trials = self.trial_count_if_reachable(r.max(w))?;
+        let trial_count = self.trial_count_if_quorum_is_up(r.max(w))?;
         let p_too_early = |threshold_ms: f64| -libm::expm1(-threshold_ms / write_every_ms);
-        Some(self.pair(r, w).map_or(0.0, |pair| pair.thresholds.sum(p_too_early) / trials))
+        Some(self.pair(r, w).map_or(0.0, |pair| pair.thresholds.sum(p_too_early) / trial_count))
     }
 
     /// Returns t-visibility in milliseconds: the time after a write's acknowledgement from which a read is fresh with
     /// the given `probability` (from 0 to 1).
-    pub fn t_visibility_ms(&self, r: u16, w: u16, share: f64) -> Option<f64> {
-        let trials = self.trial_count_if_reachable(r.max(w))?;
-        Some(self.pair(r, w).map_or(0.0, |pair| quantile_ms(&pair.thresholds, trials, share)))
+    pub fn t_visibility_ms(&self, r: u16, w: u16, probability: f64) -> Option<f64> {
+        let trial_count = self.trial_count_if_quorum_is_up(r.max(w))?;
+        Some(
+            self.pair(r, w)
+                .map_or(0.0, |pair| quantile_ms(&pair.thresholds, trial_count, probability)),
+        )
     }
 
     /// Returns a quantile, from 0 to 1, of the latency of reads with R answers, in milliseconds.
     pub fn read_ms(&self, r: u16, quantile: f64) -> Option<f64> {
-        let trials = self.trial_count_if_reachable(r)?;
-        Some(quantile_ms(self.read_latencies.get(usize::from(r) - 1)?, trials, quantile))
+        let trial_count = self.trial_count_if_quorum_is_up(r)?;
+        Some(quantile_ms(self.read_latencies.get(usize::from(r) - 1)?, trial_count, quantile))
     }
 
     /// Returns a quantile, from 0 to 1, of the latency of writes with W acknowledgements, in milliseconds.
     pub fn write_ms(&self, w: u16, quantile: f64) -> Option<f64> {
-        let trials = self.trial_count_if_reachable(w)?;
-        Some(quantile_ms(self.write_latencies.get(usize::from(w) - 1)?, trials, quantile))
+        let trial_count = self.trial_count_if_quorum_is_up(w)?;
+        Some(quantile_ms(self.write_latencies.get(usize::from(w) - 1)?, trial_count, quantile))
     }
 
     /// Returns the number of trials, or `None` if no trial has run or `quorum_size` is not between 1 and `up_count`.
-    fn trial_count_if_reachable(&self, quorum_size: u16) -> Option<f64> {
-        let trials = self.trials();
-        (trials > 0 && (1..=self.up_count).contains(&quorum_size)).then_some(f64::from(trials))
+    fn trial_count_if_quorum_is_up(&self, quorum_size: u16) -> Option<f64> {
+        let trial_count = self.trials();
+        (trial_count > 0 && (1..=self.up_count).contains(&quorum_size))
+            .then_some(f64::from(trial_count))
     }
 
     /// Returns the results for this R and W, or `None` if their quorums always overlap, so that no read is stale.
@@ -229,8 +238,8 @@ impl QuorumGrid {
     }
 }
 
-fn quantile_ms(histogram: &CoarseHistogram, trials: f64, quantile: f64) -> f64 {
-    let rank = (trials * quantile.clamp(0.0, 1.0)).ceil() as u32;
+fn quantile_ms(histogram: &CoarseHistogram, trial_count: f64, quantile: f64) -> f64 {
+    let rank = (trial_count * quantile.clamp(0.0, 1.0)).ceil() as u32;
     histogram.at_rank(rank.max(1)).value_ms
 }
 

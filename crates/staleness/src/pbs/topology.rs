@@ -22,17 +22,17 @@ pub(super) struct CoordinatorSite {
     /// The coordinator's own bit if it is a replica, or 0.
     own_mask: u64,
     /// The replicas in the coordinator's region.
-    near_mask: u64,
+    same_region_mask: u64,
 }
 
 impl CoordinatorSite {
-    fn new(own_replica: Option<usize>, near_mask: u64) -> Self {
-        Self { own_mask: own_replica.map_or(0, |own| 1 << own), near_mask }
+    fn new(own_replica: Option<usize>, same_region_mask: u64) -> Self {
+        Self { own_mask: own_replica.map_or(0, |own| 1 << own), same_region_mask }
     }
 
     /// Returns the replicas in the coordinator's region, as a bit mask.
-    pub(super) const fn near_mask(self) -> u64 {
-        self.near_mask
+    pub(super) const fn same_region_mask(self) -> u64 {
+        self.same_region_mask
     }
 
     /// Returns the coordinator's index among the replicas, or `None` if it is not a replica.
@@ -43,10 +43,10 @@ impl CoordinatorSite {
     /// Returns the delay of a message between the coordinator and `replica`: zero if the replica is the coordinator,
     /// `same_region_ms` if both are in the same region, and `same_region_ms + remote_ms` otherwise.
     #[inline]
-    pub(super) fn leg_ms(self, replica: usize, near_ms: f64, remote_ms: f64) -> f64 {
+    pub(super) fn leg_ms(self, replica: usize, same_region_ms: f64, remote_ms: f64) -> f64 {
         // Multiply by 0 or 1, because branches here would be unpredictable.
         let is_not_in = |set: u64| f64::from(!(set >> replica) as i32 & 1);
-        (near_ms + remote_ms * is_not_in(self.near_mask)) * is_not_in(self.own_mask)
+        (same_region_ms + remote_ms * is_not_in(self.same_region_mask)) * is_not_in(self.own_mask)
     }
 }
 
@@ -58,14 +58,14 @@ pub(super) struct Topology {
     /// The replicas are the first N candidates.
     candidate_count: Option<u16>,
     /// Whether the write and the read use the same coordinator, different coordinators, or independent draws.
-    through: Through,
+    coordinator_relation: Through,
     /// Whether message delays or consistency levels depend on the coordinators' sites.
     affects_results: bool,
     /// Whether the coordinator must be in a region that has a replica, as `[write, read]`. A local consistency level,
     /// such as `LOCAL_QUORUM`, requires this.
-    need_local: [bool; 2],
+    needs_local_replica: [bool; 2],
     /// Whether the write and the read come from the same region.
-    clients: Clients,
+    client_regions: Clients,
     /// The mask of the replicas in each region. It is used only if there are no layouts.
     region_masks: Vec<u64>,
     layouts: Vec<KeyLayout>,
@@ -112,14 +112,14 @@ impl KeyLayout {
         };
         let mut sites: Vec<_> = candidates.map(site).collect();
         let mut region_masks: Vec<u64> = replica_regions.iter().map(mask_of_region).collect();
-        let has_local_replica = |site: &CoordinatorSite| site.near_mask != 0;
+        let has_local_replica = |site: &CoordinatorSite| site.same_region_mask != 0;
         if wars.needed().into_iter().any(Needed::is_local) {
             // A local consistency level needs a coordinator in a region with a replica. If no candidate is in such a
             // region, assume that each replica's region has an extra node that stores no data and can coordinate.
             if !sites.iter().any(has_local_replica) {
                 sites = region_masks
                     .iter()
-                    .map(|&near_mask| CoordinatorSite::new(None, near_mask))
+                    .map(|&same_region_mask| CoordinatorSite::new(None, same_region_mask))
                     .collect();
             }
             ringside_sorted::sort_by_key(&mut sites, |site| !has_local_replica(site));
@@ -135,8 +135,8 @@ impl KeyLayout {
 
     /// Lists the sites of the nodes that may coordinate. With `needs_local_replica`, only nodes in a region that has a
     /// replica are listed.
-    fn sites(&self, need_local: bool) -> &[CoordinatorSite] {
-        if need_local { &self.sites[..self.local_site_count] } else { &self.sites }
+    fn sites(&self, needs_local_replica: bool) -> &[CoordinatorSite] {
+        if needs_local_replica { &self.sites[..self.local_site_count] } else { &self.sites }
     }
 }
 
@@ -145,7 +145,7 @@ impl Topology {
     pub(super) fn new(wars: &Wars, seed: Seed) -> Self {
         let legs = wars.legs();
         let n = wars.n();
-        let clients = wars.clients();
+        let client_regions = wars.clients();
         let total_weight: f64 = legs.layouts.iter().map(|layout| layout.weight).sum();
         let mut cumulative_share = 0.0;
         let layouts = legs.layouts.iter().map(|layout| {
@@ -157,16 +157,20 @@ impl Topology {
         let [is_read_local, is_write_local] = wars.needed().map(Needed::is_local);
         // If the write and the read come from the same region and either needs a local replica, then both coordinators
         // must be in a region that has a replica.
-        let both_need_local = clients == Clients::SameRegion && (is_write_local || is_read_local);
+        let both_need_local_replica =
+            client_regions == Clients::SameRegion && (is_write_local || is_read_local);
         Self {
             n,
             candidate_count,
-            through: wars.through(),
+            coordinator_relation: wars.through(),
             affects_results: legs.remote_ms > 0.0
                 || candidate_count.is_some()
                 || wars.counts_by_data_centre(),
-            need_local: [is_write_local || both_need_local, is_read_local || both_need_local],
-            clients,
+            needs_local_replica: [
+                is_write_local || both_need_local_replica,
+                is_read_local || both_need_local_replica,
+            ],
+            client_regions,
             // With a delay between regions, each replica has its own region. Otherwise one region has all N replicas.
             region_masks: if legs.remote_ms > 0.0 {
                 (0..n).map(|replica| 1 << replica).collect()
@@ -198,18 +202,19 @@ impl Topology {
         }
         let layout = self.choose_layout(region_draws.unit());
         let [write_candidates, read_candidates] =
-            self.need_local.map(|need_local| layout.sites(need_local));
+            self.needs_local_replica.map(|needs_local_replica| layout.sites(needs_local_replica));
         let write_site =
             write_candidates[coordinator_draws.below(write_candidates.len() as u64) as usize];
-        let read_site = match self.clients {
+        let read_site = match self.client_regions {
             Clients::Anywhere => {
                 read_candidates[coordinator_draws.below(read_candidates.len() as u64) as usize]
             }
             Clients::SameRegion => {
                 // Equal masks mean the same region. All regions without replicas have the mask 0, and can be treated as
                 // one region, because they are equally far from every replica.
-                let mut same_region =
-                    read_candidates.iter().filter(|site| site.near_mask == write_site.near_mask);
+                let mut same_region = read_candidates
+                    .iter()
+                    .filter(|site| site.same_region_mask == write_site.same_region_mask);
                 let count = same_region.clone().count() as u64;
                 *same_region.nth(coordinator_draws.below(count) as usize).unwrap_or(&write_site)
             }
@@ -236,18 +241,18 @@ impl Topology {
     /// for the write, or `None` if this call draws for the write.
     fn draw_coordinator(
         &self,
-        node_count: u16,
+        candidate_count: u16,
         write_coordinator: Option<u64>,
         draws: &mut Draws,
     ) -> u64 {
-        let node_count = u64::from(node_count);
-        match (write_coordinator, self.through) {
+        let candidate_count = u64::from(candidate_count);
+        match (write_coordinator, self.coordinator_relation) {
             (Some(write_coordinator), Through::Same) => write_coordinator,
-            (Some(write_coordinator), Through::Another) if node_count > 1 => {
+            (Some(write_coordinator), Through::Another) if candidate_count > 1 => {
                 // Draw uniformly from all nodes except the write's coordinator.
-                (write_coordinator + 1 + draws.below(node_count - 1)) % node_count
+                (write_coordinator + 1 + draws.below(candidate_count - 1)) % candidate_count
             }
-            _ => draws.below(node_count),
+            _ => draws.below(candidate_count),
         }
     }
 
@@ -264,8 +269,8 @@ impl Topology {
         // The closure runs first for the write, and then for the read.
         [(); 2].map(|()| {
             let random_region = region_draws.below(n) as usize;
-            let coordinator = self.candidate_count.map(|node_count| {
-                self.draw_coordinator(node_count, write_coordinator, coordinator_draws)
+            let coordinator = self.candidate_count.map(|candidate_count| {
+                self.draw_coordinator(candidate_count, write_coordinator, coordinator_draws)
             });
             write_coordinator = write_coordinator.or(coordinator);
             let own_replica = coordinator.filter(|&node| node < n).map(|node| node as usize);
@@ -273,7 +278,7 @@ impl Topology {
                 return CoordinatorSite::new(own_replica, all_replicas);
             }
             let mut region = own_replica.unwrap_or(random_region);
-            if self.clients == Clients::SameRegion {
+            if self.client_regions == Clients::SameRegion {
                 region = *shared_region.get_or_insert(region);
             }
             // Replica i is in region i. `SameRegion` may have moved the read's coordinator to the write's region. If
@@ -309,7 +314,7 @@ mod tests {
     }
 
     fn is_near(site: CoordinatorSite, replica: usize) -> bool {
-        site.near_mask >> replica & 1 == 1
+        site.same_region_mask >> replica & 1 == 1
     }
 
     /// Returns the share of the writers' positions that meet a condition.
@@ -355,13 +360,19 @@ mod tests {
             let set =
                 |wars: Wars| wars.with_coordinator(coordinator).with_clients(Clients::SameRegion);
             let drawn = drawn_with(&regions, set);
-            assert!(drawn.iter().all(|[writer, reader]| writer.near_mask == reader.near_mask));
-            assert!(drawn.iter().any(|[writer, _]| writer.near_mask == 0b010));
+            assert!(
+                drawn
+                    .iter()
+                    .all(|[writer, reader]| writer.same_region_mask == reader.same_region_mask)
+            );
+            assert!(drawn.iter().any(|[writer, _]| writer.same_region_mask == 0b010));
         }
         // Without layouts each replica has a region of its own, and a third of the other nodes.
         let any = |wars: Wars| wars.with_coordinator(Coordinator::Any { nodes: 6 });
         let drawn = drawn_with(&[], |wars| any(wars).with_clients(Clients::SameRegion));
-        assert!(drawn.iter().all(|[writer, reader]| writer.near_mask == reader.near_mask));
+        assert!(
+            drawn.iter().all(|[writer, reader]| writer.same_region_mask == reader.same_region_mask)
+        );
         let both =
             drawn.iter().filter(|[writer, reader]| writer.own_mask & reader.own_mask != 0).count();
         assert!((both as f64 / drawn.len() as f64 - 0.25).abs() < 0.015);
@@ -374,7 +385,7 @@ mod tests {
         let regions: [(f64, &[u16]); 1] = [(1.0, &[0, 0, 0, 1, 1, 1])];
         let far = |drawn: &[[CoordinatorSite; 2]]| {
             [0, 1].map(|end| {
-                let far = drawn.iter().filter(|sites| sites[end].near_mask == 0).count();
+                let far = drawn.iter().filter(|sites| sites[end].same_region_mask == 0).count();
                 (10.0 * far as f64 / drawn.len() as f64).round() as u32
             })
         };
@@ -391,8 +402,12 @@ mod tests {
             let apart = |wars: Wars| wars.with_levels(local, local);
             let drawn = drawn_with(&[(1.0, regions)], apart);
             assert!(drawn.iter().flatten().all(|site| site.own_replica().is_none()));
-            assert!((share(&drawn, |site| site.near_mask == 0b110) - 2.0 / 3.0).abs() < 0.015);
-            assert!((share(&drawn, |site| site.near_mask == 0b001) - 1.0 / 3.0).abs() < 0.015);
+            assert!(
+                (share(&drawn, |site| site.same_region_mask == 0b110) - 2.0 / 3.0).abs() < 0.015
+            );
+            assert!(
+                (share(&drawn, |site| site.same_region_mask == 0b001) - 1.0 / 3.0).abs() < 0.015
+            );
         }
     }
 }

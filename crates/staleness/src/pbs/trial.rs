@@ -54,7 +54,7 @@ pub(super) struct RankedOutcomes<'a> {
     /// For each W from 1, the latency of the write.
     pub(super) writes: &'a [[Column; 1]],
     /// The number of valid trials at the start of each column.
-    pub(super) count: usize,
+    pub(super) trial_count: usize,
 }
 
 /// Runs trials for one set of settings and delays.
@@ -84,7 +84,7 @@ pub(super) struct Trials {
     down_seed: Seed,
     topology: Topology,
     /// Whether the requests of a read arrive in the order in which they were sent.
-    in_order: bool,
+    are_read_requests_in_order: bool,
 }
 
 impl Trials {
@@ -115,7 +115,7 @@ impl Trials {
             leg_seed: seed.child(LEG_STREAM),
             down_seed: seed.child(DOWN_STREAM),
             topology: Topology::new(wars, seed),
-            in_order: wars.is_in_order(),
+            are_read_requests_in_order: wars.reads_arrive_in_order(),
         }
     }
 
@@ -128,11 +128,11 @@ impl Trials {
         // round-trip time of the read, and the gap.
         let mut acks = vec![[[0.0; BLOCK_LEN]; 1]; self.n];
         let mut answers = vec![[[0.0; BLOCK_LEN]; 2]; self.n];
-        for start in ordinals.clone().step_by(BLOCK_LEN) {
+        for first_ordinal in ordinals.clone().step_by(BLOCK_LEN) {
             // The last block may extend past `ordinals.end`. Its extra trials are computed, but `trial_count` leaves
             // them out.
-            let sites = self.topology.affects_results().then(|| self.draw_sites(start));
-            self.draw_legs(start, sites.as_deref(), &mut acks, &mut answers);
+            let sites = self.topology.affects_results().then(|| self.draw_sites(first_ordinal));
+            self.draw_legs(first_ordinal, sites.as_deref(), &mut acks, &mut answers);
             if let Some(sites) = sites.filter(|_| self.asked_count < self.n) {
                 move_coordinator_first(&mut answers, &read_coordinator_indices(&sites));
             }
@@ -149,11 +149,11 @@ impl Trials {
             }
             let threshold_ms: Column =
                 std::array::from_fn(|index| threshold_ms(gap_ms[index], write_ms[index]));
-            let count = BLOCK_LEN.min((ordinals.end - start) as usize);
+            let trial_count = BLOCK_LEN.min((ordinals.end - first_ordinal) as usize);
             visit(TrialOutcomes {
-                threshold_ms: &threshold_ms[..count],
-                read_ms: &read_ms[..count],
-                write_ms: &write_ms[..count],
+                threshold_ms: &threshold_ms[..trial_count],
+                read_ms: &read_ms[..trial_count],
+                write_ms: &write_ms[..trial_count],
             });
         }
     }
@@ -168,14 +168,14 @@ impl Trials {
     ) {
         let mut acks = vec![[[0.0; BLOCK_LEN]; 1]; self.n];
         let mut answers = vec![[[0.0; BLOCK_LEN]; 2]; self.n];
-        for start in ordinals.clone().step_by(BLOCK_LEN) {
-            let sites = self.topology.affects_results().then(|| self.draw_sites(start));
-            self.draw_legs(start, sites.as_deref(), &mut acks, &mut answers);
+        for first_ordinal in ordinals.clone().step_by(BLOCK_LEN) {
+            let sites = self.topology.affects_results().then(|| self.draw_sites(first_ordinal));
+            self.draw_legs(first_ordinal, sites.as_deref(), &mut acks, &mut answers);
             let mut read_coordinators =
                 sites.as_deref().map(read_coordinator_indices).unwrap_or_default();
             if up_count < self.n && self.topology.distinguishes_replicas() {
                 self.take_replicas_down(
-                    start,
+                    first_ordinal,
                     up_count,
                     sites.as_deref(),
                     &mut read_coordinators,
@@ -202,8 +202,8 @@ impl Trials {
                     .for_each(|(read, longest)| *read = read.max(longest));
                 gap_ms.iter_mut().zip(least_gap_ms).for_each(|(gap, least)| *gap = gap.min(least));
             }
-            let count = BLOCK_LEN.min((ordinals.end - start) as usize);
-            visit(RankedOutcomes { reads, writes, count });
+            let trial_count = BLOCK_LEN.min((ordinals.end - first_ordinal) as usize);
+            visit(RankedOutcomes { reads, writes, trial_count });
         }
     }
 
@@ -212,17 +212,18 @@ impl Trials {
     /// replica is left to choose. The indices in `read_coordinators` are updated when their replicas move.
     fn take_replicas_down(
         &self,
-        start: u32,
+        first_ordinal: u32,
         up_count: usize,
         sites: Option<&[[CoordinatorSite; 2]]>,
         read_coordinators: &mut [Option<usize>],
         acks: &mut [[Column; 1]],
         answers: &mut [[Column; 2]],
     ) {
-        for index in 0..BLOCK_LEN {
-            let mut draws = self.down_seed.child(u64::from(start) + index as u64).draws();
-            let coordinator_indices =
-                sites.map_or([None; 2], |sites| sites[index].map(CoordinatorSite::own_replica));
+        for trial_index in 0..BLOCK_LEN {
+            let mut draws =
+                self.down_seed.child(u64::from(first_ordinal) + trial_index as u64).draws();
+            let coordinator_indices = sites
+                .map_or([None; 2], |sites| sites[trial_index].map(CoordinatorSite::own_replica));
             // Bit i is set if replica i coordinates the write or the read.
             let mut coordinator_mask: u64 = coordinator_indices
                 .into_iter()
@@ -243,10 +244,10 @@ impl Trials {
                 coordinator_mask =
                     coordinator_mask & !(1 << last) & !(1 << chosen) | last_bit << chosen;
                 if chosen < last {
-                    swap_replicas(acks, [chosen, last], index);
-                    swap_replicas(answers, [chosen, last], index);
+                    swap_replicas(acks, [chosen, last], trial_index);
+                    swap_replicas(answers, [chosen, last], trial_index);
                     if let Some(read_coordinator) = read_coordinators
-                        .get_mut(index)
+                        .get_mut(trial_index)
                         .filter(|read_coordinator| **read_coordinator == Some(last))
                     {
                         *read_coordinator = Some(chosen);
@@ -257,22 +258,24 @@ impl Trials {
     }
 
     /// Draws the sites of the write's and the read's coordinators for the block that begins with `first_ordinal`.
-    fn draw_sites(&self, start: u32) -> Vec<[CoordinatorSite; 2]> {
-        let start = u64::from(start);
-        (start..start + BLOCK_LEN as u64).map(|ordinal| self.topology.draw(ordinal)).collect()
+    fn draw_sites(&self, first_ordinal: u32) -> Vec<[CoordinatorSite; 2]> {
+        let first_ordinal = u64::from(first_ordinal);
+        (first_ordinal..first_ordinal + BLOCK_LEN as u64)
+            .map(|ordinal| self.topology.draw(ordinal))
+            .collect()
     }
 
     /// Draws the legs of all replicas for the block that begins with `first_ordinal`, and fills `acks` and `answers`.
     /// `sites` is `None` if the coordinators' sites do not affect the delays.
     fn draw_legs(
         &self,
-        start: u32,
+        first_ordinal: u32,
         sites: Option<&[[CoordinatorSite; 2]]>,
         acks: &mut [[Column; 1]],
         answers: &mut [[Column; 2]],
     ) {
         let mut streams: [Stream; BLOCK_LEN] = std::array::from_fn(|index| {
-            Stream::new(self.leg_seed, u64::from(start) + index as u64)
+            Stream::new(self.leg_seed, u64::from(first_ordinal) + index as u64)
         });
         let mut legs_ms = [[0.0; BLOCK_LEN]; 4];
         let mut previous_arrival_ms = [0.0_f64; BLOCK_LEN];
@@ -298,22 +301,23 @@ impl Trials {
             }
             // Delay each read request (leg R) until the previous replica's request has arrived. The coordinator's
             // request to itself is exempt, because it needs no message.
-            if self.in_order {
-                for (index, (request_ms, previous_arrival_ms)) in
+            if self.are_read_requests_in_order {
+                for (trial_index, (request_ms, previous_arrival_ms)) in
                     legs_ms[2].iter_mut().zip(&mut previous_arrival_ms).enumerate()
                 {
-                    let read_coordinator = sites.and_then(|sites| sites[index][1].own_replica());
+                    let read_coordinator =
+                        sites.and_then(|sites| sites[trial_index][1].own_replica());
                     if read_coordinator != Some(replica) {
                         *request_ms = request_ms.max(*previous_arrival_ms);
                         *previous_arrival_ms = *request_ms;
                     }
                 }
             }
-            let [w, a, r, s] = &legs_ms;
+            let [leg_w, leg_a, leg_r, leg_s] = &legs_ms;
             for index in 0..BLOCK_LEN {
-                ack_ms[index] = w[index] + a[index];
-                read_ms[index] = r[index] + s[index];
-                gap_ms[index] = w[index] - r[index];
+                ack_ms[index] = leg_w[index] + leg_a[index];
+                read_ms[index] = leg_r[index] + leg_s[index];
+                gap_ms[index] = leg_w[index] - leg_r[index];
             }
         }
     }
@@ -326,12 +330,12 @@ fn read_coordinator_indices(sites: &[[CoordinatorSite; 2]]) -> Vec<Option<usize>
 
 /// Moves the answer of the replica that coordinates a read to the front, because a coordinator always asks itself.
 fn move_coordinator_first(answers: &mut [[Column; 2]], read_coordinators: &[Option<usize>]) {
-    for (index, coordinator) in read_coordinators.iter().enumerate() {
+    for (trial_index, coordinator) in read_coordinators.iter().enumerate() {
         let coordinator =
             coordinator.filter(|coordinator| *coordinator < answers.len()).unwrap_or(0);
         (0..coordinator)
             .rev()
-            .for_each(|before| swap_replicas(answers, [before, before + 1], index));
+            .for_each(|before| swap_replicas(answers, [before, before + 1], trial_index));
     }
 }
 
@@ -339,8 +343,8 @@ fn move_coordinator_first(answers: &mut [[Column; 2]], read_coordinators: &[Opti
 /// measured from the write's start. `write_ms` is the write's latency.
 #[inline]
 pub(super) fn threshold_ms(gap_ms: f64, write_ms: f64) -> f64 {
-    let late_ms = gap_ms - write_ms;
-    if late_ms > 0.0 { late_ms } else { 0.0 }
+    let after_ack_ms = gap_ms - write_ms;
+    if after_ack_ms > 0.0 { after_ack_ms } else { 0.0 }
 }
 
 /// Partially sorts the replicas by their first column in each trial, so that the smallest `count` come first, in order.
@@ -360,11 +364,11 @@ fn sort_smallest<const COLUMNS: usize>(
 fn swap_replicas<const COLUMNS: usize>(
     replicas: &mut [[Column; COLUMNS]],
     [lower, higher]: [usize; 2],
-    index: usize,
+    trial_index: usize,
 ) {
     let (before, from_higher) = replicas.split_at_mut(higher);
     for (lower_column, higher_column) in before[lower].iter_mut().zip(&mut from_higher[0]) {
-        std::mem::swap(&mut lower_column[index], &mut higher_column[index]);
+        std::mem::swap(&mut lower_column[trial_index], &mut higher_column[trial_index]);
     }
 }
 

@@ -15,7 +15,7 @@ use super::legs::Legs;
 use super::level::{Level, Levels, Needed};
 
 /// The maximum number of replicas in a prediction.
-pub(super) const REPLICAS_MAX: u16 = 64;
+pub(super) const MAX_REPLICAS: u16 = 64;
 
 /// The replicas that a read asks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -96,7 +96,8 @@ pub struct Wars {
     coordinator: Coordinator,
     through: Through,
     /// Whether the requests of a read arrive in the order in which they were sent.
-    in_order: bool,
+    #[serde(rename = "in_order")]
+    reads_arrive_in_order: bool,
     clients: Clients,
     levels: Levels,
     legs: Legs,
@@ -139,7 +140,7 @@ impl Wars {
     /// Returns an error if a size is zero, R or W is above N, N is above 64, a delay is invalid, or a layout has fewer
     /// than N nodes.
     pub fn new(n: u16, r: u16, w: u16, reads_to: ReadsTo, legs: Legs) -> Result<Self, WarsError> {
-        let size_limits = [('n', n, REPLICAS_MAX), ('r', r, n), ('w', w, n)];
+        let size_limits = [('n', n, MAX_REPLICAS), ('r', r, n), ('w', w, n)];
         for (field, value, max) in size_limits {
             if value == 0 || value > max {
                 return Err(WarsError::Size { field, value, most: max });
@@ -156,8 +157,19 @@ impl Wars {
         let clients = Clients::Anywhere;
         let levels = Levels::default();
         let through = Through::Any;
-        let in_order = false;
-        Ok(Self { n, r, w, reads_to, coordinator, through, in_order, clients, levels, legs })
+        let reads_arrive_in_order = false;
+        Ok(Self {
+            n,
+            r,
+            w,
+            reads_to,
+            coordinator,
+            through,
+            reads_arrive_in_order,
+            clients,
+            levels,
+            legs,
+        })
     }
 
     /// Sets the nodes from which coordinators are drawn.
@@ -176,7 +188,7 @@ impl Wars {
     #[must_use]
     pub const fn with_cluster(mut self, nodes: u16, through: Through) -> Self {
         self.coordinator = Coordinator::Any { nodes };
-        (self.through, self.in_order) = (through, true);
+        (self.through, self.reads_arrive_in_order) = (through, true);
         self
     }
 
@@ -239,8 +251,8 @@ impl Wars {
     }
 
     /// Whether the requests of a read arrive in the order in which they were sent.
-    pub(super) const fn is_in_order(&self) -> bool {
-        self.in_order
+    pub(super) const fn reads_arrive_in_order(&self) -> bool {
+        self.reads_arrive_in_order
     }
 
     /// The regions from which clients send their requests.

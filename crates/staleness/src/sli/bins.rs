@@ -69,7 +69,7 @@ const fn bin_of(us: u64) -> usize {
 }
 
 /// Returns the midpoint of a bin, in microseconds.
-const fn middle_us(bin: usize) -> u64 {
+const fn midpoint_us(bin: usize) -> u64 {
     // Undo `bin_of`: restore the shift and the leading bits, which give the bin's lower bound. Then add half of the
     // bin's width, which is `1 << shift`.
     let shift = (bin / BINS_PER_OCTAVE).saturating_sub(1);
@@ -154,7 +154,7 @@ impl Bins {
     }
 
     /// Frees unused capacity.
-    pub(crate) fn shrink(&mut self) {
+    pub(crate) fn shrink_to_fit(&mut self) {
         self.counts.shrink_to_fit();
     }
 
@@ -175,7 +175,7 @@ impl Bins {
         let mut others = others.peekable();
         let nonempty_bins = self.counts.iter().enumerate().rev().filter(|(_, count)| **count > 0);
         for (index, count) in nonempty_bins {
-            let us = self.value_us(self.first_bin + index);
+            let us = self.representative_us(self.first_bin + index);
             while let Some((other_us, other_count)) =
                 others.next_if(|(other_us, _)| *other_us >= us)
             {
@@ -199,8 +199,8 @@ impl Bins {
     }
 
     /// Returns the delay that represents a bin.
-    fn value_us(&self, bin: usize) -> u64 {
-        if bin == LAST_BIN { self.max_us } else { middle_us(bin).min(self.max_us) }
+    fn representative_us(&self, bin: usize) -> u64 {
+        if bin == LAST_BIN { self.max_us } else { midpoint_us(bin).min(self.max_us) }
     }
 
     /// Extends `counts` by whole octaves to cover the bins `from` to `to`, inclusive.
@@ -241,13 +241,13 @@ mod tests {
         for power in 7..37 {
             let us = 1_u64 << power;
             assert_eq!(bin_of(us), bin_of(us - 1) + 1);
-            assert!(middle_us(bin_of(us - 1)) < us && us <= middle_us(bin_of(us)));
+            assert!(midpoint_us(bin_of(us - 1)) < us && us <= midpoint_us(bin_of(us)));
         }
         assert_eq!(
             (bin_of((1 << 37) - 1), bin_of(1 << 37), bin_of(u64::MAX)),
             (LAST_BIN, LAST_BIN, LAST_BIN)
         );
-        assert!((1..128).all(|us| middle_us(bin_of(us)) == us));
+        assert!((1..128).all(|us| midpoint_us(bin_of(us)) == us));
     }
 
     proptest! {

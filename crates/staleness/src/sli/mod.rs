@@ -72,9 +72,9 @@ use totals::Totals;
 pub struct Meters {
     slo: Slo,
     /// The index of the current second, starting at zero.
-    second: u64,
+    current_second: u64,
     /// The counts of the current second.
-    tally: Tally,
+    second_tally: Tally,
     /// The counts of the current second for each SLO target, in the order of `slo.objectives` (the list of targets).
     target_counts: Vec<TargetCounts>,
     totals: Totals,
@@ -94,8 +94,8 @@ impl Meters {
     /// meaningless.
     pub fn new(slo: Slo, compression: f64) -> Self {
         Self {
-            second: 0,
-            tally: Tally::default(),
+            current_second: 0,
+            second_tally: Tally::default(),
             target_counts: vec![TargetCounts::default(); slo.objectives.len()],
             totals: Totals::default(),
             series: Series::new(Tally::default()),
@@ -110,11 +110,11 @@ impl Meters {
     pub fn record(&mut self, at_us: u64, finding: &Finding) {
         debug_assert_eq!(
             at_us / SECOND_US,
-            self.second,
+            self.current_second,
             "time must be advanced before a finding is recorded"
         );
         self.totals.record(finding);
-        self.tally.record(finding);
+        self.second_tally.record(finding);
         // `full_watch` and `compressed_watch` have the same targets, so the finding is counted once, and
         // `target_counts` serves both.
         self.full_watch.count_finding(finding, &mut self.target_counts);
@@ -134,7 +134,7 @@ impl Meters {
 
     /// Whether the current second has ended by `at_us`, so that [`advance_to`](Self::advance_to) must be called.
     pub const fn is_due(&self, at_us: u64) -> bool {
-        at_us >= (self.second + 1) * SECOND_US
+        at_us >= (self.current_second + 1) * SECOND_US
     }
 
     /// Closes every second that has ended by `at_us`.
@@ -151,17 +151,17 @@ impl Meters {
         }
         let now_s = at_us / SECOND_US;
         // The number of seconds that passed without any finding after the current one.
-        let idle_s = now_s - self.second - 1;
-        self.totals.close_second(&self.tally, idle_s, gauges);
-        self.series.close(&self.tally, now_s, gauges);
+        let idle_s = now_s - self.current_second - 1;
+        self.totals.close_second(&self.second_tally, idle_s, gauges);
+        self.series.close(&self.second_tally, now_s, gauges);
         let pending = PendingWrites::new(pending, gauges.pending);
         for watch in [&mut self.full_watch, &mut self.compressed_watch] {
-            watch.add(&self.target_counts, &self.tally.ages, &self.tally.convergence);
+            watch.add(&self.target_counts, &self.second_tally.ages, &self.second_tally.convergence);
             watch.advance_to(now_s, pending);
         }
-        self.tally.clear();
+        self.second_tally.clear();
         self.target_counts.fill(TargetCounts::default());
-        self.second = now_s;
+        self.current_second = now_s;
     }
 
     /// Returns everything measured so far. Two values come from the oracle and are copied into the result: `sessions`
@@ -186,7 +186,7 @@ impl Meters {
     /// Lists the windows of the time series, oldest first. There are at most 600. They have equal length, except for
     /// the last window, which is still open.
     pub fn series(&self, now_us: u64, gauges: Gauges) -> Vec<Window> {
-        self.series.windows(&self.tally, now_us, gauges)
+        self.series.windows(&self.second_tally, now_us, gauges)
     }
 
     /// Lists the closed seconds of the last minute, oldest first.
@@ -213,8 +213,8 @@ impl Meters {
     /// with an earlier value to detect changes.
     pub const fn alert_changes(&self, timescale: Timescale) -> u64 {
         match timescale {
-            Timescale::Full => self.full_watch.alert_changes(),
-            Timescale::Compressed => self.compressed_watch.alert_changes(),
+            Timescale::Full => self.full_watch.alert_change_count(),
+            Timescale::Compressed => self.compressed_watch.alert_change_count(),
         }
     }
 

@@ -31,9 +31,9 @@ pub(super) struct Totals {
     /// `tallies()` has them filled in. The histograms of age, lag and convergence exclude zeros. The next three
     /// fields count those zeros.
     tallies: Tallies,
-    ages: ZerosAndMax,
-    version_lags: ZerosAndMax,
-    convergence: ZerosAndMax,
+    age_zeros_and_max: ZerosAndMax,
+    lag_zeros_and_max: ZerosAndMax,
+    convergence_zeros_and_max: ZerosAndMax,
     /// The sum of the reads' version lags: how many acknowledged writes each answer was behind.
     version_lag_sum: u128,
     writes_by_replica_lag: [u64; REPLICA_LAG_BUCKETS],
@@ -113,8 +113,8 @@ impl Totals {
                 tallies.reads.ok += 1;
                 tallies.reads.latency_us.record(read.latency_us);
                 tallies.stale += u64::from(read.is_stale());
-                self.ages.record(&mut tallies.age_us, read.age_us);
-                self.version_lags.record(&mut tallies.lag, read.lag);
+                self.age_zeros_and_max.record(&mut tallies.age_us, read.age_us);
+                self.lag_zeros_and_max.record(&mut tallies.lag, read.lag);
                 self.version_lag_sum += u128::from(read.lag);
                 // `branches` is the number of siblings that the read returned.
                 if read.branches >= 2 {
@@ -132,7 +132,7 @@ impl Totals {
             Finding::Failed(OperationKind::Read) => tallies.reads.failed += 1,
             Finding::Failed(OperationKind::Write) => tallies.writes.failed += 1,
             Finding::Converged { took_us } => {
-                self.convergence.record(&mut tallies.convergence_us, *took_us);
+                self.convergence_zeros_and_max.record(&mut tallies.convergence_us, *took_us);
             }
             Finding::Lost { had_converged, .. } => {
                 tallies.lost += 1;
@@ -178,9 +178,9 @@ impl Totals {
             hints: gauges.hints,
             monotonic_reads: sessions.monotonic_reads,
             read_your_writes: sessions.read_your_writes,
-            age_us: self.ages.with_zeros(&self.tallies.age_us),
-            lag: self.version_lags.with_zeros(&self.tallies.lag),
-            convergence_us: self.convergence.with_zeros(&self.tallies.convergence_us),
+            age_us: self.age_zeros_and_max.with_zeros(&self.tallies.age_us),
+            lag: self.lag_zeros_and_max.with_zeros(&self.tallies.lag),
+            convergence_us: self.convergence_zeros_and_max.with_zeros(&self.tallies.convergence_us),
             ..self.tallies.clone()
         }
     }
@@ -223,14 +223,15 @@ impl Totals {
 
     fn convergence(&self, now_us: u64, gauges: Gauges, given_up: u64) -> Convergence {
         let histogram = &self.tallies.convergence_us;
-        let quantile_ms = |quantile| self.convergence.quantile(histogram, quantile).map(ms);
+        let quantile_ms =
+            |quantile| self.convergence_zeros_and_max.quantile(histogram, quantile).map(ms);
         let oldest_pending_ms = gauges.oldest_pending.map(|at_us| ms(now_us.saturating_sub(at_us)));
         Convergence {
-            writes: self.convergence.count(histogram),
+            writes: self.convergence_zeros_and_max.count(histogram),
             p50: quantile_ms(0.5),
             p99: quantile_ms(0.99),
             p99_9: quantile_ms(0.999),
-            max: self.convergence.max(histogram).map(ms),
+            max: self.convergence_zeros_and_max.max(histogram).map(ms),
             pending: gauges.pending,
             oldest_pending: oldest_pending_ms,
             lost: self.tallies.lost,
@@ -243,7 +244,7 @@ impl Totals {
         let Tallies { reads, stale, age_us, lag, .. } = &self.tallies;
         let reads = reads.ok;
         let per_read = |sum: f64| (reads > 0).then(|| sum / reads as f64);
-        let age = |quantile| self.ages.quantile(age_us, quantile).map(ms);
+        let age = |quantile| self.age_zeros_and_max.quantile(age_us, quantile).map(ms);
         Staleness {
             reads,
             stale: *stale,
@@ -252,12 +253,12 @@ impl Totals {
                 p50: age(0.5),
                 p95: age(0.95),
                 p99: age(0.99),
-                max: self.ages.max(age_us).map(ms),
+                max: self.age_zeros_and_max.max(age_us).map(ms),
             },
             version_lag: Lags {
                 mean: per_read(self.version_lag_sum as f64),
-                p99: self.version_lags.quantile(lag, 0.99),
-                max: self.version_lags.max(lag),
+                p99: self.lag_zeros_and_max.quantile(lag, 0.99),
+                max: self.lag_zeros_and_max.max(lag),
             },
         }
     }

@@ -32,7 +32,7 @@ impl TargetCounts {
         self.over_limit
             .iter_mut()
             .zip(other.over_limit)
-            .for_each(|(over, other_count)| *over += other_count);
+            .for_each(|(count, other_count)| *count += other_count);
     }
 
     pub(super) fn subtract(&mut self, other: &Self) {
@@ -40,7 +40,7 @@ impl TargetCounts {
         self.over_limit
             .iter_mut()
             .zip(other.over_limit)
-            .for_each(|(over, other_count)| *over -= other_count);
+            .for_each(|(count, other_count)| *count -= other_count);
     }
 }
 
@@ -108,24 +108,24 @@ impl TargetMeter {
     }
 
     /// Adds a finding to `counts`, if the finding is relevant to this target's indicator.
-    pub(super) fn count(&self, finding: &Finding, counts: &mut TargetCounts) {
+    pub(super) fn count_finding(&self, finding: &Finding, counts: &mut TargetCounts) {
         let duration_us = match (self.indicator, finding) {
             (Indicator::StalenessAge { .. }, Finding::Read(read)) => read.age_us,
             (Indicator::Convergence { .. }, Finding::Converged { took_us }) => *took_us,
             (Indicator::StaleReadRate, Finding::Read(read)) => {
                 counts.events += 1;
-                counts.over_limit.iter_mut().for_each(|over| *over += u64::from(read.is_stale()));
+                counts.over_limit.iter_mut().for_each(|count| *count += u64::from(read.is_stale()));
                 return;
             }
             (Indicator::LostWrites, Finding::Write(_)) => return counts.events += 1,
             (Indicator::LostWrites, Finding::Lost { .. }) => {
-                return counts.over_limit.iter_mut().for_each(|over| *over += 1);
+                return counts.over_limit.iter_mut().for_each(|count| *count += 1);
             }
             _ => return,
         };
         counts.events += 1;
-        let limits = counts.over_limit.iter_mut().zip(self.limits_us);
-        limits.for_each(|(over, limit_us)| *over += u64::from(duration_us > limit_us));
+        let counts_and_limits = counts.over_limit.iter_mut().zip(self.limits_us);
+        counts_and_limits.for_each(|(count, limit_us)| *count += u64::from(duration_us > limit_us));
     }
 
     /// Whether the indicator also counts writes that have not converged yet.
@@ -153,14 +153,14 @@ fn whole_us(limit_ms: f64) -> u64 {
 
 /// The measurements for one SLO target over a span of time that has just ended.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Span<'a> {
+pub(super) struct SpanMeasurements<'a> {
     meter: &'a TargetMeter,
     counts: TargetCounts,
-    bins: &'a Bins,
+    histogram: &'a Bins,
     pending: Option<PendingWrites<'a>>,
 }
 
-impl<'a> Span<'a> {
+impl<'a> SpanMeasurements<'a> {
     /// Creates a span from its counts and its histograms of staleness ages and convergence times. If the indicator is
     /// the convergence time, each write that is still pending counts as an event, with its age so far.
     pub(super) fn new(
@@ -169,7 +169,7 @@ impl<'a> Span<'a> {
         [ages, convergence]: [&'a Bins; 2],
         pending: PendingWrites<'a>,
     ) -> Self {
-        let (bins, pending) = if meter.includes_pending_writes() {
+        let (histogram, pending) = if meter.includes_pending_writes() {
             (convergence, Some(pending))
         } else {
             (ages, None)
@@ -181,7 +181,7 @@ impl<'a> Span<'a> {
         // A write that is lost during this span may have been acknowledged before the span began, so there can be more
         // losses than events. Raise `events`, so that the rate cannot exceed 1.
         counts.events = counts.events.max(counts.over_limit[0]);
-        Self { meter, counts, bins, pending }
+        Self { meter, counts, histogram, pending }
     }
 
     pub(super) const fn counts(&self) -> TargetCounts {
@@ -228,7 +228,7 @@ impl<'a> Span<'a> {
             return Some(over_limit[0] as f64 / events as f64);
         };
         let pending = self.pending.into_iter().flat_map(PendingWrites::oldest_first);
-        let value = ms(self.bins.nth_longest_us(events - rank(quantile, events) + 1, pending));
+        let value = ms(self.histogram.nth_longest_us(events - rank(quantile, events) + 1, pending));
         let limits = self.meter.limits.iter().enumerate();
         Some(limits.fold(value, |value, (limit_index, limit)| {
             if self.exceeds(limit_index) { value.max(*limit) } else { value.min(*limit) }

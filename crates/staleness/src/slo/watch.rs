@@ -5,14 +5,14 @@
 //! each read and write. The reads or writes that count towards a target are its *events*. An acknowledged write is
 //! *pending* until all its replicas have it.
 //!
-//! A target's *meter* ([`TargetMeter`]) turns findings into counts. A *span* ([`Span`]) holds a target's measurements
+//! A target's *meter* ([`TargetMeter`]) turns findings into counts. A *span* ([`SpanMeasurements`]) holds a target's measurements
 //! over some period: either one part of the window, or the whole window.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::alerts::{Alerts, RuleReading};
-use super::meter::{PendingWrites, RULE_COUNT, Span, TargetCounts, TargetMeter};
+use super::meter::{PendingWrites, RULE_COUNT, SpanMeasurements, TargetCounts, TargetMeter};
 use super::{AlertEnd, Lasting, Severity, Slo, SloStatus, SloTarget, TargetStatus, WindowParts};
 use crate::finding::Finding;
 use crate::sli::Bins;
@@ -28,21 +28,21 @@ use crate::sli::Bins;
 #[derive(Clone, Debug)]
 pub(crate) struct SloWatch {
     /// The number of parts, the length of each, and the compression factor.
-    timing: WindowParts,
+    part_layout: WindowParts,
     /// The time at which the open part ends, in seconds.
     open_part_end_s: u64,
-    open_part: WindowPart,
+    open_part: PartMeasurements,
     /// The closed parts. They never change, so clones of the watch share them.
-    parts: VecDeque<Arc<WindowPart>>,
+    closed_parts: VecDeque<Arc<PartMeasurements>>,
     /// The sum of the closed parts.
-    window_totals: WindowPart,
-    tracks: Vec<TargetTrack>,
+    window_totals: PartMeasurements,
+    trackers: Vec<TargetTracker>,
     alerts: Alerts,
 }
 
 /// The counts of a part of the window.
 #[derive(Clone, Debug, Default)]
-struct WindowPart {
+struct PartMeasurements {
     /// The counts for each target of the SLO.
     counts: Vec<TargetCounts>,
     /// A histogram of the reads' staleness ages.
@@ -51,7 +51,7 @@ struct WindowPart {
     convergence: Bins,
 }
 
-impl WindowPart {
+impl PartMeasurements {
     fn new(target_count: usize) -> Self {
         Self { counts: vec![TargetCounts::default(); target_count], ..Self::default() }
     }
@@ -68,8 +68,13 @@ impl WindowPart {
         target_index: usize,
         meter: &'a TargetMeter,
         pending: PendingWrites<'a>,
-    ) -> Span<'a> {
-        Span::new(meter, self.counts[target_index], [&self.ages, &self.convergence], pending)
+    ) -> SpanMeasurements<'a> {
+        SpanMeasurements::new(
+            meter,
+            self.counts[target_index],
+            [&self.ages, &self.convergence],
+            pending,
+        )
     }
 
     fn subtract(&mut self, other: &Self) {
@@ -84,11 +89,11 @@ impl WindowPart {
 
 /// The state of one SLO target over the course of the run.
 #[derive(Clone, Debug)]
-struct TargetTrack {
+struct TargetTracker {
     slo_target: SloTarget,
     meter: TargetMeter,
     /// For each part of the window, whether the indicator exceeded each rule's limit.
-    above: VecDeque<[bool; RULE_COUNT]>,
+    above_by_part: VecDeque<[bool; RULE_COUNT]>,
     /// For each rule, the number of parts in the window in which the indicator exceeded the limit.
     total_parts_above: [u64; RULE_COUNT],
     /// For each rule, the number of consecutive parts, up to the latest, in which the indicator exceeded the limit.
@@ -98,7 +103,7 @@ struct TargetTrack {
     /// The counts over the whole window as of the last evaluation, including pending writes if the indicator counts
     /// them.
     counts: TargetCounts,
-    state: Severity,
+    severity: Severity,
     /// The time at which `severity` last changed.
     since_ms: f64,
 }
@@ -107,16 +112,16 @@ impl SloWatch {
     /// Creates a watch that begins at time zero. The SLO's window and the durations of its rules are divided by
     /// `compression`, so that a short run can exercise an SLO that is meant for hours.
     pub(crate) fn new(slo: &Slo, compression: f64) -> Self {
-        let timing = slo.parts(compression);
+        let part_layout = slo.parts(compression);
         // `objectives` is the stored name of the SLO's list of targets.
         let target_count = slo.objectives.len();
         Self {
-            timing,
-            open_part_end_s: timing.part_s,
-            open_part: WindowPart::new(target_count),
-            parts: VecDeque::new(),
-            window_totals: WindowPart::new(target_count),
-            tracks: slo.objectives.iter().map(TargetTrack::new).collect(),
+            part_layout,
+            open_part_end_s: part_layout.part_s,
+            open_part: PartMeasurements::new(target_count),
+            closed_parts: VecDeque::new(),
+            window_totals: PartMeasurements::new(target_count),
+            trackers: slo.objectives.iter().map(TargetTracker::new).collect(),
             alerts: Alerts::default(),
         }
     }
@@ -124,8 +129,8 @@ impl SloWatch {
     /// Adds a finding to `counts`, which has an entry for each target of the SLO. The watch itself does not change
     /// until the caller passes these counts to [`add`](Self::add).
     pub(crate) fn count_finding(&self, finding: &Finding, counts: &mut [TargetCounts]) {
-        let tracks = self.tracks.iter().zip(counts);
-        tracks.for_each(|(track, counts)| track.meter.count(finding, counts));
+        let trackers = self.trackers.iter().zip(counts);
+        trackers.for_each(|(tracker, counts)| tracker.meter.count_finding(finding, counts));
     }
 
     /// Adds the counts of one second of virtual time to the open part.
@@ -139,7 +144,7 @@ impl SloWatch {
         while self.open_part_end_s <= now_s {
             self.close_part(pending);
             if self.open_part_end_s <= now_s && self.is_steady(pending.total()) {
-                self.skip((now_s - self.open_part_end_s) / self.timing.part_s);
+                self.skip((now_s - self.open_part_end_s) / self.part_layout.part_s);
             }
         }
     }
@@ -147,71 +152,72 @@ impl SloWatch {
     /// Closes the open part, slides the window, and evaluates each target's rules.
     fn close_part(&mut self, pending: PendingWrites<'_>) {
         let pending = pending.measured_at(self.open_part_end_s);
-        let mut part = std::mem::replace(&mut self.open_part, WindowPart::new(self.tracks.len()));
-        part.ages.shrink();
-        part.convergence.shrink();
+        let mut part =
+            std::mem::replace(&mut self.open_part, PartMeasurements::new(self.trackers.len()));
+        part.ages.shrink_to_fit();
+        part.convergence.shrink_to_fit();
         self.window_totals.add(&part.counts, &part.ages, &part.convergence);
-        self.parts.push_back(Arc::new(part));
-        if self.parts.len() as u64 > self.timing.count
-            && let Some(expired) = self.parts.pop_front()
+        self.closed_parts.push_back(Arc::new(part));
+        if self.closed_parts.len() as u64 > self.part_layout.count
+            && let Some(expired) = self.closed_parts.pop_front()
         {
             self.window_totals.subtract(&expired);
             // Subtracting from a histogram cannot update its maximum, so recompute the maximum from the remaining
             // parts.
-            let max_delay_us = |bins: fn(&WindowPart) -> &Bins| {
-                self.parts.iter().map(|part| bins(part).max_us()).max().unwrap_or(0)
+            let max_delay_us = |bins: fn(&PartMeasurements) -> &Bins| {
+                self.closed_parts.iter().map(|part| bins(part).max_us()).max().unwrap_or(0)
             };
             self.window_totals.ages.set_max(max_delay_us(|part| &part.ages));
             self.window_totals.convergence.set_max(max_delay_us(|part| &part.convergence));
         }
-        let Some(latest_part) = self.parts.back() else { return };
+        let Some(latest_part) = self.closed_parts.back() else { return };
         let at_ms = self.open_part_end_s as f64 * 1_000.0;
-        for (target_index, track) in self.tracks.iter_mut().enumerate() {
-            let meter = track.meter;
+        for (target_index, tracker) in self.trackers.iter_mut().enumerate() {
+            let meter = tracker.meter;
             let latest_span = latest_part.span(target_index, &meter, pending);
             let window_span = self.window_totals.span(target_index, &meter, pending);
-            track.evaluate(
+            tracker.evaluate(
                 target_index,
                 at_ms,
-                self.timing,
+                self.part_layout,
                 latest_span,
                 window_span,
                 &mut self.alerts,
             );
         }
-        self.open_part_end_s += self.timing.part_s;
+        self.open_part_end_s += self.part_layout.part_s;
     }
 
     /// Whether closing further empty parts would leave every alert as it is, so that these parts can be skipped. This
     /// requires a full window of empty parts. In addition, each target must be *quiet*, with no events and no part
     /// above a limit, or *stuck*, with pending writes that keep all its rules broken.
     fn is_steady(&self, pending_count: u64) -> bool {
-        let part_count = self.timing.count;
-        let is_full = self.parts.len() as u64 == part_count;
+        let part_count = self.part_layout.count;
+        let is_full = self.closed_parts.len() as u64 == part_count;
         is_full
-            && self.tracks.iter().zip(&self.window_totals.counts).all(|(track, counts)| {
+            && self.trackers.iter().zip(&self.window_totals.counts).all(|(tracker, counts)| {
                 let is_quiet =
-                    track.total_parts_above == [0; RULE_COUNT] && track.counts.events == 0;
+                    tracker.total_parts_above == [0; RULE_COUNT] && tracker.counts.events == 0;
                 // All pending writes exceed every limit, and have done so for long enough to break any rule.
                 // `over_limit` has one count for the target's own limit, followed by one for each rule's limit.
-                let is_stuck = track.counts.over_limit == [pending_count; 1 + RULE_COUNT]
-                    && track.consecutive_parts_above.iter().all(|streak| *streak > part_count);
+                let is_stuck = tracker.counts.over_limit == [pending_count; 1 + RULE_COUNT]
+                    && tracker.consecutive_parts_above.iter().all(|streak| *streak > part_count);
                 *counts == TargetCounts::default()
-                    && (is_quiet || (track.meter.includes_pending_writes() && is_stuck))
+                    && (is_quiet || (tracker.meter.includes_pending_writes() && is_stuck))
             })
     }
 
     /// Skips `part_count` empty parts without evaluating them. Call this only if `is_steady` is true.
     fn skip(&mut self, part_count: u64) {
-        self.open_part_end_s += part_count * self.timing.part_s;
-        for track in &mut self.tracks {
-            let streaks = track.consecutive_parts_above.iter_mut().filter(|streak| **streak > 0);
+        self.open_part_end_s += part_count * self.part_layout.part_s;
+        for tracker in &mut self.trackers {
+            let streaks = tracker.consecutive_parts_above.iter_mut().filter(|streak| **streak > 0);
             streaks.for_each(|streak| *streak += part_count);
         }
     }
 
     /// Returns the number of times that an alert has begun or ended.
-    pub(crate) const fn alert_changes(&self) -> u64 {
+    pub(crate) const fn alert_change_count(&self) -> u64 {
         self.alerts.changes()
     }
 
@@ -225,30 +231,30 @@ impl SloWatch {
             .zip(current_second)
             .map(|(open_counts, current_counts)| open_counts.events + current_counts.events);
         SloStatus {
-            window_ms: self.timing.ms(self.timing.count),
-            compression: self.timing.compression,
+            window_ms: self.part_layout.ms(self.part_layout.count),
+            compression: self.part_layout.compression,
             objectives: self
-                .tracks
+                .trackers
                 .iter()
                 .zip(open_events)
-                .map(|(track, open_events)| track.status(open_events))
+                .map(|(tracker, open_events)| tracker.status(open_events))
                 .collect(),
             alerts: self.alerts.list(),
         }
     }
 }
 
-impl TargetTrack {
+impl TargetTracker {
     fn new(slo_target: &SloTarget) -> Self {
         Self {
             slo_target: slo_target.clone(),
             meter: TargetMeter::new(slo_target),
-            above: VecDeque::new(),
+            above_by_part: VecDeque::new(),
             total_parts_above: [0; RULE_COUNT],
             consecutive_parts_above: [0; RULE_COUNT],
             value: None,
             counts: TargetCounts::default(),
-            state: Severity::Fine,
+            severity: Severity::Fine,
             since_ms: 0.0,
         }
     }
@@ -259,21 +265,21 @@ impl TargetTrack {
         &mut self,
         target_index: usize,
         at_ms: f64,
-        timing: WindowParts,
-        latest_span: Span<'_>,
-        window_span: Span<'_>,
+        part_layout: WindowParts,
+        latest_span: SpanMeasurements<'_>,
+        window_span: SpanMeasurements<'_>,
         alerts: &mut Alerts,
     ) {
         self.record_part(
             [latest_span.exceeds_rule_limit(0), latest_span.exceeds_rule_limit(1)],
-            timing.count,
+            part_layout.count,
         );
         self.value = window_span.value();
         self.counts = window_span.counts();
         // With very few events, a single bad event would raise an alert. So an `AtOnce` rule on the share of stale
         // reads waits for a minimum number of reads.
         let has_enough_events = self.counts.events >= self.meter.indicator.events_min();
-        let mut state = Severity::Fine;
+        let mut worst_severity = Severity::Fine;
         let rules =
             [(self.slo_target.warning, Severity::Warning), (self.slo_target.page, Severity::Page)];
         for (rule_index, (rule, severity)) in rules.into_iter().enumerate() {
@@ -282,14 +288,14 @@ impl TargetTrack {
             let is_broken = match rule.lasting {
                 Lasting::AtOnce => has_enough_events && window_span.exceeds_rule_limit(rule_index),
                 Lasting::Within { .. } => {
-                    timing.are_enough(self.total_parts_above[rule_index], rule.lasting)
+                    part_layout.are_enough(self.total_parts_above[rule_index], rule.lasting)
                 }
                 Lasting::Running { .. } => {
-                    timing.are_enough(self.consecutive_parts_above[rule_index], rule.lasting)
+                    part_layout.are_enough(self.consecutive_parts_above[rule_index], rule.lasting)
                 }
             };
             if is_broken {
-                state = severity;
+                worst_severity = severity;
             } else if !alerts.is_active(target_index, severity) {
                 continue;
             }
@@ -310,22 +316,25 @@ impl TargetTrack {
                     rule,
                     value: reading.value,
                     has_events: span.counts().events > 0,
-                    above_ms: timing.ms(self.total_parts_above[rule_index]),
-                    compression: timing.compression,
+                    above_ms: part_layout.ms(self.total_parts_above[rule_index]),
+                    compression: part_layout.compression,
                 };
                 alerts.end(reading, end);
             }
         }
-        if state != self.state {
-            (self.state, self.since_ms) = (state, at_ms);
+        if worst_severity != self.severity {
+            (self.severity, self.since_ms) = (worst_severity, at_ms);
         }
     }
 
     /// Records whether the latest part was above each rule's limit, and forgets the part that has left the window.
-    fn record_part(&mut self, above: [bool; RULE_COUNT], parts_max: u64) {
-        self.above.push_back(above);
-        let expired =
-            if self.above.len() as u64 > parts_max { self.above.pop_front() } else { None };
+    fn record_part(&mut self, above: [bool; RULE_COUNT], window_part_count: u64) {
+        self.above_by_part.push_back(above);
+        let expired = if self.above_by_part.len() as u64 > window_part_count {
+            self.above_by_part.pop_front()
+        } else {
+            None
+        };
         for (rule_index, is_above) in above.into_iter().enumerate() {
             self.total_parts_above[rule_index] += u64::from(is_above);
             self.total_parts_above[rule_index] -=
@@ -337,19 +346,19 @@ impl TargetTrack {
 
     /// Returns the target's status. `open_events` is the number of events that are not in a closed part yet. The status
     /// calls them `unjudged`.
-    fn status(&self, unevaluated: u64) -> TargetStatus {
+    fn status(&self, open_events: u64) -> TargetStatus {
         // An event is bad if it exceeds the target's own limit, which comes first in `over_limit`.
         let TargetCounts { events, over_limit: [bad, ..] } = self.counts;
-        let allowed = self.meter.error_budget() * events as f64;
+        let allowed_bad = self.meter.error_budget() * events as f64;
         TargetStatus {
             objective: self.slo_target.clone(),
             value: self.value,
-            state: self.state,
+            state: self.severity,
             since_ms: self.since_ms,
-            budget_left: (events > 0).then(|| 1.0 - bad as f64 / allowed),
+            budget_left: (events > 0).then(|| 1.0 - bad as f64 / allowed_bad),
             events,
             bad,
-            unjudged: unevaluated,
+            unjudged: open_events,
         }
     }
 }

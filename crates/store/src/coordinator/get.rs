@@ -38,7 +38,7 @@ impl Node {
         key: &Key,
         options: RequestOptions,
     ) {
-        let needed = self.needed(Operation::Get, options);
+        let needed = self.needed_answers(Operation::Get, options);
         let (asked, spare) = self.read_targets(key, &needed);
         let may_speculate = !spare.is_empty();
         let core = Core::Get(GetCore::default());
@@ -54,10 +54,11 @@ impl Node {
                 self.speculation_deadlines.push(now + usual_latency, request);
             }
             // With digest reads, only one replica is asked for its versions, and the others for a digest.
-            let own_replica = asked.contains(&self.replica.id).then_some(self.replica.id);
-            let full_reader = own_replica.or_else(|| asked.first().copied());
+            let own_id_if_asked = asked.contains(&self.replica.id).then_some(self.replica.id);
+            let asked_for_versions = own_id_if_asked.or_else(|| asked.first().copied());
             for &to in &asked {
-                let digest_only = self.config.settings.quorum.digests && Some(to) != full_reader;
+                let digest_only =
+                    self.config.settings.quorum.digests && Some(to) != asked_for_versions;
                 self.read_replica(now, &mut operation, to, digest_only);
             }
         }
@@ -69,15 +70,15 @@ impl Node {
     fn read_targets(&self, key: &Key, needed: &Needed) -> (PreferenceList, PreferenceList) {
         let n = self.config.quorum.n();
         let ring = self.cluster_view.ring();
-        let rules = &self.config.settings.quorum;
-        let mut candidates = if rules.sloppy {
+        let quorum_settings = &self.config.settings.quorum;
+        let mut candidates = if quorum_settings.sloppy {
             let is_up = |node| self.cluster_view.believes_up(node);
             ring.walk(key.position(), is_up, usize::from(n))
         } else {
             ring.preference_list(key.position(), n)
         };
         candidates.retain(|node| needed.counts(*node));
-        if rules.ask == Ask::All || candidates.len() <= usize::from(needed.total()) {
+        if quorum_settings.ask == Ask::All || candidates.len() <= usize::from(needed.total()) {
             return (candidates, PreferenceList::new());
         }
         // Prefer this node, then the nodes that are believed to be up. The sort is stable, so each group stays in
@@ -151,37 +152,37 @@ impl Node {
     ) {
         let request = operation.request;
         let order = self.replica.order;
-        let replica = &mut self.replica;
+        let own_replica = &mut self.replica;
         let is_counted = operation.tally.would_count(from);
         // Record the answer in the tally, or ignore it if it is late or repeated. A put in register mode can still
         // receive answers to its read after it has begun to write.
         if operation.is_over || !operation.is_reading() || !operation.tally.answer(from) {
-            return replica.emit(Event::Ignored { request, from });
+            return own_replica.emit(Event::Ignored { request, from });
         }
         // Remember when these versions were written, because truncating a vector clock drops the entries with the
         // oldest writes. If this node later coordinates a put of the key, it may have to truncate a clock, even if it
         // does not store the key itself.
         if let ReadAnswer::Versions(siblings) = &answer
-            && replica.settings.versions.truncation.is_some()
+            && own_replica.settings.versions.truncation.is_some()
         {
-            replica.disk.storage.note_write_times(&operation.key, siblings);
+            own_replica.disk.storage.note_write_times(&operation.key, siblings);
         }
-        let have = operation.tally.have();
+        let answer_count = operation.tally.have();
         let needed = operation.tally.needed();
-        if from != replica.id {
+        if from != own_replica.id {
             self.latencies.record(now.since(operation.began));
         }
         match (&mut operation.core, answer) {
             (Core::Get(get), ReadAnswer::Versions(siblings)) => {
-                if from != replica.id {
+                if from != own_replica.id {
                     get.note_first_responder(from);
                 }
                 get.add_answer(from, siblings.clone(), order);
-                replica.emit(Event::Answered {
+                own_replica.emit(Event::Answered {
                     request,
                     from,
                     siblings,
-                    have,
+                    have: answer_count,
                     needed,
                     counts: is_counted,
                 });
@@ -189,21 +190,21 @@ impl Node {
             (Core::Get(get), ReadAnswer::Digest(digest)) => {
                 get.note_first_responder(from);
                 get.add_digest(from, digest);
-                replica.emit(Event::DigestAnswered {
+                own_replica.emit(Event::DigestAnswered {
                     request,
                     from,
-                    have,
+                    have: answer_count,
                     needed,
                     counts: is_counted,
                 });
             }
             (Core::Put(put), ReadAnswer::Versions(siblings)) => {
                 put.add_found(&siblings, order);
-                replica.emit(Event::Answered {
+                own_replica.emit(Event::Answered {
                     request,
                     from,
                     siblings,
-                    have,
+                    have: answer_count,
                     needed,
                     counts: is_counted,
                 });
@@ -230,9 +231,9 @@ impl Node {
             _ => return self.replica.emit(Event::Ignored { request, from }),
         };
         let Some(holders) = get.add_holder(from) else { return };
-        let have = holders.have();
+        let holder_count = holders.have();
         let needed = holders.needed();
-        self.replica.emit(Event::WroteBack { request, from, have, needed });
+        self.replica.emit(Event::WroteBack { request, from, have: holder_count, needed });
         self.advance_operation(now, operation);
     }
 
@@ -245,12 +246,13 @@ impl Node {
             debug_assert!(false, "only a get can be finished here, but {request:?} is a put");
             return;
         };
-        let differing = get.check_digests(order);
-        if !differing.is_empty() {
+        let mismatched_replicas = get.check_digests(order);
+        if !mismatched_replicas.is_empty() {
             // Make the tally wait for these replicas again.
-            differing.iter().for_each(|&node| operation.tally.recall(node));
-            self.replica.emit(Event::DigestMismatch { request, asked: differing.clone() });
-            for to in differing {
+            mismatched_replicas.iter().for_each(|&node| operation.tally.recall(node));
+            self.replica
+                .emit(Event::DigestMismatch { request, asked: mismatched_replicas.clone() });
+            for to in mismatched_replicas {
                 let key = operation.key.clone();
                 self.replica.send(to, Message::Read { request, key, digest: false });
             }
@@ -291,10 +293,11 @@ impl Node {
                 // needs a write quorum, which may include them, so they are sent the result too.
                 let ring = self.cluster_view.ring();
                 let replicas = ring.preference_list(key.position(), config.quorum.n());
-                let is_missing =
+                let is_not_yet_included =
                     |node: &NodeId| !tally.has_answered(*node) && !extra_targets.contains(node);
-                let others: PreferenceList = replicas.into_iter().filter(is_missing).collect();
-                extra_targets.extend(others);
+                let remaining_replicas: PreferenceList =
+                    replicas.into_iter().filter(is_not_yet_included).collect();
+                extra_targets.extend(remaining_replicas);
             }
             (config.needed(Operation::Put, own_id), extra_targets)
         } else if settings.read_repair == ReadRepair::Blocking {
@@ -302,7 +305,7 @@ impl Node {
         } else {
             return true;
         };
-        let total = needed.total();
+        let needed_count = needed.total();
         // This returns `true` if enough replicas already hold the result, or if the read found no version.
         if get.begin_write_back(needed, order) {
             return true;
@@ -311,7 +314,7 @@ impl Node {
         let request = *request;
         let key = key.clone();
         let asked = write_backs.iter().map(|(node, _)| *node).collect();
-        self.replica.emit(Event::WritingBack { request, asked, needed: total });
+        self.replica.emit(Event::WritingBack { request, asked, needed: needed_count });
         for (to, siblings) in write_backs {
             let repair = Repair { request, key: key.clone(), to, siblings };
             send_repair(&mut self.replica, now, repair, true);
@@ -352,23 +355,28 @@ struct Repair {
 }
 
 /// Sends read repairs to the stale replicas of a get that has replied.
-pub(super) fn send_repairs(replica: &mut Replica, now: Instant, operation: &mut Coordination) {
+pub(super) fn send_repairs(own_replica: &mut Replica, now: Instant, operation: &mut Coordination) {
     let Coordination { request, key, core: Core::Get(get), .. } = operation else { return };
-    for (to, siblings) in get.take_repairs(replica.order) {
+    for (to, siblings) in get.take_repairs(own_replica.order) {
         let repair = Repair { request: *request, key: key.clone(), to, siblings };
-        send_repair(replica, now, repair, false);
+        send_repair(own_replica, now, repair, false);
     }
 }
 
 /// Sends one replica the versions that it lacks. `needs_ack` asks the replica to acknowledge them. The coordinator
 /// repairs itself without a message.
-fn send_repair(replica: &mut Replica, now: Instant, repair: Repair, needs_ack: bool) {
+fn send_repair(own_replica: &mut Replica, now: Instant, repair: Repair, needs_ack: bool) {
     let Repair { request, key, to, siblings } = repair;
     let reported = siblings.clone();
-    replica.emit(Event::Repairing { request, key: key.clone(), replica: to, siblings: reported });
-    if to == replica.id {
-        replica.repair(now, request, key, &siblings);
+    own_replica.emit(Event::Repairing {
+        request,
+        key: key.clone(),
+        replica: to,
+        siblings: reported,
+    });
+    if to == own_replica.id {
+        own_replica.repair(now, request, key, &siblings);
     } else {
-        replica.send(to, Message::Repair { request, key, siblings, ack: needs_ack });
+        own_replica.send(to, Message::Repair { request, key, siblings, ack: needs_ack });
     }
 }

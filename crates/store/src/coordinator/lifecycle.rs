@@ -23,14 +23,14 @@ impl Node {
     /// Refuses a request before any replica is asked.
     pub(crate) fn refuse(
         &mut self,
-        id: RequestId,
-        request: &Request,
+        request_id: RequestId,
+        client_request: &Request,
         options: RequestOptions,
         cause: UnavailableReason,
     ) {
-        let needed = self.config.needed(request.operation(), self.replica.id).total();
+        let needed = self.config.needed(client_request.operation(), self.replica.id).total();
         let response = Response::Unavailable { cause, answered: 0, needed, asked: 0 };
-        self.replica.respond(id, options.forwarder, response);
+        self.replica.respond(request_id, options.forwarder, response);
     }
 
     /// Starts the timeout of a new operation. If the request has the option `postpones_timeout`, the caller must call
@@ -52,13 +52,13 @@ impl Node {
 
     /// Starts the timeout of a request whose [options](RequestOptions) postponed it. Call this once per request.
     pub fn start_timeout(&mut self, now: Instant, request: RequestId) {
-        self.deadlines.push(now + self.config.request_timeout, request);
+        self.timeout_deadlines.push(now + self.config.request_timeout, request);
     }
 
     /// Returns how many answers a request needs: the quorum in its options, or else the configured quorum or
     /// consistency level.
-    pub(super) fn needed(&self, operation: Operation, options: RequestOptions) -> Needed {
-        options.quorum.map_or_else(|| self.config.needed(operation, self.replica.id), Needed::Any)
+    pub(super) fn needed_answers(&self, kind: Operation, options: RequestOptions) -> Needed {
+        options.quorum.map_or_else(|| self.config.needed(kind, self.replica.id), Needed::Any)
     }
 
     /// Starts an operation that will read from the replicas in `asked`. The caller sends the reads. If `asked` has too
@@ -108,12 +108,12 @@ impl Node {
         &mut self,
         request: RequestId,
         from: NodeId,
-        step: impl FnOnce(&mut Self, &mut Coordination),
+        handle_answer: impl FnOnce(&mut Self, &mut Coordination),
     ) {
         let Some(mut operation) = self.coordinations.swap_remove(&request) else {
             return self.replica.emit(Event::Ignored { request, from });
         };
-        step(self, &mut operation);
+        handle_answer(self, &mut operation);
         self.keep_if_unfinished(operation);
     }
 
@@ -178,7 +178,7 @@ impl Node {
                 self.keep_if_unfinished(operation);
             }
         }
-        while let Some(request) = self.deadlines.pop_due(now) {
+        while let Some(request) = self.timeout_deadlines.pop_due(now) {
             if let Some(mut operation) = self.coordinations.swap_remove(&request) {
                 self.fail(&mut operation, UnavailableReason::Timeout);
                 self.hint_silent_replicas(now, &operation);
@@ -190,7 +190,7 @@ impl Node {
     /// Drops the deadlines of finished operations from the front of the queues.
     fn drop_finished_deadlines(&mut self) {
         let coordinations = &self.coordinations;
-        self.deadlines.drop_front_until(|request| coordinations.contains_key(&request));
+        self.timeout_deadlines.drop_front_until(|request| coordinations.contains_key(&request));
         self.speculation_deadlines.drop_front_until(|request| coordinations.contains_key(&request));
     }
 }
@@ -206,17 +206,21 @@ impl Replica {
             !response.is_ok() || tally.state() == QuorumState::Met,
             "a success needs a quorum, but {request:?} succeeds with {tally:?}"
         );
-        let have = tally.have();
+        let answer_count = tally.have();
         let needed = tally.needed();
         let sibling_count = match &response {
             Response::Found { siblings, .. } => siblings.len() as u16,
             Response::Stored { .. } | Response::Unavailable { .. } => 0,
         };
         self.emit(match response {
-            Response::Unavailable { cause, asked, .. } => {
-                Event::QuorumFailed { request, cause, have, needed, asked }
-            }
-            _ => Event::QuorumMet { request, have, needed, siblings: sibling_count },
+            Response::Unavailable { cause, asked: asked_count, .. } => Event::QuorumFailed {
+                request,
+                cause,
+                have: answer_count,
+                needed,
+                asked: asked_count,
+            },
+            _ => Event::QuorumMet { request, have: answer_count, needed, siblings: sibling_count },
         });
         self.respond(request, operation.options.forwarder, response);
     }

@@ -65,7 +65,7 @@ impl Node {
         let dot = if self.replica.order == Order::Plain {
             // `Plain` means version vectors without dots, in which all siblings share one vector. That vector, or the
             // client's context, may be ahead of this node's own counter, so the new counter must exceed both.
-            let clock_counter = storage.get(&key).map_or(0, |held| held.clock().get(actor));
+            let clock_counter = storage.get(&key).map_or(0, |siblings| siblings.clock().get(actor));
             storage.next_dot_above(actor, &key, clock_counter.max(context.to_vector().get(actor)))
         } else {
             storage.next_dot(actor, &key)
@@ -111,7 +111,8 @@ impl Node {
         operation.tally.ask(&asked);
         // A fallback outside its target's data centre does not count, because reads do not ask that fallback.
         let counts_towards_quorum = |fallback: &Fallback| {
-            hints_count_towards_quorum && self.config.share_centre(fallback.target, fallback.holder)
+            hints_count_towards_quorum
+                && self.config.are_in_same_centre(fallback.target, fallback.holder)
         };
         for fallback in fallbacks.iter().filter(|fallback| counts_towards_quorum(fallback)) {
             operation.tally.ask(&[fallback.holder]);
@@ -132,7 +133,7 @@ impl Node {
         for to in asked {
             if to == self.replica.id {
                 self.replica.store(now, &write);
-                self.count_own_write(now, operation);
+                self.count_own_ack(now, operation);
             } else {
                 let request = *request;
                 let key = key.clone();
@@ -143,7 +144,7 @@ impl Node {
         }
         for fallback in fallbacks {
             let counts_towards_quorum = hints_count_towards_quorum
-                && self.config.share_centre(fallback.target, fallback.holder);
+                && self.config.are_in_same_centre(fallback.target, fallback.holder);
             let is_kept_here =
                 self.send_hint(now, &write, fallback, HintCause::Suspected, counts_towards_quorum);
             // If this node keeps the hint itself, count its acknowledgement now, unless the tally has counted it
@@ -153,7 +154,7 @@ impl Node {
                 && !operation.is_over
                 && operation.tally.waiting().contains(&fallback.holder)
             {
-                self.count_own_write(now, operation);
+                self.count_own_ack(now, operation);
             }
         }
     }
@@ -166,20 +167,26 @@ impl Node {
     }
 
     /// Counts the coordinator's own acknowledgement.
-    fn count_own_write(&mut self, now: Instant, operation: &mut Coordination) {
+    fn count_own_ack(&mut self, now: Instant, operation: &mut Coordination) {
         self.count_write_ack(now, operation, self.replica.id);
     }
 
     fn count_write_ack(&mut self, now: Instant, operation: &mut Coordination, from: NodeId) {
         let request = operation.request;
-        let counts = operation.tally.would_count(from);
+        let counts_towards_quorum = operation.tally.would_count(from);
         // `answer` records the acknowledgement, and returns `false` if the node was not asked or has already answered.
         if operation.is_over || operation.is_reading() || !operation.tally.answer(from) {
             return self.replica.emit(Event::Ignored { request, from });
         }
-        let have = operation.tally.have();
+        let ack_count = operation.tally.have();
         let needed = operation.tally.needed();
-        self.replica.emit(Event::Acknowledged { request, from, have, needed, counts });
+        self.replica.emit(Event::Acknowledged {
+            request,
+            from,
+            have: ack_count,
+            needed,
+            counts: counts_towards_quorum,
+        });
         self.advance_operation(now, operation);
     }
 
@@ -229,7 +236,7 @@ impl Node {
         // on W replicas whether it uses the old ring or the new ring.
         let extra_recipients =
             self.cluster_view.extra_write_recipients(key.position(), &primaries, n);
-        let mut needed = self.needed(Operation::Put, operation.options);
+        let mut needed = self.needed_answers(Operation::Put, operation.options);
         extra_recipients.iter().for_each(|node| needed.require_one_more(*node));
         let mut recipients =
             Recipients { asked: PreferenceList::new(), fallbacks: SmallVec::new(), needed };
@@ -278,17 +285,18 @@ impl Node {
         }
         let ring = self.cluster_view.ring();
         let view = &self.cluster_view;
-        let is_free = |node: &NodeId| !used_nodes.contains(node);
+        let is_unused = |node: &NodeId| !used_nodes.contains(node);
         if self.config.placement.is_some() {
             // The cluster has data centres. Prefer a node that a sloppy read would ask, so that reads find the hint.
             let n = usize::from(self.config.quorum.n());
-            let sloppy_replicas = ring.walk(key.position(), |node| view.believes_up(node), n);
-            let is_near = |node: &NodeId| is_free(node) && self.config.share_centre(*node, target);
-            if let Some(holder) = sloppy_replicas.into_iter().find(is_near) {
+            let sloppy_read_nodes = ring.walk(key.position(), |node| view.believes_up(node), n);
+            let is_unused_in_target_centre =
+                |node: &NodeId| is_unused(node) && self.config.are_in_same_centre(*node, target);
+            if let Some(holder) = sloppy_read_nodes.into_iter().find(is_unused_in_target_centre) {
                 return Some(holder);
             }
         }
-        let is_eligible = |node| is_free(&node) && view.believes_up(node);
+        let is_eligible = |node| is_unused(&node) && view.believes_up(node);
         ring.walk(key.position(), is_eligible, 1).first().copied()
     }
 

@@ -22,14 +22,14 @@ use super::statement::{Fault, ParsedLine, Statement};
 pub(super) struct ActionRunner<'script> {
     /// The names of the example's nodes, people and keys.
     cast: &'script Cast,
-    sizes: QuorumSizes,
+    quorum_sizes: QuorumSizes,
     /// The coordinator of each person's last request, or `None` if the person has made no request yet.
     last_coordinators: [Option<NodeId>; NodeId::MAX_PEOPLE],
 }
 
 impl<'script> ActionRunner<'script> {
-    pub(super) const fn new(cast: &'script Cast, sizes: QuorumSizes) -> Self {
-        Self { cast, sizes, last_coordinators: [None; NodeId::MAX_PEOPLE] }
+    pub(super) const fn new(cast: &'script Cast, quorum_sizes: QuorumSizes) -> Self {
+        Self { cast, quorum_sizes, last_coordinators: [None; NodeId::MAX_PEOPLE] }
     }
 
     /// Waits until the failure detectors are up to date on the nodes that `group` will use. These nodes are the
@@ -86,9 +86,9 @@ impl<'script> ActionRunner<'script> {
                 (Command::ShowClocks(cast.key_spelling(key)), String::new())
             }
             Statement::QuorumSizes(new_sizes) => {
-                self.sizes.set(line, new_sizes, scheduler.lab.members().len() as u16)?;
-                self.sizes.check(parsed)?;
-                let [n, r, w] = self.sizes.n_r_w();
+                self.quorum_sizes.set(line, new_sizes, scheduler.lab.members().len() as u16)?;
+                self.quorum_sizes.check(parsed)?;
+                let [n, r, w] = self.quorum_sizes.n_r_w();
                 (
                     Command::Quorum { n, r, w },
                     text!("A write waits for {w} of {n} replicas, and a read for {r}."),
@@ -113,14 +113,14 @@ impl<'script> ActionRunner<'script> {
         let line = &parsed.line;
         let cast = self.cast;
         let node_count = scheduler.lab.cluster().nodes().count();
-        let node = |name: &Token| cast.node(line, name, node_count);
+        let resolve_node = |name: &Token| cast.node(line, name, node_count);
         let (command, sentence) = match &parsed.statement {
-            Statement::Partition(sides) => return self.partition(scheduler, line, sides),
+            Statement::Partition(sides) => return self.start_partition(scheduler, line, sides),
             Statement::Heal => (Command::Heal, text!("The network is healed.").to_owned()),
             Statement::Fault(fault, names) => {
                 let sentences = names
                     .iter()
-                    .map(|name| start_fault(scheduler, line, *fault, name, node(name)?));
+                    .map(|name| start_fault(scheduler, line, *fault, name, resolve_node(name)?));
                 return Ok(sentences.collect::<Result<Vec<_>, _>>()?.join(" "));
             }
             // `cuts()` holds the network links that a partition has cut.
@@ -134,7 +134,7 @@ impl<'script> ActionRunner<'script> {
                 (Command::Join(node), text!("{node} joins, and fetches the keys of its ranges."))
             }
             Statement::Leave(name) => {
-                let node = node(name)?;
+                let node = resolve_node(name)?;
                 (
                     Command::Leave(node),
                     text!("{node} leaves, after the others have fetched its keys."),
@@ -162,10 +162,11 @@ impl<'script> ActionRunner<'script> {
         let line = &parsed.line;
         let cast = self.cast;
         let node_count = scheduler.lab.cluster().nodes().count();
-        let node = |name: &Token| cast.node(line, name, node_count);
+        let resolve_node = |name: &Token| cast.node(line, name, node_count);
         let (command, sentence) = match &parsed.statement {
             Statement::Deliver(names) => {
-                let nodes: Vec<NodeId> = names.iter().map(node).collect::<Result<_, _>>()?;
+                let nodes: Vec<NodeId> =
+                    names.iter().map(resolve_node).collect::<Result<_, _>>()?;
                 let sentence = if nodes.is_empty() {
                     text!("All late messages are delivered.").to_owned()
                 } else {
@@ -183,11 +184,11 @@ impl<'script> ActionRunner<'script> {
                 Command::DeliverHints,
                 text!("Each node delivers its hints to the replicas that it can reach.").to_owned(),
             ),
-            Statement::Sync(first, second) => {
-                let [node, peer] = [node(first)?, node(second)?];
+            Statement::Sync(node_name, peer_name) => {
+                let [node, peer] = [resolve_node(node_name)?, resolve_node(peer_name)?];
                 if node == peer {
                     return Err(line.error(
-                        second,
+                        peer_name,
                         text!("This node appears twice in the line."),
                         "sync A B",
                     ));
@@ -253,14 +254,14 @@ impl<'script> ActionRunner<'script> {
                 };
                 return Err(match suggested_node {
                     Some(suggested_node) => {
-                        line.error_with_fix(name, reason, &suggested_node.to_string())
+                        line.error_with_correction(name, reason, &suggested_node.to_string())
                     }
                     None => line.error(name, reason, "Ann reads x"),
                 });
             }
             Ok(listed_nodes[clause_start..].to_vec())
         };
-        let from = resolve_replicas(&request.from, false)?;
+        let first_to_answer = resolve_replicas(&request.from, false)?;
         let mut lost_to = resolve_replicas(&request.lost_to, true)?;
         let late_to = resolve_replicas(&request.late_to, true)?;
         // `only from A B` means that the messages to all unlisted replicas are lost.
@@ -271,7 +272,7 @@ impl<'script> ActionRunner<'script> {
                     .filter(|node| **node != coordinator && !listed_nodes.contains(node)),
             );
         }
-        if recipients.contains(&coordinator) && !from.contains(&coordinator) {
+        if recipients.contains(&coordinator) && !first_to_answer.contains(&coordinator) {
             refuse_any_from_clause(line, request, coordinator)?;
         }
         Ok(Command::Request(Box::new(DetailedRequest {
@@ -281,11 +282,11 @@ impl<'script> ActionRunner<'script> {
             value: request.value.as_ref().map(|value| value.text.clone()),
             through: request.via.as_ref().map(|_| coordinator),
             quorum: request
-                .quorum
+                .quorum_size
                 .as_ref()
                 .map(|quorum| check_request_quorum(lab, line, quorum))
                 .transpose()?,
-            from,
+            from: first_to_answer,
             lost_to,
             late_to,
             reply_lost: request.is_reply_lost,
@@ -293,7 +294,7 @@ impl<'script> ActionRunner<'script> {
     }
 
     /// Replaces any current partition with a new partition into `sides`. Unlisted nodes and people join the first side.
-    fn partition(
+    fn start_partition(
         &self,
         scheduler: &mut Scheduler<'_>,
         line: &Line,
@@ -326,10 +327,11 @@ impl<'script> ActionRunner<'script> {
         // Each `Partition` command cuts one side off from all other nodes, so one side needs no command of its own.
         // Skip the side with the most cluster nodes (hidden nodes do not count). That side may have all cluster nodes,
         // and a command that names all of them would be refused.
-        let count_nodes =
+        let count_cluster_nodes =
             |members: &[NodeId]| members.iter().filter(|node| node.person().is_none()).count();
-        let largest_side =
-            (0..side_members.len()).rev().max_by_key(|side| count_nodes(&side_members[*side]));
+        let largest_side = (0..side_members.len())
+            .rev()
+            .max_by_key(|side| count_cluster_nodes(&side_members[*side]));
         for (_, members) in
             side_members.iter().enumerate().filter(|(side, _)| Some(*side) != largest_side)
         {
@@ -378,18 +380,18 @@ fn refuse_any_from_clause(
     let reason = text!(
         "{coordinator} coordinates the read and is a replica, so its own answer comes first."
     );
-    Err(line.error_with_fix(name, reason, &format!("{coordinator} {}", name.text)))
+    Err(line.error_with_correction(name, reason, &format!("{coordinator} {}", name.text)))
 }
 
 /// Checks the R or W that a single request sets for itself, and returns its value.
 fn check_request_quorum(lab: &Lab, line: &Line, quorum: &Number) -> Result<u16, ExampleError> {
     let n = lab.cluster().quorum().n();
-    let nearest = quorum.value.clamp(1, n.into());
-    if nearest == quorum.value {
-        return Ok(nearest as u16);
+    let nearest_valid = quorum.value.clamp(1, n.into());
+    if nearest_valid == quorum.value {
+        return Ok(nearest_valid as u16);
     }
     let reason = text!("R and W must be between 1 and N, which is {n}.");
-    Err(line.error_with_fix(&quorum.token, reason, &nearest.to_string()))
+    Err(line.error_with_correction(&quorum.token, reason, &nearest_valid.to_string()))
 }
 
 /// Crashes, restarts or wipes a node, and returns a sentence that describes the fault.

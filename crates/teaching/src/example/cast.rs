@@ -17,7 +17,7 @@ use super::line::{Line, Token};
 use super::statement::{NewNode, ParsedLine, Statement};
 
 /// The number of nodes if the example has no `nodes` line. If such an example sets a greater N, the cluster has N nodes.
-const DEFAULT_NODES: u32 = 3;
+const DEFAULT_NODE_COUNT: u32 = 3;
 
 /// The nodes, people and keys that an example mentions.
 #[derive(Debug, Default)]
@@ -61,7 +61,7 @@ impl Cast {
 
     /// Adds the nodes that the cluster starts with. `nodes A B C` names them, while `nodes 5` gives only their number.
     fn add_initial_nodes(&mut self, lines: &[ParsedLine]) -> Result<(), ExampleError> {
-        let mut count = DEFAULT_NODES;
+        let mut node_count = DEFAULT_NODE_COUNT;
         for ParsedLine { line, statement, .. } in lines {
             // The token that sets `node_count`. If the count is out of range, the error points at this token.
             let count_token = match statement {
@@ -69,7 +69,7 @@ impl Cast {
                     if let [NewNode { name, position: None }] = &nodes[..]
                         && let Ok(number) = name.text.parse() =>
                 {
-                    count = number;
+                    node_count = number;
                     name
                 }
                 Statement::Nodes(nodes) => {
@@ -81,13 +81,13 @@ impl Cast {
                         .iter()
                         .any(|other| matches!(other.statement, Statement::Nodes(_))) =>
                 {
-                    count = count.max(n.value);
+                    node_count = node_count.max(n.value);
                     &n.token
                 }
                 _ => continue,
             };
-            if !(1..=u32::from(MAX_NODES)).contains(&count) {
-                return Err(line.error_with_fix(
+            if !(1..=u32::from(MAX_NODES)).contains(&node_count) {
+                return Err(line.error_with_correction(
                     count_token,
                     text!("A cluster has 1 to {MAX_NODES} nodes."),
                     "3",
@@ -96,7 +96,7 @@ impl Cast {
         }
         // If the example names no nodes, they get the default names A, B, C and so on.
         if self.names.nodes.is_empty() {
-            for node in (0..count as u16).map(NodeId) {
+            for node in (0..node_count as u16).map(NodeId) {
                 let name = Names::default().of(node);
                 self.ids_by_name.insert(name.to_lowercase(), node);
                 self.names.nodes.push(name);
@@ -119,7 +119,7 @@ impl Cast {
         if self.ids_by_name.insert(name.text.to_lowercase(), id).is_some()
             || name.is_any_keyword(RESERVED_WORDS)
         {
-            return Err(line.error_with_fix(
+            return Err(line.error_with_correction(
                 name,
                 text!("This name is taken."),
                 &self.names.of(id),
@@ -137,10 +137,10 @@ impl Cast {
                 let reason = text!(
                     "This is a node, but only people make requests. Use \u{201c}via\u{201d} to choose the coordinator."
                 );
-                return Err(line.error_with_fix(name, reason, &suggested_name));
+                return Err(line.error_with_correction(name, reason, &suggested_name));
             }
             None if self.names.people.len() == NodeId::MAX_PEOPLE => {
-                return Err(line.error_with_fix(
+                return Err(line.error_with_correction(
                     name,
                     text!("An example can have up to {most} people.", most = NodeId::MAX_PEOPLE),
                     &suggested_name,
@@ -162,14 +162,14 @@ impl Cast {
         value: Option<&Token>,
     ) -> Result<(), ExampleError> {
         if !(1..=MAX_KEY_BYTES).contains(&key.text.len()) {
-            return Err(line.error_with_fix(
+            return Err(line.error_with_correction(
                 key,
                 text!("A key has 1 to {LONGEST_KEY} bytes.", LONGEST_KEY = MAX_KEY_BYTES),
                 "x",
             ));
         }
         if let Some(value) = value.filter(|value| value.text.len() > MAX_VALUE_BYTES) {
-            return Err(line.error_with_fix(
+            return Err(line.error_with_correction(
                 value,
                 text!(
                     "A value can have up to {LONGEST_VALUE} bytes.",
@@ -224,10 +224,10 @@ impl Cast {
             // The name is not a person's, so try the nodes. If that fails too, there are two errors to choose from.
             // Report `person_error` if the name resembles a person's name, and `node_error` otherwise.
             let people: Vec<&str> = self.names.people.iter().map(String::as_str).collect();
-            let is_misspelt =
+            let resembles_person =
                 name.text.chars().count() > 2 && closest_match(&name.text, &people).is_some();
             self.node(line, name, node_count)
-                .map_err(|node_error| if is_misspelt { person_error } else { node_error })
+                .map_err(|node_error| if resembles_person { person_error } else { node_error })
         })
     }
 
@@ -250,7 +250,7 @@ fn validate_name(line: &Line, name: &Token, max_length: usize) -> Result<(), Exa
     check_name(&name.text, max_length).map_err(|_| {
         let corrected_name: String =
             name.text.chars().filter(|letter| letter.is_alphanumeric()).take(max_length).collect();
-        line.error_with_fix(
+        line.error_with_correction(
             name,
             text!("A name is one word of up to {longest} characters.", longest = max_length),
             &corrected_name,
@@ -267,7 +267,7 @@ fn unknown_name_error(
 ) -> ExampleError {
     let known_names: Vec<&str> = known_names.iter().map(String::as_str).collect();
     match closest_match(&name.text, &known_names).or(known_names.last().copied()) {
-        Some(similar) => line.error_with_fix(name, reason, similar),
+        Some(similar) => line.error_with_correction(name, reason, similar),
         None => line.error(name, reason, "Ann reads x"),
     }
 }

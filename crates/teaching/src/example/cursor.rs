@@ -85,14 +85,14 @@ impl<'line> TokenCursor<'line> {
         self.take_if(Token::is_text).cloned().ok_or_else(|| self.error(missing_reason))
     }
 
-    pub(super) fn take_name(&mut self) -> Result<Token, ExampleError> {
+    pub(super) fn take_node_name(&mut self) -> Result<Token, ExampleError> {
         self.take_text(text!("The name of a node is missing."))
     }
 
     pub(super) fn take_key(&mut self) -> Result<Token, ExampleError> {
         let key = self.take_text(text!("The key is missing."))?;
         if key.is_any_keyword("n r w") {
-            return Err(self.line.error_with_fix(
+            return Err(self.line.error_with_correction(
                 &key,
                 text!("N, R and W are the quorum sizes, so they cannot be keys."),
                 "x",
@@ -111,7 +111,7 @@ impl<'line> TokenCursor<'line> {
                     .peek(0)
                     .filter(|token| token.is_text() && !token.is_any_keyword(RESERVED_WORDS))
                 {
-                    Some(value) => self.line.error_with_fix(
+                    Some(value) => self.line.error_with_correction(
                         value,
                         reason,
                         &format!("= {}", &self.line.text[value.start..value.end]),
@@ -124,7 +124,7 @@ impl<'line> TokenCursor<'line> {
     }
 
     /// Reads one or more names, up to the next reserved word or punctuation mark.
-    pub(super) fn take_names(&mut self) -> Result<Vec<Token>, ExampleError> {
+    pub(super) fn take_node_names(&mut self) -> Result<Vec<Token>, ExampleError> {
         let mut names = Vec::new();
         while !self.is_assignment()
             && let Some(name) =
@@ -203,7 +203,7 @@ impl<'line> TokenCursor<'line> {
         match self.peek(0).and_then(|token| Some((token, closest_match(&token.text, &candidates)?)))
         {
             Some((token, keyword)) if !token.is_any_keyword(keyword) => {
-                self.line.error_with_fix(token, reason, keyword)
+                self.line.error_with_correction(token, reason, keyword)
             }
             _ => self.error(reason),
         }
@@ -223,12 +223,12 @@ impl<'line> TokenCursor<'line> {
             return Ok(());
         };
         // One token that spans the rest of the line, so that the suggested fix deletes all of it.
-        let surplus = Token { end: last.end, ..first.clone() };
+        let rest_of_line = Token { end: last.end, ..first.clone() };
         let reason =
             text!("The statement ends before this word. Each statement needs a line of its own.");
         Err(self
             .unsupported_feature_error()
-            .unwrap_or_else(|| self.line.error_with_fix(&surplus, reason, "")))
+            .unwrap_or_else(|| self.line.error_with_correction(&rest_of_line, reason, "")))
     }
 
     /// Builds the error for a value of several words without quotes, as in `x = hello world`. `value` is the first word,
@@ -246,13 +246,13 @@ impl<'line> TokenCursor<'line> {
         }
         // The error shows the value's second word, but the suggested fix replaces the whole value, from `value.start` to
         // `end`.
-        let surplus_word = Token {
+        let second_word = Token {
             end,
             ..self.peek(0).filter(|token| token.is_text()).or(self.peek(1)).unwrap_or(value).clone()
         };
         let quoted = format!("\"{}\"", &self.line.text[value.start..end]);
-        self.line.error_with_fix(
-            &Token { start: value.start, ..surplus_word },
+        self.line.error_with_correction(
+            &Token { start: value.start, ..second_word },
             text!("A value of several words needs quotes."),
             &quoted,
         )

@@ -23,7 +23,7 @@ pub struct TextbookHistory {
     pub initial: Option<Datum>,
     /// Whether the initial value is assumed to be 0. That happens if no line gives an initial value, but a read returns
     /// a 0 that nobody wrote.
-    is_zero_presumed: bool,
+    is_zero_assumed: bool,
     /// The title, if a line gives one.
     pub title: Option<String>,
 }
@@ -31,7 +31,7 @@ pub struct TextbookHistory {
 impl TextbookHistory {
     /// Returns the initial value of all keys, with a remark for the user if the value was assumed.
     pub fn initial_value(&self) -> (Datum, Option<&'static str>) {
-        if self.is_zero_presumed {
+        if self.is_zero_assumed {
             return (
                 Datum::Int(0),
                 Some(text!(
@@ -126,11 +126,11 @@ impl TextbookHistory {
             }
         }
         let initial = initial_values.into_value(&history)?;
-        let is_zero_presumed = initial.is_none() && keys_appear_to_start_at_zero(&history);
+        let is_zero_assumed = initial.is_none() && keys_appear_to_start_at_zero(&history);
         Ok(Self {
             record: RecordedHistory::new(history, line_numbers),
             initial,
-            is_zero_presumed,
+            is_zero_assumed,
             title,
         })
     }
@@ -230,7 +230,9 @@ impl<'text> Operation<'text> {
         };
         let is_word = |word: &str| {
             !word.is_empty()
-                && !word.contains(|letter: char| letter.is_whitespace() || "(),=".contains(letter))
+                && !word.contains(|character: char| {
+                    character.is_whitespace() || "(),=".contains(character)
+                })
         };
         (is_word(key) && is_word(value)).then_some(Self { is_write, key, value, rest })
     }
@@ -267,8 +269,8 @@ fn parse_datum(word: &str) -> Datum {
     }
 }
 
-fn is_separator(letter: char) -> bool {
-    letter.is_whitespace() || matches!(letter, ',' | ';')
+fn is_separator(character: char) -> bool {
+    character.is_whitespace() || matches!(character, ',' | ';')
 }
 
 /// Strips a leading byte order mark or bullet, a `#` comment and any final full stop from a line.

@@ -194,13 +194,14 @@ impl Line {
             _ if DOUBLE_QUOTES.contains(&first) => &DOUBLE_QUOTES,
             _ if SINGLE_QUOTES.contains(&first) => &SINGLE_QUOTES,
             _ => {
-                let ends_word = |(at, character): &(usize, char)| {
+                let ends_word = |(offset, character): &(usize, char)| {
                     character.is_whitespace()
                         || *character == '#'
                         || DOUBLE_QUOTES.contains(character)
-                        || scan_punctuation(&rest[*at..]).is_some()
+                        || scan_punctuation(&rest[*offset..]).is_some()
                 };
-                let length = rest.char_indices().find(ends_word).map_or(rest.len(), |(at, _)| at);
+                let length =
+                    rest.char_indices().find(ends_word).map_or(rest.len(), |(offset, _)| offset);
                 return Ok((TokenKind::Word, &rest[..length], length));
             }
         };
@@ -213,11 +214,11 @@ impl Line {
                 start,
                 end: start + rest.trim_end().len(),
             };
-            let closed = format!("{}{}", token.text, closers[0]);
-            return Err(self.error_with_fix(
+            let text_with_closer = format!("{}{}", token.text, closers[0]);
+            return Err(self.error_with_correction(
                 &token,
                 text!("The closing quote or bracket is missing."),
-                &closed,
+                &text_with_closer,
             ));
         };
         let length = closer_offset + closer.len_utf8();
@@ -255,7 +256,7 @@ impl Line {
     }
 
     /// Builds an error at `token`, with a suggested correction: this line with the token replaced by `replacement`.
-    pub(super) fn error_with_fix(
+    pub(super) fn error_with_correction(
         &self,
         token: &Token,
         reason: impl Into<String>,

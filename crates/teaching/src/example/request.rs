@@ -38,7 +38,7 @@ pub(super) struct Request {
     /// Whether the request runs, but the person gets no answer: `reply lost`.
     pub(super) is_reply_lost: bool,
     /// The R or W for this request alone: `R=1`.
-    pub(super) quorum: Option<Number>,
+    pub(super) quorum_size: Option<Number>,
 }
 
 /// Returns the operation that `verb` names, or `None` if it is not a known verb.
@@ -88,7 +88,7 @@ pub(super) fn parse(
         lost_to: Vec::new(),
         late_to: Vec::new(),
         is_reply_lost: false,
-        quorum: None,
+        quorum_size: None,
     };
     let mut is_first_clause = true;
     loop {
@@ -124,7 +124,7 @@ fn parse_key_and_value(
         // The suggested fix deletes the equals sign and the value after it.
         let end = cursor.peek(1).map_or(sign.end, |value| value.end);
         let reason = text!("Only a write has a value. The store supplies the answer to a read.");
-        return Err(cursor.line.error_with_fix(&Token { end, ..sign.clone() }, reason, ""));
+        return Err(cursor.line.error_with_correction(&Token { end, ..sign.clone() }, reason, ""));
     }
     Ok((key, (operation == Operation::Put).then(|| cursor.take_value()).transpose()?))
 }
@@ -151,7 +151,7 @@ fn parse_clause(cursor: &mut TokenCursor<'_>, request: &mut Request) -> Result<b
         line.error(word, text!("This clause appears twice in the line."), "Ann reads x via A, R=2")
     };
     if let Some(word) = cursor.take_any_keyword("via through") {
-        if request.via.replace(cursor.take_name()?).is_some() {
+        if request.via.replace(cursor.take_node_name()?).is_some() {
             return Err(duplicate_error(word));
         }
     } else if let Some(word) = cursor.take_any_keyword("from only") {
@@ -168,11 +168,11 @@ fn parse_clause(cursor: &mut TokenCursor<'_>, request: &mut Request) -> Result<b
         }
         request.is_only_from |=
             word.is_any_keyword("only") || cursor.take_any_keyword("only").is_some();
-        request.from.extend(cursor.take_names()?);
+        request.from.extend(cursor.take_node_names()?);
         request.is_only_from |= cursor.take_any_keyword("only").is_some();
     } else if let Some(word) = cursor.take_any_keyword("lost late") {
         if cursor.take_any_keyword("to").is_none() {
-            return Err(line.error_with_fix(
+            return Err(line.error_with_correction(
                 word,
                 text!("This word needs \u{201c}to\u{201d} and the replicas."),
                 &format!("{} to", word.text),
@@ -180,7 +180,7 @@ fn parse_clause(cursor: &mut TokenCursor<'_>, request: &mut Request) -> Result<b
         }
         let listed_replicas =
             if word.is_any_keyword("lost") { &mut request.lost_to } else { &mut request.late_to };
-        listed_replicas.extend(cursor.take_names()?);
+        listed_replicas.extend(cursor.take_node_names()?);
     } else if cursor.take_any_keyword("reply").is_some() {
         cursor.sample_line = "Ann writes x = v1, reply lost";
         // The word "is" is optional: `reply is lost`.
@@ -192,14 +192,14 @@ fn parse_clause(cursor: &mut TokenCursor<'_>, request: &mut Request) -> Result<b
     {
         let allowed_letter = if is_read { "R" } else { "W" };
         if !letter.is_any_keyword(allowed_letter) {
-            return Err(line.error_with_fix(
+            return Err(line.error_with_correction(
                 letter,
                 text!("A read can set only its R, and a write only its W."),
                 allowed_letter,
             ));
         }
         cursor.take_punctuation(TokenKind::Equals);
-        if request.quorum.replace(cursor.take_number()?).is_some() {
+        if request.quorum_size.replace(cursor.take_number()?).is_some() {
             return Err(duplicate_error(letter));
         }
     } else {

@@ -92,7 +92,7 @@ pub(super) fn schedule(
     // A group is one line together with the `meanwhile` lines after it. All lines of a group start at the same time.
     for (index, group) in lines_to_run.chunk_by(|_, next| next.is_meanwhile).enumerate() {
         if index == 0 && group[0].is_meanwhile {
-            return Err(group[0].line.error_with_fix(
+            return Err(group[0].line.error_with_correction(
                 &group[0].line.tokens[0],
                 text!("No action comes before this line."),
                 "",
@@ -101,7 +101,7 @@ pub(super) fn schedule(
         scheduler.current_line = Some(group[0]);
         scheduler.wait(LINE_GAP)?;
         action_runner.wait_for_detectors(&mut scheduler, group)?;
-        let first_step = steps.len();
+        let first_step_index = steps.len();
         let start = scheduler.lab.now();
         for parsed in group {
             scheduler.current_line = Some(parsed);
@@ -115,7 +115,7 @@ pub(super) fn schedule(
             });
         }
         wait_for_group(&mut scheduler, group)?;
-        steps[first_step..].iter_mut().for_each(|step| step.end = scheduler.lab.now());
+        steps[first_step_index..].iter_mut().for_each(|step| step.end = scheduler.lab.now());
     }
     scheduler.wait(LINE_GAP)?;
     let Scheduler { lab, events, event_lines, current_line, .. } = scheduler;
@@ -216,10 +216,10 @@ impl Scheduler<'_> {
     /// Runs until a condition holds, for at most two minutes. Returns whether the condition holds.
     pub(super) fn wait_until(
         &mut self,
-        holds: &mut dyn FnMut(&Lab) -> bool,
+        condition: &mut dyn FnMut(&Lab) -> bool,
     ) -> Result<bool, ExampleError> {
         let deadline = self.lab.now() + WAIT_TIMEOUT;
-        while !holds(&self.lab) {
+        while !condition(&self.lab) {
             if self.lab.now() >= deadline {
                 return Ok(false);
             }

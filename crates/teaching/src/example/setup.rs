@@ -25,7 +25,7 @@ const LATENCY: Duration = Duration::from_us(200);
 /// The distance between neighbouring ring tokens if the example does not give their positions.
 const NODE_SPACING: u32 = 100;
 /// The largest ring that an example may declare with a line such as `ring 64`.
-const MAX_POSITIONS: u32 = 1_000_000_000;
+const MAX_RING_SIZE: u32 = 1_000_000_000;
 
 /// The quorum sizes N, R and W.
 #[derive(Clone, Copy, Debug)]
@@ -54,16 +54,17 @@ impl QuorumSizes {
         &mut self,
         line: &Line,
         new_sizes: &[Option<Number>; 3],
-        nodes: u16,
+        node_count: u16,
     ) -> Result<(), ExampleError> {
         for (index, number) in new_sizes.iter().enumerate() {
             let Some(Number { value, token }) = number else { continue };
-            if !(1..=u32::from(nodes)).contains(value) {
-                let nearest = value.clamp(&1, &u32::from(nodes)).to_string();
-                return Err(line.error_with_fix(
+            if !(1..=u32::from(node_count)).contains(value) {
+                let nearest = value.clamp(&1, &u32::from(node_count)).to_string();
+                return Err(line.error_with_correction(
                     token,
                     text!(
-                        "N, R and W must be between 1 and the number of nodes, which is {nodes}."
+                        "N, R and W must be between 1 and the number of nodes, which is {nodes}.",
+                        nodes = node_count
                     ),
                     &nearest,
                 ));
@@ -190,7 +191,7 @@ fn declare_types(
         // `Update::of` is called only for its check that the operation and the value suit the key's type.
         if let Err(error) = Update::of(data_type, operation, value) {
             let name = &line.text[key.start..key.end];
-            let example_line = match data_type {
+            let suggested_line = match data_type {
                 Some(DataType::Counter) => format!("Ann adds 1 to {name}"),
                 Some(DataType::Set) => format!("Ann adds milk to {name}"),
                 None if operation != Operation::Remove && value.parse::<u32>().is_ok() => {
@@ -202,7 +203,7 @@ fn declare_types(
             return Err(line.error(
                 wrong_token,
                 format!("{}.", capitalised(&error.reason())),
-                example_line,
+                suggested_line,
             ));
         }
     }
@@ -217,7 +218,7 @@ fn check_setup_lines(lines: &[ParsedLine]) -> Result<(), ExampleError> {
         let reason =
             text!("This line is part of the setup, so it must come before the first action.");
         return Err(match &misplaced.statement {
-            Statement::StartingValue { key, .. } => misplaced.line.error_with_fix(
+            Statement::StartingValue { key, .. } => misplaced.line.error_with_correction(
                 key,
                 reason,
                 &format!("Ann writes {}", &misplaced.line.text[key.start..key.end]),
@@ -285,12 +286,12 @@ impl RingLayout {
         let mut nodes = Vec::new();
         for parsed in lines {
             match &parsed.statement {
-                Statement::Ring(number) if !(1..=MAX_POSITIONS).contains(&number.value) => {
-                    return Err(parsed.line.error_with_fix(
+                Statement::Ring(number) if !(1..=MAX_RING_SIZE).contains(&number.value) => {
+                    return Err(parsed.line.error_with_correction(
                         &number.token,
                         text!(
                             "A ring has 1 to {MOST_POSITIONS} positions.",
-                            MOST_POSITIONS = MAX_POSITIONS
+                            MOST_POSITIONS = MAX_RING_SIZE
                         ),
                         "64",
                     ));
@@ -328,7 +329,7 @@ impl RingLayout {
             };
             check_position(line, position, ring_size)?;
             if positions.contains(&position.value) {
-                return Err(line.error_with_fix(
+                return Err(line.error_with_correction(
                     &position.token,
                     text!("Another node has this position."),
                     &((position.value + 1) % ring_size).to_string(),
@@ -397,7 +398,7 @@ impl RingLayout {
         for name in replica_names {
             let node = cast.node(line, name, initial_node_count)?;
             if replicas.contains(&node) {
-                return Err(line.error_with_fix(
+                return Err(line.error_with_correction(
                     name,
                     text!("This node appears twice in the line."),
                     "",
@@ -429,11 +430,11 @@ impl RingLayout {
         if self.has_explicit_positions {
             let neighbours: Vec<String> =
                 clockwise[..replicas.len()].iter().map(|node| cast.names.of(*node)).collect();
-            let all_names = Token {
+            let replica_names_token = Token {
                 end: replica_names[replica_names.len() - 1].end,
                 ..replica_names[0].clone()
             };
-            return Err(line.error_with_fix(&all_names, text!("With one token for each node, the replicas of a key are neighbours on the ring."), &neighbours.join(" ")));
+            return Err(line.error_with_correction(&replica_names_token, text!("With one token for each node, the replicas of a key are neighbours on the ring."), &neighbours.join(" ")));
         }
         // No position gives the key these replicas, so list them in the field `on`. The scenario then gives each
         // replica an extra ring token right after the key.
@@ -456,5 +457,9 @@ fn check_position(line: &Line, position: &Number, ring_size: u32) -> Result<(), 
         return Ok(());
     }
     let reason = text!("The positions on this ring are 0 to {last}.", last = ring_size - 1);
-    Err(line.error_with_fix(&position.token, reason, &(position.value % ring_size).to_string()))
+    Err(line.error_with_correction(
+        &position.token,
+        reason,
+        &(position.value % ring_size).to_string(),
+    ))
 }

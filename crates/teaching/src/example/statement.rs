@@ -210,8 +210,9 @@ pub(super) fn with_valid_suggestion(mut error: ExampleError) -> ExampleError {
 /// Parses a line.
 pub(super) fn parse(line: Line) -> Result<ParsedLine, ExampleError> {
     let mut tokens = line.tokens.as_slice();
-    let question = tokens.split_last().filter(|(last, _)| last.kind == TokenKind::Question);
-    if let Some((_, before)) = question {
+    let question_mark_and_rest =
+        tokens.split_last().filter(|(last, _)| last.kind == TokenKind::Question);
+    if let Some((_, before)) = question_mark_and_rest {
         tokens = before;
     }
     if line.tokens.is_empty() {
@@ -232,7 +233,7 @@ pub(super) fn parse(line: Line) -> Result<ParsedLine, ExampleError> {
     }
     let statement = parse_statement(&mut cursor)?;
     cursor.expect_end()?;
-    if let Some((question_mark, _)) = question
+    if let Some((question_mark, _)) = question_mark_and_rest
         && !matches!(
             statement,
             Statement::Request(_)
@@ -241,7 +242,7 @@ pub(super) fn parse(line: Line) -> Result<ParsedLine, ExampleError> {
                 | Statement::ShowClocks(_)
         )
     {
-        return Err(line.error_with_fix(
+        return Err(line.error_with_correction(
             question_mark,
             text!("Only a request or \u{201c}show\u{201d} has an answer to guess."),
             "",
@@ -250,55 +251,63 @@ pub(super) fn parse(line: Line) -> Result<ParsedLine, ExampleError> {
     if let Some(word) = meanwhile
         && statement.is_setup()
     {
-        return Err(line.error_with_fix(word, text!("Only an action can happen meanwhile."), ""));
+        return Err(line.error_with_correction(
+            word,
+            text!("Only an action can happen meanwhile."),
+            "",
+        ));
     }
     let is_meanwhile = meanwhile.is_some();
-    let is_question = question.is_some();
+    let is_question = question_mark_and_rest.is_some();
     Ok(ParsedLine { line, statement, is_meanwhile, is_question })
 }
 
 fn parse_statement(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
-    let Some(first) = cursor.peek(0).filter(|token| token.is_text()) else {
+    let Some(first_word) = cursor.peek(0).filter(|token| token.is_text()) else {
         return Err(cursor.error(text!("A line begins with a person, a key or a keyword.")));
     };
     if cursor.is_assignment() {
-        return if first.is_any_keyword("n r w") {
+        return if first_word.is_any_keyword("n r w") {
             parse_quorum_sizes(cursor)
         } else {
             parse_starting_value(cursor)
         };
     }
-    let spelling = first.text.strip_suffix(':').unwrap_or(&first.text);
+    let spelling = first_word.text.strip_suffix(':').unwrap_or(&first_word.text);
     let keyword = KEYWORDS.into_iter().find(|(keyword, _)| {
-        first.kind == TokenKind::Word && spelling.eq_ignore_ascii_case(keyword)
+        first_word.kind == TokenKind::Word && spelling.eq_ignore_ascii_case(keyword)
     });
     if let Some((keyword, sample)) = keyword {
         cursor.sample_line = sample;
         cursor.skip();
         return parse_keyword_statement(cursor, keyword);
     }
-    let second = cursor.peek(1);
-    if let Some(operation) = second.and_then(request::operation_for_verb) {
+    let second_word = cursor.peek(1);
+    if let Some(operation) = second_word.and_then(request::operation_for_verb) {
         // Skip the person and the verb.
         cursor.skip();
         cursor.skip();
-        return Ok(Statement::Request(Box::new(request::parse(cursor, first.clone(), operation)?)));
+        return Ok(Statement::Request(Box::new(request::parse(
+            cursor,
+            first_word.clone(),
+            operation,
+        )?)));
     }
-    if second.is_some_and(|token| token.is_any_keyword("is"))
+    if second_word.is_some_and(|token| token.is_any_keyword("is"))
         && cursor.line.tokens.iter().skip(2).any(|token| token.is_any_keyword("a counter set"))
     {
         return parse_key_type(cursor);
     }
     // The remaining statements are `x on A B C`, `x at 14` and `Ann retries`.
-    if second.is_some_and(|token| token.is_any_keyword("retries retry on at")) {
+    if second_word.is_some_and(|token| token.is_any_keyword("retries retry on at")) {
         cursor.sample_line = "x on A B C";
-        let subject = if second.is_some_and(|token| token.is_any_keyword("on at")) {
+        let subject = if second_word.is_some_and(|token| token.is_any_keyword("on at")) {
             cursor.take_key()?
         } else {
-            cursor.take_name()?
+            cursor.take_node_name()?
         };
         return Ok(if cursor.take_any_keyword("on").is_some() {
-            Statement::KeyOnNodes { key: subject, nodes: cursor.take_names()? }
+            Statement::KeyOnNodes { key: subject, nodes: cursor.take_node_names()? }
         } else if cursor.take_any_keyword("at").is_some() {
             cursor.sample_line = "x at 14";
             Statement::KeyAtPosition { key: subject, position: cursor.take_number()? }
@@ -308,37 +317,39 @@ fn parse_statement(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleErr
             Statement::Retry(subject)
         });
     }
-    Err(unknown_statement_error(cursor, first))
+    Err(unknown_statement_error(cursor, first_word))
 }
 
 /// Builds the error for a line whose first two words match no statement.
-fn unknown_statement_error(cursor: &mut TokenCursor<'_>, first: &Token) -> ExampleError {
+fn unknown_statement_error(cursor: &mut TokenCursor<'_>, first_word: &Token) -> ExampleError {
     let line = cursor.line;
     let reason = text!("This word is not known here.");
     let mut keywords: Vec<&str> = KEYWORDS.iter().map(|(keyword, _)| *keyword).collect();
-    if request::operation_for_verb(first).is_some() {
+    if request::operation_for_verb(first_word).is_some() {
         // Suggest a person and the verb's third-person form: "write" becomes "Ann writes".
-        let correction = format!("Ann {}s", first.text.to_lowercase().trim_end_matches('s'));
-        return line.error_with_fix(
-            first,
+        let correction = format!("Ann {}s", first_word.text.to_lowercase().trim_end_matches('s'));
+        return line.error_with_correction(
+            first_word,
             text!("A request begins with the person who makes it."),
             &correction,
         );
     }
-    if let Some(second) = cursor.peek(1) {
+    if let Some(second_word) = cursor.peek(1) {
         if let Some(verb) = closest_match(
-            &second.text,
+            &second_word.text,
             &["writes", "reads", "deletes", "retries", "adds", "subtracts", "removes"],
         ) {
-            return line.error_with_fix(second, reason, verb);
+            return line.error_with_correction(second_word, reason, verb);
         }
         // The user may have written "C crashes" for "crash C".
-        if let Some(keyword) = closest_match(&second.text, &["crash", "restart", "join", "leave"]) {
-            let both_words = Token { start: first.start, ..second.clone() };
-            return line.error_with_fix(
+        if let Some(keyword) =
+            closest_match(&second_word.text, &["crash", "restart", "join", "leave"])
+        {
+            let both_words = Token { start: first_word.start, ..second_word.clone() };
+            return line.error_with_correction(
                 &both_words,
                 text!("The keyword comes first."),
-                &format!("{keyword} {}", first.text),
+                &format!("{keyword} {}", first_word.text),
             );
         }
     }
@@ -347,17 +358,17 @@ fn unknown_statement_error(cursor: &mut TokenCursor<'_>, first: &Token) -> Examp
     }
     if cursor.line.tokens.iter().any(|token| token.is_any_keyword("tombstone tombstones")) {
         let reason = text!("Tombstones are kept forever, unless the setup gives them a time.");
-        return line.error(first, reason, "with tombstones kept for 10 days");
+        return line.error(first_word, reason, "with tombstones kept for 10 days");
     }
     keywords.push("meanwhile");
-    if let Some(keyword) = closest_match(&first.text, &keywords) {
-        return line.error_with_fix(first, reason, keyword);
+    if let Some(keyword) = closest_match(&first_word.text, &keywords) {
+        return line.error_with_correction(first_word, reason, keyword);
     }
-    if first.is_any_keyword("replicas servers node") {
-        return line.error_with_fix(first, reason, "nodes");
+    if first_word.is_any_keyword("replicas servers node") {
+        return line.error_with_correction(first_word, reason, "nodes");
     }
-    if first.is_any_keyword("recover recovers revive") {
-        return line.error_with_fix(first, reason, "restart");
+    if first_word.is_any_keyword("recover recovers revive") {
+        return line.error_with_correction(first_word, reason, "restart");
     }
     // Point the error at the second word, if there is one, because that is where a verb was expected.
     if cursor.peek(1).is_some() {
@@ -391,9 +402,9 @@ fn parse_keyword_statement(
         "ring" => Statement::Ring(cursor.take_number()?),
         "with" => Statement::With(parse_mechanisms(cursor)?),
         "partition" => {
-            let mut sides = vec![cursor.take_names()?];
+            let mut sides = vec![cursor.take_node_names()?];
             while cursor.take_punctuation(TokenKind::Bar) {
-                sides.push(cursor.take_names()?);
+                sides.push(cursor.take_node_names()?);
             }
             if sides.len() == 1 {
                 return Err(
@@ -403,22 +414,22 @@ fn parse_keyword_statement(
             Statement::Partition(sides)
         }
         "heal" => Statement::Heal,
-        "crash" => Statement::Fault(Fault::Crash, cursor.take_names()?),
-        "restart" => Statement::Fault(Fault::Restart, cursor.take_names()?),
-        "wipe" => Statement::Fault(Fault::Wipe, cursor.take_names()?),
+        "crash" => Statement::Fault(Fault::Crash, cursor.take_node_names()?),
+        "restart" => Statement::Fault(Fault::Restart, cursor.take_node_names()?),
+        "wipe" => Statement::Fault(Fault::Wipe, cursor.take_node_names()?),
         "join" => Statement::Join(parse_new_node(cursor)?),
-        "leave" => Statement::Leave(cursor.take_name()?),
-        "clock" => Statement::Clock(cursor.take_name()?, cursor.take_time()?),
+        "leave" => Statement::Leave(cursor.take_node_name()?),
+        "clock" => Statement::Clock(cursor.take_node_name()?, cursor.take_time()?),
         "deliver" if cursor.take_any_keyword("hints hint").is_some() => Statement::DeliverHints,
         "deliver" if cursor.take_any_keyword("to").is_some() || cursor.peek(0).is_some() => {
-            Statement::Deliver(cursor.take_names()?)
+            Statement::Deliver(cursor.take_node_names()?)
         }
         "deliver" => Statement::Deliver(Vec::new()),
         "sync" => {
-            let first = cursor.take_name()?;
+            let first_node = cursor.take_node_name()?;
             cursor.skip_separators();
             cursor.take_any_keyword("with");
-            Statement::Sync(first, cursor.take_name()?)
+            Statement::Sync(first_node, cursor.take_node_name()?)
         }
         "wait" => Statement::Wait(cursor.take_duration()?),
         "show" => parse_show(cursor)?,
@@ -454,8 +465,8 @@ fn parse_key_type(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleErro
 
 /// Parses the text after "show": `x`, `x with clocks` or `clocks of x`.
 fn parse_show(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
-    const CLOCKS: &str = "clocks clock timestamps";
-    if cursor.peek(1).is_some() && cursor.take_any_keyword(CLOCKS).is_some() {
+    const CLOCK_KEYWORDS: &str = "clocks clock timestamps";
+    if cursor.peek(1).is_some() && cursor.take_any_keyword(CLOCK_KEYWORDS).is_some() {
         cursor.take_any_keyword("of");
         return Ok(Statement::ShowClocks(cursor.take_key()?));
     }
@@ -464,12 +475,14 @@ fn parse_show(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleError> {
         return Ok(Statement::Show(key));
     }
     cursor.sample_line = "show x with clocks";
-    cursor.take_any_keyword(CLOCKS).ok_or_else(|| cursor.unexpected_word_error(CLOCKS))?;
+    cursor
+        .take_any_keyword(CLOCK_KEYWORDS)
+        .ok_or_else(|| cursor.unexpected_word_error(CLOCK_KEYWORDS))?;
     Ok(Statement::ShowClocks(key))
 }
 
 fn parse_new_node(cursor: &mut TokenCursor<'_>) -> Result<NewNode, ExampleError> {
-    let name = cursor.take_name()?;
+    let name = cursor.take_node_name()?;
     let position = cursor.take_any_keyword("at").map(|_| cursor.take_number()).transpose()?;
     Ok(NewNode { name, position })
 }
@@ -545,7 +558,7 @@ fn parse_mechanisms(cursor: &mut TokenCursor<'_>) -> Result<Vec<Mechanism>, Exam
             );
             return Err(unsupported_error.unwrap_or_else(|| {
                 match closest_match(&phrase.text, &MECHANISMS.map(|(name, _)| name)) {
-                    Some(name) => cursor.line.error_with_fix(&phrase, reason, name),
+                    Some(name) => cursor.line.error_with_correction(&phrase, reason, name),
                     None => cursor.line.error(&phrase, reason, cursor.sample_line),
                 }
             }));

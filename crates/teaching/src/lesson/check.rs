@@ -33,7 +33,7 @@ pub type Flaw = ScenarioError;
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Report {
     /// The number of questions.
-    pub questions: usize,
+    pub question_count: usize,
     /// The real time that all stories take at the default speed, in milliseconds. Pauses at questions are not counted.
     pub stories_ms: f64,
     /// The flaws that were found.
@@ -48,7 +48,7 @@ impl Lesson {
     /// Returns an error with the line and column of invalid JSON, or with the path of the invalid field.
     pub fn parse(json: &str) -> Result<Self, ScenarioError> {
         let lesson: Self = ringside_lab::scenario::deserialize(&read_json(json)?)?;
-        lesson.check()?;
+        lesson.check_fields()?;
         Ok(lesson)
     }
 
@@ -57,7 +57,7 @@ impl Lesson {
         self.runs.iter().map(|run| run.questions.len()).sum()
     }
 
-    fn check(&self) -> Result<(), ScenarioError> {
+    fn check_fields(&self) -> Result<(), ScenarioError> {
         let fail = |path: &str, reason: String| Err(ScenarioError::new(path, reason));
         if self.format != FORMAT {
             let reason = text!(
@@ -91,13 +91,13 @@ impl Lesson {
         }
         for (index, run) in self.runs.iter().enumerate() {
             let within_run = |error: ScenarioError| error.within(format!("runs[{index}]"));
-            run.check().map_err(within_run)?;
+            run.check_fields().map_err(within_run)?;
             run.scenario(&self.text).map_err(within_run)?;
         }
         self.free_scenario.scenario().map_err(|error| error.within("free"))?;
         self.challenge
             .as_ref()
-            .map_or(Ok(()), Challenge::check)
+            .map_or(Ok(()), Challenge::check_fields)
             .map_err(|error| error.within("challenge"))
     }
 
@@ -112,7 +112,7 @@ impl Lesson {
     ///
     /// Returns an error that names the invalid field.
     pub fn examine(&self) -> Result<Report, ScenarioError> {
-        let mut report = Report { questions: self.question_count(), ..Report::default() };
+        let mut report = Report { question_count: self.question_count(), ..Report::default() };
         report.flaws.extend(self.text_flaws());
         for (index, run) in self.runs.iter().enumerate() {
             let path = format!("runs[{index}]");
@@ -137,7 +137,7 @@ impl Lesson {
                                 .map(|(choice, _)| choice.id.as_str())
                                 .collect();
                         // `explained_choice_id` names the choice that the lesson's text presents as correct.
-                        if correct_ids != [question.explains.as_str()] {
+                        if correct_ids != [question.explained_choice_id.as_str()] {
                             let correct_choices = if correct_ids.is_empty() {
                                 "none".to_owned()
                             } else {
@@ -145,7 +145,7 @@ impl Lesson {
                             };
                             let reason = format!(
                                 "the text explains {}, but in the run the correct choice is {correct_choices}",
-                                question.explains
+                                question.explained_choice_id
                             );
                             report.flaws.push(Flaw::new(path, reason));
                         }
@@ -171,8 +171,8 @@ impl Lesson {
         let mut lab = Lab::open(challenge.scenario()?)?;
         for (index, (at, command)) in commands.iter().enumerate() {
             lab.advance_to(*at);
-            let refused = |error| ScenarioError::new(format!("solution[{index}]"), error);
-            lab.command(command.clone()).map_err(refused)?;
+            let to_scenario_error = |error| ScenarioError::new(format!("solution[{index}]"), error);
+            lab.command(command.clone()).map_err(to_scenario_error)?;
         }
         lab.advance_to(Instant::ZERO + challenge.ends_at);
         Ok(format!("{}?lesson={}", lab.link(), super::challenge_parameter_value(&self.name)))
@@ -253,7 +253,7 @@ impl Text {
 }
 
 impl super::LessonRun {
-    fn check(&self) -> Result<(), ScenarioError> {
+    fn check_fields(&self) -> Result<(), ScenarioError> {
         if self.questions.len() > MAX_LIST_LENGTH {
             let question_count = self.questions.len();
             let reason = text!(
@@ -268,17 +268,23 @@ impl super::LessonRun {
                 |error: ScenarioError| error.within(format!("questions[{index}]"));
             let fail =
                 |path: &str, reason: &str| Err(within_question(ScenarioError::new(path, reason)));
-            let previous_step = index.checked_sub(1).map(|previous| self.questions[previous].after);
-            if question.after == 0
-                || previous_step.is_some_and(|previous_step| previous_step >= question.after)
+            let previous_step =
+                index.checked_sub(1).map(|previous| self.questions[previous].asked_after_step);
+            if question.asked_after_step == 0
+                || previous_step
+                    .is_some_and(|previous_step| previous_step >= question.asked_after_step)
             {
                 let reason = text!(
                     "steps count from 1, and each question needs a later step than the one before"
                 );
                 return fail("after", reason);
             }
-            let next_step = self.questions.get(index + 1).map_or(u16::MAX, |next| next.after);
-            if question.shown_by.is_some_and(|step| step < question.after || step > next_step) {
+            let next_step =
+                self.questions.get(index + 1).map_or(u16::MAX, |next| next.asked_after_step);
+            if question
+                .answer_step
+                .is_some_and(|step| step < question.asked_after_step || step > next_step)
+            {
                 let reason =
                     text!("must be between this question's step and the next question's step");
                 return fail("shown_by", reason);
@@ -286,14 +292,14 @@ impl super::LessonRun {
             if question.choices.len() < 2 || question.choices.len() > 6 {
                 return fail("choices", text!("a question needs 2 to 6 choices"));
             }
-            if !question.choices.iter().any(|choice| choice.id == question.explains) {
+            if !question.choices.iter().any(|choice| choice.id == question.explained_choice_id) {
                 return fail("explains", text!("is not one of the choices"));
             }
             for (choice_index, choice) in question.choices.iter().enumerate() {
                 let within_choice = |error: ScenarioError| {
                     within_question(error.within(format!("choices[{choice_index}]")))
                 };
-                choice.when.check().map_err(|error| within_choice(error.within("when")))?;
+                choice.when.validate().map_err(|error| within_choice(error.within("when")))?;
                 // `refuted_by` names a built-in scenario that shows why the choice is wrong.
                 let unknown_scenario =
                     choice.refuted_by.as_deref().filter(|name| BuiltIn::find(name).is_none());
@@ -309,7 +315,7 @@ impl super::LessonRun {
 }
 
 impl Challenge {
-    fn check(&self) -> Result<(), ScenarioError> {
+    fn check_fields(&self) -> Result<(), ScenarioError> {
         self.scenario()?;
         if self.begins_at > Duration::ZERO && self.begins_at >= self.ends_at {
             return Err(ScenarioError::new(
@@ -324,7 +330,9 @@ impl Challenge {
             ));
         }
         for (index, goal) in self.goals.iter().enumerate() {
-            goal.condition.check().map_err(|error| error.within(format!("goals[{index}].when")))?;
+            goal.condition
+                .validate()
+                .map_err(|error| error.within(format!("goals[{index}].when")))?;
         }
         Ok(())
     }

@@ -24,7 +24,8 @@ pub enum Condition {
     /// The last successful read returns exactly these values.
     Returns(ExpectedRead),
     /// At the end, a node holds exactly these values of a key.
-    Holds(ExpectedValues),
+    #[serde(rename = "holds")]
+    NodeHolds(ExpectedValues),
     /// At the end, the key has these replicas, in ring order.
     Replicas {
         /// The key.
@@ -38,7 +39,8 @@ pub enum Condition {
         key: String,
     },
     /// The run has not violated an invariant up to the end. Invariants about a single key are checked for `key`.
-    Keeps {
+    #[serde(rename = "keeps")]
+    KeepsInvariant {
         /// The invariant.
         invariant: Invariant,
         /// The key.
@@ -145,7 +147,7 @@ impl QuorumClaim {
     /// Whether N, R and W have all the expected properties.
     pub(super) fn holds(&self) -> Result<bool, ScenarioError> {
         let facts = QuorumFacts::new(self.n, self.r, self.w)?;
-        let tolerated_failures = facts.reads_survive.min(facts.writes_survive);
+        let tolerated_failures = facts.max_down_for_reads.min(facts.max_down_for_writes);
         Ok(self.overlaps.is_none_or(|expected| expected == (facts.overlap > 0))
             && self.miss_min.is_none_or(|min| facts.p_miss >= min)
             && self.miss_max.is_none_or(|max| facts.p_miss <= max)
@@ -159,7 +161,7 @@ impl Condition {
     /// # Errors
     ///
     /// Returns an error that names the invalid value.
-    pub(super) fn check(&self) -> Result<(), ScenarioError> {
+    pub(super) fn validate(&self) -> Result<(), ScenarioError> {
         match self {
             Self::Clocks { first, second, .. } => Clocks::parse(first, second)
                 .map(|_| ())
@@ -168,9 +170,9 @@ impl Condition {
                 claim.holds().map(|_| ()).map_err(|error| error.within("quorum"))
             }
             Self::All(conditions) | Self::Any(conditions) => {
-                conditions.iter().try_for_each(Self::check)
+                conditions.iter().try_for_each(Self::validate)
             }
-            Self::Not(condition) => condition.check(),
+            Self::Not(condition) => condition.validate(),
             _ => Ok(()),
         }
     }
@@ -197,19 +199,19 @@ impl Condition {
     /// Describes the condition as part of a sentence, such as "the last read returns nothing".
     pub fn describe(&self) -> String {
         match self {
-            Self::Happens(moment) => moment.describe(),
-            Self::Never(moment) => {
-                text!("it never happens that {moment}", moment = moment.describe())
+            Self::Happens(trigger) => trigger.describe(),
+            Self::Never(trigger) => {
+                text!("it never happens that {moment}", moment = trigger.describe())
             }
             Self::Returns(expected) => expected.describe(),
-            Self::Holds(ExpectedValues { key, node, values }) => {
+            Self::NodeHolds(ExpectedValues { key, node, values }) => {
                 text!("in the end {node} holds {values} of {key}", values = quoted(values))
             }
             Self::Replicas { key, nodes } => {
                 text!("the replicas of {key} are {nodes}", nodes = joined(nodes))
             }
             Self::Agreed { key } => text!("in the end all replicas of {key} are equal"),
-            Self::Keeps { invariant, key } => {
+            Self::KeepsInvariant { invariant, key } => {
                 text!("\u{201c}{invariant}\u{201d} holds for {key}", invariant = invariant.name())
             }
             Self::Figure(bounds) => bounds.describe(),

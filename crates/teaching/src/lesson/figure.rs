@@ -40,7 +40,9 @@ pub enum Figure {
     /// The number of acknowledged writes that are lost.
     LostWrites,
     /// The number of acknowledged writes that have not reached all their replicas.
-    Pending,
+    #[serde(rename = "pending")]
+    #[strum(serialize = "pending")]
+    PendingWrites,
     /// The number of reads that returned siblings.
     Conflicts,
     /// The number of reads that returned an older version than the same client had read before.
@@ -50,7 +52,9 @@ pub enum Figure {
     #[strum(serialize = "debt")]
     Backlog,
     /// The peak number of undelivered hints.
-    HintsMost,
+    #[serde(rename = "hints_most")]
+    #[strum(serialize = "hints_most")]
+    PeakHints,
     /// The current number of undelivered hints.
     Hints,
     /// The number of replicas that reads have repaired.
@@ -60,7 +64,9 @@ pub enum Figure {
     /// The share of the ring, from 0 to 1, whose replicas have changed since the lesson asked its question.
     RingMoved,
     /// The imbalance of the ring: the largest share of the ring that any node replicates, divided by the mean share.
-    RingPeak,
+    #[serde(rename = "ring_peak")]
+    #[strum(serialize = "ring_peak")]
+    RingImbalance,
     /// The number of messages that were sent.
     Messages,
 }
@@ -81,7 +87,7 @@ impl Figure {
             Self::WriteP50Ms => lab.summary().report().writes.latency_ms.p50,
             Self::WriteP99Ms => lab.summary().report().writes.latency_ms.p99,
             Self::RingMoved => Some(initial_placement.moved_share(&Placement::from_lab(lab))),
-            Self::RingPeak => Some(1.0 / Placement::balance_efficiency(lab)),
+            Self::RingImbalance => Some(1.0 / Placement::balance_efficiency(lab)),
             Self::Messages => count(lab.cluster().journal().messages().sent.iter().sum()),
             _ => {
                 let measured = lab.measured();
@@ -94,13 +100,13 @@ impl Figure {
                     Self::FailedReads => count(measured.quorums.failed_reads),
                     Self::FailedWrites => count(measured.quorums.failed_writes),
                     Self::LostWrites => count(measured.convergence_ms.lost),
-                    Self::Pending => count(measured.convergence_ms.pending),
+                    Self::PendingWrites => count(measured.convergence_ms.pending),
                     Self::Conflicts => count(measured.conflicts.reads),
                     // `monotonic_reads` counts the reads that violate that guarantee.
                     Self::BackwardReads => count(measured.sessions.monotonic_reads),
                     // The backlog is counted in pairs of a key and a replica that is stale for that key.
                     Self::Backlog => count(measured.debt.pairs),
-                    Self::HintsMost => count(measured.hint_queue.most),
+                    Self::PeakHints => count(measured.hint_queue.most),
                     Self::Hints => count(measured.hint_queue.held),
                     Self::ReadRepairs => count(measured.repairs.read_repairs),
                     // The only remaining figure is `MerkleRepairs`.
@@ -138,16 +144,18 @@ impl Figure {
             Self::FailedReads => text!("the number of failed reads"),
             Self::FailedWrites => text!("the number of failed writes"),
             Self::LostWrites => text!("the number of lost writes"),
-            Self::Pending => text!("the number of writes that have not reached all their replicas"),
+            Self::PendingWrites => {
+                text!("the number of writes that have not reached all their replicas")
+            }
             Self::Conflicts => text!("the number of reads with siblings"),
             Self::BackwardReads => text!("the number of reads that went back in time"),
             Self::Backlog => text!("the repair backlog"),
-            Self::HintsMost => text!("the greatest number of hints"),
+            Self::PeakHints => text!("the greatest number of hints"),
             Self::Hints => text!("the number of undelivered hints"),
             Self::ReadRepairs => text!("the number of read repairs"),
             Self::MerkleRepairs => text!("the number of repairs by Merkle exchanges"),
             Self::RingMoved => text!("the share of the ring that has moved"),
-            Self::RingPeak => text!("the largest node\u{2019}s share, divided by the mean,"),
+            Self::RingImbalance => text!("the largest node\u{2019}s share, divided by the mean,"),
             Self::Messages => text!("the number of messages"),
         }
     }

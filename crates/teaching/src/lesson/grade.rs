@@ -78,7 +78,7 @@ pub enum GradeError {
         "the challenge of \u{201c}{name}\u{201d} has changed since this link was made: solve it \
          again"
     ))]
-    Changed {
+    ChallengeChanged {
         /// The name of the lesson.
         name: String,
     },
@@ -100,7 +100,7 @@ pub enum GradeError {
     NoChallenge,
     /// The challenge's own scenario is invalid.
     #[error("{}", text!("the challenge of this lesson can't be run: {reason}", reason = .0))]
-    Challenge(String),
+    InvalidChallenge(String),
 }
 
 /// Returns the name of the lesson whose challenge the link attempts, if the link names a lesson.
@@ -155,10 +155,10 @@ impl Grader {
         let (lab, link_time) = Lab::open_link(&link)?;
         let challenge_scenario = challenge.scenario();
         let challenge_scenario =
-            challenge_scenario.map_err(|error| GradeError::Challenge(error.to_string()))?;
+            challenge_scenario.map_err(|error| GradeError::InvalidChallenge(error.to_string()))?;
         if !lab.scenario().has_same_run(&challenge_scenario) {
             if linked_lesson.is_some() {
-                return Err(GradeError::Changed { name: lesson.name.clone() });
+                return Err(GradeError::ChallengeChanged { name: lesson.name.clone() });
             }
             let found = lab.scenario().title.clone();
             return Err(GradeError::OtherScenario { found, wanted: challenge_scenario.title });
@@ -166,7 +166,7 @@ impl Grader {
         // Keep the student's commands, but replay them in the challenge's own scenario.
         let lab = lab
             .restart_with_scenario(challenge_scenario)
-            .map_err(|error| GradeError::Challenge(error.to_string()))?;
+            .map_err(|error| GradeError::InvalidChallenge(error.to_string()))?;
         let end = Instant::ZERO + challenge.ends_at;
         let conditions = challenge.goals.iter().map(|goal| goal.condition.clone()).collect();
         let trial = Trial::from_lab(lab, Instant::ZERO, link_time.min(end), conditions);

@@ -18,14 +18,16 @@ pub struct Question {
     /// The key of the question in the lesson's texts.
     pub id: String,
     /// The number of the step after which the question is asked, starting at 1.
-    pub after: u16,
+    #[serde(rename = "after")]
+    pub asked_after_step: u16,
     /// The view and the key to show with the question. By default the step's view is shown, or no picture if arithmetic
     /// alone answers the question.
     #[serde(default, skip_serializing_if = "Look::is_default")]
     pub look: Look,
     /// The number of the step that shows the answer, or `None` for the first step by which the run has decided it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub shown_by: Option<u16>,
+    #[serde(rename = "shown_by")]
+    pub answer_step: Option<u16>,
     /// The virtual time to simulate to find the answer, or `None` to simulate up to the next step.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub within: Option<Duration>,
@@ -33,7 +35,8 @@ pub struct Question {
     pub choices: Vec<Choice>,
     /// The ID of the choice that the lesson's text explains as correct. If the run contradicts it, the lesson is
     /// flawed.
-    pub explains: String,
+    #[serde(rename = "explains")]
+    pub explained_choice_id: String,
 }
 
 /// A possible answer to a question.
@@ -78,12 +81,12 @@ impl Question {
 
     /// Returns the index of the step that shows the answer, if the question specifies that step.
     pub fn answer_step_index(&self) -> Option<usize> {
-        self.shown_by.map(|step| usize::from(step).saturating_sub(1))
+        self.answer_step.map(|step| usize::from(step).saturating_sub(1))
     }
 
     /// Returns the index of the step after which the question is asked.
     pub const fn step_index(&self) -> usize {
-        (self.after as usize).saturating_sub(1)
+        (self.asked_after_step as usize).saturating_sub(1)
     }
 
     /// Starts the trial that answers the question by simulating ahead from the question's step. `timed_story` is the
@@ -98,12 +101,12 @@ impl Question {
         timed_story: &TimedStory,
     ) -> Result<Trial, ScenarioError> {
         let unreached_error = || {
-            let reason = text!("the run does not reach step {step}", step = self.after);
+            let reason = text!("the run does not reach step {step}", step = self.asked_after_step);
             ScenarioError::new("after", reason)
         };
         let from = timed_story.steps.get(self.step_index()).ok_or_else(unreached_error)?.at;
         if let Some(step) =
-            self.shown_by.filter(|step| usize::from(*step) > timed_story.steps.len())
+            self.answer_step.filter(|step| usize::from(*step) > timed_story.steps.len())
         {
             return Err(ScenarioError::new(
                 "shown_by",

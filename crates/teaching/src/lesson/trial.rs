@@ -84,7 +84,7 @@ impl Trial {
     ) -> Self {
         let mut leaf_conditions = Vec::new();
         conditions.iter().for_each(|condition| condition.collect_leaves(&mut leaf_conditions));
-        let uses_metrics =
+        let uses_figures =
             leaf_conditions.iter().any(|condition| matches!(condition, Condition::Figure(_)));
         let new_leaf = |condition: &&Condition| Leaf {
             condition: (**condition).clone(),
@@ -92,7 +92,7 @@ impl Trial {
             last_read_values: None,
         };
         let leaves = leaf_conditions.iter().map(new_leaf).collect();
-        let next_sample_at = uses_metrics.then_some(from + SAMPLE_INTERVAL);
+        let next_sample_at = uses_figures.then_some(from + SAMPLE_INTERVAL);
         let watched_operations = WatchedOperations::default();
         Self {
             lab,
@@ -116,26 +116,26 @@ impl Trial {
         let entry_limit = self.lab.entries_written().saturating_add(max_entries);
         loop {
             // Stop first at `from` to record the placement, then at each sample time, and finally at `until`.
-            let target = match (&self.initial_placement, self.next_sample_at) {
+            let stop_at = match (&self.initial_placement, self.next_sample_at) {
                 (None, _) => self.from,
                 (Some(_), Some(next_sample_at)) => next_sample_at.min(self.until),
                 (Some(_), None) => self.until,
             };
             let mut entries = Vec::new();
-            let has_reached_target =
-                self.lab.advance_with(target, ENTRIES_PER_SLICE, &mut |entry| {
+            let has_reached_stop =
+                self.lab.advance_with(stop_at, ENTRIES_PER_SLICE, &mut |entry| {
                     entries.push(entry.clone());
                 });
             self.examine(&entries);
-            if has_reached_target {
+            if has_reached_stop {
                 if self.initial_placement.is_none() {
                     self.initial_placement = Some(Placement::from_lab(&self.lab));
-                } else if target >= self.until {
-                    self.sample_metrics(self.until);
+                } else if stop_at >= self.until {
+                    self.sample_figures(self.until);
                     return true;
                 } else {
-                    self.sample_metrics(target);
-                    self.next_sample_at = Some(target + SAMPLE_INTERVAL);
+                    self.sample_figures(stop_at);
+                    self.next_sample_at = Some(stop_at + SAMPLE_INTERVAL);
                 }
             }
             if self.lab.entries_written() >= entry_limit {
@@ -184,7 +184,7 @@ impl Trial {
         for mark in marks.iter().filter(|mark| mark.at > self.from) {
             let operation = self.watched_operations.get(mark.request);
             for leaf in self.leaves.iter_mut().filter(|leaf| leaf.evidence_at.is_none()) {
-                if leaf.moment().is_some_and(|moment| moment.matches_mark(mark, operation)) {
+                if leaf.trigger().is_some_and(|trigger| trigger.matches_mark(mark, operation)) {
                     leaf.evidence_at = Some(mark.at);
                 }
             }
@@ -193,7 +193,7 @@ impl Trial {
 
     /// Samples the figure of each `Condition::Figure`. While a figure is out of bounds, `evidence_at` holds the time at
     /// which it left the bounds. When the figure is within bounds again, `evidence_at` is cleared.
-    fn sample_metrics(&mut self, now: Instant) {
+    fn sample_figures(&mut self, now: Instant) {
         let (lab, Some(initial_placement)) = (&self.lab, &self.initial_placement) else { return };
         for leaf in &mut self.leaves {
             let Condition::Figure(bounds) = &leaf.condition else { continue };
@@ -219,14 +219,14 @@ impl Trial {
                 .last_read_values
                 .as_ref()
                 .is_some_and(|returned| has_same_values(returned, values)),
-            Condition::Holds(ExpectedValues { key, node, values }) => {
+            Condition::NodeHolds(ExpectedValues { key, node, values }) => {
                 let held_values = self.key_frame(key).and_then(|frame| values_at(&frame, *node));
                 has_same_values(&held_values.unwrap_or_default(), values)
             }
             Condition::Replicas { key, nodes } => self.key_frame(key).is_some_and(|frame| {
                 frame.replicas.iter().map(|replica| replica.node).eq(nodes.iter().copied())
             }),
-            Condition::Keeps { invariant, key } => {
+            Condition::KeepsInvariant { invariant, key } => {
                 let violated_at = self.violation_time(*invariant, key);
                 return Finding::new(violated_at.is_none(), violated_at.unwrap_or(end));
             }
@@ -262,9 +262,9 @@ impl Trial {
 
 impl Leaf {
     /// Returns the trigger of a `Happens` or a `Never` condition, which describes the event to look for.
-    const fn moment(&self) -> Option<&Trigger> {
+    const fn trigger(&self) -> Option<&Trigger> {
         match &self.condition {
-            Condition::Happens(moment) | Condition::Never(moment) => Some(moment),
+            Condition::Happens(trigger) | Condition::Never(trigger) => Some(trigger),
             _ => None,
         }
     }
@@ -277,7 +277,7 @@ impl Leaf {
         operation: Option<&WatchedOperation>,
     ) {
         if self.evidence_at.is_none()
-            && self.moment().is_some_and(|moment| moment.matches_entry(entry, operation))
+            && self.trigger().is_some_and(|trigger| trigger.matches_entry(entry, operation))
         {
             self.evidence_at = Some(entry.at);
         }

@@ -49,7 +49,7 @@ impl Feature for Explanations {
 /// Returns the mark at the end of an operation. From there, the journal reaches back to its beginning.
 fn end_of(timeline: &Timeline, request: RequestId) -> Option<Mark> {
     // A write is marked as lost some time after its end.
-    let is_late = |kind| matches!(kind, MarkKind::LostWrite | MarkKind::Overwritten);
+    let is_late = |kind| matches!(kind, MarkKind::LostWrite | MarkKind::LostUpdate);
     timeline
         .marks()
         .rev()

@@ -107,7 +107,7 @@ fn open_workload(session: &mut Session, name: &str, text: &str) {
     };
     session.complete_seek();
     let run_workload = workload.apply_to(session.lab().workload());
-    if session.act(Command::Workload(run_workload)).is_ok() {
+    if session.execute_user_command(Command::Workload(run_workload)).is_ok() {
         let notes = workload.notes.join(" ");
         session.notify(Notice::info(text!("{name} is now the workload. {notes}")));
     }

@@ -128,8 +128,8 @@ impl Find {
         self.state.phase = FindPhase::Idle;
     }
 
-    fn handle_answer(&mut self, session: &mut Session, (number, answer): (u32, FindAnswer)) {
-        if number != self.search_number || !self.is_searching() {
+    fn handle_answer(&mut self, session: &mut Session, (search_number, answer): (u32, FindAnswer)) {
+        if search_number != self.search_number || !self.is_searching() {
             return;
         }
         if !matches!(answer, FindAnswer::Progress(_)) {
@@ -209,7 +209,10 @@ fn open_found(session: &mut Session, found: &Found) {
         let Found { seed, at, caption, .. } = found;
         // When the seek ends, show the operation that was found. If the event has no operation, show a summary of what
         // has changed.
-        session.seek(Goal::Moment(*at), found.request.map_or(Arrival::Summary, Arrival::Operation));
+        session.seek(
+            Goal::Moment(*at),
+            found.request.map_or(Arrival::Summarise, Arrival::SummariseAndSelect),
+        );
         session.notify(Notice::undoable(text!(
             "Seed {seed}, at {at}: {caption}",
             at = format::moment(*at)

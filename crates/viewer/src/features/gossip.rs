@@ -19,7 +19,7 @@ const GOSSIP_SHOWN_FOR: Duration = Duration::from_ms(200);
 
 /// A choice in the details panel of the Gossip view. The choice lasts until the panel is closed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum GossipMessage {
+pub enum GossipViewMessage {
     /// Chooses the node that the picture is about.
     SetSubject(NodeId),
     /// Chooses the node whose suspicion is charted.
@@ -150,9 +150,10 @@ impl Gossip {
     ) -> Option<NodeId> {
         let story_node =
             session.selection.highlighted.first().filter(|_| session.is_story_in_control());
-        let selected_nodes =
+        let preferred_nodes =
             [self.chosen_subject.as_ref(), session.selection.nodes.first(), story_node];
-        if let Some(node) = selected_nodes.into_iter().flatten().find(|node| members.contains(node))
+        if let Some(node) =
+            preferred_nodes.into_iter().flatten().find(|node| members.contains(node))
         {
             return Some(*node);
         }
@@ -170,12 +171,12 @@ impl Gossip {
                 .flatten()
                 .map(|row| Opinion::from_peer_view(&row[node.index()]));
             let is_cut_off = sides.iter().skip(1).any(|side| side.contains(node));
-            let is_doubted =
+            let seems_unreachable =
                 is_cut_off || (sides.is_empty() && opinions.any(|opinion| opinion != Opinion::Up));
             let is_middle = *node == members[members.len() / 2];
             (
                 !peer_views.true_states[node.index()].is_responsive(),
-                is_doubted,
+                seems_unreachable,
                 Some(*node) == self.shown_subject,
                 is_middle,
             )
@@ -200,8 +201,12 @@ impl Gossip {
 impl Feature for Gossip {
     fn handle(&mut self, _session: &mut Session, message: Message) {
         match message {
-            Message::Gossip(GossipMessage::SetSubject(node)) => self.chosen_subject = Some(node),
-            Message::Gossip(GossipMessage::SetObserver(node)) => self.chosen_observer = Some(node),
+            Message::Gossip(GossipViewMessage::SetSubject(node)) => {
+                self.chosen_subject = Some(node)
+            }
+            Message::Gossip(GossipViewMessage::SetObserver(node)) => {
+                self.chosen_observer = Some(node)
+            }
             _ => unreachable!("the viewer routes each message to its feature"),
         }
     }

@@ -43,8 +43,8 @@ impl Range {
     }
 
     /// Whether a position lies in the range, allowing for wrap-around.
-    pub(crate) fn contains(self, turn: f64) -> bool {
-        (turn - self.start).rem_euclid(1.0) <= self.end - self.start
+    pub(crate) fn contains(self, position: f64) -> bool {
+        (position - self.start).rem_euclid(1.0) <= self.end - self.start
     }
 }
 
@@ -52,7 +52,7 @@ impl Range {
 #[derive(Clone, Debug, PartialEq)]
 pub struct HashRingFrame {
     /// The positions of the keys, each node's share of the ring, and the ranges that nodes are fetching.
-    pub ring: HashRingData,
+    pub data: HashRingData,
     /// The ranges, clockwise.
     pub ranges: Vec<Range>,
     /// The ranges on the clockwise walk from the selected key. The flag is true if the range adds its owner to the
@@ -65,18 +65,18 @@ pub struct HashRingFrame {
     /// The progress of the joining node in fetching its keys.
     pub join: Option<Join>,
     /// Each node's token as a fraction of a full turn. It is empty unless every node has exactly one token.
-    pub single_tokens: Vec<(NodeId, f64)>,
+    pub token_by_node: Vec<(NodeId, f64)>,
     /// The size of the ring, such as 100 for the positions 0 to 99, if the scenario places the tokens explicitly.
-    position_count: Option<u32>,
+    ring_size: Option<u32>,
 }
 
 impl HashRingFrame {
     /// Converts a position from a fraction of a full turn to the scenario's units. Returns `None` unless the scenario
     /// places the tokens explicitly.
-    pub(crate) fn to_scenario_units(&self, turn: f64) -> Option<u32> {
+    pub(crate) fn to_scenario_units(&self, position: f64) -> Option<u32> {
         // Add 1e-6 before truncating, so that a rounding error such as 24.9999999 still gives 25.
-        self.position_count
-            .map(|position_count| (turn.rem_euclid(1.0) * f64::from(position_count) + 1e-6) as u32)
+        self.ring_size
+            .map(|ring_size| (position.rem_euclid(1.0) * f64::from(ring_size) + 1e-6) as u32)
     }
 }
 
@@ -98,10 +98,11 @@ impl HashRing {
         frame: &Frame,
         change: MemberChange,
     ) -> Option<Rc<Handover>> {
-        let request = frame.operation.as_ref().filter(|operation| operation.client.is_user());
+        let user_operation =
+            frame.operation.as_ref().filter(|operation| operation.client.is_user());
         let is_shown = match self.handover_choice {
             Some((chosen_for, is_shown)) if chosen_for == change => is_shown,
-            _ => request.is_none_or(|request| request.invoked <= change.at),
+            _ => user_operation.is_none_or(|operation| operation.invoked <= change.at),
         };
         if !is_shown {
             return None;
@@ -140,26 +141,26 @@ impl Feature for HashRing {
         let handover =
             last_change.and_then(|change| self.handover_to_show(session, &snapshot.frame, change));
         let join_handover = handover.as_ref().filter(|handover| handover.change.joins);
-        let mut single_tokens = Vec::new();
+        let mut token_by_node = Vec::new();
         // There is one range for each token, so equal counts mean that every node has exactly one token.
         if ranges.len() == lab.cluster().ring().nodes().len() {
-            single_tokens.extend(ranges.iter().map(|range| (range.owner, range.end)));
+            token_by_node.extend(ranges.iter().map(|range| (range.owner, range.end)));
             // A node that is still joining owns no range yet. Take its token from the range that it is taking over.
             let transfers = join_handover.iter().flat_map(|handover| &handover.transfers);
             let transfers_to_new_node = transfers
                 .filter(|transfer| ranges.iter().all(|existing| existing.owner != transfer.to));
-            single_tokens.extend(transfers_to_new_node.map(|transfer| (transfer.to, transfer.end)));
+            token_by_node.extend(transfers_to_new_node.map(|transfer| (transfer.to, transfer.end)));
         }
         let cluster = &lab.scenario().cluster;
         let ring_frame = HashRingFrame {
-            ring: lab.hash_ring_data(MAX_KEYS),
+            data: lab.hash_ring_data(MAX_KEYS),
             walk: key.map(|key| walk(&ranges, key)).unwrap_or_default(),
             ranges,
             last_change,
             join: join_handover.and_then(|handover| lab.join_progress(handover.change.node)),
             handover,
-            single_tokens,
-            position_count: match &cluster.tokens {
+            token_by_node,
+            ring_size: match &cluster.tokens {
                 Tokens::Placed(placed) if cluster.partitions.is_none() => Some(placed.ring),
                 _ => None,
             },
@@ -172,12 +173,12 @@ impl Feature for HashRing {
 
 /// Returns the range that ends at each token. `tokens` must be sorted by position.
 fn ranges(tokens: &[Token]) -> Vec<Range> {
-    let turn_of = |token: &Token| token.position as f64 / u64::MAX as f64;
+    let position_of = |token: &Token| token.position as f64 / u64::MAX as f64;
     let previous_tokens = tokens.last().into_iter().chain(tokens);
     let range = |(index, (previous_token, token)): (usize, (&Token, &Token))| Range {
-        start: turn_of(previous_token),
+        start: position_of(previous_token),
         // The first range wraps around the top of the ring.
-        end: turn_of(token) + if index == 0 { 1.0 } else { 0.0 },
+        end: position_of(token) + if index == 0 { 1.0 } else { 0.0 },
         owner: token.node,
     };
     previous_tokens.zip(tokens).enumerate().map(range).collect()

@@ -21,9 +21,9 @@ pub struct MessagesFrame {
     /// The operations with their messages. There are none before the first request.
     pub sequence: Rc<MessagesData>,
     /// The operation that the picture is about.
-    pub selected: Option<RequestId>,
+    pub selected_request: Option<RequestId>,
     /// Whether the selected operation is a stale read.
-    pub is_stale: bool,
+    pub is_selected_read_stale: bool,
     /// The previous and the next operation.
     pub neighbours: [Option<RequestId>; 2],
     /// The replicas of the selected key. Normally a node gets a lane in the diagram only if it sends or receives a
@@ -52,7 +52,7 @@ struct CacheKey {
 pub struct Messages {
     cached_sequence: Option<(CacheKey, Rc<MessagesData>)>,
     /// The cached messages of a typed example, with the position in the example that they were built for.
-    cached_example: Option<(ExamplePosition, Rc<MessagesData>)>,
+    cached_example_sequence: Option<(ExamplePosition, Rc<MessagesData>)>,
 }
 
 impl Messages {
@@ -82,9 +82,9 @@ impl Messages {
         position: ExamplePosition,
     ) {
         let Some(requests) = position.requests.clone() else { return };
-        self.cached_example.take_if(|(cached_position, _)| *cached_position != position);
+        self.cached_example_sequence.take_if(|(cached_position, _)| *cached_position != position);
         let (_, sequence) = self
-            .cached_example
+            .cached_example_sequence
             .get_or_insert_with(|| (position, Rc::new(session.run.timeline.messages(&requests))));
         // Give each value in the diagram its own colour and shape.
         session.assign_value_marks(snapshot, &carried_values(sequence));
@@ -94,8 +94,8 @@ impl Messages {
         let holdings = lab.holdings_of(&session.selection.key);
         snapshot.view_frame = ViewFrame::Messages(Rc::new(MessagesFrame {
             sequence: sequence.clone(),
-            selected: operation.map(|operation| operation.request),
-            is_stale: is_stale(operation),
+            selected_request: operation.map(|operation| operation.request),
+            is_selected_read_stale: is_stale(operation),
             neighbours: [None; 2],
             replicas: holdings.replicas.clone(),
             example_state: Some((holdings, lab.sides())),
@@ -116,8 +116,9 @@ impl Feature for Messages {
         if let Some(position) = session.example.clone() {
             return self.show_example(session, snapshot, position);
         }
-        let latest = || session.run.operation(session.run.timeline.latest_answered(None)?);
-        let operation = snapshot.frame.operation.clone().or_else(latest);
+        let latest_answered_operation =
+            || session.run.operation(session.run.timeline.latest_answered(None)?);
+        let operation = snapshot.frame.operation.clone().or_else(latest_answered_operation);
         let sequence = operation
             .as_ref()
             .map(|operation| self.sequence(session, operation))
@@ -139,8 +140,8 @@ impl Feature for Messages {
         }
         snapshot.view_frame = ViewFrame::Messages(Rc::new(MessagesFrame {
             sequence,
-            selected: operation.as_ref().map(|operation| operation.request),
-            is_stale: is_stale(operation.as_ref()),
+            selected_request: operation.as_ref().map(|operation| operation.request),
+            is_selected_read_stale: is_stale(operation.as_ref()),
             neighbours: operation
                 .as_ref()
                 .map(|operation| operation.neighbours)

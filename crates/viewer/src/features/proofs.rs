@@ -8,7 +8,7 @@ use ringside_lab::guarantees::Invariant;
 use ringside_lab::model_checking::{ModelCheckResult, ModelSetup, Question};
 
 use crate::state::compare;
-use crate::state::layout::{Presentation, SidePanel};
+use crate::state::layout::{DisplayMode, SidePanel};
 use crate::state::view::ViewKind;
 use crate::workers::{WorkerKind, decode, encode};
 use crate::{Effect, Feature, Message, Session, Snapshot};
@@ -95,7 +95,7 @@ impl Feature for Proofs {
             self.ordered = numbers;
             session.emit(Effect::SendToWorker(WorkerKind::Prover, encode(&open)));
         }
-        snapshot.proofs = Rc::new(ProofAnswers(answers));
+        snapshot.model_check_results = Rc::new(ProofAnswers(answers));
     }
 }
 
@@ -108,7 +108,7 @@ fn shown_questions(session: &Session, in_force: Quorum) -> Vec<(Quorum, Question
         }
     };
     // In a lesson, the line under N, R and W would give answers away.
-    if session.presentation() == Presentation::Window && !session.is_lesson_shown() {
+    if session.presentation() == DisplayMode::Window && !session.is_lesson_shown() {
         add((in_force, Question::StaleRead));
     }
     if session.layout.panel == Some(SidePanel::Guarantees) {

@@ -104,15 +104,15 @@ impl Readings {
         let operation_count = check.verdict.as_ref().map_or(0, |verdict| verdict.operations);
         let interval_ms =
             (operation_count as f64 * VERDICT_MS_PER_OPERATION).min(MAX_VERDICT_INTERVAL_MS);
-        (check.history_length != lab.history_length(key))
+        (check.history_length != lab.history_revision(key))
             .then_some(check.real_time_ms + interval_ms - now_ms)
     }
 
     /// Returns the stored verdict for a key, labelled with whether it is up to date. It runs no check.
     fn verdict(&self, lab: &Lab, key: &str) -> KeyVerdict {
-        let length = lab.history_length(key);
+        let current_length = lab.history_revision(key);
         match self.last_check.as_ref().filter(|check| check.key == key) {
-            Some(check) if check.history_length == length => check
+            Some(check) if check.history_length == current_length => check
                 .verdict
                 .clone()
                 .map_or_else(|| KeyVerdict::Unused(key.to_owned()), KeyVerdict::Now),
@@ -121,7 +121,7 @@ impl Readings {
                 at,
                 verdict: Some(verdict),
                 ..
-            }) if *checked_length < length => KeyVerdict::UpTo(*at, verdict.clone()),
+            }) if *checked_length < current_length => KeyVerdict::UpTo(*at, verdict.clone()),
             // There is no usable verdict. If the user has rewound, a verdict may exist, but it is from a later moment.
             _ => KeyVerdict::Checking(key.to_owned()),
         }
@@ -146,7 +146,7 @@ impl Feature for Readings {
         match self.ms_until_check(session.lab(), &key, now_ms) {
             Some(remaining_ms) if remaining_ms <= 0.0 => {
                 let verdict = session.run.timeline.verdict(&key).map(Rc::new);
-                let history_length = session.lab().history_length(&key);
+                let history_length = session.lab().history_revision(&key);
                 self.last_check = Some(VerdictCheck {
                     key,
                     history_length,
@@ -179,7 +179,7 @@ impl Feature for Readings {
         }
         snapshot.slo_status = self.slo_status.clone();
         if session.layout.panel == Some(SidePanel::Guarantees) {
-            snapshot.invariants = Some(Rc::new(lab.invariants(snapshot.verdict.latest())));
+            snapshot.guarantees = Some(Rc::new(lab.invariants(snapshot.verdict.latest())));
         }
     }
 }

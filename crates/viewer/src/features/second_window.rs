@@ -26,7 +26,7 @@ pub enum WindowMessage {
     /// Reports that the browser has blocked the second window.
     Blocked,
     /// In the second window: asks the first window to start sending its run.
-    Follow,
+    RequestRun,
     /// In the second window: tells the first window that this window is being closed.
     Closing,
     /// Delivers the strings that the other window has sent with [`Effect::PostToWindow`].
@@ -47,7 +47,7 @@ struct Sent {
     /// `Option` is `None` if the run has no commands.
     run_fingerprint: Option<(usize, Option<(Instant, Command)>)>,
     position: Option<Position>,
-    view: Option<(ViewParams, Slide)>,
+    view_and_slide: Option<(ViewParams, Slide)>,
 }
 
 impl SecondWindow {
@@ -85,7 +85,7 @@ impl SecondWindow {
             // `whole_link` encodes the run with all its commands, including those after the current moment.
             let Ok(link) = session.run.timeline.whole_link() else { return };
             post_to_window(session, "run", vec![link]);
-            *sent = Sent { run_fingerprint, position: None, view: None };
+            *sent = Sent { run_fingerprint, position: None, view_and_slide: None };
         }
         let position = session.run.position();
         if sent.position.replace(position) != Some(position) {
@@ -117,7 +117,7 @@ impl Feature for SecondWindow {
                 self.sent = None;
                 session.refuse(text!("The browser has blocked the second window."));
             }
-            WindowMessage::Follow => post_to_window(session, "hello", Vec::new()),
+            WindowMessage::RequestRun => post_to_window(session, "hello", Vec::new()),
             WindowMessage::Closing => post_to_window(session, "bye", Vec::new()),
             WindowMessage::Received(texts) => self.receive(session, &texts),
         }
@@ -139,11 +139,11 @@ impl Feature for SecondWindow {
         self.send_run(session);
         let Some(sent) = &mut self.sent else { return };
         snapshot.has_second_window = true;
-        let view = (session.view_params(), slide(session, snapshot));
-        if sent.view.as_ref() != Some(&view) {
-            post_to_window(session, "view", vec![view.0.append_to("")]);
-            post_to_window(session, "slide", view.1.to_texts());
-            sent.view = Some(view);
+        let view_and_slide = (session.view_params(), slide(session, snapshot));
+        if sent.view_and_slide.as_ref() != Some(&view_and_slide) {
+            post_to_window(session, "view", vec![view_and_slide.0.append_to("")]);
+            post_to_window(session, "slide", view_and_slide.1.to_texts());
+            sent.view_and_slide = Some(view_and_slide);
         }
     }
 }
@@ -161,7 +161,7 @@ fn slide(session: &Session, snapshot: &Snapshot) -> Slide {
     }
     let caption = snapshot.override_caption.as_ref().unwrap_or(&snapshot.ring.caption);
     Slide::new(match session.story.as_ref().and_then(|story| story.step()) {
-        Some(step) => step.step.caption.clone(),
+        Some(step) => step.definition.caption.clone(),
         None => format!("{} {}", caption.headline, caption.detail),
     })
 }
@@ -169,7 +169,7 @@ fn slide(session: &Session, snapshot: &Snapshot) -> Slide {
 /// Moves the run of the second window to a position that the first window has sent.
 fn go_to(session: &mut Session, position: Position) {
     if position.at < session.run.timeline.now() {
-        session.seek(Goal::Moment(position.at), Arrival::Silent);
+        session.seek(Goal::Moment(position.at), Arrival::DoNothing);
     }
     // Finish the seek, and pause.
     session.pause_for_user();

@@ -11,7 +11,7 @@ use ringside_lab::ring::{Caption, Narration, RingFrame};
 use ringside_lab::staleness::Measured;
 use ringside_lab::timeline::Timeline;
 use ringside_lab::twins::{
-    AnswerMeasurements, Companion, Difference, TwinSetting, Twins as TwinRuns, Unpaired,
+    AnswerMeasurements, Companion, Difference, TwinSetting, Twins as TwinRuns, UnpairedCounts,
 };
 use ringside_lab::{Duration, Instant, NodeId, Quorum, ScenarioError};
 use ringside_language::{count, text};
@@ -30,7 +30,7 @@ use crate::{
 const FRAME_INTERVAL_MS: f64 = 200.0;
 
 /// The real time that the other run may use to catch up before the app takes a `Snapshot` to draw, in milliseconds.
-const FOLLOW_BUDGET_MS: f64 = 12.0;
+const CATCH_UP_BUDGET_MS: f64 = 12.0;
 
 /// The maximum virtual time that is searched for the next difference.
 const MAX_SEARCHED_TIME: Duration = Duration::from_ms(30_000);
@@ -108,9 +108,9 @@ pub struct TwinsFrame {
     /// The first operation, by start time, whose answer differs between the runs.
     pub first_answer_difference: Option<Difference>,
     /// The number of operations that ended in both runs, and how many of them differ.
-    pub compared_counts: (u64, u64),
+    pub comparison_counts: (u64, u64),
     /// The operations that ended only in the shown run, and the operations that ended only in the other run.
-    pub unpaired: [Unpaired; 2],
+    pub unpaired: [UnpairedCounts; 2],
     /// The time up to which the two runs were compared.
     pub compared_until: Instant,
 }
@@ -151,7 +151,7 @@ pub struct Twins {
     /// The comparison in progress. It is created when the view is open, and discarded when the user chooses a different
     /// run to compare with.
     comparison: Option<Comparison>,
-    frame: Rc<TwinsFrame>,
+    twins_frame: Rc<TwinsFrame>,
     /// The real time at which `twins_frame` was built, in milliseconds, or `None` if this comparison has no frame yet.
     frame_built_ms: Option<f64>,
 }
@@ -164,14 +164,14 @@ struct Comparison {
     /// The run to compare with: the user's choice, or a default.
     compare_with: CompareWith,
     /// The `Companion` that holds the other run, or the reason why that run cannot be created.
-    other_run: Result<Companion, TwinError>,
+    companion: Result<Companion, OtherRunError>,
     /// Whether the other run has caught up with the shown run.
     has_caught_up: bool,
 }
 
 /// The reason why there is no run to compare with.
 #[derive(Debug, Error)]
-enum TwinError {
+enum OtherRunError {
     /// The twin's setting is invalid for this scenario.
     #[error(transparent)]
     Setting(ScenarioError),
@@ -185,7 +185,7 @@ enum TwinError {
 pub fn other_run(viewer: &Viewer) -> Option<&Companion> {
     let comparison = viewer.feature::<Twins>()?.comparison.as_ref()?;
     let is_shown = viewer.session().layout.view == ViewKind::Twins && comparison.has_caught_up;
-    if is_shown { comparison.other_run.as_ref().ok() } else { None }
+    if is_shown { comparison.companion.as_ref().ok() } else { None }
 }
 
 impl Twins {
@@ -200,50 +200,50 @@ impl Twins {
         let compare_with =
             user_choice.unwrap_or_else(|| CompareWith::Setting(default_setting(timeline)));
         let companion_of = |other: &Timeline| Companion::from_run(other.clone(), timeline);
-        let other_run = match compare_with {
+        let companion = match compare_with {
             CompareWith::Setting(setting) => {
-                Companion::twin(timeline, setting).map_err(TwinError::Setting)
+                Companion::twin(timeline, setting).map_err(OtherRunError::Setting)
             }
             CompareWith::Run(number) => {
-                branches.kept(number).map(companion_of).ok_or(TwinError::BranchGone { number })
+                branches.kept(number).map(companion_of).ok_or(OtherRunError::BranchGone { number })
             }
             CompareWith::Advised(_) => {
                 let other = self.advised_run.as_deref().map(companion_of);
-                other.ok_or(TwinError::AdvisedRunGone)
+                other.ok_or(OtherRunError::AdvisedRunGone)
             }
         };
         Comparison {
             user_choice: session.compare_with,
             compare_with,
-            other_run,
+            companion,
             has_caught_up: false,
         }
     }
 
     fn build_frame(&self, session: &Session, comparison: &Comparison) -> TwinsFrame {
         let timeline = &session.run.timeline;
-        let frame = TwinsFrame {
-            number: self.frame.number + 1,
+        let twins_frame = TwinsFrame {
+            number: self.twins_frame.number + 1,
             compare_with: Some(comparison.compare_with),
             shown_setting: match comparison.compare_with {
-                CompareWith::Setting(setting) => setting.current(timeline.lab()),
+                CompareWith::Setting(setting) => setting.with_current_value(timeline.lab()),
                 _ => None,
             },
             alternative_settings: TwinSetting::alternatives(timeline.lab()),
             ..TwinsFrame::default()
         };
-        let companion = match &comparison.other_run {
+        let companion = match &comparison.companion {
             Ok(companion) => companion,
-            Err(error) => return TwinsFrame { problem: Some(error.to_string()), ..frame },
+            Err(error) => return TwinsFrame { problem: Some(error.to_string()), ..twins_frame },
         };
-        let snapshot_of = |timeline: &Timeline, answered| {
+        let run_snapshot_of = |timeline: &Timeline, answered| {
             let lab = timeline.lab();
-            let frame = lab.frame(&session.selection.focus());
+            let cluster_frame = lab.frame(&session.selection.focus());
             RunSnapshot {
-                ring: lab.ring_frame(&frame, Narration::WithoutRepairs),
-                grouped_nodes: grouped_nodes(lab, &frame),
+                ring: lab.ring_frame(&cluster_frame, Narration::WithoutRepairs),
+                grouped_nodes: grouped_nodes(lab, &cluster_frame),
                 is_partitioned: !lab.sides().is_empty(),
-                frame,
+                frame: cluster_frame,
                 measured: lab.measured(),
                 answered_in_both: answered,
             }
@@ -251,21 +251,21 @@ impl Twins {
         let runs = if comparison.has_caught_up {
             let [shown_answered, other_answered] = companion.paired_measurements();
             Some([
-                snapshot_of(timeline, shown_answered),
-                snapshot_of(companion.timeline(), other_answered),
+                run_snapshot_of(timeline, shown_answered),
+                run_snapshot_of(companion.timeline(), other_answered),
             ])
         } else {
-            self.frame.runs.clone()
+            self.twins_frame.runs.clone()
         };
         TwinsFrame {
             catch_up_progress: (!comparison.has_caught_up).then(|| companion.progress(timeline)),
             runs,
             first_difference: companion.first_difference().cloned(),
             first_answer_difference: companion.first_answer_difference().cloned(),
-            compared_counts: companion.comparison_counts(),
-            unpaired: companion.unpaired(),
+            comparison_counts: companion.comparison_counts(),
+            unpaired: companion.unpaired_counts(),
             compared_until: companion.compared_until(),
-            ..frame
+            ..twins_frame
         }
     }
 
@@ -273,25 +273,25 @@ impl Twins {
     /// nothing, this seeks back to the first operation whose answers differed.
     fn go_to_next_difference(&mut self, session: &mut Session) {
         session.complete_seek();
-        let Some(Comparison { other_run: Ok(companion), .. }) = &mut self.comparison else {
+        let Some(Comparison { companion: Ok(companion), .. }) = &mut self.comparison else {
             return;
         };
         // Let the other run catch up. Each call of `follow` does a bounded amount of work, and returns `true` when it
         // is done.
         while !companion.follow(&session.run.timeline) {}
-        let mut pair = TwinRuns::of(session.run.timeline.snapshot(), companion.snapshot());
-        let until = session.lab().now() + MAX_SEARCHED_TIME;
+        let mut cloned_runs = TwinRuns::of(session.run.timeline.snapshot(), companion.snapshot());
+        let time_limit = session.lab().now() + MAX_SEARCHED_TIME;
         let entry_limit = session.lab().entries_written() + MAX_SEARCHED_ENTRIES;
         // Both runs advance in short steps, so that neither gets far ahead of the other.
-        let mut moment = session.lab().now();
-        while pair.first_answer_difference().is_none()
-            && moment < until
-            && pair.sides()[0].entries_written() < entry_limit
+        let mut searched_until = session.lab().now();
+        while cloned_runs.first_answer_difference().is_none()
+            && searched_until < time_limit
+            && cloned_runs.sides()[0].entries_written() < entry_limit
         {
-            moment = moment + Duration::from_ms(50);
-            pair.advance_to(moment);
+            searched_until = searched_until + Duration::from_ms(50);
+            cloned_runs.advance_to(searched_until);
         }
-        match pair.first_answer_difference().or(companion.first_answer_difference()) {
+        match cloned_runs.first_answer_difference().or(companion.first_answer_difference()) {
             Some(difference) => {
                 session.post(TimeMessage::ToOperation(
                     difference.both_answered_at,
@@ -300,14 +300,15 @@ impl Twins {
             }
             None => session.notify_no_effect(text!(
                 "No answer differs up to {moment}.",
-                moment = format::moment(moment)
+                moment = format::moment(searched_until)
             )),
         }
     }
 
     fn forget_comparison(&mut self) {
         self.comparison = None;
-        self.frame = Rc::new(TwinsFrame { number: self.frame.number + 1, ..TwinsFrame::default() });
+        self.twins_frame =
+            Rc::new(TwinsFrame { number: self.twins_frame.number + 1, ..TwinsFrame::default() });
         self.frame_built_ms = None;
     }
 }
@@ -351,7 +352,7 @@ impl Feature for Twins {
         }
         let mut comparison =
             self.comparison.take().unwrap_or_else(|| self.begin_comparison(session));
-        comparison.has_caught_up = match &mut comparison.other_run {
+        comparison.has_caught_up = match &mut comparison.companion {
             Ok(companion) => deadline.repeat_until(&mut || companion.follow(&session.run.timeline)),
             Err(_) => true,
         };
@@ -365,7 +366,7 @@ impl Feature for Twins {
     }
 
     fn update(&mut self, session: &mut Session) {
-        let deadline = session.deadline(FOLLOW_BUDGET_MS);
+        let deadline = session.deadline(CATCH_UP_BUDGET_MS);
         self.work(session, &deadline);
     }
 
@@ -374,14 +375,14 @@ impl Feature for Twins {
             return;
         };
         let now_ms = session.now_ms();
-        let has_waited =
+        let is_frame_due =
             self.frame_built_ms.is_none_or(|frame_ms| now_ms - frame_ms >= FRAME_INTERVAL_MS);
-        if has_waited || session.playback.is_paused() {
-            self.frame = Rc::new(self.build_frame(session, comparison));
+        if is_frame_due || session.playback.is_paused() {
+            self.twins_frame = Rc::new(self.build_frame(session, comparison));
             self.frame_built_ms = Some(now_ms);
         }
-        snapshot.view_frame = ViewFrame::Twins(self.frame.clone());
-        snapshot.view_caption = Some(caption(&self.frame));
+        snapshot.view_frame = ViewFrame::Twins(self.twins_frame.clone());
+        snapshot.view_caption = Some(caption(&self.twins_frame));
         if !session.lab().workload().on {
             session.add_offers(snapshot, vec![Offer::StartTraffic]);
         }
@@ -392,7 +393,7 @@ fn caption(frame: &TwinsFrame) -> Caption {
     if let Some(problem) = &frame.problem {
         return Caption::new(text!("There is nothing to compare with: {problem}."), "");
     }
-    let (compared, different) = frame.compared_counts;
+    let (compared, different) = frame.comparison_counts;
     let progress_text = match frame.catch_up_progress {
         Some(progress) => {
             text!("The other run is catching up: {percent:.0}%", percent = progress * 100.0)

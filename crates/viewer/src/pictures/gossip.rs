@@ -81,7 +81,7 @@ fn draw_node(scene: &mut Scene, frame: &GossipFrame, node: NodeId, at: Point, ra
         (true, true) => Paint::Ink,
         (true, false) => Paint::Card,
     };
-    scene.disc(paint, at, radius);
+    scene.circle(paint, at, radius);
     if radius >= 10.0 {
         let letters = if radius > 20.0 { TextStyle::Big } else { TextStyle::StrongNote };
         scene.text(Text::new(letters, at, node.to_string()).inverse_if(paint == Paint::Ink));

@@ -23,7 +23,7 @@ const BAND_WIDTH: f64 = 28.0;
 /// With more ranges than this, the band is drawn without gaps between the ranges.
 const MAX_SEPARATED_RANGES: usize = 300;
 /// The maximum number of moved ranges that are labelled with their previous owner.
-const MAX_SOURCE_LABELS: usize = 16;
+const MAX_PREVIOUS_OWNER_LABELS: usize = 16;
 /// A range is labelled with its owner only if its arc is at least this long.
 const MIN_LABELLED_LENGTH: f64 = 13.0;
 
@@ -66,21 +66,21 @@ pub(super) fn draw(frame: &HashRingFrame, snapshot: &Snapshot, size: Size) -> Sc
         (None, None) => (Vec::new(), Vec::new()),
     };
     band.draw_ranges(&mut scene, frame, &highlighted_ranges);
-    let ring = inner_ring(frame, snapshot, band, &large_nodes);
-    draw_nodes(&mut scene, frame, snapshot, &ring, &large_nodes);
+    let node_ring = lay_out_nodes(frame, snapshot, band, &large_nodes);
+    draw_nodes(&mut scene, frame, snapshot, &node_ring, &large_nodes);
     match (&frame.handover, key) {
         (Some(handover), _) => draw_handover(&mut scene, frame, handover, band),
         (None, Some(key)) => draw_walk(&mut scene, frame, key, band),
         (None, None) => {}
     }
-    // `single_tokens` has the angle of each node's token, if the nodes have one token each. If the scenario gives the
+    // `token_by_node` has the angle of each node's token, if the nodes have one token each. If the scenario gives the
     // tokens explicit positions, label each token with its position.
-    for (_, turn) in &frame.single_tokens {
+    for (_, turn) in &frame.token_by_node {
         if let Some(position) = frame.to_scenario_units(*turn) {
             band.try_label(&mut scene, *turn, Text::note(centre, position.to_string()));
         }
     }
-    scene.ring = Some(ring);
+    scene.ring = Some(node_ring);
     scene
 }
 
@@ -95,10 +95,10 @@ impl RangeBand {
     /// Returns the SVG path of the clockwise arc from `start` to `end`. It is drawn in two halves, because one SVG arc
     /// cannot form a full circle.
     fn arc(self, start: f64, end: f64, outwards: f64) -> String {
-        let [from, half, to] = [start, f64::midpoint(start, end), end]
+        let [from, middle, to] = [start, f64::midpoint(start, end), end]
             .map(|turn| svg_point(self.point(turn, outwards)));
         let radius = self.radius + outwards;
-        format!("M{from}A{radius:.1} {radius:.1} 0 0 1 {half}A{radius:.1} {radius:.1} 0 0 1 {to}")
+        format!("M{from}A{radius:.1} {radius:.1} 0 0 1 {middle}A{radius:.1} {radius:.1} 0 0 1 {to}")
     }
 
     /// Draws the highlighted ranges, the gaps between ranges, a dot for each key, and the owners' names.
@@ -119,7 +119,7 @@ impl RangeBand {
             scene.path(Paint::Gap, gaps);
         }
         let mut key_dots = String::new();
-        for key in &frame.ring.keys {
+        for key in &frame.data.keys {
             _ = write!(
                 key_dots,
                 "M{}h0.1",
@@ -158,21 +158,22 @@ impl RangeBand {
 
 /// Lays out the nodes inside the band. Each node is placed at the angle of its token if every node has one token, there
 /// is no partition, and the nodes would not overlap. Otherwise they are spaced evenly.
-fn inner_ring(
+fn lay_out_nodes(
     frame: &HashRingFrame,
     snapshot: &Snapshot,
     band: RangeBand,
     large_nodes: &[NodeId],
 ) -> InnerRing {
-    let plan = ArrangementInput {
+    let arrangement_input = ArrangementInput {
         grouped_nodes: &snapshot.grouped_nodes,
         holders: large_nodes,
         is_partitioned: !snapshot.sides.is_empty(),
         drawn_line: snapshot.drawn_line,
     };
-    let mut ring = InnerRing::new(plan, band.centre, band.radius - BAND_WIDTH / 2.0 - 4.0);
+    let mut node_ring =
+        InnerRing::new(arrangement_input, band.centre, band.radius - BAND_WIDTH / 2.0 - 4.0);
     let token_position = |node: NodeId| {
-        let (_, turn) = frame.single_tokens.iter().find(|(other, _)| *other == node)?;
+        let (_, turn) = frame.token_by_node.iter().find(|(other, _)| *other == node)?;
         Some(Point::polar(*turn, RING_RADIUS))
     };
     let positions: Option<Vec<Point>> =
@@ -181,49 +182,50 @@ fn inner_ring(
         let is_apart = |(index, position): (usize, &Point)| {
             positions[..index].iter().all(|other| position.distance(*other) > 1.7 * HOLDER_RADIUS)
         };
-        !plan.is_partitioned && positions.iter().enumerate().all(is_apart)
+        !arrangement_input.is_partitioned && positions.iter().enumerate().all(is_apart)
     };
     if let Some(positions) = positions.filter(have_room) {
-        for (spot, position) in Rc::make_mut(&mut ring.arrangement).spots.iter_mut().zip(positions)
+        for (spot, position) in
+            Rc::make_mut(&mut node_ring.arrangement).spots.iter_mut().zip(positions)
         {
             spot.anchor = position;
             spot.centre = position;
         }
     }
-    ring
+    node_ring
 }
 
 fn draw_nodes(
     scene: &mut Scene,
     frame: &HashRingFrame,
     snapshot: &Snapshot,
-    ring: &InnerRing,
+    node_ring: &InnerRing,
     large_nodes: &[NodeId],
 ) {
     let is_partitioned = !snapshot.sides.is_empty();
-    ring.draw_track(scene, is_partitioned);
+    node_ring.draw_track(scene, is_partitioned);
     // A spot is the position and size of one node.
-    for spot in &ring.arrangement.spots {
+    for spot in &node_ring.arrangement.spots {
         let node = &snapshot.frame.nodes[spot.node.index()];
-        let at = ring.to_scene(spot.centre);
-        if let Some((_, turn)) = frame.single_tokens.iter().find(|(other, _)| *other == node.id) {
+        let at = node_ring.to_scene(spot.centre);
+        if let Some((_, turn)) = frame.token_by_node.iter().find(|(other, _)| *other == node.id) {
             // Join the node to its token on the band, if the token is near.
-            let token = ring.to_scene(Point::polar(*turn, 250.0));
+            let token = node_ring.to_scene(Point::polar(*turn, 250.0));
             if token.distance(at) < 80.0 {
                 scene.line(Paint::Line, at, token);
             }
         }
         let radius = match (spot.is_large, spot.is_crowded) {
-            (true, _) => (spot.radius * ring.scale).max(24.0),
+            (true, _) => (spot.radius * node_ring.scale).max(24.0),
             (false, false) => 16.0,
-            (false, true) => spot.radius * ring.scale,
+            (false, true) => spot.radius * node_ring.scale,
         };
         let paint = match (node.up && !node.paused, spot.is_large) {
             (false, _) => Paint::Absent,
             (true, true) => Paint::Card,
             (true, false) => Paint::Plain,
         };
-        scene.disc(paint, at, radius);
+        scene.circle(paint, at, radius);
         // In a walk, each replica is labelled with its position in the preference list: 1st, 2nd and so on.
         let rank = large_nodes.iter().position(|other| *other == node.id);
         match rank.filter(|_| spot.is_large && frame.handover.is_none()) {
@@ -242,20 +244,20 @@ fn draw_nodes(
     }
     // Draw the clients. A seat is the position of one client. Normally there is one seat. During a partition there are
     // two, for Ann and Ben.
-    let seats = ring.arrangement.seats.iter().zip(Person::ANN_AND_BEN);
+    let seats = node_ring.arrangement.seats.iter().zip(Person::ANN_AND_BEN);
     for (seat, person) in seats.filter(|_| frame.handover.is_none()) {
-        let at = ring.to_scene(seat.centre);
+        let at = node_ring.to_scene(seat.centre);
         let name = if is_partitioned { person.name() } else { text!("client").to_owned() };
         if scene.is_free(Rect::square(at, 44.0)) {
-            scene.disc(Paint::Plain, at, 26.0);
+            scene.circle(Paint::Plain, at, 26.0);
             scene.text(Text::note(at, name));
         }
     }
-    for spot in ring.arrangement.spots.iter().filter(|spot| !spot.is_crowded) {
+    for spot in node_ring.arrangement.spots.iter().filter(|spot| !spot.is_crowded) {
         if let Some(note) = node_note(&snapshot.frame.nodes[spot.node.index()], frame, snapshot) {
             let distance = if spot.is_large { 42.0 } else { 27.0 };
             let note_at = |side: f64| {
-                Text::note(ring.to_scene(spot.centre).moved(0.0, side * distance), &note)
+                Text::note(node_ring.to_scene(spot.centre).moved(0.0, side * distance), &note)
             };
             let inwards = if spot.centre.y < 0.0 { 1.0 } else { -1.0 };
             // Put the note above or below the node. Try the side that faces the ring's centre first, and then the other
@@ -272,7 +274,7 @@ fn node_note(node: &NodeFrame, frame: &HashRingFrame, snapshot: &Snapshot) -> Op
         _ if !node.up => Some(text!("down" in "on the ring").to_owned()),
         Some(rack) => Some(text!("rack {number}", number = rack + 1)),
         None if snapshot.frame.quorum.n() == 1 => {
-            Some(format::whole_percent(frame.ring.nodes[node.id.index()].primary_share))
+            Some(format::whole_percent(frame.data.nodes[node.id.index()].primary_share))
         }
         None => None,
     }
@@ -301,7 +303,7 @@ fn draw_walk(scene: &mut Scene, frame: &HashRingFrame, key: &KeyFrame, band: Ran
         );
     }
     let point = band.point(key.position, OUTWARDS);
-    scene.disc(Paint::Ink, point, 7.0);
+    scene.circle(Paint::Ink, point, 7.0);
     if !band.try_label(scene, key.position, Text::word(point, &name)) {
         // The label does not fit beside the band. Put it in the nearest corner, with a dashed line to the key.
         let is_left = point.x < band.centre.x;
@@ -344,9 +346,9 @@ fn draw_handover(scene: &mut Scene, frame: &HashRingFrame, handover: &Handover, 
         } else {
             Point::new(margin + side * (width - 2.0 * margin), height - 70.0)
         };
-        let figure = format::whole_percent(share);
-        scene.describe(&format!("{figure} {label}."));
-        scene.text(Text::new(TextStyle::Huge, at, figure));
+        let percentage = format::whole_percent(share);
+        scene.describe(&format!("{percentage} {label}."));
+        scene.text(Text::new(TextStyle::Huge, at, percentage));
         scene.text(Text::note(at.moved(0.0, 30.0), label));
     }
     if let Some(join) = frame.join.filter(|join| join.keys_to_fetch > 0) {
@@ -356,7 +358,7 @@ fn draw_handover(scene: &mut Scene, frame: &HashRingFrame, handover: &Handover, 
         scene.try_text(Text::word(band.centre, label));
     }
     if handover.change.joins {
-        for range in handover.transfers.iter().take(MAX_SOURCE_LABELS) {
+        for range in handover.transfers.iter().take(MAX_PREVIOUS_OWNER_LABELS) {
             let label = text!("from {node}", node = range.from);
             band.try_label(
                 scene,

@@ -58,9 +58,9 @@ pub(super) fn draw(frame: &HistoryFrame, size: Size) -> Scene {
             left_out += 1;
             continue;
         };
-        let paint = if card.is_contradicted { Paint::Warning } else { Paint::Card };
+        let paint = if card.is_in_contradiction { Paint::Warning } else { Paint::Card };
         scene.rect(paint, Rect::new(centre, widths[index], CARD_HEIGHT), 8.0);
-        scene.text(Text::word(centre, &labels[index]).bad_if(card.is_contradicted));
+        scene.text(Text::word(centre, &labels[index]).bad_if(card.is_in_contradiction));
         scene.describe(&format!("{}: {}.", frame.processes[card.lane], card.label));
     }
     let legend =

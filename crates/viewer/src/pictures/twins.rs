@@ -23,10 +23,10 @@ const MIN_CLIENT_RADIUS: f64 = 33.0;
 
 pub(super) fn draw(frame: &TwinsFrame, marks: &ValueMarks, size: Size) -> Scene {
     let mut scene = Scene::new(size);
-    let Some(sides) = &frame.runs else {
+    let Some(runs) = &frame.runs else {
         // The other run is not ready yet, so draw two placeholders.
         for x_fraction in [0.25, 0.75] {
-            scene.disc(
+            scene.circle(
                 Paint::Absent,
                 Point::new(x_fraction * size.width, size.height / 2.0),
                 size.width / 7.0,
@@ -37,22 +37,22 @@ pub(super) fn draw(frame: &TwinsFrame, marks: &ValueMarks, size: Size) -> Scene 
     };
     let outer_radius =
         (size.width / 4.0 - 2.0).min((size.height - NAME_HEIGHT - COUNT_HEIGHT) / 2.0);
-    for ((side, name), x_fraction) in sides.iter().zip(frame.names()).zip([0.25, 0.75]) {
+    for ((run, name), x_fraction) in runs.iter().zip(frame.names()).zip([0.25, 0.75]) {
         let centre =
             Point::new(x_fraction * size.width, (size.height + NAME_HEIGHT - COUNT_HEIGHT) / 2.0);
         let name_style = if size.is_narrow() { TextStyle::Word } else { TextStyle::Big };
         scene.describe(&format!("{name}:"));
         let name = name_style.fit(&name, size.width / 2.0 - 10.0);
         scene.text(Text::new(name_style, centre.moved(0.0, -outer_radius - 16.0), name));
-        draw_ring(&mut scene, side, marks, centre, outer_radius);
+        draw_ring(&mut scene, run, marks, centre, outer_radius);
         // Count only the reads that both runs have answered.
-        let staleness = &side.answered_in_both.staleness;
+        let staleness = &run.answered_in_both.staleness;
         let [stale, reads] = [staleness.stale, staleness.reads].map(format::thousands);
-        let figure = text!("{part} of {cases}", part = stale, cases = reads);
-        scene.describe(&format!("{figure} {}.", text!("reads were stale")));
+        let stale_text = text!("{part} of {cases}", part = stale, cases = reads);
+        scene.describe(&format!("{stale_text} {}.", text!("reads were stale")));
         let count_style = if size.is_narrow() { TextStyle::Big } else { TextStyle::Huge };
         scene.text(
-            Text::new(count_style, centre.moved(0.0, outer_radius + 20.0), figure)
+            Text::new(count_style, centre.moved(0.0, outer_radius + 20.0), stale_text)
                 .bad_if(staleness.stale > 0),
         );
         scene.text(Text::note(centre.moved(0.0, outer_radius + 50.0), text!("reads were stale")));
@@ -63,21 +63,21 @@ pub(super) fn draw(frame: &TwinsFrame, marks: &ValueMarks, size: Size) -> Scene 
 /// Draws one run's ring, with its nodes and its client, within `outer_radius` of `centre`.
 fn draw_ring(
     scene: &mut Scene,
-    side: &RunSnapshot,
+    run: &RunSnapshot,
     marks: &ValueMarks,
     centre: Point,
     outer_radius: f64,
 ) {
     // The holders are the nodes that hold the selected key.
-    let holder_frames = &side.ring.holders;
+    let holder_frames = &run.ring.holders;
     let holders: Vec<NodeId> = holder_frames.iter().map(|holder| holder.node).collect();
-    let plan = ArrangementInput {
-        grouped_nodes: &side.grouped_nodes,
+    let arrangement_input = ArrangementInput {
+        grouped_nodes: &run.grouped_nodes,
         holders: &holders,
-        is_partitioned: side.is_partitioned,
+        is_partitioned: run.is_partitioned,
         drawn_line: None,
     };
-    let mut ring = InnerRing::new(plan, centre, outer_radius);
+    let mut ring = InnerRing::new(arrangement_input, centre, outer_radius);
     // A seat is the position of a client. During a partition, a seat may lie outside the ring. Shrink the ring until
     // every seat fits within `outer_radius`.
     for seat in &ring.arrangement.seats {
@@ -86,24 +86,24 @@ fn draw_ring(
             .min(outer_radius / (offset + seat.radius));
         ring.scale = ring.scale.min(largest_scale);
     }
-    ring.draw_track(scene, side.is_partitioned);
-    let answer = side.ring.answer.as_ref();
+    ring.draw_track(scene, run.is_partitioned);
+    let answer = run.ring.answer.as_ref();
     let seat_index = answer
         .and_then(|answer| answer.coordinator)
         .map_or(0, |node| ring.arrangement.seat_of(node));
     let seat = ring.arrangement.seats[seat_index];
-    let client = ring.to_scene(seat.centre);
+    let client_centre = ring.to_scene(seat.centre);
     // Draw a line from the client to each holder whose reply counted towards the read's quorum.
     for holder in holder_frames.iter().filter(|holder| holder.is_read && answer.is_some()) {
-        if let Some(replica) = ring.node(holder.node) {
-            scene.line(Paint::Line, client, replica);
+        if let Some(holder_centre) = ring.node(holder.node) {
+            scene.line(Paint::Line, client_centre, holder_centre);
         }
     }
     // A spot is the position and size of one node.
     for spot in &ring.arrangement.spots {
         let at = ring.to_scene(spot.centre);
         let radius = spot.radius * ring.scale;
-        let node = &side.frame.nodes[spot.node.index()];
+        let node = &run.frame.nodes[spot.node.index()];
         let holder =
             holder_frames.iter().find(|holder| holder.node == spot.node).filter(|_| spot.is_large);
         let paint = match holder {
@@ -111,17 +111,23 @@ fn draw_ring(
             Some(_) => Paint::Card,
             None => Paint::Plain,
         };
-        scene.disc(paint, at, radius);
+        scene.circle(paint, at, radius);
         if let Some(holder) = holder {
-            draw_replica(scene, holder, marks, at, radius);
+            draw_holder(scene, holder, marks, at, radius);
         }
     }
-    draw_answer(scene, answer, marks, client, (seat.radius * ring.scale).max(MIN_CLIENT_RADIUS));
+    draw_answer(
+        scene,
+        answer,
+        marks,
+        client_centre,
+        (seat.radius * ring.scale).max(MIN_CLIENT_RADIUS),
+    );
 }
 
 /// Draws the values that a node holds for the selected key. A half circle on the left shows that the node has the
 /// write, and a half circle on the right shows that the node replied to the read.
-fn draw_replica(
+fn draw_holder(
     scene: &mut Scene,
     holder: &HolderFrame,
     marks: &ValueMarks,
@@ -139,7 +145,7 @@ fn draw_replica(
             2.0 * arc_radius
         )
     };
-    if holder.is_written {
+    if holder.has_write {
         scene.path(Paint::Written, half_circle(0));
     }
     if holder.is_read {
@@ -161,10 +167,10 @@ fn draw_answer(
     radius: f64,
 ) {
     let is_warning = answer.is_some_and(|answer| answer.is_warning);
-    scene.disc(if is_warning { Paint::Warning } else { Paint::Card }, centre, radius);
+    scene.circle(if is_warning { Paint::Warning } else { Paint::Card }, centre, radius);
     let fit_to_circle = |text: &str| TextStyle::StrongNote.fit(text, 1.75 * radius);
     match answer {
-        Some(AnswerFrame { values: Some(values), outcome_text: Some(verb), .. }) => {
+        Some(AnswerFrame { values: Some(values), outcome_text: Some(outcome_text), .. }) => {
             let values: Vec<Option<&str>> = values.iter().map(Option::as_deref).collect();
             scene.values(marks, &values, centre.moved(0.0, -12.0), 25.0);
             scene.text(
@@ -173,18 +179,18 @@ fn draw_answer(
             );
             scene.describe(&format!(
                 "{}: {}.",
-                format::capitalised(verb),
+                format::capitalised(outcome_text),
                 describe_values(&values)
             ));
         }
-        Some(AnswerFrame { outcome_text: Some(verb), .. }) => {
-            scene.text(Text::note(centre, fit_to_circle(verb)).strong().bad_if(is_warning));
-            scene.describe(&format!("{}.", format::capitalised(verb)));
+        Some(AnswerFrame { outcome_text: Some(outcome_text), .. }) => {
+            scene.text(Text::note(centre, fit_to_circle(outcome_text)).strong().bad_if(is_warning));
+            scene.describe(&format!("{}.", format::capitalised(outcome_text)));
         }
         Some(AnswerFrame { votes: Some(votes), .. }) => {
-            let count =
+            let votes_text =
                 text!("{counted} of {needed}", counted = votes.counted, needed = votes.needed);
-            scene.text(Text::word(centre, count));
+            scene.text(Text::word(centre, votes_text));
         }
         _ => scene.text(Text::note(centre, text!("client"))),
     }

@@ -167,12 +167,12 @@ impl ValueMarks {
                 continue;
             }
             if self.assigned_marks.len() == NAMED_COLOURS.len() {
-                let hidden_index = self
+                let oldest_hidden_index = self
                     .assigned_marks
                     .iter()
                     .position(|(marked_value, _)| !shown_values.contains(&marked_value.as_str()));
-                let Some(oldest_index) = hidden_index else { return };
-                self.assigned_marks.remove(oldest_index);
+                let Some(oldest_hidden_index) = oldest_hidden_index else { return };
+                self.assigned_marks.remove(oldest_hidden_index);
             }
             let mark = self.unused_mark_for(value);
             self.assigned_marks.push(((*value).to_owned(), mark));
@@ -229,7 +229,7 @@ pub fn first_proposed() -> String {
 
 /// Removes the trailing digits from a text.
 fn trim_trailing_digits(text: &str) -> &str {
-    text.trim_end_matches(|letter: char| letter.is_ascii_digit()).trim_end()
+    text.trim_end_matches(|character: char| character.is_ascii_digit()).trim_end()
 }
 
 /// Hashes a text with FNV-1a, and folds the high bits into the low 16 bits.

@@ -38,7 +38,7 @@ const MAX_ROWS: usize = 4;
 struct Cards<'frame> {
     frame: &'frame VersionsFrame,
     /// The clock entries that are drawn, as indices into `Lineage::actors`.
-    entries: Vec<usize>,
+    entry_indices: Vec<usize>,
     /// The width of the part of a card that shows the value.
     value_width: f64,
     /// The width of the part of a card that shows the clock.
@@ -76,15 +76,25 @@ pub(super) fn draw(frame: &VersionsFrame, marks: &ValueMarks, size: Size) -> Sce
 impl<'frame> Cards<'frame> {
     fn new(frame: &'frame VersionsFrame, size: Size) -> Self {
         let lineage = &frame.lineage;
-        let entries = choose_entries(frame);
+        let entry_indices = choose_entries(frame);
         let has_timestamps = lineage.order == Order::LastWriteWins;
         let clock_width = 10.0
-            + if has_timestamps { TIMESTAMP_WIDTH } else { ENTRY_WIDTH * entries.len() as f64 };
+            + if has_timestamps {
+                TIMESTAMP_WIDTH
+            } else {
+                ENTRY_WIDTH * entry_indices.len() as f64
+            };
         let names = frame.generations.iter().flatten().map(|version| value_name(lineage, *version));
         let max_name_width = names.map(|name| TextStyle::Word.width(&name)).fold(0.0, f64::max);
         let value_width = (max_name_width + 24.0).clamp(100.0, 200.0);
-        let mut cards =
-            Self { frame, entries, value_width, clock_width, positions: Vec::new(), button: None };
+        let mut cards = Self {
+            frame,
+            entry_indices,
+            value_width,
+            clock_width,
+            positions: Vec::new(),
+            button: None,
+        };
         if size.is_narrow() {
             cards.place_in_rows(size);
         } else {
@@ -103,22 +113,25 @@ impl<'frame> Cards<'frame> {
         // Each column is counted with one gap after it. The last column needs none, so add one gap to the available
         // width.
         let room = size.width - 16.0 - button_room + GAP;
-        let value_room = |column_count: usize| room / column_count as f64 - GAP - self.clock_width;
+        let max_value_width =
+            |column_count: usize| room / column_count as f64 - GAP - self.clock_width;
         let mut generations = &self.frame.generations[..];
-        while generations.len() > 1 && value_room(generations.len()) < self.value_width.min(150.0) {
+        while generations.len() > 1
+            && max_value_width(generations.len()) < self.value_width.min(150.0)
+        {
             generations = &generations[1..];
         }
-        self.value_width = self.value_width.min(value_room(generations.len()));
+        self.value_width = self.value_width.min(max_value_width(generations.len()));
         let column_count = generations.len() as f64;
         let spare = (room - column_count * (self.width() + GAP)) / (column_count + 1.0);
         let gap = GAP + spare.min(50.0);
-        let step = self.width() + gap;
+        let column_pitch = self.width() + gap;
         let whole_width =
-            column_count * step + if self.frame.can_merge { BUTTON_WIDTH } else { -gap };
+            column_count * column_pitch + if self.frame.can_merge { BUTTON_WIDTH } else { -gap };
         let left = (size.width - whole_width) / 2.0;
         let middle = size.height / 2.0;
         for (column, versions) in generations.iter().enumerate() {
-            let x = left + column as f64 * step + self.width() / 2.0;
+            let x = left + column as f64 * column_pitch + self.width() / 2.0;
             let max_offset = if versions.len() == 2 { 115.0 } else { 180.0 };
             let max_offset = f64::min(max_offset, middle - 66.0);
             for (row, version) in versions.iter().enumerate() {
@@ -129,7 +142,7 @@ impl<'frame> Cards<'frame> {
                 self.positions.push((*version, Point::new(x, y)));
             }
         }
-        let button = Point::new(left + column_count * step + BUTTON_WIDTH / 2.0, middle);
+        let button = Point::new(left + column_count * column_pitch + BUTTON_WIDTH / 2.0, middle);
         self.button = self.frame.can_merge.then_some(button);
     }
 
@@ -140,9 +153,10 @@ impl<'frame> Cards<'frame> {
         let max_cards = MAX_ROWS - usize::from(self.frame.can_merge);
         let versions = &versions[versions.len().saturating_sub(max_cards)..];
         let row_count = (versions.len() + usize::from(self.frame.can_merge)) as f64;
-        let step = ((size.height - 130.0) / (row_count - 1.0).max(1.0)).min(150.0);
-        let centre =
-            |row: usize| size.centre().moved(10.0, (row as f64 - (row_count - 1.0) / 2.0) * step);
+        let row_pitch = ((size.height - 130.0) / (row_count - 1.0).max(1.0)).min(150.0);
+        let centre = |row: usize| {
+            size.centre().moved(10.0, (row as f64 - (row_count - 1.0) / 2.0) * row_pitch)
+        };
         self.positions =
             versions.iter().enumerate().map(|(row, version)| (*version, centre(row))).collect();
         self.button = self.frame.can_merge.then(|| centre(versions.len()));
@@ -165,9 +179,9 @@ impl<'frame> Cards<'frame> {
         let curve = |from: Point, to: Point, target_half_width: f64| {
             let start = from.moved(if is_narrow { -half_width } else { half_width }, 0.0);
             let end = to.moved(-target_half_width, 0.0);
-            let bend = if is_narrow { start.x - 50.0 } else { f64::midpoint(start.x, end.x) };
+            let control_x = if is_narrow { start.x - 50.0 } else { f64::midpoint(start.x, end.x) };
             format!(
-                "M{}C{bend:.1} {:.1} {bend:.1} {:.1} {}",
+                "M{}C{control_x:.1} {:.1} {control_x:.1} {:.1} {}",
                 svg_point(start),
                 start.y,
                 end.y,
@@ -251,7 +265,7 @@ impl<'frame> Cards<'frame> {
         let version = &lineage.versions[version_index];
         let is_sibling = lineage.current.len() > 1 && lineage.current.contains(&version_index);
         let mut descriptions = Vec::new();
-        for (column, entry) in self.entries.iter().enumerate() {
+        for (column, entry) in self.entry_indices.iter().enumerate() {
             let actor = &lineage.actors[*entry];
             let is_highlighted =
                 is_sibling && self.frame.compares_clocks && *actor == version.dot.actor.to_string();
@@ -275,13 +289,13 @@ impl<'frame> Cards<'frame> {
 
     /// Draws the timestamp of a version, and returns its description for screen readers.
     fn draw_timestamp(&self, scene: &mut Scene, version_index: usize) -> String {
-        let written = self.frame.lineage.versions[version_index].wall_time;
-        let at = written.map_or_else(|| "?".to_owned(), format::moment);
+        let wall_time = self.frame.lineage.versions[version_index].wall_time;
+        let timestamp = wall_time.map_or_else(|| "?".to_owned(), format::moment);
         let centre = Point::new(self.value_width - self.width() / 2.0 + TIMESTAMP_WIDTH / 2.0, 0.0);
         scene.rect(Paint::Shade, Rect::new(centre, TIMESTAMP_WIDTH, 54.0), 8.0);
         scene.text(Text::note(centre.moved(0.0, -14.0), text!("timestamp")));
-        scene.text(Text::big(centre.moved(0.0, 10.0), &at));
-        text!("timestamp {at}")
+        scene.text(Text::big(centre.moved(0.0, 10.0), &timestamp));
+        text!("timestamp {at}", at = timestamp)
     }
 
     /// Draws labels for the versions that did not fit into the picture: "+2 more" for newest versions, and "3 earlier"
@@ -296,23 +310,24 @@ impl<'frame> Cards<'frame> {
         }
         // `past` lists the writes that a version replaces. If it is `None`, only the version's name (its dot) is known,
         // and the version is not counted.
-        let known_count = lineage.versions.iter().filter(|version| version.past.is_some()).count();
-        let earlier = (known_count + lineage.omitted_count)
+        let known_count =
+            lineage.versions.iter().filter(|version| version.context.is_some()).count();
+        let earlier_count = (known_count + lineage.omitted_count)
             .saturating_sub(self.positions.len() + hidden_newest);
-        if earlier > 0 {
+        if earlier_count > 0 {
             // If `complete_since` is set, the lineage does not reach back to the start of the run, so the count is a
             // lower bound.
             let label = if lineage.complete_since.is_some() {
-                text!("{earlier} or more earlier")
+                text!("{earlier} or more earlier", earlier = earlier_count)
             } else {
-                text!("{earlier} earlier")
+                text!("{earlier} earlier", earlier = earlier_count)
             };
             scene.describe(&format!("{label}."));
             let first = self.positions[0].1;
             let above = first.moved(self.width() / 2.0, -CARD_HEIGHT / 2.0 - 15.0);
-            let edge = Point::new(4.0, scene.size.height - 10.0);
+            let bottom_left = Point::new(4.0, scene.size.height - 10.0);
             if !scene.try_text(Text::note(above, &label).aligned(Align::End)) {
-                scene.try_text(Text::note(edge, label).aligned(Align::Start));
+                scene.try_text(Text::note(bottom_left, label).aligned(Align::Start));
             }
         }
     }
@@ -326,21 +341,21 @@ impl<'frame> Cards<'frame> {
         }
         let middle = top.towards(bottom, 0.5);
         let mut comparisons = Vec::new();
-        for (column, entry) in self.entries.iter().enumerate() {
+        for (column, entry) in self.entry_indices.iter().enumerate() {
             let [one, other] =
                 [upper, lower].map(|version| &lineage.versions[version].clock_entries[*entry]);
             let sign = comparison_sign(one, other);
-            let at = middle.moved(self.entry_offset(column), 0.0);
+            let label_centre = middle.moved(self.entry_offset(column), 0.0);
             let label = format!("{one} {sign} {other}");
             let has_room = TextStyle::Word.width(&label) < ENTRY_WIDTH - 4.0;
-            scene.try_text(Text::word(at, if has_room { &label } else { sign }));
+            scene.try_text(Text::word(label_centre, if has_room { &label } else { sign }));
             for side in [-1.0, 1.0] {
-                let line_end = middle.y - top.y - CARD_HEIGHT / 2.0 - 6.0;
-                if line_end > 24.0 {
+                let line_end_offset = middle.y - top.y - CARD_HEIGHT / 2.0 - 6.0;
+                if line_end_offset > 24.0 {
                     scene.line(
                         Paint::Rule,
-                        at.moved(0.0, side * 16.0),
-                        at.moved(0.0, side * line_end),
+                        label_centre.moved(0.0, side * 16.0),
+                        label_centre.moved(0.0, side * line_end_offset),
                     );
                 }
             }
@@ -364,7 +379,7 @@ fn choose_entries(frame: &VersionsFrame) -> Vec<usize> {
     let is_used = |entry: &usize| {
         drawn_versions().any(|version| version.clock_entries[*entry] != ClockEntry::default())
     };
-    let mut entries: Vec<usize> = (0..lineage.actors.len()).filter(is_used).collect();
+    let mut entry_indices: Vec<usize> = (0..lineage.actors.len()).filter(is_used).collect();
     let priority = |entry: &usize| {
         let mut newest = frame.newest().iter().map(|version| &lineage.versions[*version]);
         let wrote_newest_version =
@@ -374,12 +389,12 @@ fn choose_entries(frame: &VersionsFrame) -> Vec<usize> {
             .any(|(one, next)| one.clock_entries[*entry] != next.clock_entries[*entry]);
         (wrote_newest_version, differs)
     };
-    while entries.len() > MAX_ENTRIES {
+    while entry_indices.len() > MAX_ENTRIES {
         // Drop the entry with the lowest priority. `rev` makes that the last entry if several tie.
-        let least_important = entries.iter().copied().rev().min_by_key(priority);
-        entries.retain(|entry| Some(*entry) != least_important);
+        let least_important = entry_indices.iter().copied().rev().min_by_key(priority);
+        entry_indices.retain(|entry| Some(*entry) != least_important);
     }
-    entries
+    entry_indices
 }
 
 /// Compares two clock entries as sets of writes: `>` means that `one` includes all writes of `other` and more, and `≠`
@@ -401,11 +416,11 @@ fn comparison_sign(one: &ClockEntry, other: &ClockEntry) -> &'static str {
 
 /// Lists the nodes that hold a version, as a replica or as a hint, sorted by name.
 fn holders(lineage: &Lineage, version: usize) -> Vec<ringside_lab::NodeId> {
-    let holding = lineage.holders.iter().filter(|holder| {
-        holder.holds.contains(&version)
-            || holder.hints.iter().any(|hint| hint.holds.contains(&version))
+    let matching_holders = lineage.holders.iter().filter(|holder| {
+        holder.versions.contains(&version)
+            || holder.hints.iter().any(|hint| hint.versions.contains(&version))
     });
-    let mut nodes: Vec<_> = holding.map(|holder| holder.node).collect();
+    let mut nodes: Vec<_> = matching_holders.map(|holder| holder.node).collect();
     ringside_sorted::sort_few(&mut nodes);
     nodes
 }

@@ -9,7 +9,7 @@
 //! of a lesson, and it has a time limit.
 
 use ringside_lab::pace::{
-    ExchangeWatcher, Follower, FollowerCue, Preview, Selection, Stretch, Watcher,
+    ExchangeWatcher, Follower, FollowerCue, Preview, SelectionMode, Stretch, Watcher,
 };
 use ringside_lab::scenario::Workload;
 use ringside_lab::{Command, Duration, Instant, RequestId};
@@ -58,7 +58,7 @@ pub(super) struct Pacing {
     /// Whether time stops as soon as the user's last action has had all its effects on the selected key.
     pub(super) stops_at_rest: bool,
     /// The unfinished search for the next operation to follow. The search runs ahead on a copy of the run.
-    preview: Option<Box<Preview>>,
+    unfinished_search: Option<Box<Preview>>,
     /// The position of the run at the end of the last frame that was played at the automatic pace.
     last_position: Option<Position>,
     /// When an operation was last selected at a fixed speed: the virtual time, and the real time in milliseconds.
@@ -145,14 +145,14 @@ impl Session {
                 .record_progress(self.run.timeline.now().since(start).as_us(), speed.ratio());
             self.follow_latest(now_ms);
         } else if self.layout.view == ViewKind::Merkle {
-            self.watch_exchanges(tempo_scaled_ms, deadline);
+            self.play_exchange_stretches(tempo_scaled_ms, deadline);
         } else if self.has_real_time_pace() {
-            let due = Duration::from_us((tempo_scaled_ms * 1e3) as u64);
-            self.run_until(self.run.timeline.now() + due, deadline);
+            let duration_to_play = Duration::from_us((tempo_scaled_ms * 1e3) as u64);
+            self.run_until(self.run.timeline.now() + duration_to_play, deadline);
         } else if self.can_skip_idle_time() {
-            self.watch_key(tempo_scaled_ms, deadline);
+            self.play_key_stretches(tempo_scaled_ms, deadline);
         } else {
-            self.play_automatically(tempo_scaled_ms, deadline);
+            self.play_operation_stretches(tempo_scaled_ms, deadline);
         }
     }
 
@@ -207,13 +207,15 @@ impl Session {
     }
 
     /// Plays for `remaining_ms` at the automatic pace, in a run in which only the user acts.
-    fn watch_key(&mut self, mut remaining_ms: f64, deadline: &Deadline) {
+    fn play_key_stretches(&mut self, mut remaining_ms: f64, deadline: &Deadline) {
         let key = self.selection.shown_key().unwrap_or_default().to_owned();
         let request = self.shown_operation();
         let mut has_time = true;
         while has_time {
             // `next_change_before_rest` returns `None` once nothing more will happen to the key or the request.
-            if self.pacing.stops_at_rest && self.lab().next_step_to_rest(&key, request).is_none() {
+            if self.pacing.stops_at_rest
+                && self.lab().next_change_before_rest(&key, request).is_none()
+            {
                 return self.set_playback(Playback::Paused);
             }
             let stretch = self.pacing.key_watcher.stretch(self.run.timeline.lab(), &key, request);
@@ -226,7 +228,7 @@ impl Session {
 
     /// Plays for `remaining_ms` at the automatic pace of the Merkle trees view, which slows down for anti-entropy
     /// exchanges that repair a key.
-    fn watch_exchanges(&mut self, mut remaining_ms: f64, deadline: &Deadline) {
+    fn play_exchange_stretches(&mut self, mut remaining_ms: f64, deadline: &Deadline) {
         let mut has_time = true;
         while has_time {
             let stretch = self.pacing.exchange_watcher.stretch(self.run.timeline.lab());
@@ -252,32 +254,32 @@ impl Session {
     }
 
     /// Plays for `remaining_ms` at the automatic pace, which follows one operation after the other.
-    fn play_automatically(&mut self, mut remaining_ms: f64, deadline: &Deadline) {
+    fn play_operation_stretches(&mut self, mut remaining_ms: f64, deadline: &Deadline) {
         if self.pacing.last_position != Some(self.run.position()) {
             // The user has acted, or has gone to another moment, so the choice of the next operation is out of date.
             self.pacing.follower.reset();
-            self.pacing.preview = None;
+            self.pacing.unfinished_search = None;
         }
         let mut has_time = true;
         while has_time {
             let selection = if self.selection_follows_run() {
-                Selection::Following
+                SelectionMode::ByFollower
             } else {
                 // The user has fixed the selection. Slow down only for the shown request, or else for a repair of the
                 // shown key.
                 let shown_request =
                     self.shown_operation().filter(|request| self.lab().is_under_way(*request));
                 let key = self.selection.shown_key();
-                Selection::ByUser(shown_request.or_else(|| self.lab().repair_task(key?)))
+                SelectionMode::ByUser(shown_request.or_else(|| self.lab().repair_task(key?)))
             };
             match self.pacing.follower.cue(self.run.timeline.lab(), selection) {
-                FollowerCue::Run(stretch) => {
+                FollowerCue::Play(stretch) => {
                     let remaining_before_ms = remaining_ms;
                     has_time = self.run_stretch(stretch, &mut remaining_ms, deadline);
                     self.pacing.follower.add_elapsed(remaining_before_ms - remaining_ms);
                 }
                 FollowerCue::Select(request, key) => self.follow(request, key),
-                FollowerCue::Search => has_time = self.search_ahead(deadline),
+                FollowerCue::FindHighlight => has_time = self.search_ahead(deadline),
             }
         }
         self.pacing.last_position = Some(self.run.position());
@@ -285,8 +287,8 @@ impl Session {
 
     /// Searches a copy of the run for the next operation to follow. Returns `false` if the deadline came first.
     fn search_ahead(&mut self, deadline: &Deadline) -> bool {
-        let Pacing { follower, preview, .. } = &mut self.pacing;
-        let mut search = match preview.take() {
+        let Pacing { follower, unfinished_search, .. } = &mut self.pacing;
+        let mut search = match unfinished_search.take() {
             Some(search) => search,
             None => Box::new(follower.preview(self.run.timeline.snapshot())),
         };
@@ -294,7 +296,7 @@ impl Session {
         if is_done {
             follower.accept_preview(*search);
         } else {
-            *preview = Some(search);
+            *unfinished_search = Some(search);
         }
         is_done
     }
@@ -402,14 +404,14 @@ impl Session {
     }
 
     /// Whether the run plays too fast for the eye to watch a message. Captions and counters then update less often.
-    pub(crate) const fn is_too_fast_to_follow(&self) -> bool {
+    pub(crate) const fn is_too_fast_to_watch(&self) -> bool {
         self.pacing.is_too_fast
             && matches!(self.playback, Playback::Playing | Playback::Measuring(_))
     }
 
     /// Whether the open view would show messages, but hides them because they are too fast.
     pub(crate) const fn are_messages_too_fast(&self) -> bool {
-        self.is_too_fast_to_follow()
+        self.is_too_fast_to_watch()
             && matches!(self.layout.view, ViewKind::Ring | ViewKind::HashRing)
     }
 
@@ -421,7 +423,7 @@ impl Session {
 
     /// Updates `Pacing::is_too_fast`. Messages can be too fast only at a fixed speed or in real time, because the
     /// automatic pace otherwise shows them in slow motion.
-    pub(super) fn update_message_speed(&mut self) {
+    pub(super) fn update_is_too_fast(&mut self) {
         let real_time_ratio =
             (self.has_real_time_pace() && !self.is_story_in_control()).then_some(1.0);
         self.pacing.is_too_fast =

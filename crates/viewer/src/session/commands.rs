@@ -52,7 +52,7 @@ impl Session {
             value: self.form.value.text.clone(),
             person,
             through,
-            chosen_through: self.form.through,
+            chosen_coordinator: self.form.through,
             ttl: self.form.ttl,
         }
     }
@@ -76,7 +76,7 @@ impl Session {
 
     fn send_form(&mut self, form: &RequestForm, verb: Verb) {
         match form.command(verb) {
-            Some(command) => _ = self.act(command),
+            Some(command) => _ = self.execute_user_command(command),
             None => self.notify_while(Notice::info(text!("Type a key first.")), Cause::NoKey),
         }
     }
@@ -90,10 +90,10 @@ impl Session {
     }
 
     /// Schedules a command to be executed after `delay`.
-    pub(super) fn plan(&mut self, command: Command, delay: Duration) {
+    pub(super) fn schedule_command(&mut self, command: Command, delay: Duration) {
         self.complete_seek();
         let at = (self.run.timeline.now() + delay).since_start();
-        _ = self.act(Command::Plan(Planned { at, command: Box::new(command) }));
+        _ = self.execute_user_command(Command::Plan(Planned { at, command: Box::new(command) }));
     }
 
     /// Executes a command of the user. If the run was rewound, the command starts a branch. Returns the request's id if
@@ -102,7 +102,10 @@ impl Session {
     /// # Errors
     ///
     /// Returns the notice that tells the user why the command was refused. The run has not changed then.
-    pub(crate) fn act(&mut self, mut command: Command) -> Result<Option<RequestId>, Notice> {
+    pub(crate) fn execute_user_command(
+        &mut self,
+        mut command: Command,
+    ) -> Result<Option<RequestId>, Notice> {
         self.process_due_events();
         // A command closes the menu of a node, and deselects the node.
         if self.selection.node_menu.is_some() {
@@ -126,7 +129,7 @@ impl Session {
         // Only a put makes the form propose a new value. After an add to a set, the value stays in the form, so that
         // the user can remove it again.
         let put = command.request().filter(|request| request.operation == Operation::Put);
-        let value = put.and_then(|request| request.value.map(str::to_owned));
+        let written_value = put.and_then(|request| request.value.map(str::to_owned));
         let starts_time = self.starts_time(&command);
         // A command in a rewound run starts a branch, so that the old future is kept. A story (a narrated run) that the
         // user has not changed needs no branch, because it can be replayed at any time.
@@ -135,7 +138,7 @@ impl Session {
         } else {
             self.execute(command)
         };
-        let request = result.map_err(|error| {
+        let request_id = result.map_err(|error| {
             let refusal = Notice::refused(error.to_string());
             self.notify_while(refusal.clone(), Cause::Refusal);
             refusal
@@ -145,15 +148,15 @@ impl Session {
         if let Some(tour) = &mut self.tour {
             tour.has_user_deviated = true;
         }
-        if request.is_some() {
+        if request_id.is_some() {
             self.select_own_operation();
             // Keep this request selected. Otherwise the caption would switch to the next scheduled request.
-            if !self.lab().requests_ahead().is_empty() {
-                self.selection.operation = request;
+            if !self.lab().planned_request_numbers().is_empty() {
+                self.selection.operation = request_id;
             }
         }
-        if let Some(value) = value {
-            self.propose_value_after(&value);
+        if let Some(written_value) = written_value {
+            self.propose_value_after(&written_value);
         }
         if let Some(warning_cause) = warning_cause {
             let text =
@@ -170,7 +173,7 @@ impl Session {
             // user thinks.
             self.pacing.stops_at_rest = self.challenge.is_some();
         }
-        Ok(request)
+        Ok(request_id)
     }
 
     /// If the form's proposed value has just been written, proposes the next value, skipping any value that a replica
@@ -274,7 +277,7 @@ impl Session {
     fn overlap_warning_cause(&self, command: &Command) -> Option<Cause> {
         let UserRequest { key, client, .. } =
             // Updates of a counter or a set are merged, so they may overlap.
-            write_of(command).filter(|write| !write.operation.is_update())?;
+            write_request_of(command).filter(|write| !write.operation.is_update())?;
         let command_index = self.lab().commands().len();
         self.lab().is_writing(key, client).then(|| Cause::Write {
             key: key.to_owned(),
@@ -286,8 +289,8 @@ impl Session {
     /// Executes a command on a new branch, and keeps the old branch. A refused command starts no branch.
     fn execute_on_branch(&mut self, command: Command) -> Result<Option<RequestId>, CommandError> {
         let old_timeline = self.run.timeline.clone();
-        let request = match self.execute(command) {
-            Ok(request) => request,
+        let request_id = match self.execute(command) {
+            Ok(request_id) => request_id,
             Err(error) => {
                 self.run.timeline = old_timeline;
                 return Err(error);
@@ -304,7 +307,7 @@ impl Session {
         }
         self.run.branches.branch(old_timeline, self.run.timeline.now());
         self.notify(Notice::info(text));
-        Ok(request)
+        Ok(request_id)
     }
 
     /// Executes a command now, without the checks and notices of [`Session::execute_user_command`]. It discards the
@@ -314,7 +317,7 @@ impl Session {
         let ends_opening = was_in_the_past || !continues_opening(&command);
         self.share_context(&command);
         let is_partition = matches!(command, Command::Partition(_) | Command::Isolate(_));
-        let request = self.run.timeline.command(command)?;
+        let request_id = self.run.timeline.command(command)?;
         if is_partition {
             self.drawn_line = None;
         }
@@ -331,8 +334,8 @@ impl Session {
             self.record_change(Change::Future);
         }
         self.url_state.mark_outdated();
-        self.drop_refusal();
-        Ok(request)
+        self.dismiss_refusal_notice();
+        Ok(request_id)
     }
 
     /// Before `command`, gives Ann and Ben the causal context that the user expects them to have.
@@ -343,25 +346,26 @@ impl Session {
     fn share_context(&mut self, command: &Command) {
         let is_partition = matches!(command, Command::Partition(_) | Command::Isolate(_));
         let key = &self.selection.key;
-        let inform = if is_partition && self.lab().cluster().cuts().is_empty() && !key.is_empty() {
-            Command::InformPeople { key: key.clone() }
-        } else if let Some(UserRequest { client, key, .. }) = write_of(command)
+        let inform_command =
+            if is_partition && self.lab().cluster().cuts().is_empty() && !key.is_empty() {
+                Command::InformPeople { key: key.clone() }
+            } else if let Some(UserRequest { client, key, .. }) = write_request_of(command)
             // `ClientId::OTHER` is Ben.
             && client != ClientId::OTHER
             && self.lab().can_be_informed(key, client)
-        {
-            Command::Inform { key: key.to_owned(), through: client.node() }
-        } else {
-            return;
-        };
+            {
+                Command::Inform { key: key.to_owned(), through: client.node() }
+            } else {
+                return;
+            };
         // `inform_command` fails only if `command` is invalid too. The caller executes `command` next, and reports that
         // error.
-        _ = self.run.timeline.command(inform);
+        _ = self.run.timeline.command(inform_command);
     }
 }
 
 /// Returns the request of a command, unless that request is a read.
-fn write_of(command: &Command) -> Option<UserRequest<'_>> {
+fn write_request_of(command: &Command) -> Option<UserRequest<'_>> {
     command.request().filter(|request| request.operation != Operation::Get)
 }
 

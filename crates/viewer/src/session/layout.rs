@@ -8,7 +8,7 @@ use std::rc::Rc;
 use super::Session;
 use crate::state::disclosures::Disclosure;
 use crate::state::embedding::Embedding;
-use crate::state::layout::{Presentation, SidePanel, StalenessChart};
+use crate::state::layout::{DisplayMode, SidePanel, StalenessChart};
 use crate::state::lesson::LessonPosition;
 use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
@@ -20,7 +20,7 @@ impl Session {
             LayoutMessage::ShowView(view) => self.show_view(view),
             LayoutMessage::ShowPanel(panel) => self.show_panel(panel),
             LayoutMessage::ShowDialog(dialog) => self.layout.dialog = dialog,
-            LayoutMessage::ShowTab(tab) => self.layout.tab = tab,
+            LayoutMessage::ShowTab(tab) => self.layout.log_tab = tab,
             LayoutMessage::ShowAdvisor(is_open) => self.layout.is_advisor_open = is_open,
             LayoutMessage::ToggleDisclosure(disclosure) => self.toggle_disclosure(disclosure),
             LayoutMessage::ToggleFamily(family) => {
@@ -60,9 +60,9 @@ impl Session {
 
     /// Opens a view without storing it as the user's choice. Closes any panel that shows details of the previous view.
     pub(crate) fn set_view(&mut self, view: ViewKind) {
-        let is_about_view =
+        let is_panel_about_view =
             matches!(self.layout.panel, Some(SidePanel::Details | SidePanel::Measurements));
-        if view != self.layout.view && is_about_view {
+        if view != self.layout.view && is_panel_about_view {
             self.layout.panel = None;
             self.close_explanation();
         }
@@ -126,11 +126,11 @@ impl Session {
 
     /// Returns the kind of display to lay the app out for. The second window (`Embedding::SecondWindow`) always uses
     /// Stage.
-    pub(crate) fn presentation(&self) -> Presentation {
+    pub(crate) fn presentation(&self) -> DisplayMode {
         match self.embedding() {
-            Some(Embedding::Acting | Embedding::ReadOnly) => Presentation::Embedded,
-            None if !self.layout.is_stage_on => Presentation::Window,
-            None | Some(Embedding::SecondWindow) => Presentation::Stage,
+            Some(Embedding::Interactive | Embedding::ReadOnly) => DisplayMode::Embedded,
+            None if !self.layout.is_stage_on => DisplayMode::Window,
+            None | Some(Embedding::SecondWindow) => DisplayMode::Stage,
         }
     }
 
@@ -162,7 +162,7 @@ impl Session {
         }
         // Once the user has moved the pointer or pressed a key, preload the parts that are likely to be needed soon.
         if self.has_user_interacted {
-            parts.extend([Part::Url, Part::Overlays, Part::Proofs]);
+            parts.extend([Part::Url, Part::Overlays, Part::ModelCheckingResults]);
         }
         if self.lesson.is_some() {
             parts.push(Part::Lessons);

@@ -118,7 +118,7 @@ pub struct Session {
     /// For each kind of `Timer`, whether it is running.
     running_timers: [bool; Timer::COUNT],
     /// Whether a new view model has to be built in the current animation frame.
-    pub(crate) is_model_outdated: bool,
+    pub(crate) is_view_model_outdated: bool,
     /// The messages that have been posted but not handled yet.
     pub(crate) inbox: VecDeque<Message>,
     /// The changes of the run that the features have not been told about yet.
@@ -155,7 +155,7 @@ impl Session {
             has_user_interacted: false,
             parts: Parts::default(),
             running_timers: [false; Timer::COUNT],
-            is_model_outdated: false,
+            is_view_model_outdated: false,
             inbox: VecDeque::new(),
             changes: VecDeque::new(),
             effects: VecDeque::new(),
@@ -175,7 +175,7 @@ impl Session {
             session.report_startup_problems();
         }
         if session.embedding() == Some(Embedding::SecondWindow) {
-            session.post(WindowMessage::Follow);
+            session.post(WindowMessage::RequestRun);
         }
         // Initialise the state that is derived from the run, such as the checklist.
         session.observe_run();
@@ -189,12 +189,12 @@ impl Session {
             Message::Request(verb) => self.send_request(verb, None),
             Message::RequestThrough(verb, node) => self.send_request(verb, Some(node)),
             Message::Command(command) | Message::ScheduleCommand(command, None) => {
-                _ = self.act(command);
+                _ = self.execute_user_command(command);
             }
-            Message::ScheduleCommand(command, Some(delay)) => self.plan(command, delay),
+            Message::ScheduleCommand(command, Some(delay)) => self.schedule_command(command, delay),
             Message::RequestAcrossPartition(verb) => self.send_request_as_ben(verb),
             Message::DrawPartition(side, line) => self.draw_partition(side, line),
-            Message::SwitchMechanism(mechanism, on) => self.switch(mechanism, on),
+            Message::SwitchMechanism(mechanism, on) => self.switch_mechanism(mechanism, on),
             Message::AddNode => self.add_node(),
             Message::TakeOffer(offer) => self.take_offer(offer),
             Message::Undo => self.undo(),
@@ -233,11 +233,11 @@ impl Session {
                 }
             }
             BrowserMessage::RetryParts => {
-                for part in self.parts.missing() {
+                for part in self.parts.failed() {
                     self.load_part(part);
                 }
             }
-            BrowserMessage::UrlRefused => self.url_state.on_refused(),
+            BrowserMessage::UrlRefused => self.url_state.on_write_refused(),
             BrowserMessage::ReducedMotion(is_reduced) => {
                 self.environment.reduced_motion = is_reduced;
             }

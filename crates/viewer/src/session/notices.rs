@@ -67,14 +67,14 @@ impl Session {
             self.emit(Effect::SetTimer(Timer::Notice, least_ms.max(reading_ms)));
         }
         self.notice = Some((notice, cause));
-        self.is_model_outdated = true;
+        self.is_view_model_outdated = true;
     }
 
     pub(super) fn expire_notice(&mut self) {
         self.notice.take_if(|(notice, _)| notice.tone == NoticeTone::Info);
     }
 
-    pub(super) fn drop_refusal(&mut self) {
+    pub(super) fn dismiss_refusal_notice(&mut self) {
         self.notice.take_if(|(_, cause)| matches!(cause, Cause::Refusal | Cause::Position(_)));
     }
 
@@ -86,9 +86,9 @@ impl Session {
     pub(super) fn drop_notice_after(&mut self, change: Change) {
         match change {
             Change::Run | Change::Branch => self.notice = None,
-            Change::Future => self.drop_refusal(),
+            Change::Future => self.dismiss_refusal_notice(),
             Change::Seek => {
-                self.drop_refusal();
+                self.dismiss_refusal_notice();
                 self.notice.take_if(|(_, cause)| *cause == Cause::Action);
             }
         }

@@ -50,7 +50,10 @@ impl Session {
             return Vec::from_iter(is_offered.then_some(Offer::ChangeR(r, r + 1)));
         }
         // A sloppy quorum uses fallbacks only once the nodes suspect the failed node, so offer to skip to that time.
-        if frame.guarantee.is_sloppy && self.lab().is_fault_unnoticed() && !self.skips_idle_time() {
+        if frame.read_guarantee.is_sloppy
+            && self.lab().is_fault_unnoticed()
+            && !self.skips_idle_time()
+        {
             return vec![Offer::SkipToSuspicion];
         }
         match ring.topic {
@@ -100,7 +103,7 @@ impl Session {
     fn is_at_rest(&self, frame: &Frame) -> bool {
         let request = frame.operation.as_ref().map(|operation| operation.request);
         self.lab()
-            .next_step_to_rest(self.selection.shown_key().unwrap_or_default(), request)
+            .next_change_before_rest(self.selection.shown_key().unwrap_or_default(), request)
             .is_none()
     }
 
@@ -158,10 +161,10 @@ impl Session {
         let quorum = self.lab().cluster().quorum();
         match offer {
             Offer::ChangeR(_, r) => {
-                _ = self.act(Command::Quorum { n: quorum.n(), r, w: quorum.w() });
+                _ = self.execute_user_command(Command::Quorum { n: quorum.n(), r, w: quorum.w() });
             }
             Offer::ChangeW(_, w) => {
-                _ = self.act(Command::Quorum { n: quorum.n(), r: quorum.r(), w });
+                _ = self.execute_user_command(Command::Quorum { n: quorum.n(), r: quorum.r(), w });
             }
             Offer::Write => self.send_request(Verb::Put, None),
             Offer::WriteAcross => self.send_request_as_ben(Verb::Put),
@@ -174,10 +177,10 @@ impl Session {
             Offer::MakeConflict | Offer::UpdateTwice => self.post(VersionsMessage::MakeConflict),
             Offer::LoseWrite | Offer::AddKeysAndLoseWrite => self.post(MerkleMessage::LoseWrite),
             Offer::Partition => self.partition_selected_or_default(),
-            Offer::Heal => _ = self.act(Command::Heal),
-            Offer::Crash(node) => _ = self.act(Command::Crash(node)),
-            Offer::Restart(node) => _ = self.act(Command::Restart(node)),
-            Offer::SwitchOn(mechanism) => self.switch(mechanism, true),
+            Offer::Heal => _ = self.execute_user_command(Command::Heal),
+            Offer::Crash(node) => _ = self.execute_user_command(Command::Crash(node)),
+            Offer::Restart(node) => _ = self.execute_user_command(Command::Restart(node)),
+            Offer::SwitchOn(mechanism) => self.switch_mechanism(mechanism, true),
             Offer::AddNode => self.add_node(),
             Offer::StartTraffic => self.start_traffic(),
             Offer::CompareTrees => self.show_merkle_trees(),
@@ -208,7 +211,7 @@ impl Session {
             outcome.versions.iter().filter_map(|version| version.value.as_deref()),
         ));
         let operation = Operation::Put;
-        _ = self.act(Command::Ask {
+        _ = self.execute_user_command(Command::Ask {
             person,
             operation,
             key: read.key,
@@ -233,10 +236,12 @@ impl Session {
         let key = self.selection.shown_key().unwrap_or_default().to_owned();
         let request = self.selected_operation().map(|operation| operation.request);
         let limit = self.run.timeline.now() + MAX_SKIP;
-        while let Some(next) =
-            self.lab().next_step_to_rest(&key, request).filter(|next| *next <= limit)
+        while let Some(next_time) = self
+            .lab()
+            .next_change_before_rest(&key, request)
+            .filter(|next_time| *next_time <= limit)
         {
-            self.run.timeline.advance_to(next);
+            self.run.timeline.advance_to(next_time);
         }
     }
 }

@@ -44,7 +44,7 @@ impl Session {
     }
 
     /// Whether this is the run that an empty URL opens, with no command of the user.
-    pub(crate) fn is_untouched_opening(&self) -> bool {
+    pub(crate) fn is_untouched_demo(&self) -> bool {
         let is_scripted = |command: &Command| match command {
             Command::Plan(planned) => planned.command.request().is_some(),
             _ => false,
@@ -77,7 +77,9 @@ impl Session {
     /// Cancels the request that the opening has planned next, if there is one.
     pub(super) fn cancel_opening_requests(&mut self) {
         let events = self.run.scenario.events.len() as u32;
-        for number in self.lab().requests_ahead().into_iter().filter(|number| *number >= events) {
+        for number in
+            self.lab().planned_request_numbers().into_iter().filter(|number| *number >= events)
+        {
             let cancelled = self.run.timeline.command(Command::Cancel(number));
             assert!(cancelled.is_ok(), "the plan is still to come");
         }

@@ -87,7 +87,7 @@ impl Session {
             Playback::Paused | Playback::Playing | Playback::Replaying(_) => {}
         }
         self.pacing.restart();
-        self.is_model_outdated = true;
+        self.is_view_model_outdated = true;
     }
 
     /// Starts or stops time.

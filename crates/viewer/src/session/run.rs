@@ -14,7 +14,7 @@ use super::undo::UndoPoint;
 use super::{Playback, Replay, Session};
 use crate::Change;
 use crate::state::history::Origin;
-use crate::state::selection::{FIRST_KEY, Selection};
+use crate::state::selection::{DEFAULT_KEY, Selection};
 use crate::state::view_params::Position;
 
 /// The real time that the replay of a link may use before the run is first drawn, in milliseconds. Most links finish
@@ -129,14 +129,14 @@ impl Session {
         let node_count = self.lab().cluster().nodes().count();
         self.selection.reset(node_count);
         self.form.through.take_if(|node| node.index() >= node_count);
-        self.compare_with.take_if(|twin| !twin.exists_in_every_run());
+        self.compare_with.take_if(|other_run| !other_run.exists_in_every_run());
         // The user has a checklist of things to try. Do not credit the user with tasks that the new run already
         // contains.
         self.checklist.exclude_tasks(self.run.timeline.lab().tasks_done());
         self.last_shown.forget_run(self.run.timeline.lab());
 
         if previous.origin != self.run.origin {
-            FIRST_KEY.clone_into(&mut self.selection.key);
+            DEFAULT_KEY.clone_into(&mut self.selection.key);
         }
         // Select the new run's key, unless the same built-in scenario was opened again, for example with another seed.
         // In that case, the key that the user has typed stays.
@@ -158,13 +158,14 @@ impl Session {
     /// Selects the key to show first. If the run came from a link, that is the key of the user's last operation.
     /// Otherwise it is the key of the scenario's first scheduled request.
     pub(super) fn select_first_key(&mut self) {
-        let linked_operation =
+        let operation_from_link =
             if self.run.origin == Origin::Link { self.last_user_operation() } else { None };
         let scheduled_key = || {
             let request = self.run.scenario.events.iter().find_map(|event| event.command.request());
             request.map(|request| request.key.to_owned())
         };
-        if let Some(key) = linked_operation.map(|operation| operation.key).or_else(scheduled_key) {
+        if let Some(key) = operation_from_link.map(|operation| operation.key).or_else(scheduled_key)
+        {
             self.selection.key = key;
         }
     }

@@ -42,24 +42,21 @@ pub(crate) enum Goal {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Arrival {
     /// Do nothing.
-    Silent,
+    DoNothing,
     /// Do nothing yet, because the user may still be holding the scrubber.
     Scrubbing,
     /// Summarise the changes since the seek began.
-    Summary,
+    Summarise,
     /// Summarise the changes, name this mark in the summary, and select the mark's operation.
-    Mark(Mark),
+    SummariseMark(Mark),
     /// Summarise the changes, and select this operation.
-    Operation(RequestId),
+    SummariseAndSelect(RequestId),
     /// Select this operation.
     Select(RequestId),
     /// Explain the operation of this mark.
     Explain(Mark),
     /// Show the story's step with this index, and start playback if `should_play` is set.
-    StoryStep {
-        index: usize,
-        should_play: bool,
-    },
+    ShowStoryStep { index: usize, should_play: bool },
 }
 
 /// A seek that is under way.
@@ -81,7 +78,7 @@ pub(crate) struct Seek {
 
 impl Seek {
     pub(super) const fn plays_on_arrival(&self) -> bool {
-        matches!(self.arrival, Arrival::StoryStep { should_play: true, .. })
+        matches!(self.arrival, Arrival::ShowStoryStep { should_play: true, .. })
     }
 
     /// Abandons an unfinished seek. A forward search returns to where it began.
@@ -92,7 +89,7 @@ impl Seek {
     }
 
     /// Does one slice of work. Returns whether the seek has ended.
-    fn step(&mut self, timeline: &mut Timeline) -> bool {
+    fn run_slice(&mut self, timeline: &mut Timeline) -> bool {
         let has_ended = match self.goal {
             Goal::Moment(to) => timeline.seek_slice(to),
             Goal::Entry(entry_number, at) => timeline.seek_entry_slice(entry_number, at),
@@ -142,10 +139,10 @@ impl Session {
         // End the opening, which is the scripted write and read that the app plays on a first visit.
         self.run.opening = None;
         let (request, is_summarised) = match arrival {
-            Arrival::Silent | Arrival::StoryStep { .. } => (None, false),
-            Arrival::Scrubbing | Arrival::Summary => (None, true),
-            Arrival::Mark(mark) => (mark.request, true),
-            Arrival::Operation(request) => (Some(request), true),
+            Arrival::DoNothing | Arrival::ShowStoryStep { .. } => (None, false),
+            Arrival::Scrubbing | Arrival::Summarise => (None, true),
+            Arrival::SummariseMark(mark) => (mark.request, true),
+            Arrival::SummariseAndSelect(request) => (Some(request), true),
             Arrival::Select(request) => (Some(request), false),
             Arrival::Explain(mark) => (mark.request, false),
         };
@@ -174,7 +171,7 @@ impl Session {
 
     pub(super) fn continue_seek(&mut self, deadline: &Deadline) {
         let Playback::Seeking(seek) = &mut self.playback else { return };
-        if !deadline.repeat_until(&mut || seek.step(&mut self.run.timeline)) {
+        if !deadline.repeat_until(&mut || seek.run_slice(&mut self.run.timeline)) {
             return;
         }
         let Seek { arrival, request, missed_landmark, .. } = **seek;
@@ -188,13 +185,13 @@ impl Session {
 
     /// Performs the `arrival` action of a seek that has ended. `request` is the operation that the seek led to.
     fn arrive(&mut self, arrival: Arrival, request: Option<RequestId>) {
-        let mut jump = match arrival {
-            Arrival::Summary | Arrival::Operation(_) => self.summarise_jump(None),
-            Arrival::Mark(mark) => self.summarise_jump(Some(mark)),
+        let mut summary = match arrival {
+            Arrival::Summarise | Arrival::SummariseAndSelect(_) => self.summarise_jump(None),
+            Arrival::SummariseMark(mark) => self.summarise_jump(Some(mark)),
             _ => None,
         };
         match (arrival, request) {
-            (Arrival::StoryStep { index, should_play }, _) => {
+            (Arrival::ShowStoryStep { index, should_play }, _) => {
                 self.show_story_step(index);
                 self.set_playing(should_play);
             }
@@ -203,15 +200,16 @@ impl Session {
                 let old_key = self.selection.shown_key().map(str::to_owned);
                 let new_key = self.select_operation(request);
                 // If selecting the operation has changed the selected key, the summary says so.
-                if let (Some(jump), Some(old_key), Some(new_key)) = (&mut jump, old_key, new_key)
+                if let (Some(summary), Some(old_key), Some(new_key)) =
+                    (&mut summary, old_key, new_key)
                     && old_key != new_key
                 {
-                    jump.old_and_new_key = Some([old_key, new_key]);
+                    summary.old_and_new_key = Some([old_key, new_key]);
                 }
             }
             (_, None) => {}
         }
-        self.time.jump = jump.map(Rc::new);
+        self.time.jump = summary.map(Rc::new);
     }
 
     /// Summarises the changes since the scrubber was grabbed. If a seek is in progress, the summary is made when that
@@ -219,7 +217,7 @@ impl Session {
     pub(super) fn release_scrubber(&mut self) {
         if let Playback::Seeking(seek) = &mut self.playback {
             if seek.arrival == Arrival::Scrubbing {
-                seek.arrival = Arrival::Summary;
+                seek.arrival = Arrival::Summarise;
             }
         } else if let Some(jump) = self.summarise_jump(None) {
             self.time.jump = Some(Rc::new(jump));

@@ -8,7 +8,7 @@ use ringside_language::text;
 
 use super::Session;
 use crate::SelectionMessage;
-use crate::state::layout::{SidePanel, Tab};
+use crate::state::layout::{LogTab, SidePanel};
 
 impl Session {
     pub(super) fn handle_selection(&mut self, message: SelectionMessage) {
@@ -31,7 +31,7 @@ impl Session {
             SelectionMessage::SetFollowing(follows) => self.set_following(follows),
             SelectionMessage::SelectMessage(message) => {
                 self.selection.message = Some(message);
-                self.layout.tab = Tab::InFlight;
+                self.layout.log_tab = LogTab::InFlight;
                 self.show_panel(Some(SidePanel::Log));
             }
             SelectionMessage::ToggleNode(node) => self.selection.toggle_node(node),
@@ -107,7 +107,7 @@ impl Session {
         if self.selection_follows_run() {
             self.selection.operation = Some(request);
             self.selection.followed_key = Some(key);
-            self.is_model_outdated = true;
+            self.is_view_model_outdated = true;
         }
     }
 }

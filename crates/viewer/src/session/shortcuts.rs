@@ -39,7 +39,7 @@ impl Session {
             Shortcut::Step { forward } => self.step(Stride::Event, forward),
             Shortcut::RemoteKey { forward: true } => self.go_on(),
             Shortcut::RemoteKey { forward: false } => self.go_back(),
-            Shortcut::ToMark { forward } => self.seek_next_mark(forward),
+            Shortcut::ToMark { forward } => self.seek_adjacent_mark(forward),
             Shortcut::ToStart => self.post(TimeMessage::ToStart),
             Shortcut::ToEnd => self.post(TimeMessage::ToEnd),
             Shortcut::Faster => self.set_speed(self.speed.neighbour(true)),
@@ -106,7 +106,7 @@ impl Session {
             let text = text!("No link is cut, clogged, slow or lossy.");
             self.notify_while(Notice::info(text), Cause::HealthyLinks);
         } else {
-            _ = self.act(Command::Heal);
+            _ = self.execute_user_command(Command::Heal);
         }
     }
 }

@@ -68,7 +68,7 @@ impl Session {
     pub(super) fn partition_selected_or_default(&mut self) {
         self.complete_seek();
         if let Some(command) = self.partition_command(&self.lab().frame(&self.selection.focus())) {
-            _ = self.act(command);
+            _ = self.execute_user_command(command);
         } else {
             let text = text!("Select some nodes on the ring, but not all, to cut them off.");
             self.notify_while(Notice::info(text), Cause::Refusal);
@@ -76,7 +76,7 @@ impl Session {
     }
 
     pub(super) fn draw_partition(&mut self, side: Vec<NodeId>, points: [Point; 2]) {
-        if self.act(Command::Partition(side)).is_ok() {
+        if self.execute_user_command(Command::Partition(side)).is_ok() {
             self.drawn_line = Some(DrawnLine { sides: self.lab().sides(), points });
         }
     }

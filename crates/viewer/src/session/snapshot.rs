@@ -18,11 +18,11 @@ use crate::features::readings::KeyVerdict;
 use crate::pictures::values::ValueMarks;
 use crate::state::layout::SidePanel;
 use crate::state::storage::StorageKey;
-use crate::state::timeline_position::{Ticks, TimelinePosition};
+use crate::state::timeline_position::{MarkCounts, TimelinePosition};
 use crate::{Snapshot, ViewFrame, ViewModel};
 
 /// The maximum number of messages in flight that a snapshot lists.
-const MAX_LISTED_FLIGHTS: usize = 12;
+const MAX_LISTED_MESSAGES: usize = 12;
 
 /// Data kept from the last snapshot, so that the next snapshot can reuse the parts that have not changed.
 #[derive(Debug, Default)]
@@ -32,7 +32,7 @@ pub(super) struct LastShown {
     refusal: Option<Refusal>,
     value_marks: Rc<ValueMarks>,
     /// The ticks, which are the small symbols that show the timeline marks along the time slider.
-    ticks: Rc<Ticks>,
+    ticks: Rc<MarkCounts>,
     /// The inputs that `ticks` was computed from: the furthest moment that the run has reached, the number of timeline
     /// marks, and the journal entry number of the last mark.
     ticks_inputs: Option<(Instant, usize, Option<u64>)>,
@@ -73,10 +73,10 @@ impl Session {
     /// - updates whether messages are too fast to draw.
     pub(crate) fn observe_run(&mut self) {
         let lab = self.run.timeline.lab();
-        let done_before = self.checklist.count();
-        self.checklist.tick(lab.tasks_done());
+        let previous_done_count = self.checklist.count();
+        self.checklist.mark_done(lab.tasks_done());
         let refusal = lab.refusals().last().cloned();
-        if self.checklist.count() != done_before {
+        if self.checklist.count() != previous_done_count {
             self.store(StorageKey::Checklist, &self.checklist.encode());
         }
         if let Some(refusal) = &refusal
@@ -85,7 +85,7 @@ impl Session {
             self.report_schedule_refusal(refusal);
         }
         self.last_shown.refusal = refusal;
-        self.update_message_speed();
+        self.update_is_too_fast();
     }
 
     /// Returns a snapshot of the run at the current moment, without the data that features add.
@@ -118,9 +118,9 @@ impl Session {
             partition_command: self.partition_command(&frame),
             frame,
             opening,
-            read_counts: lab.current_quorum_read_counts(),
+            stale_and_total_reads: lab.current_quorum_read_counts(),
             client_reads,
-            flights: self.listed_flights(),
+            actionable_messages: self.listed_messages(),
             in_flight_count: lab.in_flight().count(),
             pace: self.pacing.fixed.pace(),
             skipped_time: self.pacing.automatic.skipped(lab.now()),
@@ -135,10 +135,10 @@ impl Session {
             log: Rc::default(),
             slo_status: Rc::default(),
             verdict: KeyVerdict::unchecked(self.selection.shown_key()),
-            invariants: None,
-            readings: Rc::default(),
+            guarantees: None,
+            staleness_readings: Rc::default(),
             predictions: Rc::default(),
-            proofs: Rc::default(),
+            model_check_results: Rc::default(),
             view_frame: ViewFrame::Nothing,
             diagram: None,
             view_caption: None,
@@ -167,7 +167,7 @@ impl Session {
         ring
     }
 
-    pub(crate) fn model(&self, snapshot: Rc<Snapshot>) -> ViewModel {
+    pub(crate) fn view_model(&self, snapshot: Rc<Snapshot>) -> ViewModel {
         ViewModel {
             snapshot,
             scenario: self.run.scenario.clone(),
@@ -177,7 +177,7 @@ impl Session {
             seeking: self.seek_progress(),
             time: self.time.clone(),
             selection: self.selection.clone(),
-            following: self.following(),
+            follows_latest: self.following(),
             form: self.request_form(),
             layout: self.layout,
             presentation: self.presentation(),
@@ -231,7 +231,7 @@ impl Session {
             && self.layout.panel == Some(SidePanel::Time)
         {
             self.last_shown.ticks_inputs = ticks_inputs;
-            self.last_shown.ticks = Rc::new(Ticks::new(timeline.marks(), furthest));
+            self.last_shown.ticks = Rc::new(MarkCounts::new(timeline.marks(), furthest));
         }
         let columns = timeline.columns();
         // For each alert, find the index of the last column at or before it.
@@ -248,7 +248,7 @@ impl Session {
                 .partition_point(|column| column.entry < timeline.lab().entries_written()),
             columns: Rc::new(columns.to_vec()),
             furthest,
-            ticks: self.last_shown.ticks.clone(),
+            mark_counts: self.last_shown.ticks.clone(),
             runs: self.run.branches.names(),
             shown_run: self.run.branches.shown(),
         }
@@ -256,23 +256,23 @@ impl Session {
 
     /// Lists the messages that the user can act on: the held messages and, while paused, the next messages to arrive.
     /// The selected message comes first.
-    fn listed_flights(&self) -> Vec<InFlight> {
+    fn listed_messages(&self) -> Vec<InFlight> {
         let rank = |flight: &InFlight| {
             let is_selected = Some(flight.id) == self.selection.message;
             (Reverse(is_selected), Reverse(flight.held.is_some()), flight.arrives, flight.id)
         };
         let is_playing = self.is_playing();
-        let mut listed: Vec<InFlight> = Vec::with_capacity(MAX_LISTED_FLIGHTS + 1);
+        let mut listed: Vec<InFlight> = Vec::with_capacity(MAX_LISTED_MESSAGES + 1);
         for flight in self.lab().in_flight().filter(|flight| !is_playing || flight.held.is_some()) {
             let index = listed.partition_point(|other| rank(other) < rank(&flight));
             listed.insert(index, flight);
-            listed.truncate(MAX_LISTED_FLIGHTS);
+            listed.truncate(MAX_LISTED_MESSAGES);
         }
         listed
     }
 
     /// Lists the messages to draw on the ring. While time runs too fast to follow them, only held messages are listed.
-    pub(crate) fn moving_messages(&self) -> Vec<ShownMessage> {
+    pub(crate) fn messages_to_draw(&self) -> Vec<ShownMessage> {
         let mut messages =
             self.lab().shown_messages(self.selection.shown_key(), self.last_shown.operation);
         if self.are_messages_too_fast()

@@ -31,7 +31,7 @@ impl Session {
     /// Whether opening a built-in scenario also starts its story. It does if the user has chosen the automatic pace
     /// rather than a fixed speed.
     pub(crate) fn starts_stories_automatically(&self) -> bool {
-        let speed_before_story = self.story.as_ref().and_then(|story| story.speed_before);
+        let speed_before_story = self.story.as_ref().and_then(|story| story.speed_before_story);
         speed_before_story.unwrap_or(self.speed).is_automatic
     }
 
@@ -39,8 +39,8 @@ impl Session {
     pub(crate) fn begin_story(&mut self, prepared_story: Option<Rc<PreparedStory>>) {
         // Remember a fixed speed, so that `end_story` can restore it. If a story is already open, keep the speed that
         // it remembered.
-        let speed_before = if let Some(story) = &self.story {
-            story.speed_before
+        let speed_before_story = if let Some(story) = &self.story {
+            story.speed_before_story
         } else {
             let chosen_speed = self.speed;
             self.speed = chosen_speed.with_automatic(true);
@@ -48,9 +48,9 @@ impl Session {
         };
         self.story = Some(StoryState {
             prepared: prepared_story,
-            shown: None,
-            phase: Phase::Followed,
-            speed_before,
+            last_shown_step: None,
+            phase: Phase::InControl,
+            speed_before_story,
             narrator: Narrator::default(),
             is_run_changed: false,
         });
@@ -59,7 +59,7 @@ impl Session {
 
     /// Ends the story if there is one, and returns to the speed that was chosen before it.
     pub(super) fn end_story(&mut self) {
-        if let Some(speed) = self.story.take().and_then(|story| story.speed_before) {
+        if let Some(speed) = self.story.take().and_then(|story| story.speed_before_story) {
             self.speed = speed;
         }
     }
@@ -81,7 +81,7 @@ impl Session {
             // The times of the steps are still being computed, and would not match the changed run. Give up on the
             // story.
             self.close_story();
-        } else if story.phase == Phase::Followed || self.lesson.is_none() {
+        } else if story.phase == Phase::InControl || self.lesson.is_none() {
             // In a lesson, a story that has already finished is not suspended. It must stay in `Phase::Over`, because
             // the lesson continues from the story's end.
             story.phase = Phase::Suspended;
@@ -134,35 +134,39 @@ impl Session {
     /// Seeks to a step of the story, and shows the step on arrival.
     pub(crate) fn seek_story_step(&mut self, index: usize, should_play: bool) {
         let Some(story) = &mut self.story else { return };
-        let Some(step) = story
+        let Some(timed_step) = story
             .prepared
             .as_ref()
             .and_then(|prepared_story| prepared_story.timed_story.steps.get(index))
         else {
             return;
         };
-        let at = step.at;
+        let at = timed_step.at;
         story.narrator = Narrator::with_steps_shown(index + 1);
         self.pacing.forget_progress();
-        self.seek(Goal::Moment(at), Arrival::StoryStep { index, should_play });
+        self.seek(Goal::Moment(at), Arrival::ShowStoryStep { index, should_play });
     }
 
     /// Shows a step: its caption, its view, its key and its operation.
     pub(super) fn show_story_step(&mut self, index: usize) {
-        let Some(StoryState { prepared: Some(prepared_story), shown, phase, .. }) = &mut self.story
+        let Some(StoryState {
+            prepared: Some(prepared_story), last_shown_step: shown, phase, ..
+        }) = &mut self.story
         else {
             unreachable!("a seek to a step is completed before its story ends");
         };
         *shown = Some(index);
-        *phase = Phase::Followed;
+        *phase = Phase::InControl;
         let prepared_story = prepared_story.clone();
-        let step = &prepared_story.timed_story.steps[index];
+        let timed_step = &prepared_story.timed_story.steps[index];
         let step_operation =
-            step.request.and_then(|request| Some((request, self.run.key_of(request)?)));
-        let (request, key) = step_operation
-            .or_else(|| self.fallback_operation(step, &prepared_story.timed_story.steps[..index]))
+            timed_step.request.and_then(|request| Some((request, self.run.key_of(request)?)));
+        let (operation, operation_key) = step_operation
+            .or_else(|| {
+                self.fallback_operation(timed_step, &prepared_story.timed_story.steps[..index])
+            })
             .unzip();
-        if let Some(story_view) = step.view {
+        if let Some(story_view) = timed_step.view {
             self.set_view(view_kind_of(story_view));
             self.layout.staleness_chart = match story_view {
                 View::Staleness => StalenessChart::AfterWrite,
@@ -170,16 +174,16 @@ impl Session {
                 _ => StalenessChart::OverTime,
             };
         }
-        if let Some(key) = step.key.clone().or(key) {
+        if let Some(key) = timed_step.key.clone().or(operation_key) {
             self.selection.set_key(key);
         }
         self.selection.followed_key = None;
-        self.selection.operation = request.or(self.selection.operation);
+        self.selection.operation = operation.or(self.selection.operation);
         // Close the explanation of an operation, and the summary of the last jump in time.
         self.time.explanation = None;
         self.time.jump = None;
-        self.selection.highlighted = Rc::new(step.step.look.nodes.clone());
-        self.is_model_outdated = true;
+        self.selection.highlighted = Rc::new(timed_step.definition.look.nodes.clone());
+        self.is_view_model_outdated = true;
     }
 
     /// Chooses the operation to show in a step that names none, and returns it with its key.

@@ -16,9 +16,9 @@ const WRITES_PER_SECOND: f64 = 100.0;
 const SETTLING: Duration = Duration::from_ms(500);
 
 impl Session {
-    pub(super) fn switch(&mut self, mechanism: Mechanism, on: bool) {
+    pub(super) fn switch_mechanism(&mut self, mechanism: Mechanism, on: bool) {
         self.complete_seek();
-        _ = self.act(self.switch_command(mechanism, on));
+        _ = self.execute_user_command(self.switch_command(mechanism, on));
     }
 
     pub(crate) fn switch_command(&self, mechanism: Mechanism, on: bool) -> Command {
@@ -37,7 +37,7 @@ impl Session {
             clients: 20,
             ..Workload::default()
         };
-        if self.act(Command::Workload(traffic)).is_ok() {
+        if self.execute_user_command(Command::Workload(traffic)).is_ok() {
             self.set_playing(true);
         }
     }
@@ -53,7 +53,7 @@ impl Session {
         let is_prepared = self.challenge.is_some() || (has_gossip && !lacks_keys);
         let first =
             if is_prepared { join.clone() } else { self.switch_command(Mechanism::Gossip, true) };
-        if self.act(first).is_err() {
+        if self.execute_user_command(first).is_err() {
             return;
         }
         if !is_prepared {

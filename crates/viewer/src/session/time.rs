@@ -33,26 +33,26 @@ impl Session {
             }
             TimeMessage::ReleaseScrubber => self.release_scrubber(),
             TimeMessage::ToStart => {
-                self.seek_for_user(Goal::Moment(Instant::ZERO), Arrival::Summary);
+                self.seek_for_user(Goal::Moment(Instant::ZERO), Arrival::Summarise);
             }
             TimeMessage::ToEnd => {
-                self.seek_for_user(Goal::Moment(self.run.timeline.furthest()), Arrival::Summary);
+                self.seek_for_user(Goal::Moment(self.run.timeline.furthest()), Arrival::Summarise);
             }
-            TimeMessage::ToNextMark => self.seek_next_mark(true),
-            TimeMessage::ToPreviousMark => self.seek_next_mark(false),
-            TimeMessage::ToMark(mark) => self.seek_mark(mark, Arrival::Mark(mark)),
+            TimeMessage::ToNextMark => self.seek_adjacent_mark(true),
+            TimeMessage::ToPreviousMark => self.seek_adjacent_mark(false),
+            TimeMessage::ToMark(mark) => self.seek_mark(mark, Arrival::SummariseMark(mark)),
             TimeMessage::ToEntry(entry_number, at) => {
-                self.seek_for_user(Goal::Entry(entry_number, at), Arrival::Summary);
+                self.seek_for_user(Goal::Entry(entry_number, at), Arrival::Summarise);
             }
             TimeMessage::ToColumn(Some(Column { at, entry, request, .. })) => {
-                let arrival = request.map_or(Arrival::Silent, Arrival::Select);
+                let arrival = request.map_or(Arrival::DoNothing, Arrival::Select);
                 self.seek_for_user(Goal::Entry(entry, at), arrival);
             }
             TimeMessage::ToColumn(None) => {
-                self.seek_for_user(Goal::Moment(Instant::ZERO), Arrival::Silent);
+                self.seek_for_user(Goal::Moment(Instant::ZERO), Arrival::DoNothing);
             }
             TimeMessage::ToOperation(at, request) => {
-                self.seek_for_user(Goal::Moment(at), Arrival::Operation(request));
+                self.seek_for_user(Goal::Moment(at), Arrival::SummariseAndSelect(request));
             }
             TimeMessage::ToEvidence(invariant, evidence) => {
                 self.seek_evidence(invariant, &evidence);
@@ -72,7 +72,7 @@ impl Session {
         self.speed = speed;
         self.pacing.restart();
         if let Some(story) = &mut self.story {
-            story.speed_before = None;
+            story.speed_before_story = None;
         }
         self.store(StorageKey::Speed, &speed.encode());
     }
@@ -109,13 +109,13 @@ impl Session {
             // beyond `search_limit`.
             _ => Goal::NextLandmark(landmark, search_limit),
         };
-        self.seek_for_user(goal, Arrival::Silent);
+        self.seek_for_user(goal, Arrival::DoNothing);
     }
 
     fn step_by_event(&mut self, forward: bool) {
         self.pause_for_user();
         // Remove a notice about an earlier action that was refused or had no effect.
-        self.drop_refusal();
+        self.dismiss_refusal_notice();
         if forward && !self.run.timeline.step() {
             self.notify_no_effect(text!("Nothing is left to happen: no message is in flight."));
         } else if !forward && !self.run.timeline.step_back() {
@@ -124,13 +124,13 @@ impl Session {
     }
 
     /// Seeks to the next or the previous mark of the chosen kind, and selects its operation.
-    pub(super) fn seek_next_mark(&mut self, forward: bool) {
+    pub(super) fn seek_adjacent_mark(&mut self, forward: bool) {
         self.complete_seek();
         let timeline = &self.run.timeline;
         let kind = self.time.mark_kind;
         let mark = if forward { timeline.next_mark(kind) } else { timeline.previous_mark(kind) };
         match mark.copied() {
-            Some(mark) => self.seek_mark(mark, Arrival::Mark(mark)),
+            Some(mark) => self.seek_mark(mark, Arrival::SummariseMark(mark)),
             None => self.notify_no_effect(describe_missing_mark(kind, forward)),
         }
     }

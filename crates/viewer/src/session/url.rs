@@ -78,7 +78,7 @@ impl UrlState {
     }
 
     /// Records that a URL could not be written. The previous run may then have no history entry to go back to.
-    pub(crate) fn on_refused(&mut self) {
+    pub(crate) fn on_write_refused(&mut self) {
         self.mark_outdated();
         if let Some(previous) = &mut self.previous {
             previous.is_reachable_by_back = false;
@@ -134,21 +134,21 @@ impl Session {
         if let Some(line) = params.example_line
             && self.embedding().is_none()
         {
-            self.post(ExampleMessage::Resume(line));
+            self.post(ExampleMessage::OpenOnCurrentRun(line));
         }
     }
 
     /// Stores the identity of the run in the browser's current history entry, without changing the URL. The app can
     /// then recognise the run after Back, Forward or a reload.
     pub(crate) fn tag_history_entry(&mut self) {
-        self.emit(Effect::History(HistoryEffect::Mark(self.url_state.entry)));
+        self.emit(Effect::History(HistoryEffect::Tag(self.url_state.entry)));
     }
 
     /// Returns the history entry for a run that is about to be shown. The run's ID is the wall-clock time in
     /// milliseconds, so the ID differs from all IDs that this tab used before a reload.
     pub(crate) fn next_history_entry(&self, origin: Origin) -> HistoryEntry {
-        let date_ms = self.environment.started_ms + self.now_ms() as u64;
-        HistoryEntry { run_id: date_ms.max(self.url_state.entry.run_id + 1), origin }
+        let wall_clock_ms = self.environment.started_ms + self.now_ms() as u64;
+        HistoryEntry { run_id: wall_clock_ms.max(self.url_state.entry.run_id + 1), origin }
     }
 
     /// Notes that the URL holds the run and the view as they are now.
@@ -159,7 +159,7 @@ impl Session {
 
     /// Whether the URL has no fragment and needs none: the run is still the scripted demo that an empty URL opens.
     pub(crate) fn matches_empty_url(&self) -> bool {
-        self.url_state.fragment.is_none() && self.is_untouched_opening()
+        self.url_state.fragment.is_none() && self.is_untouched_demo()
     }
 
     /// Whether the URL has to be written again. A change of the position in time counts only while the run is paused,

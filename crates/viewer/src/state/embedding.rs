@@ -4,7 +4,7 @@
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Embedding {
     /// The viewer can send requests.
-    Acting,
+    Interactive,
     /// The viewer can only watch, and move time.
     ReadOnly,
     /// The app runs in the second window, and mirrors the first window.
@@ -20,7 +20,7 @@ impl Embedding {
                 parameter.split_once('=').unwrap_or((parameter, "1")) == (name, "1")
             })
         };
-        let way = if has("readonly") { Self::ReadOnly } else { Self::Acting };
+        let way = if has("readonly") { Self::ReadOnly } else { Self::Interactive };
         let is_screen = has("screen").then_some(Self::SecondWindow);
         is_screen.or_else(|| has("embed").then_some(way))
     }
@@ -28,7 +28,7 @@ impl Embedding {
     /// Returns the parameters that embed the app in this way.
     pub const fn url_parameters(self) -> &'static str {
         match self {
-            Self::Acting => "?embed=1",
+            Self::Interactive => "?embed=1",
             Self::ReadOnly => "?embed=1&readonly=1",
             Self::SecondWindow => "?screen=1",
         }
@@ -41,10 +41,10 @@ mod tests {
 
     #[test]
     fn the_parameters_are_read_again() {
-        for way in [Embedding::Acting, Embedding::ReadOnly, Embedding::SecondWindow] {
+        for way in [Embedding::Interactive, Embedding::ReadOnly, Embedding::SecondWindow] {
             assert_eq!(Embedding::read(way.url_parameters()), Some(way));
         }
-        assert_eq!(Embedding::read("?utm=1&embed"), Some(Embedding::Acting));
+        assert_eq!(Embedding::read("?utm=1&embed"), Some(Embedding::Interactive));
         assert_eq!(["", "?readonly=1", "?embed=0"].map(Embedding::read), [None; 3]);
     }
 }

@@ -26,7 +26,7 @@ pub struct Layout {
     /// The open dialog, if any.
     pub dialog: Option<Dialog>,
     /// The list that the log panel shows.
-    pub tab: Tab,
+    pub log_tab: LogTab,
     /// The collapsible sections that are open.
     pub disclosures: Disclosures,
     /// The message families that are hidden. A family is a group of related messages, such as gossip or read repair.
@@ -61,7 +61,7 @@ impl Layout {
             chosen_view: view,
             panel: disclosures.is_open(Disclosure::Mechanisms).then_some(SidePanel::Mechanisms),
             dialog: None,
-            tab: Tab::Log,
+            log_tab: LogTab::Log,
             disclosures,
             hidden_families: FamilySet::default(),
             timescale: Timescale::default(),
@@ -80,7 +80,7 @@ impl Layout {
 
 /// The kind of display that the app is laid out for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Presentation {
+pub enum DisplayMode {
     /// An ordinary browser window.
     Window,
     /// Stage: large text for a projector.
@@ -89,7 +89,7 @@ pub enum Presentation {
     Embedded,
 }
 
-impl Presentation {
+impl DisplayMode {
     /// The name that the stylesheets use.
     pub const fn name(self) -> &'static str {
         match self {
@@ -138,7 +138,7 @@ pub enum Dialog {
 
 /// One of the two lists of the log panel.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Tab {
+pub enum LogTab {
     /// The event log.
     Log,
     /// The messages in flight.

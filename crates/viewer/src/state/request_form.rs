@@ -34,7 +34,7 @@ pub struct RequestForm {
     /// The coordinator, or `None` for any node.
     pub through: Option<NodeId>,
     /// The coordinator that the user has chosen. Without a choice, a partition can still determine `through`.
-    pub chosen_through: Option<NodeId>,
+    pub chosen_coordinator: Option<NodeId>,
     /// The time to live of a written value, or `None` for the default in the settings.
     pub ttl: Option<Duration>,
 }
@@ -200,7 +200,7 @@ mod tests {
             value: String::new(),
             person: Person::SECOND,
             through: None,
-            chosen_through: None,
+            chosen_coordinator: None,
             ttl: None,
         };
         assert_eq!(form.command(Verb::Put), None);

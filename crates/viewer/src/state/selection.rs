@@ -5,7 +5,7 @@ use std::rc::Rc;
 use ringside_lab::{Focus, MessageId, NodeId, RequestId};
 
 /// The key that is selected at first.
-pub(crate) const FIRST_KEY: &str = "colour";
+pub(crate) const DEFAULT_KEY: &str = "colour";
 
 /// What is selected.
 #[derive(Clone, Debug)]
@@ -35,7 +35,7 @@ pub struct Selection {
 impl Default for Selection {
     fn default() -> Self {
         Self {
-            key: FIRST_KEY.to_owned(),
+            key: DEFAULT_KEY.to_owned(),
             previous_key: None,
             operation: None,
             dismissed: None,

@@ -181,7 +181,7 @@ impl Default for SpeedChoice {
 }
 
 /// The name of the automatic pace in URLs and in storage.
-const AUTOMATIC: &str = "auto";
+const AUTOMATIC_NAME: &str = "auto";
 const FACTOR_SEPARATOR: char = '~';
 
 impl SpeedChoice {
@@ -235,15 +235,15 @@ impl SpeedChoice {
     pub fn encode(self) -> String {
         match (self.is_automatic, TEMPO_FACTORS[usize::from(self.tempo.0)].1) {
             (false, _) => self.fixed.encode(),
-            (true, "1") => AUTOMATIC.to_owned(),
-            (true, factor) => format!("{AUTOMATIC}{FACTOR_SEPARATOR}{factor}"),
+            (true, "1") => AUTOMATIC_NAME.to_owned(),
+            (true, factor) => format!("{AUTOMATIC_NAME}{FACTOR_SEPARATOR}{factor}"),
         }
     }
 
     /// Parses the output of [`SpeedChoice::encode`]. Returns `None` for any other text.
     pub fn parse(text: &str) -> Option<Self> {
         let default_choice = Self::default();
-        let Some(suffix) = text.strip_prefix(AUTOMATIC) else {
+        let Some(suffix) = text.strip_prefix(AUTOMATIC_NAME) else {
             return Speed::parse(text).map(|fixed| Self {
                 is_automatic: false,
                 fixed,

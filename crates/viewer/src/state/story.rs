@@ -27,7 +27,7 @@ pub struct PreparedStory {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Phase {
     /// The story leads the view.
-    Followed,
+    InControl,
     /// The user has turned to something else, and the story waits.
     Suspended,
     /// The story is over.
@@ -49,11 +49,11 @@ pub struct StoryState {
     /// The story, or `None` while the times of its steps are being computed.
     pub prepared: Option<Rc<PreparedStory>>,
     /// The index of the last step that was shown.
-    pub shown: Option<usize>,
+    pub last_shown_step: Option<usize>,
     /// Whether the view follows the story.
     pub phase: Phase,
     /// The fixed speed to return to after the story, or `None` if the user had chosen the automatic pace.
-    pub(crate) speed_before: Option<SpeedChoice>,
+    pub(crate) speed_before_story: Option<SpeedChoice>,
     pub(crate) narrator: Narrator,
     /// Whether the user has changed the run, so that it is no longer the run of the story.
     pub(crate) is_run_changed: bool,
@@ -67,7 +67,7 @@ impl StoryState {
 
     /// Returns the step that is shown, if any.
     pub fn step(&self) -> Option<&TimedStep> {
-        self.prepared.as_ref()?.timed_story.steps.get(self.shown?)
+        self.prepared.as_ref()?.timed_story.steps.get(self.last_shown_step?)
     }
 
     /// Returns the next or the previous position, or `None` at either end of the story.
@@ -76,7 +76,7 @@ impl StoryState {
         if self.phase == Phase::Over {
             return (!forward).then_some(StoryPosition::Step(last));
         }
-        match self.shown {
+        match self.last_shown_step {
             None => forward.then_some(StoryPosition::Step(0)),
             Some(step) if !forward => step.checked_sub(1).map(StoryPosition::Step),
             Some(step) if step >= last => Some(StoryPosition::End),
@@ -91,6 +91,6 @@ impl StoryState {
 
     /// Whether the story sets the pace and chooses what is shown.
     pub(crate) const fn is_in_control(&self) -> bool {
-        matches!(self.phase, Phase::Followed) && self.prepared.is_some()
+        matches!(self.phase, Phase::InControl) && self.prepared.is_some()
     }
 }

@@ -21,7 +21,7 @@ pub struct TimelinePosition {
     /// The furthest moment that the run has reached.
     pub furthest: Instant,
     /// The marks of the run.
-    pub ticks: Rc<Ticks>,
+    pub mark_counts: Rc<MarkCounts>,
     /// Its operations and changes.
     pub columns: Rc<Vec<Column>>,
     /// The indices of the columns at which an alert began or ended.
@@ -67,17 +67,17 @@ impl RunName {
 
 /// The number of marks of each kind in each part of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Ticks {
+pub struct MarkCounts {
     counts: [Vec<u32>; KINDS],
 }
 
-impl Default for Ticks {
+impl Default for MarkCounts {
     fn default() -> Self {
         Self { counts: std::array::from_fn(|_| vec![0; PARTS]) }
     }
 }
 
-impl Ticks {
+impl MarkCounts {
     /// Counts the marks of a run up to its furthest moment.
     pub fn new<'a>(marks: impl Iterator<Item = &'a Mark>, furthest: Instant) -> Self {
         let mut ticks = Self::default();
@@ -133,7 +133,7 @@ mod tests {
         let marks = [0, 5_000, 5_000, 10_000].map(|ms| mark(MarkKind::StaleRead, ms));
         let marks =
             marks.iter().chain(&[mark(MarkKind::Alert, 2_500)]).copied().collect::<Vec<_>>();
-        let ticks = Ticks::new(marks.iter(), Instant::from_us(10_000_000));
+        let ticks = MarkCounts::new(marks.iter(), Instant::from_us(10_000_000));
         assert_eq!(ticks.total(Some(MarkKind::StaleRead)), 4);
         assert_eq!((ticks.total(Some(MarkKind::Fault)), ticks.total(None)), (0, 5));
         let positions = ticks.positions(MarkKind::StaleRead, 0.0);
@@ -145,7 +145,7 @@ mod tests {
     #[test]
     fn marks_too_close_to_distinguish_are_left_out() {
         let marks: Vec<Mark> = (0..10_000).map(|ms| mark(MarkKind::Fault, ms)).collect();
-        let ticks = Ticks::new(marks.iter(), Instant::from_us(10_000_000));
+        let ticks = MarkCounts::new(marks.iter(), Instant::from_us(10_000_000));
         let positions = ticks.positions(MarkKind::Fault, 0.01);
         assert!(positions.windows(2).all(|pair| pair[1] - pair[0] >= 0.01));
         assert!((80..=100).contains(&positions.len()), "{} of them", positions.len());

@@ -73,7 +73,7 @@ impl ViewParams {
             if !matches!(name, "key" | "twin") {
                 // Only the values of `key` and `twin` can contain spaces. In any other value, a space comes from a mail
                 // program that wrapped the link, so remove it.
-                value.retain(|letter| !letter.is_whitespace());
+                value.retain(|character| !character.is_whitespace());
             }
             match name {
                 "lens" => params.view = ViewKind::from_url_name(&value),
@@ -130,17 +130,17 @@ impl ViewParams {
         let at = self.position.map(|position| {
             ("at", format!("{}{SEPARATOR}{}", position.at.as_us(), position.entry_count))
         });
-        let lesson = self.lesson.as_ref().map(|position| ("lesson", position.encode()));
+        let lesson = self.lesson.as_ref().map(|lesson| ("lesson", lesson.encode()));
         let language =
             self.language.map(|language| (Language::PARAMETER, language.tag().to_owned()));
         let tour = self.tour_part.map(|part| ("tour", part.to_string()));
         let example = self.example_line.map(|line| ("example", line.to_string()));
-        let parts =
+        let parameters =
             [scenario, tour, view, key, operation, twin, speed, at, lesson, example, language];
-        let parts = parts.into_iter().flatten();
-        let parts: Vec<String> =
-            parts.map(|(name, value)| format!("{name}={}", percent_encode(&value))).collect();
-        let mut query = parts.join("&");
+        let parameters = parameters.into_iter().flatten();
+        let parameters: Vec<String> =
+            parameters.map(|(name, value)| format!("{name}={}", percent_encode(&value))).collect();
+        let mut query = parameters.join("&");
         if query.ends_with('.') {
             // Escape a final dot, which would be taken for the end of a sentence when the link appears in a text.
             query.replace_range(query.len() - 1.., "%2E");

@@ -112,11 +112,11 @@ impl FileContent {
     /// Whether the error in `models`, or any note, asks the user to check or provide `setting`. A `Setting` identifies
     /// one of the options for reading a file, such as the unit or the tag.
     pub fn asks_about(&self, setting: Setting) -> bool {
-        let question = self.models.as_ref().err().map(|error| error.setting);
+        let error_setting = self.models.as_ref().err().map(|error| error.setting);
         self.notes
             .iter()
             .map(|note| note.setting)
-            .chain(question)
+            .chain(error_setting)
             .any(|asked| asked == Some(setting))
     }
 }
@@ -163,7 +163,7 @@ struct Prediction {
     request_number: u32,
     advisor: Advisor,
     /// The number of trials that have been run so far.
-    trials: u32,
+    trial_count: u32,
 }
 
 impl Worker for AdvisorWorker {
@@ -178,7 +178,7 @@ impl Worker for AdvisorWorker {
     fn work(&mut self) -> Option<Vec<u8>> {
         let answer = match self.requests.pop_front() {
             Some((request_number, request)) => {
-                (request_number, self.begin(request_number, request)?)
+                (request_number, self.start_request(request_number, request)?)
             }
             None => self.run_next_slice()?,
         };
@@ -188,7 +188,11 @@ impl Worker for AdvisorWorker {
 
 impl AdvisorWorker {
     /// Starts a request, and returns its answer if the answer is available immediately.
-    fn begin(&mut self, request_number: u32, request: AdvisorRequest) -> Option<AdvisorAnswer> {
+    fn start_request(
+        &mut self,
+        request_number: u32,
+        request: AdvisorRequest,
+    ) -> Option<AdvisorAnswer> {
         let job = match request {
             AdvisorRequest::ReadFile(job) => return Some(AdvisorAnswer::FileRead(job.read())),
             AdvisorRequest::Advise(job) => job,
@@ -196,7 +200,7 @@ impl AdvisorWorker {
         self.prediction = None;
         match job.advisor() {
             Ok(advisor) => {
-                self.prediction = Some(Prediction { request_number, advisor, trials: 0 });
+                self.prediction = Some(Prediction { request_number, advisor, trial_count: 0 });
             }
             Err(reason) => return Some(AdvisorAnswer::Advised(Err(reason))),
         }
@@ -205,13 +209,13 @@ impl AdvisorWorker {
 
     /// Runs the next slice of trials, and returns an answer if one is due.
     fn run_next_slice(&mut self) -> Option<(u32, AdvisorAnswer)> {
-        let Prediction { request_number: number, advisor, trials } = self.prediction.as_mut()?;
-        advisor.run(*trials..*trials + SLICE_TRIALS);
-        *trials += SLICE_TRIALS;
+        let Prediction { request_number, advisor, trial_count } = self.prediction.as_mut()?;
+        advisor.run(*trial_count..*trial_count + SLICE_TRIALS);
+        *trial_count += SLICE_TRIALS;
         let answer = ANSWER_AFTER_TRIALS
-            .contains(trials)
-            .then(|| (*number, AdvisorAnswer::Advised(Ok(advisor.advice()))));
-        if *trials >= TRIALS {
+            .contains(trial_count)
+            .then(|| (*request_number, AdvisorAnswer::Advised(Ok(advisor.advice()))));
+        if *trial_count >= TRIALS {
             self.prediction = None;
         }
         answer
@@ -221,8 +225,8 @@ impl AdvisorWorker {
 impl AdviceJob {
     /// Creates the advisor for this job, without running any trials.
     fn advisor(self) -> Result<Advisor, WordedError> {
-        let Self { deployment, slo, n_range: [min_n, max_n], down_count: down } = self;
-        let advisor = Advisor::new(deployment, slo, min_n..=max_n, down, SEED);
+        let Self { deployment, slo, n_range: [min_n, max_n], down_count } = self;
+        let advisor = Advisor::new(deployment, slo, min_n..=max_n, down_count, SEED);
         advisor.map_err(WordedError::new)
     }
 }

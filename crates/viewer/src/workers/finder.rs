@@ -138,7 +138,8 @@ impl FindJob {
         let (mut lab, moment) = Lab::open_link(&self.link)?;
         lab.advance_to(moment);
         let condition = parse(&[&self.condition])?;
-        let model_check_input = Question::of_moment(&condition).zip(ModelSetup::of_run(&lab).ok());
+        let model_check_input =
+            Question::from_condition(&condition).zip(ModelSetup::of_run(&lab).ok());
         let model_check = model_check_input
             .map(|(question, setup)| (question, Inquiry::new(&setup, question, LIMITS)));
         let scenario = scenario_of(&lab);
@@ -153,10 +154,10 @@ mod tests {
 
     use super::*;
 
-    fn job(condition: &str, seeds: u32) -> FindJob {
+    fn job(condition: &str, seed_count: u32) -> FindJob {
         let scenario = BuiltIn::find("latency-alone").expect("built in").scenario();
         let mut lab = Lab::open(scenario.expect("a scenario")).expect("a run");
-        FindJob { link: lab.link(), condition: condition.to_owned(), seed_count: seeds }
+        FindJob { link: lab.link(), condition: condition.to_owned(), seed_count }
     }
 
     /// Runs a job to its end, and returns the last answer with the progress before.

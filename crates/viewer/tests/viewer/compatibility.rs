@@ -231,10 +231,10 @@ fn every_value_in_a_url_keeps_its_meaning() {
 #[test]
 fn the_parameters_before_the_fragment_embed_the_app() {
     for (parameters, embedding) in [
-        ("?embed=1", Embedding::Acting),
+        ("?embed=1", Embedding::Interactive),
         ("?embed=1&readonly=1", Embedding::ReadOnly),
         ("?readonly=1&embed=1", Embedding::ReadOnly),
-        ("?embed", Embedding::Acting),
+        ("?embed", Embedding::Interactive),
         ("?screen=1", Embedding::SecondWindow),
     ] {
         assert_eq!(Embedding::read(parameters), Some(embedding), "{parameters}");

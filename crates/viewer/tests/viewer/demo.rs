@@ -76,7 +76,7 @@ fn click(tab: &mut Tab, message: impl Into<Message>) -> Seen {
         }
         seen.payloads.dedup();
         let request = model.snapshot.frame.operation.as_ref().map(|operation| operation.request);
-        let is_at_rest = tab.viewer.lab().next_step_to_rest("colour", request).is_none();
+        let is_at_rest = tab.viewer.lab().next_change_before_rest("colour", request).is_none();
         resting_ms = if is_at_rest { resting_ms + LOOK_MS } else { 0 };
         tab.wait_ms(LOOK_MS);
         let real_ms: u32 = seen.captions.iter().map(|(_, real_ms)| real_ms).sum();
@@ -219,9 +219,9 @@ fn a_hint_is_kept_for_a_crashed_replica_and_flies_home() {
 #[test]
 fn under_a_sloppy_quorum_a_fallback_votes_once_the_sides_suspect_each_other() {
     for mut tab in after_reset() {
-        let strict = tab.cluster().guarantee.describe_simply();
+        let strict = tab.cluster().read_guarantee.describe_simply();
         click(&mut tab, Message::SwitchMechanism(Mechanism::SloppyQuorum, true));
-        assert_ne!(tab.cluster().guarantee.describe_simply(), strict);
+        assert_ne!(tab.cluster().read_guarantee.describe_simply(), strict);
         let seen = partition(&mut tab);
         seen.assert_read(&[
             "Time skips ahead until the nodes suspect each other.",

@@ -108,7 +108,7 @@ fn a_history_has_verdicts_and_a_picture() {
         "is not sequentially consistent. The history is causally consistent.",
     );
     let ViewFrame::History(frame) = &tab.model().snapshot.view_frame else { panic!("no history") };
-    assert_eq!(frame.cards.iter().filter(|card| card.is_contradicted).count(), 6);
+    assert_eq!(frame.cards.iter().filter(|card| card.is_in_contradiction).count(), 6);
 }
 
 #[test]

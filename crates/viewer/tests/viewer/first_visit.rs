@@ -30,7 +30,7 @@ fn a_greater_r_cures_the_stale_read() {
     tab.send(Shortcut::RemoteKey { forward: true });
     assert_eq!(tab.cluster().quorum.r(), 2);
     tab.wait_until(|model| model.snapshot.ring.caption.headline == "The read gets green.");
-    assert_eq!(tab.model().snapshot.read_counts, (0, 1));
+    assert_eq!(tab.model().snapshot.stale_and_total_reads, (0, 1));
 }
 
 #[test]
@@ -73,7 +73,7 @@ fn a_measurement_takes_a_thousand_reads_and_restores_the_workload() {
     tab.send(TimeMessage::RunToMeasure);
     assert!(tab.cluster().workload.on);
     tab.wait_until(|model| !model.playing);
-    let (stale, reads) = tab.model().snapshot.read_counts;
+    let (stale, reads) = tab.model().snapshot.stale_and_total_reads;
     assert!((1_000..=1_001).contains(&reads) && stale < reads, "{stale} of {reads}");
     assert!(!tab.cluster().workload.on);
 }

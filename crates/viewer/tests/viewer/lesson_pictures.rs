@@ -51,7 +51,7 @@ fn shows(model: &ViewModel, condition: &Condition) -> Option<bool> {
                     == returned.values
             })),
         },
-        Condition::Holds(held) if held.key == key.key => {
+        Condition::NodeHolds(held) if held.key == key.key => {
             let replica = key.replicas.iter().find(|replica| replica.node == held.node)?;
             Some(
                 sorted(replica.versions.iter().filter_map(|version| version.value.clone()))
@@ -75,7 +75,7 @@ fn right_condition(question: &Question) -> &Condition {
     &question
         .choices
         .iter()
-        .find(|choice| choice.id == question.explains)
+        .find(|choice| choice.id == question.explained_choice_id)
         .expect("a right choice")
         .when
 }
@@ -103,7 +103,7 @@ fn check_question(model: &ViewModel, question: &Question) {
 
 fn check_answer(model: &ViewModel, question: &Question) {
     let id = &question.id;
-    let step = model.story.as_ref().and_then(|story| story.shown);
+    let step = model.story.as_ref().and_then(|story| story.last_shown_step);
     assert_eq!(
         step,
         Some(question.answer_step_index().unwrap_or_else(|| panic!("{id} names no step"))),

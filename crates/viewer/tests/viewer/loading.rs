@@ -27,7 +27,10 @@ fn the_first_minute_loads_no_panel_no_view_and_one_worker() {
     tab.set_quorum(3, 2, 2);
     tab.click_partition();
     tab.wait_ms(3_000);
-    assert_eq!(loaded(&tab), [Part::Url, Part::Readings, Part::Overlays, Part::Proofs]);
+    assert_eq!(
+        loaded(&tab),
+        [Part::Url, Part::Readings, Part::Overlays, Part::ModelCheckingResults]
+    );
     let is_for_other_worker = |effect: &Effect| matches!(effect, Effect::SendToWorker(kind, _) if *kind != WorkerKind::Prover);
     assert!(!tab.effects.iter().any(is_for_other_worker));
     tab.open_panel(SidePanel::Workload);

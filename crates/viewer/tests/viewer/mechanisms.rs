@@ -22,10 +22,10 @@ fn with_sloppy_quorum() -> Tab {
 fn a_sloppy_quorum_withdraws_the_guarantee_once_gossip_is_on() {
     let mut tab = Tab::quiet();
     tab.change_settings(|settings| settings.quorum.sloppy = true);
-    assert_eq!(tab.cluster().guarantee.strength(), Strength::Kept);
+    assert_eq!(tab.cluster().read_guarantee.strength(), Strength::Kept);
     tab.send(Message::SwitchMechanism(Mechanism::Gossip, true));
     assert_says(
-        tab.cluster().guarantee.describe_simply(),
+        tab.cluster().read_guarantee.describe_simply(),
         "With fallbacks, any read can be stale.",
     );
 }

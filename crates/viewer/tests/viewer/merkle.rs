@@ -66,7 +66,7 @@ fn a_lost_write_is_found_one_level_a_second_and_only_its_key_is_sent() {
     }
     assert!(came_ms(&format!("Only the key {key} is different.")) < came_ms("from the leaf up"));
     let shown = merkle(&tab).exchange_frame.clone().expect("the exchange is shown");
-    assert!(shown.bytes.sent < shown.bytes.all_versions / 2, "{:?}", shown.bytes);
+    assert!(shown.bytes.sent < shown.bytes.all_versions_bytes / 2, "{:?}", shown.bytes);
 
     tab.wait_ms(30_000);
     assert_eq!(
@@ -85,8 +85,8 @@ fn the_buttons_step_through_an_exchange_and_play_it_again() {
     watch_repair(&mut tab);
     let line =
         merkle(&tab).exchange_frame.clone().and_then(|shown| shown.summary).expect("an exchange");
-    tab.send(MerkleMessage::WatchAgain(line.id, line.began));
-    assert!(tab.model().playing && tab.now() == line.began);
+    tab.send(MerkleMessage::WatchAgain(line.id, line.began_at));
+    assert!(tab.model().playing && tab.now() == line.began_at);
     for expected in ["the roots: different", "to level 1"] {
         tab.send(MerkleMessage::StepForward(line.id));
         assert_says(tab.caption(), expected);
@@ -159,10 +159,10 @@ fn an_exchange_that_is_chosen_in_the_details_is_shown_until_they_close() {
     let line = merkle(&tab)
         .recent_exchanges
         .iter()
-        .rfind(|line| line.began > Instant::ZERO)
+        .rfind(|line| line.began_at > Instant::ZERO)
         .cloned()
         .expect("an exchange");
-    tab.send(MerkleMessage::Choose(Some(line.id)));
+    tab.send(MerkleMessage::ChooseExchange(Some(line.id)));
     assert_says(tab.caption(), "found no key that differs");
     tab.open_panel(SidePanel::Log);
     assert_says(tab.caption(), "The roots are equal");

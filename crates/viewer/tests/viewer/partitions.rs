@@ -101,7 +101,7 @@ fn a_read_on_the_other_side_is_stale_with_r_and_w_1() {
     assert_says(tab.log(), "the value is one");
     assert_says(tab.log(), "stale by 1 write");
     tab.open_panel(SidePanel::Time);
-    assert_eq!(tab.model().snapshot.position.ticks.total(Some(MarkKind::StaleRead)), 1);
+    assert_eq!(tab.model().snapshot.position.mark_counts.total(Some(MarkKind::StaleRead)), 1);
 }
 
 #[test]

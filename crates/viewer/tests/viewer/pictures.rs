@@ -57,7 +57,9 @@ pub(crate) fn assert_readable(tab: &Tab, context: &str) {
 fn every_view_can_be_read_at_every_step_of_every_story() {
     for built_in in BUILT_IN {
         let mut tab = Browser::default().open(&format!("?scenario={}", built_in.name));
-        tab.wait_until(|model| model.story.as_ref().is_some_and(|story| story.shown.is_some()));
+        tab.wait_until(|model| {
+            model.story.as_ref().is_some_and(|story| story.last_shown_step.is_some())
+        });
         let steps =
             tab.model().story.as_ref().map_or(0, ringside_viewer::state::story::StoryState::steps);
         for step in 1..=steps {

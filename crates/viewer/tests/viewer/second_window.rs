@@ -4,7 +4,7 @@ use ringside_lab::Command;
 use ringside_viewer::Effect;
 use ringside_viewer::features::lessons::LessonMessage;
 use ringside_viewer::features::second_window::WindowMessage;
-use ringside_viewer::state::layout::Presentation;
+use ringside_viewer::state::layout::DisplayMode;
 use ringside_viewer::state::view::ViewKind;
 
 use crate::harness::{B, Browser, C, D, PAGE, Tab, assert_says, at_ms};
@@ -40,7 +40,7 @@ fn the_room_sees_the_same_moment_after_commands_and_in_the_past() {
     teacher.send(Command::Crash(D));
     catch_up(&mut teacher, &mut room);
     assert_eq!(room.moment(), teacher.moment());
-    assert_eq!((room.fragment().as_str(), room.model().presentation), ("", Presentation::Stage));
+    assert_eq!((room.fragment().as_str(), room.model().presentation), ("", DisplayMode::Stage));
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use ringside_lab::Instant;
 use ringside_lab::story::opening::OpeningStage;
-use ringside_viewer::state::layout::{Dialog, Presentation, SidePanel};
+use ringside_viewer::state::layout::{Dialog, DisplayMode, SidePanel};
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{SelectionMessage, Shortcut};
@@ -75,7 +75,7 @@ fn keys_open_and_close_panels_dialogs_and_stage() {
     tab.send(Shortcut::Help);
     assert_eq!(
         (tab.model().presentation, tab.model().layout.dialog),
-        (Presentation::Stage, Some(Dialog::Help))
+        (DisplayMode::Stage, Some(Dialog::Help))
     );
 }
 

@@ -15,7 +15,7 @@ fn open_story(name: &str) -> Tab {
 }
 
 fn shown(model: &ViewModel) -> Option<usize> {
-    model.story.as_ref()?.shown
+    model.story.as_ref()?.last_shown_step
 }
 
 fn phase(tab: &Tab) -> Option<Phase> {
@@ -85,7 +85,7 @@ fn with_reduced_motion_each_step_is_reached_by_next_and_nothing_moves() {
     }
     assert_eq!(phase(&tab), Some(Phase::Over));
     tab.send(StoryMessage::Previous);
-    assert_eq!(phase(&tab), Some(Phase::Followed));
+    assert_eq!(phase(&tab), Some(Phase::InControl));
 }
 
 #[test]
@@ -128,7 +128,7 @@ fn after_a_command_the_story_goes_on_in_the_run_without_it() {
     );
     tab.send(StoryMessage::Resume(StoryPosition::Step(1)));
     assert_says(tab.notice(), "without your changes");
-    assert_eq!((tab.moment(), phase(&tab)), (then, Some(Phase::Followed)));
+    assert_eq!((tab.moment(), phase(&tab)), (then, Some(Phase::InControl)));
 }
 
 #[test]
@@ -137,7 +137,7 @@ fn closing_a_story_cancels_what_it_had_planned() {
     assert!(tab.cluster().planned_command_count > 0);
     tab.send(StoryMessage::Close);
     assert_says(tab.notice(), "The story is closed.");
-    assert_eq!((tab.cluster().planned_command_count, tab.model().following), (0, Some(true)));
+    assert_eq!((tab.cluster().planned_command_count, tab.model().follows_latest), (0, Some(true)));
 }
 
 #[test]

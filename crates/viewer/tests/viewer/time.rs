@@ -122,7 +122,7 @@ fn jumps_lead_from_mark_to_mark_of_a_kind() {
 fn a_jump_to_an_operation_says_that_it_selected_another_key() {
     let mut tab = played("partition", 6_000);
     tab.type_key("own");
-    tab.send(TimeMessage::SetMarkKind(Some(MarkKind::Failure)));
+    tab.send(TimeMessage::SetMarkKind(Some(MarkKind::FailedOperation)));
     tab.send(TimeMessage::ToPreviousMark);
     assert!(!tab.outcome().ok);
     let model = tab.model();
@@ -239,7 +239,7 @@ fn a_broken_guarantee_leads_to_its_evidence() {
     let mut tab = played("not-linearizable", 7_000);
     tab.open_panel(SidePanel::Guarantees);
     let finding = |tab: &Tab| {
-        let list = tab.model().snapshot.invariants.clone().expect("the panel is open");
+        let list = tab.model().snapshot.guarantees.clone().expect("the panel is open");
         list.iter()
             .find(|status| status.invariant == Invariant::Linearizable)
             .expect("a row")

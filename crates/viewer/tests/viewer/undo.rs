@@ -111,7 +111,11 @@ fn a_write_in_the_past_of_the_opening_keeps_the_caption() {
     tab.click_write();
     tab.wait_ms(30_000);
     assert_says(tab.caption(), "Ann\u{2019}s write succeeds.");
-    assert_eq!(tab.model().snapshot.read_counts, (0, 0), "the opening's read is cancelled");
+    assert_eq!(
+        tab.model().snapshot.stale_and_total_reads,
+        (0, 0),
+        "the opening's read is cancelled"
+    );
 }
 
 #[test]

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use ringside_lab::twins::TwinSetting;
 use ringside_viewer::features::diagram::{DiagramMessage, Step};
-use ringside_viewer::features::gossip::{GossipFrame, GossipMessage};
+use ringside_viewer::features::gossip::{GossipFrame, GossipViewMessage};
 use ringside_viewer::features::hash_ring::HashRingMessage;
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::features::twins::{CompareWith, TwinsFrame, TwinsMessage};
@@ -137,8 +137,8 @@ fn a_suspicion_is_recorded_only_while_the_details_of_gossip_are_open() {
     tab.look(ViewKind::Gossip);
     assert!(gossip(&tab).phi_trace.is_none());
     tab.open_panel(SidePanel::Details);
-    tab.send(GossipMessage::SetSubject(B));
-    tab.send(GossipMessage::SetObserver(E));
+    tab.send(GossipViewMessage::SetSubject(B));
+    tab.send(GossipViewMessage::SetObserver(E));
     tab.play_for_ms(1_000);
     assert_eq!(
         gossip(&tab).phi_trace.as_ref().map(|trace| (trace.observer, trace.subject)),
@@ -252,7 +252,7 @@ fn placed_tokens_and_keys_have_the_numbers_of_the_scenario() {
 #[test]
 fn the_hash_ring_lists_the_ranges_that_are_handed_over() {
     let mut tab = Tab::scenario("join-leave");
-    let is_fetching = |model: &ViewModel| matches!(&model.snapshot.view_frame, ViewFrame::HashRing(frame) if !frame.ring.fetches.is_empty());
+    let is_fetching = |model: &ViewModel| matches!(&model.snapshot.view_frame, ViewFrame::HashRing(frame) if !frame.data.fetches.is_empty());
     tab.look(ViewKind::HashRing);
     tab.set_speed("1-3");
     tab.play_until(is_fetching);
@@ -263,7 +263,7 @@ fn the_hash_ring_lists_the_ranges_that_are_handed_over() {
 fn readings_are_spaced_while_time_runs_and_up_to_date_in_a_pause() {
     let mut tab = Tab::scenario("latency-alone");
     tab.look(ViewKind::Compare);
-    let number = |tab: &Tab| tab.model().snapshot.readings.number;
+    let number = |tab: &Tab| tab.model().snapshot.staleness_readings.serial_number;
     let before = number(&tab);
     tab.play();
     tab.wait_ms(4_000);
@@ -271,7 +271,11 @@ fn readings_are_spaced_while_time_runs_and_up_to_date_in_a_pause() {
     assert!((5..=12).contains(&(number(&tab) - before)), "{}", number(&tab) - before);
     tab.set_quorum(3, 2, 2);
     tab.play_for_ms(2_000);
-    let details = tab.model().snapshot.readings.details.clone().expect("the lens is open");
+    let details =
+        tab.model().snapshot.staleness_readings.details.clone().expect("the lens is open");
     let in_force = details.by_quorum.iter().find(|figures| figures.quorum == tab.cluster().quorum);
-    assert_eq!(in_force.map(|figures| figures.reads), Some(tab.model().snapshot.read_counts.1));
+    assert_eq!(
+        in_force.map(|figures| figures.reads),
+        Some(tab.model().snapshot.stale_and_total_reads.1)
+    );
 }

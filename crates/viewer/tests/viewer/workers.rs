@@ -18,7 +18,7 @@ use ringside_viewer::{LayoutMessage, ViewFrame, ViewModel};
 use crate::harness::{Tab, assert_says};
 
 fn proof(model: &ViewModel, question: Question) -> Option<Rc<ModelCheckResult>> {
-    model.snapshot.proofs.get(model.snapshot.frame.quorum, question).cloned()
+    model.snapshot.model_check_results.get(model.snapshot.frame.quorum, question).cloned()
 }
 
 fn wait_for_proof(tab: &mut Tab, question: Question) -> Rc<ModelCheckResult> {
@@ -55,10 +55,10 @@ fn the_guarantee_is_proved_for_the_r_in_force_and_its_shortest_breach_can_be_wat
     tab.wait_until(|model| !model.playing);
     let story = tab.model().story.clone().expect("the run is told");
     assert_eq!(
-        story.step().expect("a step is shown").step.caption,
+        story.step().expect("a step is shown").definition.caption,
         "A read misses the last write."
     );
-    assert_eq!(tab.model().snapshot.read_counts.0, 1, "one read is stale");
+    assert_eq!(tab.model().snapshot.stale_and_total_reads.0, 1, "one read is stale");
 }
 
 #[test]

@@ -42,12 +42,12 @@ pub(crate) struct Profile {
 
 impl Profile {
     /// The profile of the published site: optimised for download size, and split into parts.
-    pub(crate) const SHIPPED: Self = Self { name: "page", is_split: true };
+    pub(crate) const PUBLISHED: Self = Self { name: "page", is_split: true };
     /// Optimised for download size, but not split into parts.
     pub(crate) const UNSPLIT: Self = Self { name: "page", is_split: false };
     /// The profile for a browser on the same machine. The app runs as fast as with `PUBLISHED` and compiles faster, but
     /// it is larger.
-    pub(crate) const SERVED: Self = Self { name: "served", is_split: false };
+    pub(crate) const LOCAL: Self = Self { name: "served", is_split: false };
     /// Fast to recompile after a change, but slow to run.
     pub(crate) const DEV: Self = Self { name: "dev", is_split: false };
 
@@ -59,7 +59,7 @@ impl Profile {
 
 /// Builds the site into dist/; any web server can serve it from any path.
 pub(crate) fn build(context: &Context) -> Result<()> {
-    build_in(context, Profile::SHIPPED, &dist(context))?;
+    build_in(context, Profile::PUBLISHED, &dist(context))?;
     println!("The site is in {}.", dist(context).display());
     Ok(())
 }
@@ -123,34 +123,37 @@ fn compile(context: &Context, profile: Profile) -> Result<()> {
     let bundler_build = Invocation::cargo(&context.project).args(["build", "-p", BUNDLER]);
     let progress = Progress::default();
     thread::scope(|scope| {
-        let bundler_thread = scope.spawn(|| bundler_build.run_in_bar(advice, &progress));
-        app_build.run_in_bar(advice, &progress)?;
+        let bundler_thread = scope.spawn(|| bundler_build.run_with_progress_bar(advice, &progress));
+        app_build.run_with_progress_bar(advice, &progress)?;
         bundler_thread.join().unwrap_or_else(|_| Err(anyhow!("{BUNDLER} could not be compiled.")))
     })
 }
 
 /// Writes the site to `site_folder`: index.html, the files that index.html refers to, the service worker, and the
 /// program. The name of the program's folder contains a hash of the program, so browsers can cache that folder forever.
-fn write_site(context: &Context, program_folder: &Path, dist: &Path) -> Result<()> {
-    recreate_folder(dist)?;
+fn write_site(context: &Context, program_folder: &Path, site_folder: &Path) -> Result<()> {
+    recreate_folder(site_folder)?;
     let mut hasher = DefaultHasher::new();
     let start_script = context.project.path("static").join(START_SCRIPT);
     for file in list_folder(program_folder)?.iter().chain([&start_script]) {
         read(file)?.hash(&mut hasher);
     }
     let hashed_folder_name = format!("program-{:016x}", hasher.finish());
-    copy(program_folder, &dist.join(&hashed_folder_name))?;
-    copy(&start_script, &dist.join(&hashed_folder_name).join(START_SCRIPT))?;
+    copy(program_folder, &site_folder.join(&hashed_folder_name))?;
+    copy(&start_script, &site_folder.join(&hashed_folder_name).join(START_SCRIPT))?;
     let mut document = Document::read(&context.project, &hashed_folder_name)?;
     for (from, name) in &document.files_to_copy {
-        copy(&context.project.path(from), &dist.join(name))?;
+        copy(&context.project.path(from), &site_folder.join(name))?;
     }
     document.add_security_policy(policy::of_site);
-    let index_path = dist.join("index.html");
+    let index_path = site_folder.join("index.html");
     write_file(&index_path, &document.text)?;
     let worker_source =
         project::read(&context.project.path("static").join(offline::WORKER_FILE_NAME))?;
-    write_file(&dist.join(offline::WORKER_FILE_NAME), &offline::worker(dist, &worker_source)?)?;
+    write_file(
+        &site_folder.join(offline::WORKER_FILE_NAME),
+        &offline::worker(site_folder, &worker_source)?,
+    )?;
     // Add the version only now, after `offline::worker` has put a hash of the site into the service worker. Otherwise
     // every commit would change that hash, and browsers would download an unchanged site again.
     document.add_version(&version(context.project.root()));

@@ -68,7 +68,7 @@ const WIDGETS: [&str; 2] = ["components", "widgets"];
 pub(super) fn check(file: &TextFile) -> Vec<Finding> {
     let layered = [&APP, &LAB].into_iter().find(|layered| file.path.starts_with(layered.folder));
     let Some((layered, module)) =
-        layered.and_then(|layered| Some((layered, layered.module(file)?)))
+        layered.and_then(|layered| Some((layered, layered.module_of(file)?)))
     else {
         return Vec::new();
     };
@@ -82,11 +82,11 @@ pub(super) fn check(file: &TextFile) -> Vec<Finding> {
     };
     let mut paths = Vec::new();
     collect_paths(tokens, &module, &mut paths);
-    let finding = |path: UsedPath| {
+    let finding_for = |path: UsedPath| {
         let message = layered.violation_message(&module, &path.segments)?;
         Some(Finding::new(file, path.line, message))
     };
-    let mut findings: Vec<_> = paths.into_iter().filter_map(finding).collect();
+    let mut findings: Vec<_> = paths.into_iter().filter_map(finding_for).collect();
     // A line such as `use crate::a::{b, c}` gives the same finding for each of its paths, so keep only one.
     findings.dedup();
     findings
@@ -95,7 +95,7 @@ pub(super) fn check(file: &TextFile) -> Vec<Finding> {
 impl LayeredCrate {
     /// Returns the module path of a file, such as `["browser", "history"]`, or `None` if the file is not a Rust file of
     /// this crate. The path of the root file is empty.
-    fn module(&self, file: &TextFile) -> Option<Vec<String>> {
+    fn module_of(&self, file: &TextFile) -> Option<Vec<String>> {
         let path = file.path.strip_prefix(self.folder)?.strip_suffix(".rs")?;
         let mut module: Vec<String> = path.split('/').map(str::to_owned).collect();
         if module.last().is_some_and(|last| last == "mod") || module == [self.root] {
@@ -117,21 +117,25 @@ impl LayeredCrate {
 
     /// Returns an error message if the code in `module` may not use `path`, or `None` if it may.
     fn violation_message(&self, module: &[String], path: &[String]) -> Option<String> {
-        let from = self.layer_of(module);
+        let own_layer = self.layer_of(module);
         let first_segment = self.layer_of(path);
         let is_layer = self.row_of(first_segment).is_some();
         // If the first segment is not a layer, the path names an item in the root file, such as `crate::Config`.
         let used_layer = if is_layer { first_segment } else { self.root };
-        let is_excepted = self.exceptions.contains(&[from, first_segment]);
-        if from != used_layer && !is_excepted && self.row_of(from) <= self.row_of(used_layer) {
-            let origin = if is_layer { "" } else { &format!(", an item of {}.rs", self.root) };
+        let is_excepted = self.exceptions.contains(&[own_layer, first_segment]);
+        if own_layer != used_layer
+            && !is_excepted
+            && self.row_of(own_layer) <= self.row_of(used_layer)
+        {
+            let root_item_note =
+                if is_layer { "" } else { &format!(", an item of {}.rs", self.root) };
             return Some(format!(
-                "{from} may not use {first_segment}{origin}: the layers are in docs/code-map.md and in xtask's \
+                "{own_layer} may not use {first_segment}{root_item_note}: the layers are in docs/code-map.md and in xtask's \
                  tidy/layers.rs."
             ));
         }
         let is_in_widgets = |path: &[String]| path.starts_with(&WIDGETS.map(str::to_owned));
-        if is_in_widgets(module) && from == used_layer && !is_in_widgets(path) {
+        if is_in_widgets(module) && own_layer == used_layer && !is_in_widgets(path) {
             let name = path.get(1).map_or("the root of components", String::as_str);
             return Some(format!(
                 "widgets may not use {name}: other components use the widgets, and not the reverse."

@@ -85,7 +85,7 @@ fn percentiles(advice: &Advice, row: &AdviceRow) -> Html {
             </>
         }
     };
-    let down = count!(advice.down, ", with # replica down", ", with # replicas down");
+    let down = count!(advice.replicas_down, ", with # replica down", ", with # replicas down");
     html! {
         <div class="view-table" tabindex="0" role="region" aria-label={text!("Predicted percentiles")}>
             <table>

@@ -56,7 +56,7 @@ fn plot(advice: &Advice, selected: Option<Quorum>) -> Plot {
     } else {
         text!("p50 of a read and a write")
     };
-    let mut across = Axis::ms(title, slowest);
+    let mut across = Axis::linear_ms(title, slowest);
     across.from = across
         .ticks
         .iter()

@@ -28,14 +28,14 @@ const FILE_CHOICE: &str = "file";
 
 /// The props of `LatencySelector`.
 #[derive(PartialEq, Properties)]
-pub(super) struct LatencyChoiceProps {
+pub(super) struct LatencySelectorProps {
     /// The advisor's state.
     pub(super) state: SharedAdvisorState,
 }
 
 /// The selector for latencies, with a summary of the chosen file.
 #[component]
-pub(super) fn LatencyChoice(props: &LatencyChoiceProps) -> Html {
+pub(super) fn LatencySelector(props: &LatencySelectorProps) -> Html {
     let runtime = use_runtime();
     let input_ref = use_node_ref();
     let state = &props.state.0;
@@ -171,7 +171,7 @@ fn file_summary(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> 
 
 /// Renders a field for each piece of information that the file does not supply.
 fn missing_information_fields(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> Html {
-    let LatencyFile { job, content, series_names: tags, columns } = file;
+    let LatencyFile { job, content, series_names, columns } = file;
     let select =
         |field: Field, label: &'static str, placeholder: &'static str, choices: Vec<Choice>| {
             select_field(
@@ -182,7 +182,7 @@ fn missing_information_fields(runtime: &Runtime, state: &AdvisorState, file: &La
                 [vec![Choice::new("", placeholder)], choices].concat(),
             )
         };
-    let default_label = text!("as the file says");
+    let from_file_placeholder = text!("as the file says");
     let measurement_points = [
         ("client", text!("a client")),
         ("coordinator", text!("a coordinator")),
@@ -200,12 +200,12 @@ fn missing_information_fields(runtime: &Runtime, state: &AdvisorState, file: &La
             if !columns.is_empty() {
                 { select(Field::Column, text!("Latency column"), text!("Choose\u{2026}"), columns.iter().map(|name| Choice::new(name.clone(), name.clone())).collect()) }
             }
-            if tags.len() > 1 {
-                { select(Field::SeriesName, text!("Series" in "file"), text!("all"), tags.iter().map(|tag| Choice::new(tag.clone(), tag.clone())).collect()) }
+            if series_names.len() > 1 {
+                { select(Field::SeriesName, text!("Series" in "file"), text!("all"), series_names.iter().map(|name| Choice::new(name.clone(), name.clone())).collect()) }
             }
             // To split a round trip into one-way delays, the advisor must know where and how it was measured.
             if content.has_round_trips {
-                { select(Field::MeasuredAt, text!("Measured at"), default_label, measurement_points.map(|(id, name)| Choice::new(id, name)).into()) }
+                { select(Field::MeasuredAt, text!("Measured at"), from_file_placeholder, measurement_points.map(|(id, name)| Choice::new(id, name)).into()) }
                 { text_field(state, Field::Level, text!("Measured level"), text!("such as QUORUM")) }
                 { text_field(state, Field::RoundTrip, text!("Network round trip"), text!("such as 0.5ms")) }
             }

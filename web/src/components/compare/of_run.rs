@@ -19,9 +19,9 @@ use crate::runtime::Runtime;
 /// Renders the table with all columns: each choice's guarantee, PBS prediction, measurements and model checking
 /// results. Clicking a row applies its N, R and W to the run.
 pub(super) fn full_table(runtime: &Runtime, model: &ViewModel) -> Html {
-    let details = model.snapshot.readings.details.as_ref();
+    let details = model.snapshot.staleness_readings.details.as_ref();
     // `proofs` holds the results of model checking.
-    let model_checks = &model.snapshot.proofs;
+    let model_checks = &model.snapshot.model_check_results;
     let current_quorum = model.snapshot.frame.quorum;
     let guarantee_for = |quorum| details.and_then(|details| details.guarantee(quorum));
     let choice_row = |quorum: Quorum| {
@@ -45,14 +45,14 @@ pub(super) fn full_table(runtime: &Runtime, model: &ViewModel) -> Html {
             cells,
         }
     };
-    let first_head = Head::new(text!("a read sees"), text!("the last write"));
+    let guarantee_head = Head::new(text!("a read sees"), text!("the last write"));
     let model_check_group = text!("shortest run, in messages: one write, no faults");
-    let last_heads = [
+    let model_check_heads = [
         Head::new(model_check_group, text!("a stale read")),
         Head::new(model_check_group, text!("new, then stale")),
     ];
     let heads: Vec<Head> =
-        std::iter::once(first_head).chain(common_heads()).chain(last_heads).collect();
+        std::iter::once(guarantee_head).chain(common_heads()).chain(model_check_heads).collect();
     let rows: Vec<ChoiceRow> =
         quorums_to_compare(current_quorum).into_iter().map(choice_row).collect();
     let runtime = runtime.clone();
@@ -68,11 +68,11 @@ pub(super) fn full_table(runtime: &Runtime, model: &ViewModel) -> Html {
 
 /// Renders a description of the current N, R and W, and explains where the table's figures come from.
 pub(crate) fn compare_details(model: &ViewModel) -> Html {
-    let Some(details) = &model.snapshot.readings.details else { return Html::default() };
+    let Some(details) = &model.snapshot.staleness_readings.details else { return Html::default() };
     let current_quorum = model.snapshot.frame.quorum;
     // The scope of a model checking result says which runs were searched. Show the scope of the first row that has one.
     let render_scope = |question: Question| {
-        let model_checks = &model.snapshot.proofs;
+        let model_checks = &model.snapshot.model_check_results;
         let scope = quorums_to_compare(current_quorum)
             .into_iter()
             .find_map(|quorum| model_checks.get(quorum, question)?.scope())?;
@@ -153,7 +153,7 @@ fn model_check_cell(result: Option<&ModelCheckResult>) -> Cell {
 
 /// Returns the predicted figures of a choice.
 pub(super) fn predicted_figures(model: &ViewModel, quorum: Quorum) -> Figures<'static> {
-    let details = model.snapshot.readings.details.as_ref();
+    let details = model.snapshot.staleness_readings.details.as_ref();
     let strength =
         details.and_then(|details| details.guarantee(quorum)).map(ReadGuarantee::strength);
     // PBS predicts latency at the coordinator, but the run measures it at the client, so add the client's round trip.
@@ -176,7 +176,7 @@ fn figures_from_forecast(
         p99_quantile.map(|p99| (p99.value_ms + round_trip_ms, p99.value_ms + round_trip_ms))
     };
     // The first point of the forecast is for reads that begin right after the write.
-    let stale_share = forecast.fresh.first().map(|(_, share)| 1.0 - share.value);
+    let stale_share = forecast.fresh.first().map(|(_, fresh_share)| 1.0 - fresh_share.value);
     Figures {
         stale_share: stale_share.map(|stale_share| {
             (stale_share, if strength == Some(Strength::Broken) { 1.0 } else { stale_share })

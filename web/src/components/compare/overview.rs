@@ -21,7 +21,7 @@ pub(super) fn overview(runtime: &Runtime, model: &ViewModel) -> Html {
     let longest_ms = latencies.map(|(_, high)| high).fold(0.0, f64::max);
     let row = |(quorum, figures): &(Quorum, Figures<'_>)| {
         let [n, r, w] = [quorum.n(), quorum.r(), quorum.w()];
-        let details = model.snapshot.readings.details.as_ref();
+        let details = model.snapshot.staleness_readings.details.as_ref();
         let strength = details
             .and_then(|details| details.guarantee(*quorum))
             .map(ReadGuarantee::strength_for_new_writes);

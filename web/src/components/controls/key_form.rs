@@ -32,14 +32,14 @@ pub(crate) struct KeyFormProps {
 }
 
 /// The option value that lets the app choose the coordinator.
-const AUTOMATIC: &str = "";
+const AUTOMATIC_OPTION: &str = "";
 
 /// The option values for the two people who can send a request.
-const FIRST_PERSON: &str = "you";
-const SECOND_PERSON: &str = "other";
+const FIRST_PERSON_OPTION: &str = "you";
+const SECOND_PERSON_OPTION: &str = "other";
 
 /// The option value that uses the store's default TTL.
-const DEFAULT_TTL: &str = "0";
+const DEFAULT_TTL_OPTION: &str = "0";
 
 /// The TTLs to choose from, in seconds.
 const TTL_CHOICES_S: [u64; 7] = [1, 2, 5, 10, 30, 60, 3_600];
@@ -62,10 +62,10 @@ pub(crate) fn KeyForm(props: &KeyFormProps) -> Html {
         Callback::from(move |_: MouseEvent| send())
     };
     let on_submit = {
-        let put = request_sender(Verb::Put);
+        let send_write = request_sender(Verb::Put);
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
-            put();
+            send_write();
         })
     };
     let is_key_empty = key.is_empty();
@@ -84,7 +84,7 @@ pub(crate) fn KeyForm(props: &KeyFormProps) -> Html {
                     placeholder={text!("empty")} on_text={on_text_input(&runtime, FormMessage::SetValue)} />
                 // `data_type` is set only for counters and sets. The form offers no TTL for such keys.
                 if props.form.data_type.is_none() {
-                    { expiry_select(&runtime, props) }
+                    { ttl_select(&runtime, props) }
                 }
                 <div class="verbs">
                     { coordinator_select(&runtime, props) }
@@ -125,13 +125,13 @@ fn previous_key_button(runtime: &Runtime, key: &str) -> Html {
 fn person_select(runtime: &Runtime, props: &KeyFormProps) -> Html {
     let runtime = runtime.clone();
     let on_choose = Callback::from(move |text: String| {
-        let person = if text == SECOND_PERSON { Person::SECOND } else { Person::FIRST };
+        let person = if text == SECOND_PERSON_OPTION { Person::SECOND } else { Person::FIRST };
         runtime.send(FormMessage::SetPerson(person));
     });
     html! {
         <Select label={text!("As")}
-            choices={vec![Choice::new(FIRST_PERSON, Person::FIRST.name()), Choice::new(SECOND_PERSON, Person::SECOND.name())]}
-            value={if props.form.person == Person::SECOND { SECOND_PERSON } else { FIRST_PERSON }} {on_choose} />
+            choices={vec![Choice::new(FIRST_PERSON_OPTION, Person::FIRST.name()), Choice::new(SECOND_PERSON_OPTION, Person::SECOND.name())]}
+            value={if props.form.person == Person::SECOND { SECOND_PERSON_OPTION } else { FIRST_PERSON_OPTION }} {on_choose} />
     }
 }
 
@@ -142,20 +142,20 @@ fn coordinator_select(runtime: &Runtime, props: &KeyFormProps) -> Html {
         // `AUTOMATIC_OPTION` is not a node's name, so it parses to `None`.
         runtime.send(FormMessage::SetCoordinator(text.parse().ok()));
     });
-    let mut choices = vec![Choice::new(AUTOMATIC, text!("Automatic"))];
+    let mut choices = vec![Choice::new(AUTOMATIC_OPTION, text!("Automatic"))];
     choices.extend((0..props.node_count).map(|node| {
         let name = NodeId(node as u16).to_string();
         Choice::new(name.clone(), name)
     }));
     let chosen_value =
-        props.form.chosen_through.map_or(AUTOMATIC.to_owned(), |node| node.to_string());
+        props.form.chosen_coordinator.map_or(AUTOMATIC_OPTION.to_owned(), |node| node.to_string());
     html! {
         <Select label={text!("Through")} term={Term::Through} {choices} value={chosen_value} {on_choose} />
     }
 }
 
 /// Renders the selector for the TTL.
-fn expiry_select(runtime: &Runtime, props: &KeyFormProps) -> Html {
+fn ttl_select(runtime: &Runtime, props: &KeyFormProps) -> Html {
     let runtime = runtime.clone();
     let on_choose = Callback::from(move |text: String| {
         // `DEFAULT_TTL_OPTION` is zero, so it becomes `None`.
@@ -163,12 +163,14 @@ fn expiry_select(runtime: &Runtime, props: &KeyFormProps) -> Html {
         runtime.send(FormMessage::SetTtl(seconds.map(Duration::from_secs)));
     });
     let default = props.default_ttl.map_or(text!("never").to_owned(), format::configured_duration);
-    let mut choices = vec![Choice::new(DEFAULT_TTL, text!("Default ({default})"))];
+    let mut choices = vec![Choice::new(DEFAULT_TTL_OPTION, text!("Default ({default})"))];
     choices.extend(TTL_CHOICES_S.map(|seconds| {
         Choice::new(seconds.to_string(), format::configured_duration(Duration::from_secs(seconds)))
     }));
-    let chosen_value =
-        props.form.ttl.map_or(DEFAULT_TTL.to_owned(), |ttl| (ttl.as_us() / 1_000_000).to_string());
+    let chosen_value = props
+        .form
+        .ttl
+        .map_or(DEFAULT_TTL_OPTION.to_owned(), |ttl| (ttl.as_us() / 1_000_000).to_string());
     html! {
         <Select label={text!("Expires after")} term={Term::Expiry} {choices} value={chosen_value} {on_choose} />
     }

@@ -46,7 +46,7 @@ pub(crate) fn NetworkPanel(props: &NetworkPanelProps) -> Html {
     let value = match legs {
         None => form.name().english(),
         Some(Legs::Preset(preset)) => preset.name(),
-        Some(Legs::Own(_)) => OWN_LEGS,
+        Some(Legs::Custom(_)) => OWN_LEGS,
     };
     if value == OWN_LEGS {
         choices.push(Choice::new(OWN_LEGS, text!("by leg")));

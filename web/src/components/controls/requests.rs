@@ -38,7 +38,7 @@ pub(crate) fn requests(runtime: &Runtime, model: &ViewModel) -> Html {
         (!is_counter && !PROPOSED_VALUES.contains(&form.value.as_str()))
             .then(|| format::client_text(&form.value)),
         (form.person == Person::SECOND).then(|| text!("as {who}", who = Person::SECOND.name())),
-        form.chosen_through.map(|node| text!("through {node}")),
+        form.chosen_coordinator.map(|node| text!("through {node}")),
     ];
     let unusual: Vec<String> = unusual.into_iter().flatten().collect();
     let more = SidePanel::Request;

@@ -22,7 +22,7 @@ pub(super) fn seats(ring: &RingFrame) -> Html {
         }
     };
     let read = names(|holder| holder.is_read);
-    let written = names(|holder| holder.is_written);
+    let written = names(|holder| holder.has_write);
     let shared = names(HolderFrame::is_in_both_quorums);
     let sentence = if ring.is_forecast {
         text!("At worst, R: {read}. W: {written}. In both: {shared}.")
@@ -44,7 +44,7 @@ pub(super) fn seats(ring: &RingFrame) -> Html {
                 <div><b />{ for holders.iter().map(|holder| html! { <span>{ holder.node.to_string() }</span> }) }</div>
             }
             { row("R", "is-read", |holder| holder.is_read) }
-            { row("W", "is-written", |holder| holder.is_written) }
+            { row("W", "is-written", |holder| holder.has_write) }
         </div>
     }
 }

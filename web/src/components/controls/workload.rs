@@ -9,7 +9,7 @@ use yew::prelude::*;
 
 use crate::components::widgets::glossary::Term;
 use crate::components::widgets::{
-    Choice, DetentSlider, Panel, RATE, SHARE, Select, Switch, WORKING_SET,
+    Choice, DetentSlider, Panel, SHARE, Select, Switch, WORKING_SET, WORKLOAD_RATE,
 };
 use crate::runtime::{Runtime, use_runtime};
 
@@ -61,7 +61,7 @@ pub(crate) fn WorkloadPanel(props: &WorkloadPanelProps) -> Html {
             ZIPF => Distribution::Zipf { exponent },
             LATEST => Distribution::Latest { exponent },
             // YCSB's figures.
-            HOTSPOT => Distribution::Hotspot { keys: 0.2, operations: 0.8 },
+            HOTSPOT => Distribution::Hotspot { key_share: 0.2, operation_share: 0.8 },
             _ => Distribution::Uniform,
         };
     }));
@@ -72,7 +72,7 @@ pub(crate) fn WorkloadPanel(props: &WorkloadPanelProps) -> Html {
     html! {
         <Panel name="workload" title={text!("Workload")} term={Term::Workload} aside={switch}>
             { workloads(&runtime, workload) }
-            <DetentSlider label={text!("Rate")} scale={&RATE} value={workload.rate}
+            <DetentSlider label={text!("Rate")} scale={&WORKLOAD_RATE} value={workload.rate}
                 on_set={Callback::from(change(&runtime, workload, |workload, rate: f64| workload.rate = rate))} />
             <DetentSlider label={text!("Reads")} scale={&SHARE} value={workload.read_share}
                 on_set={Callback::from(change(&runtime, workload, |workload, share: f64| workload.read_share = share))} />

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use ringside_lab::gossip::{PeerViews, PhiTrace};
 use ringside_lab::{Detection, NodeId};
 use ringside_language::{count, number, text};
-use ringside_viewer::features::gossip::{GossipFrame, GossipMessage, Opinion};
+use ringside_viewer::features::gossip::{GossipFrame, GossipViewMessage, Opinion};
 use ringside_viewer::state::theme::Theme;
 use ringside_viewer::{ViewModel, format};
 use yew::prelude::*;
@@ -23,7 +23,7 @@ const MAX_NODES: usize = 16;
 
 pub(super) fn details(runtime: &Runtime, model: &ViewModel, frame: &GossipFrame) -> Html {
     let members = &model.snapshot.members;
-    let options = |choose: fn(NodeId) -> GossipMessage, except: Option<NodeId>| {
+    let options = |choose: fn(NodeId) -> GossipViewMessage, except: Option<NodeId>| {
         let nodes = members.iter().filter(|node| Some(**node) != except);
         nodes.map(|node| (node.to_string(), choose(*node).into())).collect()
     };
@@ -31,9 +31,9 @@ pub(super) fn details(runtime: &Runtime, model: &ViewModel, frame: &GossipFrame)
     html! {
         <>
             <div class="details-row">
-                { select(runtime, text!("Subject"), options(GossipMessage::SetSubject, None), &subject.to_string()) }
+                { select(runtime, text!("Subject"), options(GossipViewMessage::SetSubject, None), &subject.to_string()) }
                 if let Some(trace) = &frame.phi_trace {
-                    { select(runtime, text!("Observer"), options(GossipMessage::SetObserver, Some(subject)), &trace.observer.to_string()) }
+                    { select(runtime, text!("Observer"), options(GossipViewMessage::SetObserver, Some(subject)), &trace.observer.to_string()) }
                 }
             </div>
             if let Some(trace) = &frame.phi_trace {

@@ -24,12 +24,11 @@ const ALWAYS_LISTED_RANGES: usize = 60;
 /// Renders the selector for an anti-entropy exchange, and the details of the selected exchange.
 pub(super) fn details(runtime: &Runtime, frame: &MerkleFrame) -> Html {
     let automatic_label = text!("An exchange that repairs a key");
-    let mut exchanges = vec![(automatic_label.to_owned(), MerkleMessage::Choose(None).into())];
-    exchanges.extend(
-        frame.recent_exchanges.iter().map(|summary| {
-            (exchange_label(summary), MerkleMessage::Choose(Some(summary.id)).into())
-        }),
-    );
+    let mut exchange_options =
+        vec![(automatic_label.to_owned(), MerkleMessage::ChooseExchange(None).into())];
+    exchange_options.extend(frame.recent_exchanges.iter().map(|summary| {
+        (exchange_label(summary), MerkleMessage::ChooseExchange(Some(summary.id)).into())
+    }));
     let chosen_label = frame
         .recent_exchanges
         .iter()
@@ -37,7 +36,7 @@ pub(super) fn details(runtime: &Runtime, frame: &MerkleFrame) -> Html {
         .map(exchange_label);
     html! {
         <>
-            { select(runtime, text!("Exchange"), exchanges, chosen_label.as_deref().unwrap_or(automatic_label)) }
+            { select(runtime, text!("Exchange"), exchange_options, chosen_label.as_deref().unwrap_or(automatic_label)) }
             { frame.exchange_frame.as_ref().map(|exchange| exchange_details(runtime, exchange)) }
         </>
     }
@@ -47,23 +46,23 @@ pub(super) fn details(runtime: &Runtime, frame: &MerkleFrame) -> Html {
 fn exchange_details(runtime: &Runtime, frame: &ExchangeFrame) -> Html {
     let selected_range = frame.trees.as_ref().map_or(0, |trees| trees.index);
     let range_label =
-        |index: usize| describe_range(index, &frame.ranges[index], frame.ranges.len());
+        |index: usize| format_range_label(index, &frame.ranges[index], frame.ranges.len());
     let is_listed = |index: &usize| {
         *index < ALWAYS_LISTED_RANGES
             || *index == selected_range
             || frame.ranges[*index].differing_key_count > 0
     };
-    let ranges = (0..frame.ranges.len())
+    let range_options = (0..frame.ranges.len())
         .filter(is_listed)
-        .map(|index| (range_label(index), MerkleMessage::SetRange(index).into()));
-    let [first_heading, second_heading] = frame.nodes.map(|node| text!("{node} held"));
+        .map(|index| (range_label(index), MerkleMessage::ChooseRange(index).into()));
+    let [first_heading, second_heading] = frame.ends.map(|node| text!("{node} held"));
     let key_headings = [text!("Key"), &first_heading, &second_heading, text!("Afterwards")];
     let message_headings =
         [text!("Link" in "the network"), text!("Content"), text!("Bytes"), text!("Arrived")];
     html! {
         <>
             if selected_range < frame.ranges.len() {
-                { select(runtime, text!("Range"), ranges.collect(), &range_label(selected_range)) }
+                { select(runtime, text!("Range"), range_options.collect(), &range_label(selected_range)) }
             }
             if !frame.differing_keys.is_empty() {
                 { text_table(text!("Keys that differ"), &key_headings, frame.differing_keys.iter().map(key_row).collect()) }
@@ -102,8 +101,8 @@ fn key_row(key: &DifferingKeyFrame) -> Vec<String> {
         .collect();
     vec![
         format::client_text(&key.key),
-        describe_versions(&key.held[0]),
-        describe_versions(&key.held[1]),
+        describe_versions(&key.held_when_compared[0]),
+        describe_versions(&key.held_when_compared[1]),
         format::joined(&deliveries),
     ]
 }
@@ -135,19 +134,19 @@ fn describe_content(message: &ExchangeMessage) -> String {
             count!(payload.keys, "# key with digests", "# keys with digests")
         }
         _ => {
-            let items = count!(payload.items, "# key with versions", "# keys with versions");
+            let sent_keys = count!(payload.items, "# key with versions", "# keys with versions");
             if payload.wanted == 0 {
-                items
+                sent_keys
             } else {
                 let wanted = count!(payload.wanted, "# key", "# keys");
-                text!("{items}, and asks for {wanted}")
+                text!("{items}, and asks for {wanted}", items = sent_keys)
             }
         }
     }
 }
 
 /// Returns the label of a range in the selector, such as "3 of 12: equal, 40 keys".
-fn describe_range(index: usize, range: &RangeSummary, range_count: usize) -> String {
+fn format_range_label(index: usize, range: &RangeSummary, range_count: usize) -> String {
     let result = match range.roots_differ {
         None => text!("not compared yet").to_owned(),
         Some(false) => text!("equal").to_owned(),
@@ -160,10 +159,10 @@ fn describe_range(index: usize, range: &RangeSummary, range_count: usize) -> Str
 
 /// Returns the label of an exchange in the selector.
 fn exchange_label(summary: &ExchangeSummary) -> String {
-    let [a, b] = summary.nodes;
+    let [a, b] = summary.ends;
     text!(
         "{a} with {b} at {began}: {result}",
-        began = format::moment(summary.began),
+        began = format::moment(summary.began_at),
         result = describe_result(summary)
     )
 }

@@ -3,7 +3,7 @@
 //! shows the first operation whose results differ, and the metrics of both runs.
 
 use ringside_lab::guarantees::{DependentSetting, unmet_dependencies};
-use ringside_lab::twins::{Difference, TwinSetting, Unpaired};
+use ringside_lab::twins::{Difference, TwinSetting, UnpairedCounts};
 use ringside_language::{Label, count, label, text};
 use ringside_viewer::features::twins::{CompareWith, RunSnapshot, TwinsFrame, TwinsMessage};
 use ringside_viewer::state::timeline_position::TimelinePosition;
@@ -19,49 +19,45 @@ type TwinMetric = (Label, fn(&RunSnapshot) -> String);
 
 /// The metrics of operations. They count only the operations that have been answered in both runs.
 const OPERATION_METRICS: [TwinMetric; 16] = [
-    (label!("Reads that met their quorum"), |side| {
-        format::thousands(side.answered_in_both.reads.ok)
+    (label!("Reads that met their quorum"), |run| format::thousands(run.answered_in_both.reads.ok)),
+    (label!("Failed reads"), |run| format::thousands(run.answered_in_both.reads.failed)),
+    (label!("Read latency, p50"), |run| format_ms(run.answered_in_both.reads.p50_ms)),
+    (label!("Read latency, p99"), |run| format_ms(run.answered_in_both.reads.p99_ms)),
+    (label!("Writes that met their quorum"), |run| {
+        format::thousands(run.answered_in_both.writes.ok)
     }),
-    (label!("Failed reads"), |side| format::thousands(side.answered_in_both.reads.failed)),
-    (label!("Read latency, p50"), |side| format_ms(side.answered_in_both.reads.p50_ms)),
-    (label!("Read latency, p99"), |side| format_ms(side.answered_in_both.reads.p99_ms)),
-    (label!("Writes that met their quorum"), |side| {
-        format::thousands(side.answered_in_both.writes.ok)
+    (label!("Failed writes"), |run| format::thousands(run.answered_in_both.writes.failed)),
+    (label!("Write latency, p50"), |run| format_ms(run.answered_in_both.writes.p50_ms)),
+    (label!("Write latency, p99"), |run| format_ms(run.answered_in_both.writes.p99_ms)),
+    (label!("Stale reads"), |run| format::thousands(run.answered_in_both.staleness.stale)),
+    (label!("Share of stale reads"), |run| stale_share(run)),
+    (label!("Staleness age, p95"), |run| format_ms(run.answered_in_both.staleness.age_ms.p95)),
+    (label!("Staleness age, p99"), |run| format_ms(run.answered_in_both.staleness.age_ms.p99)),
+    (label!("Staleness age, max"), |run| format_ms(run.answered_in_both.staleness.age_ms.max)),
+    (label!("Reads with siblings"), |run| {
+        format::thousands(run.answered_in_both.reads_with_siblings)
     }),
-    (label!("Failed writes"), |side| format::thousands(side.answered_in_both.writes.failed)),
-    (label!("Write latency, p50"), |side| format_ms(side.answered_in_both.writes.p50_ms)),
-    (label!("Write latency, p99"), |side| format_ms(side.answered_in_both.writes.p99_ms)),
-    (label!("Stale reads"), |side| format::thousands(side.answered_in_both.staleness.stale)),
-    (label!("Share of stale reads"), |side| stale_share(side)),
-    (label!("Staleness age, p95"), |side| format_ms(side.answered_in_both.staleness.age_ms.p95)),
-    (label!("Staleness age, p99"), |side| format_ms(side.answered_in_both.staleness.age_ms.p99)),
-    (label!("Staleness age, max"), |side| format_ms(side.answered_in_both.staleness.age_ms.max)),
-    (label!("Reads with siblings"), |side| format::thousands(side.answered_in_both.conflicts)),
-    (label!("Reads older than an earlier read"), |side| {
-        format::thousands(side.answered_in_both.went_back)
+    (label!("Reads older than an earlier read"), |run| {
+        format::thousands(run.answered_in_both.backward_reads)
     }),
-    (label!("Reads that miss the client\u{2019}s own write"), |side| {
-        format::thousands(side.answered_in_both.missed_own)
+    (label!("Reads that miss the client\u{2019}s own write"), |run| {
+        format::thousands(run.answered_in_both.reads_missing_own_write)
     }),
 ];
 
 /// The metrics of the nodes, from the start of the run to the current time. `debt.pairs` is the repair backlog: the
 /// number of pairs of a key and a replica that need a repair.
 const NODE_METRICS: [TwinMetric; 10] = [
-    (label!("Convergence, p50"), |side| format_ms(side.measured.convergence_ms.p50)),
-    (label!("Convergence, p99"), |side| format_ms(side.measured.convergence_ms.p99)),
-    (label!("Writes not converged"), |side| {
-        format::thousands(side.measured.convergence_ms.pending)
-    }),
-    (label!("Acknowledged writes lost"), |side| {
-        format::thousands(side.measured.convergence_ms.lost)
-    }),
-    (label!("Stale replicas"), |side| format::thousands(side.measured.debt.pairs)),
-    (label!("Hints held"), |side| format::thousands(side.measured.hint_queue.held)),
-    (label!("Read repairs"), |side| format::thousands(side.measured.repairs.read_repairs)),
-    (label!("Merkle repairs"), |side| format::thousands(side.measured.repairs.merkle_fixed)),
-    (label!("Messages sent"), |side| format::thousands(side.frame.totals.sent)),
-    (label!("Messages lost"), |side| format::thousands(side.frame.totals.lost)),
+    (label!("Convergence, p50"), |run| format_ms(run.measured.convergence_ms.p50)),
+    (label!("Convergence, p99"), |run| format_ms(run.measured.convergence_ms.p99)),
+    (label!("Writes not converged"), |run| format::thousands(run.measured.convergence_ms.pending)),
+    (label!("Acknowledged writes lost"), |run| format::thousands(run.measured.convergence_ms.lost)),
+    (label!("Stale replicas"), |run| format::thousands(run.measured.debt.pairs)),
+    (label!("Hints held"), |run| format::thousands(run.measured.hint_queue.held)),
+    (label!("Read repairs"), |run| format::thousands(run.measured.repairs.read_repairs)),
+    (label!("Merkle repairs"), |run| format::thousands(run.measured.repairs.merkle_fixed)),
+    (label!("Messages sent"), |run| format::thousands(run.frame.totals.sent)),
+    (label!("Messages lost"), |run| format::thousands(run.frame.totals.lost)),
 ];
 
 fn format_ms(value: Option<f64>) -> String {
@@ -145,12 +141,12 @@ fn difference_paragraph(runtime: &Runtime, twins: &TwinsFrame, difference: &Diff
         text!("First difference in latency only")
     };
     let names = twins.names();
-    let answers = [0, 1].map(|side| {
-        let latency = format::measured_duration_ms(difference.took_ms[side]);
+    let answers = [0, 1].map(|run_index| {
+        let latency = format::measured_duration_ms(difference.latencies_ms[run_index]);
         format!(
             "{}: {}.",
-            names[side],
-            text!("{answer}, after {time}", answer = difference.answers[side], time = latency)
+            names[run_index],
+            text!("{answer}, after {time}", answer = difference.answers[run_index], time = latency)
         )
     });
     html! {
@@ -165,8 +161,8 @@ fn difference_paragraph(runtime: &Runtime, twins: &TwinsFrame, difference: &Diff
 }
 
 /// Formats the share of stale reads.
-fn stale_share(side: &RunSnapshot) -> String {
-    let staleness = &side.answered_in_both.staleness;
+fn stale_share(run: &RunSnapshot) -> String {
+    let staleness = &run.answered_in_both.staleness;
     match staleness.reads {
         0 => "\u{2013}".to_owned(),
         reads => format::share_of(staleness.stale, reads),
@@ -199,7 +195,7 @@ fn describe_comparison(twins: &TwinsFrame) -> String {
 /// Some settings have no effect on their own: a sloppy quorum, for example, needs gossip. Returns a sentence, with a
 /// leading space, that says what the twin lacks for `setting` to work, or an empty string if it lacks nothing.
 fn describe_missing_prerequisite(twins: &TwinsFrame, setting: TwinSetting) -> String {
-    let dependent = match setting {
+    let dependent_setting = match setting {
         TwinSetting::Sloppy(true) => DependentSetting::Sloppy,
         TwinSetting::Register(true) => DependentSetting::Register,
         _ => return String::new(),
@@ -209,36 +205,36 @@ fn describe_missing_prerequisite(twins: &TwinsFrame, setting: TwinSetting) -> St
         unmet_dependencies(&twin.frame.settings, twin.frame.quorum, twin.frame.centres_guarantee)
             .into_iter();
     unmet
-        .find(|dependency| dependency.setting == dependent)
+        .find(|dependency| dependency.setting == dependent_setting)
         .map_or_else(String::new, |dependency| format!(" {}", dependency.reason))
 }
 
-/// Describes the operations that are not compared, because only one of the runs has answered them. Each `Unpaired` is
+/// Describes the operations that are not compared, because only one of the runs has answered them. Each `UnpairedCounts` is
 /// about the operations that one run has answered: `in_progress` counts those that the other run still has in progress, and
 /// `never_requested` counts those that the other run never requested.
-fn describe_unpaired([this_run, other_run]: [Unpaired; 2], twin_name: &str) -> String {
+fn describe_unpaired([shown_run, twin_run]: [UnpairedCounts; 2], twin_name: &str) -> String {
     let mut parts = Vec::new();
     let mut add_if_nonzero =
         |operation_count: u64, text: String| parts.extend((operation_count > 0).then_some(text));
     add_if_nonzero(
-        this_run.open,
+        shown_run.in_progress,
         count!(
-            this_run.open,
+            shown_run.in_progress,
             "# operation answered in this run, and still in progress in the other ({other})",
             "# operations answered in this run, and still in progress in the other ({other})",
             other = twin_name
         ),
     );
     add_if_nonzero(
-        other_run.open,
+        twin_run.in_progress,
         count!(
-            other_run.open,
+            twin_run.in_progress,
             "# operation answered in the other run ({other}), and still in progress in this one",
             "# operations answered in the other run ({other}), and still in progress in this one",
             other = twin_name
         ),
     );
-    let one_run_only = this_run.never_requested + other_run.never_requested;
+    let one_run_only = shown_run.never_requested + twin_run.never_requested;
     let text = count!(
         one_run_only,
         "# operation requested in one run only",
@@ -257,7 +253,7 @@ mod tests {
 
     #[test]
     fn what_is_not_compared_is_named() {
-        let unpaired = |open, alone| Unpaired { open, never_requested: alone };
+        let unpaired = |open, alone| UnpairedCounts { in_progress: open, never_requested: alone };
         assert_eq!(describe_unpaired([unpaired(0, 0); 2], "Twin: R = 1"), "");
         assert_eq!(
             describe_unpaired([unpaired(0, 0), unpaired(1, 2)], "Twin: R = 1"),

@@ -65,17 +65,25 @@ fn version_row(lineage: &Lineage, index: usize) -> Vec<String> {
         .actors
         .iter()
         .zip(&version.clock_entries)
-        .map(|(actor, cell)| format!("{actor}:{cell}"));
-    let mut holders = Vec::new();
+        .map(|(actor, entry)| format!("{actor}:{entry}"));
+    let mut holder_names = Vec::new();
     for holder in &lineage.holders {
         // `holds` lists indices into `lineage.versions`.
-        holders.extend(holder.holds.contains(&index).then(|| holder.node.to_string()));
-        for hint in holder.hints.iter().filter(|hint| hint.holds.contains(&index)) {
-            holders.push(text!("{node} for {target}", node = holder.node, target = hint.target));
+        holder_names.extend(holder.versions.contains(&index).then(|| holder.node.to_string()));
+        for hint in holder.hints.iter().filter(|hint| hint.versions.contains(&index)) {
+            holder_names.push(text!(
+                "{node} for {target}",
+                node = holder.node,
+                target = hint.target
+            ));
         }
     }
-    let writer = version.writer.map(|writer| {
-        format!("{}, {}", format::client_name(writer.client), format::moment(writer.at))
+    let writer_and_time = version.writer.map(|writer_and_time| {
+        format!(
+            "{}, {}",
+            format::client_name(writer_and_time.client),
+            format::moment(writer_and_time.at)
+        )
     });
     let outcome = match version.outcome {
         _ if version.expired => text!("expired"),
@@ -86,8 +94,11 @@ fn version_row(lineage: &Lineage, index: usize) -> Vec<String> {
     vec![
         format!("{} ({})", value_name(lineage, index), version.dot),
         entries.collect::<Vec<_>>().join(" "),
-        format::joined(&holders),
-        writer.map_or_else(|| outcome.to_owned(), |writer| format!("{writer}; {outcome}")),
+        format::joined(&holder_names),
+        writer_and_time.map_or_else(
+            || outcome.to_owned(),
+            |writer_and_time| format!("{writer_and_time}; {outcome}"),
+        ),
     ]
 }
 

@@ -13,10 +13,10 @@ use web_sys::{Element, HtmlDialogElement, HtmlInputElement};
 use yew::prelude::*;
 
 use super::alert_rules::AlertRules;
-use super::documents::reports;
-use super::embed::embed;
+use super::documents::report_buttons;
+use super::embed::embed_buttons;
 use super::pictures::PictureExport;
-use super::record::Records;
+use super::record::HistoryExport;
 use super::{drop, notify_of_download};
 use crate::browser::files;
 use crate::components::widgets::{Picture, icon};
@@ -104,18 +104,18 @@ fn body(runtime: &Runtime, props: &ExportDialogProps, close: &Callback<()>) -> H
                     </div>
                 }) }
             { section(label!("Embed"), text!("Embed this run in your own web page or slides."),
-                embed(runtime)) }
+                embed_buttons(runtime)) }
             { section(label!("Scenario"), text!("The run as a file, with your commands in its schedule. To open a scenario file, \
                  you can also drag it onto the app."), scenario_buttons(runtime, scenario, close)) }
             { section(label!("Picture"), text!("The current view, or one of its charts."),
                 html! { <PictureExport scenario={scenario.clone()} view={*view} /> }) }
             { section(label!("Report"), text!("Settings, predictions, measurements, charts and verdicts in one document, in \
-             English. If the Twins view is open, the report compares both runs."), reports(runtime, scenario)) }
+             English. If the Twins view is open, the report compares both runs."), report_buttons(runtime, scenario)) }
             { section(label!("Series"), text!("The measurements over virtual time, one line per window."),
                 series_button(runtime, scenario)) }
             { section(label!("History"), text!("The clients’ operations for “ringside check”, or each host’s events for ShiViz. \
                  The run is replayed from its start to write the file."),
-                html! { <Records scenario={scenario.clone()} /> }) }
+                html! { <HistoryExport scenario={scenario.clone()} /> }) }
             { section(label!("Alert rules"), text!("This scenario\u{2019}s SLOs, for monitoring your own store."), html! { <AlertRules scenario={scenario.clone()} /> }) }
         </div>
     }
@@ -158,7 +158,7 @@ fn scenario_buttons(runtime: &Runtime, scenario: &Rc<Scenario>, close: &Callback
             }
         })
     };
-    let on_choose = Callback::from(|event: MouseEvent| {
+    let on_open_file_chooser = Callback::from(|event: MouseEvent| {
         // A file input looks different in each browser, so it is hidden and this button clicks it.
         let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
         let section = target.and_then(|element| element.closest(".export-part").ok().flatten());
@@ -168,7 +168,7 @@ fn scenario_buttons(runtime: &Runtime, scenario: &Rc<Scenario>, close: &Callback
             input.click();
         }
     });
-    let on_file = {
+    let on_file_chosen = {
         let runtime = runtime.clone();
         let close = close.clone();
         Callback::from(move |event: Event| {
@@ -185,9 +185,9 @@ fn scenario_buttons(runtime: &Runtime, scenario: &Rc<Scenario>, close: &Callback
     html! {
         <div class="export-row">
             <button type="button" onclick={on_save}>{ text!("Save scenario") }</button>
-            <button type="button" onclick={on_choose}>{ text!("Open a scenario file") }</button>
+            <button type="button" onclick={on_open_file_chooser}>{ text!("Open a scenario file") }</button>
             <input type="file" hidden={true} accept=".json,.txt,application/json,text/plain" aria-label={text!("Scenario file")}
-                onchange={on_file} />
+                onchange={on_file_chosen} />
         </div>
     }
 }

@@ -17,14 +17,14 @@ use crate::runtime::Runtime;
 /// Writes a report about the run so far. While the Twins view is open, the report compares both runs.
 fn write_report(viewer: &Viewer, format: ReportFormat) -> String {
     let other_run = twins::other_run(viewer);
-    let answers = other_run.map(Companion::compared_in_english);
+    let answers = other_run.map(Companion::comparison_in_english);
     let other = other_run.map(|companion| companion.timeline().lab()).zip(answers.as_ref());
     let subject = Subject { run: viewer.lab(), other, base_url: Some(&url::without_parameters()) };
     ringside_planning::report::report(&subject, format)
 }
 
 /// Renders the buttons that save a report about the run, one per format.
-pub(super) fn reports(runtime: &Runtime, scenario: &Rc<Scenario>) -> Html {
+pub(super) fn report_buttons(runtime: &Runtime, scenario: &Rc<Scenario>) -> Html {
     let save = |format: ReportFormat| {
         let runtime = runtime.clone();
         let scenario = scenario.clone();

@@ -8,11 +8,11 @@ use yew::prelude::*;
 use crate::runtime::Runtime;
 
 /// Renders two buttons that copy the code: for readers who may send requests, and for readers who only watch.
-pub(super) fn embed(runtime: &Runtime) -> Html {
+pub(super) fn embed_buttons(runtime: &Runtime) -> Html {
     let copy_code = |embedding| runtime.send_callback(RunMessage::CopyEmbedding(embedding));
     html! {
         <div class="export-row">
-            <button type="button" onclick={copy_code(Embedding::Acting)}>{ text!("Copy the code") }</button>
+            <button type="button" onclick={copy_code(Embedding::Interactive)}>{ text!("Copy the code") }</button>
             <button type="button" onclick={copy_code(Embedding::ReadOnly)}>{ text!("Copy read-only code") }</button>
         </div>
     }

@@ -86,10 +86,10 @@ pub(crate) fn save_view(runtime: &Runtime) {
 }
 
 fn save_picture(runtime: Runtime, element: &Element, as_png: bool, name: String) {
-    let svg = svg::svg(element);
+    let svg = svg::export_svg(element);
     spawn_local(async move {
         let saved = if as_png {
-            svg::png(&svg).await.is_some_and(|blob| files::save(&name, &blob))
+            svg::svg_to_png(&svg).await.is_some_and(|blob| files::save(&name, &blob))
         } else {
             files::save_text(&name, "image/svg+xml", &svg)
         };

@@ -19,9 +19,9 @@ const BUDGET_MS: f64 = 12.0;
 /// The number of journal entries between two looks at the clock.
 const SLICE: u64 = 1_000;
 
-/// The props of `Records`.
+/// The props of `HistoryExport`.
 #[derive(PartialEq, Properties)]
-pub(super) struct RecordsProps {
+pub(super) struct HistoryExportProps {
     /// The scenario of the shown run.
     pub(super) scenario: Rc<Scenario>,
 }
@@ -38,7 +38,7 @@ type CurrentJob = Rc<RefCell<Option<Job>>>;
 
 /// One button per format, and the progress of the writing.
 #[component]
-pub(super) fn Records(props: &RecordsProps) -> Html {
+pub(super) fn HistoryExport(props: &HistoryExportProps) -> Html {
     let runtime = use_runtime();
     let job: CurrentJob = use_mut_ref(|| None);
     let part = use_state(|| None::<f64>);

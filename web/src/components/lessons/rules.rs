@@ -13,7 +13,7 @@ use crate::runtime::Runtime;
 /// Renders the rules, and the ways to go on.
 pub(super) fn rules(runtime: &Runtime, lesson: &Lesson) -> Html {
     let text = &lesson.text;
-    let on_try = runtime.send_callback(LessonMessage::TryFreely);
+    let on_try = runtime.send_callback(LessonMessage::OpenFreePlay);
     let on_next = runtime.send_callback(LessonMessage::Next);
     let on_list = runtime.send_callback(LayoutMessage::ShowDialog(Some(Dialog::Runs)));
     html! {

@@ -29,7 +29,7 @@ pub(crate) struct EventLogProps {
 }
 
 /// The log counts as scrolled to the bottom if it is at most this far from the bottom.
-const NEAR_END_PX: i32 = 24;
+const NEAR_BOTTOM_PX: i32 = 24;
 
 /// The event log. It shows new lines as they arrive, until the user scrolls up. The log then freezes its lines and only
 /// counts the new events. It is not an ARIA live region, because another component announces events to screen readers.
@@ -49,7 +49,7 @@ pub(crate) fn EventLog(props: &EventLogProps) -> Html {
             // The stylesheet lays the list out from the bottom, so `scroll_top` is zero at the bottom and negative
             // above. Freeze the lines when the user scrolls away from the bottom, and unfreeze them when the user
             // returns.
-            match (&*frozen_lines, -list.scroll_top() > NEAR_END_PX) {
+            match (&*frozen_lines, -list.scroll_top() > NEAR_BOTTOM_PX) {
                 (None, true) => {
                     frozen_lines.set(Some(scrollable_lines(&newest_lines, &fetch_lines_up_to)));
                 }
@@ -84,7 +84,7 @@ pub(crate) fn EventLog(props: &EventLogProps) -> Html {
     html! {
         <div class="event-log">
             <div ref={list} class="log-scroll" role="log" aria-label={text!("Event log")} aria-live="off"
-                tabindex="0" onscroll={on_scroll} onkeydown={Callback::from(|event: KeyboardEvent| move_between_rows(&event))}>
+                tabindex="0" onscroll={on_scroll} onkeydown={Callback::from(|event: KeyboardEvent| move_focus_between_lines(&event))}>
                 if lines.is_empty() {
                     <p class="empty">{ text!("Nothing has happened yet.") }</p>
                 }
@@ -104,9 +104,10 @@ pub(crate) fn EventLog(props: &EventLogProps) -> Html {
 #[hook]
 fn use_yew_keys(lines: &[LogLine]) -> Vec<u32> {
     let previous_keys = use_mut_ref(Vec::<(u64, u32)>::new);
-    let keys = assign_yew_keys(lines.iter().map(|line| line.number), &previous_keys.borrow());
-    previous_keys.replace(lines.iter().map(|line| line.number).zip(keys.iter().copied()).collect());
-    keys
+    let yew_keys = assign_yew_keys(lines.iter().map(|line| line.number), &previous_keys.borrow());
+    previous_keys
+        .replace(lines.iter().map(|line| line.number).zip(yew_keys.iter().copied()).collect());
+    yew_keys
 }
 
 /// Returns a Yew key for each of the ascending line `numbers`, as described at `use_yew_keys`. `previous_keys` holds
@@ -139,9 +140,9 @@ fn scrollable_lines(
     shown_lines: &Rc<Vec<LogLine>>,
     fetch_lines_up_to: &Callback<u64, Rc<Vec<LogLine>>>,
 ) -> Rc<Vec<LogLine>> {
-    let more_lines = shown_lines.last().map(|last| fetch_lines_up_to.emit(last.number));
-    more_lines
-        .filter(|more_lines| more_lines.len() > shown_lines.len())
+    let fetched_lines = shown_lines.last().map(|last| fetch_lines_up_to.emit(last.number));
+    fetched_lines
+        .filter(|fetched_lines| fetched_lines.len() > shown_lines.len())
         .unwrap_or_else(|| shown_lines.clone())
 }
 
@@ -161,7 +162,7 @@ fn count_unseen(frozen_lines: &[LogLine], newest_lines: &[LogLine]) -> u64 {
 }
 
 /// Handles the arrow keys, Home and End, which move the focus from line to line. Lines without a button are skipped.
-fn move_between_rows(event: &KeyboardEvent) {
+fn move_focus_between_lines(event: &KeyboardEvent) {
     let Some(navigation) = keys::scoped_action(KeyScope::Log, &event.key()) else { return };
     let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
     if matches!(navigation, ScopedAction::First | ScopedAction::Last) {

@@ -1,6 +1,6 @@
 //! The outcome of an operation that is in progress: the time that is left for it.
 
-use ringside_lab::frame::TimeLimit;
+use ringside_lab::frame::OperationDeadline;
 use ringside_lab::{Endpoint, Instant};
 use ringside_language::text;
 use yew::prelude::*;
@@ -11,7 +11,7 @@ use ringside_viewer::format;
 #[derive(PartialEq, Properties)]
 pub(super) struct InProgressProps {
     /// The next time limit, or `None` once the client has its answer.
-    pub(super) time_limit: Option<TimeLimit>,
+    pub(super) time_limit: Option<OperationDeadline>,
     /// The virtual time.
     pub(super) now: Instant,
     /// Whether time runs.
@@ -42,7 +42,7 @@ pub(super) fn InProgress(props: &InProgressProps) -> Html {
 }
 
 /// Describes the time that is left: `320 ms left of the 500 ms that A waits`.
-fn left(limit: &TimeLimit, now: Instant) -> String {
+fn left(limit: &OperationDeadline, now: Instant) -> String {
     let who = match limit.waiter {
         Endpoint::Node(node) => node.to_string(),
         Endpoint::Client(_) => text!("the client").to_owned(),
@@ -62,7 +62,7 @@ mod tests {
     fn the_time_that_is_left_names_who_waits() {
         let at = Instant::from_us(1_500_000);
         let timeout = Duration::from_ms(500);
-        let limit = TimeLimit { waiter: Endpoint::Node(NodeId(0)), at, timeout };
+        let limit = OperationDeadline { waiter: Endpoint::Node(NodeId(0)), at, timeout };
         let text = left(&limit, Instant::from_us(1_180_000));
         assert_eq!(text, "320 ms left of A\u{2019}s timeout of 500 ms");
     }

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use ringside_lab::{MessageId, RequestId};
 use ringside_language::text;
 use ringside_viewer::features::readings::log_up_to;
-use ringside_viewer::state::layout::Tab;
+use ringside_viewer::state::layout::LogTab;
 use ringside_viewer::{LayoutMessage, Message, SelectionMessage, Snapshot};
 use yew::prelude::*;
 
@@ -21,7 +21,7 @@ pub(crate) struct ListsProps {
     /// The latest snapshot.
     pub(crate) snapshot: Rc<Snapshot>,
     /// The list that is shown.
-    pub(crate) tab: Tab,
+    pub(crate) tab: LogTab,
     /// The message selected on the ring.
     pub(crate) picked: Option<MessageId>,
     /// Whether time runs.
@@ -44,13 +44,13 @@ pub(crate) fn Lists(props: &ListsProps) -> Html {
     });
     let selected = snapshot.frame.operation.as_ref().map(|operation| operation.request);
     let body = match tab {
-        Tab::Log => {
+        LogTab::Log => {
             html! {
                 <EventLog lines={snapshot.log.clone()} {selected} {on_why} {on_select} fetch_lines_up_to={on_more} />
             }
         }
-        Tab::InFlight => html! {
-            <MessageList flights={snapshot.flights.clone()} flying={snapshot.in_flight_count} picked={*picked}
+        LogTab::InFlight => html! {
+            <MessageList flights={snapshot.actionable_messages.clone()} flying={snapshot.in_flight_count} picked={*picked}
                 clogs={snapshot.frame.clogs.clone()} now={snapshot.frame.now} playing={*playing} />
         },
     };
@@ -60,8 +60,8 @@ pub(crate) fn Lists(props: &ListsProps) -> Html {
             <h2 id="lists-heading" class="visually-hidden">{ text!("Events and messages") }</h2>
             <div class="tabs" role="tablist" aria-label={text!("Events and messages")}
                 onkeydown={switch_by_key(&runtime, *tab)}>
-                { tab_button(&runtime, *tab, Tab::Log, "tab-log", text!("Event log").to_owned()) }
-                { tab_button(&runtime, *tab, Tab::InFlight, "tab-flights", flying) }
+                { tab_button(&runtime, *tab, LogTab::Log, "tab-log", text!("Event log").to_owned()) }
+                { tab_button(&runtime, *tab, LogTab::InFlight, "tab-flights", flying) }
             </div>
             <div class="tab-body" role="tabpanel" id="tab-body" aria-labelledby={id_of(*tab)}>
                 { body }
@@ -70,14 +70,20 @@ pub(crate) fn Lists(props: &ListsProps) -> Html {
     }
 }
 
-const fn id_of(tab: Tab) -> &'static str {
+const fn id_of(tab: LogTab) -> &'static str {
     match tab {
-        Tab::Log => "tab-log",
-        Tab::InFlight => "tab-flights",
+        LogTab::Log => "tab-log",
+        LogTab::InFlight => "tab-flights",
     }
 }
 
-fn tab_button(runtime: &Runtime, shown: Tab, tab: Tab, id: &'static str, text: String) -> Html {
+fn tab_button(
+    runtime: &Runtime,
+    shown: LogTab,
+    tab: LogTab,
+    id: &'static str,
+    text: String,
+) -> Html {
     let chosen = shown == tab;
     let on_click = runtime.send_callback(LayoutMessage::ShowTab(tab));
     html! {
@@ -89,13 +95,15 @@ fn tab_button(runtime: &Runtime, shown: Tab, tab: Tab, id: &'static str, text: S
 }
 
 /// Returns the handler of the arrow keys, which lead from one tab to the other.
-fn switch_by_key(runtime: &Runtime, shown: Tab) -> Callback<KeyboardEvent> {
+fn switch_by_key(runtime: &Runtime, shown: LogTab) -> Callback<KeyboardEvent> {
     let runtime = runtime.clone();
     Callback::from(move |event: KeyboardEvent| {
         let other = match keys::scoped_action(KeyScope::Tabs, &event.key()) {
-            Some(ScopedAction::Previous | ScopedAction::Next) if shown == Tab::Log => Tab::InFlight,
-            Some(ScopedAction::Previous | ScopedAction::Next | ScopedAction::First) => Tab::Log,
-            Some(ScopedAction::Last) => Tab::InFlight,
+            Some(ScopedAction::Previous | ScopedAction::Next) if shown == LogTab::Log => {
+                LogTab::InFlight
+            }
+            Some(ScopedAction::Previous | ScopedAction::Next | ScopedAction::First) => LogTab::Log,
+            Some(ScopedAction::Last) => LogTab::InFlight,
             _ => return,
         };
         event.prevent_default();

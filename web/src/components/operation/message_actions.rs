@@ -5,7 +5,7 @@ use ringside_language::text;
 use ringside_viewer::format;
 use yew::prelude::*;
 
-use crate::components::widgets::{DetentSlider, Picture, SLOWDOWN, duration, icon};
+use crate::components::widgets::{DetentSlider, EXTRA_DELAY, Picture, duration, icon};
 use crate::runtime::use_runtime;
 
 /// The initial position of the delay slider.
@@ -60,7 +60,7 @@ pub(super) fn MessageActions(props: &MessageActionsProps) -> Html {
                         onclick={act(Command::Delay { message: id, by })}>
                         { text!("Delay" in "button") }
                     </button>
-                    <DetentSlider label={text!("by")} scale={&SLOWDOWN} value={props.delay_ms}
+                    <DetentSlider label={text!("by")} scale={&EXTRA_DELAY} value={props.delay_ms}
                         on_set={props.on_delay.clone()} />
                 </div>
             }

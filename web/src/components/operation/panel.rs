@@ -26,10 +26,10 @@ pub(crate) struct OperationPanelProps {
     /// The current virtual time.
     pub(crate) now: Instant,
     /// Whether `operation` was selected explicitly. If not, it is the latest operation that the user sent.
-    pub(crate) selected: bool,
+    pub(crate) is_explicitly_selected: bool,
     /// Whether the selection follows the run: the app selects operations automatically as the run plays. While a story
     /// (a guided walk through a scenario) controls the selection, this is `None`, and the Follow button is hidden.
-    pub(crate) follows: Option<bool>,
+    pub(crate) is_following: Option<bool>,
     /// Whether the run is playing.
     pub(crate) playing: bool,
 }
@@ -41,14 +41,14 @@ pub(crate) fn OperationPanel(props: &OperationPanelProps) -> Html {
     let on_select_own = runtime.send_callback(SelectionMessage::SelectOwnOperation);
     let aside = html! {
         <span class="operation-asides">
-            if let Some(follows) = props.follows {
-                if props.selected && !follows {
+            if let Some(is_following) = props.is_following {
+                if props.is_explicitly_selected && !is_following {
                     <button type="button" class="quiet" aria-label={text!("Back to mine")}
                         title={text!("Back to the operation that you sent last")} onclick={on_select_own}>
                         { text!("Mine") }
                     </button>
                 }
-                { follow_button(&runtime, follows) }
+                { follow_button(&runtime, is_following) }
             }
             if let Some(operation) = &props.operation {
                 { neighbour_buttons(&runtime, operation) }
@@ -70,15 +70,15 @@ pub(crate) fn OperationPanel(props: &OperationPanelProps) -> Html {
 }
 
 /// Renders the Follow button, which turns the automatic selection of operations on or off.
-fn follow_button(runtime: &Runtime, follows: bool) -> Html {
-    let on_click = runtime.send_callback(SelectionMessage::SetFollowing(!follows));
-    let title = if follows {
+fn follow_button(runtime: &Runtime, is_following: bool) -> Html {
+    let on_click = runtime.send_callback(SelectionMessage::SetFollowing(!is_following));
+    let title = if is_following {
         text!("The view follows the run. Click here, or select anything, to keep this operation")
     } else {
         text!("The view keeps your selection. Click to follow the run")
     };
     html! {
-        <button type="button" class="follow-button" aria-pressed={follows.to_string()} {title}
+        <button type="button" class="follow-button" aria-pressed={is_following.to_string()} {title}
             onclick={on_click}>
             { text!("Follow") }
         </button>
@@ -126,7 +126,7 @@ fn request_summary(operation: &OperationFrame) -> Html {
 /// Renders the buttons that select the previous and the next operation.
 fn neighbour_buttons(runtime: &Runtime, operation: &OperationFrame) -> Html {
     let [previous, next] = operation.neighbours;
-    let button = |target: Option<RequestId>, name: &'static str, picture: Picture| {
+    let button = |target: Option<RequestId>, label: &'static str, picture: Picture| {
         let runtime = runtime.clone();
         let on_click = Callback::from(move |_: MouseEvent| {
             target
@@ -134,7 +134,7 @@ fn neighbour_buttons(runtime: &Runtime, operation: &OperationFrame) -> Html {
                 .for_each(|request| runtime.send(SelectionMessage::SelectOperation(request)));
         });
         html! {
-            <button type="button" class="icon-button operation-step" aria-label={name} title={name}
+            <button type="button" class="icon-button operation-step" aria-label={label} title={label}
                 disabled={target.is_none()} onclick={on_click}>
                 { icon(picture) }
             </button>
@@ -157,11 +157,11 @@ fn why_button(runtime: &Runtime, request: RequestId) -> Html {
 /// Renders how many replicas were asked, and how many answered in time, late or never.
 fn vote_counts(operation: &OperationFrame) -> Html {
     // Include a node that was asked to keep a hint only if its acknowledgement was a vote, whether in time or late.
-    let is_voter = |replica: &&ReplicaProgress| {
+    let is_included = |replica: &&ReplicaProgress| {
         replica.request_kind != ReplicaRequest::Hint
             || matches!(replica.vote, Vote::Counted(_) | Vote::Late(_))
     };
-    let asked: Vec<&ReplicaProgress> = operation.replicas.iter().filter(is_voter).collect();
+    let asked: Vec<&ReplicaProgress> = operation.replicas.iter().filter(is_included).collect();
     let count_votes = |predicate: fn(&Vote) -> bool| {
         asked.iter().filter(|replica| predicate(&replica.vote)).count()
     };
@@ -169,7 +169,10 @@ fn vote_counts(operation: &OperationFrame) -> Html {
         (text!("asked"), asked.len()),
         (text!("answered"), count_votes(|vote| matches!(vote, Vote::Counted(_)))),
         (text!("late"), count_votes(|vote| matches!(vote, Vote::Late(_)))),
-        (text!("never"), count_votes(|vote| matches!(vote, Vote::Lost { .. } | Vote::Never))),
+        (
+            text!("never"),
+            count_votes(|vote| matches!(vote, Vote::Lost { .. } | Vote::NoAnswerComing)),
+        ),
     ];
     let unneeded_count = count_votes(|vote| matches!(vote, Vote::NotNeeded(_)));
     let unneeded_item = (unneeded_count > 0).then(|| (text!("not needed"), unneeded_count));
@@ -219,7 +222,7 @@ fn describe_anomalies(operation: &OperationFrame) -> String {
 /// shift.
 fn outcome(operation: &OperationFrame, now: Instant, playing: bool) -> Html {
     let Some(outcome) = &operation.outcome else {
-        return html! { <InProgress time_limit={operation.time_limit} {now} {playing} /> };
+        return html! { <InProgress time_limit={operation.deadline} {now} {playing} /> };
     };
     let (class, picture) = match (outcome.ok, operation.anomalies.is_empty()) {
         (true, true) => ("outcome is-ok", Picture::Tick),

@@ -52,17 +52,24 @@ fn hint(hint: &HintFrame, invoked: Instant) -> String {
         HintStage::Kept(at) => {
             text!("{holder} keeps it for {target}{because}: since {time}", time = after(*at))
         }
-        HintStage::HandedOver(at) => {
+        HintStage::HandedOff(at) => {
             text!("{holder} kept it for {target}{because}: delivered {time}", time = after(*at))
         }
-        HintStage::Gone => text!("{holder} kept it for {target}{because}, but no longer does"),
+        HintStage::Dropped => text!("{holder} kept it for {target}{because}, but no longer does"),
         HintStage::Refused(why) => text!("none for {target} on {holder}: {why}"),
     }
 }
 
 fn repair(repair: &ReadRepairFrame, invoked: Instant) -> String {
-    let ReadRepairFrame { replica, sent_at: sent, before_reply, applied_at, changed, lost, .. } =
-        repair;
+    let ReadRepairFrame {
+        replica,
+        sent_at,
+        before_reply,
+        applied_at,
+        changed,
+        loss_reason: lost,
+        ..
+    } = repair;
     let brought: Vec<String> = (repair.versions.iter())
         .map(|version| match &version.value {
             Some(value) => format!("{} ({})", format::client_text(value), version.dot),
@@ -75,7 +82,7 @@ fn repair(repair: &ReadRepairFrame, invoked: Instant) -> String {
         (Some(at), _) if *changed => text!("repaired {time}", time = after(*at)),
         (Some(at), _) => text!("arrived {time}, but was not needed", time = after(*at)),
         (None, Some(why)) => text!("never arrived: {why}", why = loss_reason(*why)),
-        (None, None) => text!("sent {time}, in flight", time = after(*sent)),
+        (None, None) => text!("sent {time}, in flight", time = after(*sent_at)),
     };
     text!("{replica} lacked {versions}{when}: {end}", versions = brought.join(", "))
 }

@@ -54,7 +54,7 @@ pub(crate) fn VoteCircles(props: &VoteCirclesProps) -> Html {
     html! {
         <div class="counted-votes">
             <span class="counted-votes-letter">
-                <Explained of={Term::Vote}>{ format!("{letter} = {needed}") }</Explained>
+                <Explained of={Term::QuorumVotes}>{ format!("{letter} = {needed}") }</Explained>
             </span>
             <ul aria-label={text!("{letter} votes")}>{ for (0..*needed).map(circle) }</ul>
         </div>

@@ -25,7 +25,7 @@ pub(crate) fn Votes(props: &VotesProps) -> Html {
     let is_get = operation.operation == Operation::Get;
     let row = |replica: &ReplicaProgress| {
         let (class, word, at) = match (replica.request_kind, replica.vote) {
-            (ReplicaRequest::Hint, Vote::Waiting | Vote::Never) => {
+            (ReplicaRequest::Hint, Vote::Waiting | Vote::NoAnswerComing) => {
                 ("is-late", text!("no vote").to_owned(), None)
             }
             (_, vote) => vote_state(&vote),
@@ -94,7 +94,7 @@ pub(crate) fn Votes(props: &VotesProps) -> Html {
 fn vote_state(vote: &Vote) -> (&'static str, String, Option<Instant>) {
     match vote {
         Vote::Waiting => ("is-waiting", text!("waiting").to_owned(), None),
-        Vote::Never => ("is-lost", text!("never").to_owned(), None),
+        Vote::NoAnswerComing => ("is-lost", text!("never").to_owned(), None),
         Vote::Counted(at) => ("is-counted", text!("counted").to_owned(), Some(*at)),
         Vote::Late(at) => ("is-late", text!("late").to_owned(), Some(*at)),
         Vote::NotNeeded(at) => ("is-late", text!("not needed").to_owned(), Some(*at)),

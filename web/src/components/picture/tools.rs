@@ -68,7 +68,7 @@ fn merkle_tools(frame: &MerkleFrame) -> Vec<Tool> {
         ),
         Tool::action(
             text!("Watch again"),
-            Some(MerkleMessage::WatchAgain(line.id, line.began).into()),
+            Some(MerkleMessage::WatchAgain(line.id, line.began_at).into()),
         ),
     ]
 }

@@ -147,7 +147,7 @@ fn node_group(
         "spot",
         // A silent node is down or paused. A highlighted node is selected, or is the topic of the caption.
         appearance.is_silent.then_some("is-silent"),
-        appearance.is_marked.then_some("is-marked"),
+        appearance.is_highlighted.then_some("is-marked"),
         is_coordinator.then_some("is-asked"),
         holder.and_then(|holder| holder.fallback_for).map(|_| "is-fallback"),
     );
@@ -157,7 +157,7 @@ fn node_group(
                 <g transform={format!("scale({:.2})", spot.radius / HOLDER_RADIUS)}>
                     // A solid half circle on the left means that the node has the write. A dotted half circle on the
                     // right means that its reply counted towards the read. `pathLength` spaces the dots evenly.
-                    if holder.is_written {
+                    if holder.has_write {
                         { path("half", "M0-53A53 53 0 0 0 0 53".to_owned()) }
                     }
                     if holder.is_read {
@@ -211,7 +211,7 @@ fn notes(
     };
     notes.extend(long_value(holder).map(|value| shortened(&format::client_text(value), 14)));
     if props.ring.holders.len() <= MAX_ANNOTATED_HOLDERS && !props.ring.is_forecast {
-        notes.extend(holder.is_written.then(|| text!("written").to_owned()));
+        notes.extend(holder.has_write.then(|| text!("written").to_owned()));
         notes.extend(holder.is_read.then(|| text!("read" in "a copy").to_owned()));
     }
     notes
@@ -249,7 +249,8 @@ fn name_and_notes(spot: &Spot, notes: &[String]) -> Html {
 
 /// Wraps a note that is longer than `max_length` characters into two lines, at the last space that fits.
 fn wrap_note(note: &str, max_length: usize) -> Vec<String> {
-    let spaces = note.char_indices().take(max_length + 1).filter(|(_, letter)| *letter == ' ');
+    let spaces =
+        note.char_indices().take(max_length + 1).filter(|(_, character)| *character == ' ');
     match spaces.last().filter(|_| note.chars().count() > max_length) {
         Some((index, _)) => vec![note[..index].to_owned(), note[index + 1..].to_owned()],
         None => vec![note.to_owned()],
@@ -260,7 +261,7 @@ fn wrap_note(note: &str, max_length: usize) -> Vec<String> {
 /// values. A text below the marks gives the number of values. If there is only one value, the text is that
 /// value, shortened to `max_length` characters. A value of `None` is a tombstone.
 pub(super) fn value_marks(values: &[Option<String>], y: f64, max_length: usize) -> Html {
-    let caption = match values {
+    let label_text = match values {
         [] => return label("soft", 0.0, y + 10.0, text!("nothing").to_owned()),
         [None] => text!("deleted").to_owned(),
         [Some(value)] => shortened(&format::client_text(value), max_length),
@@ -277,12 +278,12 @@ pub(super) fn value_marks(values: &[Option<String>], y: f64, max_length: usize) 
         |(value, index): (&Option<String>, u8)| mark(value.as_deref(), x(index), y, size);
     html! {
         // The `key` attribute makes Yew create a new element for a new value, which restarts the arrival animation.
-        <g><g key={caption.clone()} class="held">
+        <g><g key={label_text.clone()} class="held">
             { for values.iter().zip(0..3).map(placed_mark) }
             if values.len() > 3 {
                 { label("word", x(3), y + 6.0, "+".to_owned()) }
             }
-            { label(if caption.chars().count() > MAX_VALUE_LENGTH { "long" } else { "word" }, 0.0, y + 29.0, caption) }
+            { label(if label_text.chars().count() > MAX_VALUE_LENGTH { "long" } else { "word" }, 0.0, y + 29.0, label_text) }
         </g></g>
     }
 }

@@ -16,7 +16,7 @@ pub(super) struct NodeAppearance {
     /// Whether the node is down or paused.
     pub(super) is_silent: bool,
     /// Whether the node is selected, or the caption is about it.
-    pub(super) is_marked: bool,
+    pub(super) is_highlighted: bool,
     /// A short note on the most notable fact about the node, if there is any.
     pub(super) note: Option<String>,
 }
@@ -46,7 +46,12 @@ pub(super) fn appearance(
     };
     let is_marked =
         model.selection.nodes.contains(&node.id) || model.selection.highlighted.contains(&node.id);
-    NodeAppearance { id: node.id, is_silent: !node.up || node.paused, is_marked, note: status }
+    NodeAppearance {
+        id: node.id,
+        is_silent: !node.up || node.paused,
+        is_highlighted: is_marked,
+        note: status,
+    }
 }
 
 /// Describes the full state of a node.

@@ -79,8 +79,8 @@ pub(super) fn node_name(frame: &Frame, node: &NodeFrame, behind: u32) -> String 
             "coordinates # operations"
         ));
     }
-    if node.wipes > 0 {
-        parts.push(count!(node.wipes, "disk lost # time", "disk lost # times"));
+    if node.wipe_count > 0 {
+        parts.push(count!(node.wipe_count, "disk lost # time", "disk lost # times"));
     }
     parts.join(", ")
 }

@@ -59,7 +59,7 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
     let partition_text = describe_partition(sides);
     // The links to draw individually. Cut links are left out during a partition, because the gaps in the ring already
     // show the partition.
-    let links: Vec<_> = frame
+    let blocked_links: Vec<_> = frame
         .cuts
         .iter()
         .filter(|_| partition_text.is_none())
@@ -79,7 +79,7 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
     // A *seat* is the circle in which a client is drawn. A button over the seat explains the answer shown in it.
     let explainable_answer =
         answer.map(|answer| (answer.request, arrangement.seats[seat_of(&arrangement, answer)]));
-    let menu = model
+    let menu_anchor = model
         .selection
         .node_menu
         .and_then(|id| Some((frame.nodes.get(id.index())?, arrangement.spot(id)?.centre)));
@@ -94,7 +94,7 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
                 <small class="ring-hint">{ text!("Drag a line across the ring to partition it.") }</small>
             }
             <div class="ring-box">
-                <RingDrawing arrangement={arrangement.clone()} ring={snapshot.ring.clone()} {nodes} {partition_text} blocked_links={links} {link_labels}
+                <RingDrawing arrangement={arrangement.clone()} ring={snapshot.ring.clone()} {nodes} {partition_text} {blocked_links} {link_labels}
                     {key_name} person={model.form.person} />
                 <div>{ for frame.nodes.iter().filter_map(|node| node_button(runtime, model, &arrangement, node, is_read_only)) }</div>
                 if let Some((request, seat)) = explainable_answer {
@@ -104,7 +104,7 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
                 }
                 <FlyingMessages arrangement={arrangement.clone()} playing={model.playing} />
             </div>
-            if let Some((node, position)) = menu {
+            if let Some((node, position)) = menu_anchor {
                 <NodeMenu node={node.clone()} name={describe_node(snapshot, node)} {position} form={model.form.clone()} />
             }
         </section>
@@ -123,8 +123,8 @@ fn describe_partition(sides: &[Vec<NodeId>]) -> Option<String> {
 /// already shows the partition.
 fn link_labels(frame: &Frame, members: &[NodeId], is_partitioned: bool) -> Vec<String> {
     let cuts = Cuts::new(members, &frame.cuts).describe().filter(|_| !is_partitioned);
-    let clogs = (!frame.clogs.is_empty()).then(|| describe_clogs(&frame.clogs));
-    cuts.map(|cuts| text!("cut: {cuts}")).into_iter().chain(clogs).collect()
+    let clog_label = (!frame.clogs.is_empty()).then(|| describe_clogs(&frame.clogs));
+    cuts.map(|cuts| text!("cut: {cuts}")).into_iter().chain(clog_label).collect()
 }
 
 /// Names the clogged links, or counts them if they are many.
@@ -191,12 +191,12 @@ fn Background(BackgroundProps { arrangement }: &BackgroundProps) -> Html {
                 // The drag has ended, with `pointerup` or `pointercancel`.
                 (event_type, Some((from, _))) => {
                     dragged_line.set(None);
-                    let side = arrangement.smaller_side(from, pointer());
+                    let smaller_side = arrangement.smaller_side(from, pointer());
                     if event_type == "pointerup"
                         && from.distance(pointer()) >= MIN_PARTITION_LINE_LENGTH
-                        && !side.is_empty()
+                        && !smaller_side.is_empty()
                     {
-                        runtime.send(Message::DrawPartition(side, [from, pointer()]));
+                        runtime.send(Message::DrawPartition(smaller_side, [from, pointer()]));
                     }
                 }
                 (_, None) => {}

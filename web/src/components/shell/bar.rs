@@ -32,7 +32,7 @@ pub(crate) fn bar(runtime: &Runtime, model: &ViewModel) -> Html {
                 <span class="bar-position">
                     if story.phase == Phase::Over {
                         { text!("The end") }
-                    } else if let Some(shown) = story.shown {
+                    } else if let Some(shown) = story.last_shown_step {
                         { text!("{part} of {cases}", part = shown + 1, cases = story.steps()) }
                     }
                     <button type="button" class="icon-button" aria-label={text!("Close the story")}

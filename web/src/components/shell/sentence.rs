@@ -24,7 +24,7 @@ pub(crate) fn sentence(runtime: &Runtime, model: &ViewModel, story_bar: Html) ->
     // A load would talk over everything else.
     let is_busy = model.playing
         && model.story.is_none()
-        && model.following == Some(true)
+        && model.follows_latest == Some(true)
         && model.snapshot.frame.workload.on;
     // The longest caption keeps the room for all of them, so that the picture does not jump.
     let steps = model
@@ -41,7 +41,7 @@ pub(crate) fn sentence(runtime: &Runtime, model: &ViewModel, story_bar: Html) ->
             <div class="caption-acts">
                 { story_bar }
                 <div id={CHOICES} />
-                if matches!(model.embedding, None | Some(Embedding::Acting)) && !model.is_lesson_shown() && snapshot.example.is_none() {
+                if matches!(model.embedding, None | Some(Embedding::Interactive)) && !model.is_lesson_shown() && snapshot.example.is_none() {
                     { offers(runtime, model) }
                 }
             </div>
@@ -72,10 +72,10 @@ fn caption_content(model: &ViewModel, shown: &Caption) -> Html {
             (_, Some(step)) => {
                 let position = text!(
                     "Step {step} of {steps}",
-                    step = story.shown.unwrap_or_default() + 1,
+                    step = story.last_shown_step.unwrap_or_default() + 1,
                     steps = story.steps()
                 );
-                return html! { <p><span class="visually-hidden">{ format!("{position}: ") }</span>{ translated(&step.step.caption) }</p> };
+                return html! { <p><span class="visually-hidden">{ format!("{position}: ") }</span>{ translated(&step.definition.caption) }</p> };
             }
             _ => return html! { <p>{ translated(&model.scenario.title) }</p> },
         }

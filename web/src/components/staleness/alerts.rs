@@ -28,7 +28,7 @@ const ENDED: usize = 5;
 /// The alerts in force with their runbooks, and the latest ended alerts with the reason why they ended.
 #[component]
 pub(super) fn Alerts(props: &AlertsProps) -> Html {
-    let Snapshot { slo_status, readings, frame, .. } = &*props.snapshot;
+    let Snapshot { slo_status, staleness_readings: readings, frame, .. } = &*props.snapshot;
     let status = |alert: &Alert| slo_status.objectives.get(alert.objective);
     let (lasting, ended): (Vec<&Alert>, Vec<&Alert>) =
         slo_status.alerts.iter().partition(|alert| alert.until_ms.is_none());

@@ -113,9 +113,9 @@ pub(super) fn data_table(title: &str, table_data: &Table) -> Html {
                 </thead>
                 <tbody>{ for table_data.rows.iter().map(render_row) }</tbody>
             </table>
-            if table_data.left_out > 0 {
+            if table_data.omitted_row_count > 0 {
                 <p class="empty">
-                    { text!("and {rows} earlier rows; pause to list them all.", rows = table_data.left_out) }
+                    { text!("and {rows} earlier rows; pause to list them all.", rows = table_data.omitted_row_count) }
                 </p>
             }
         </div>
@@ -137,12 +137,11 @@ pub(crate) struct ChartCanvasProps {
 #[component]
 pub(crate) fn ChartCanvas(props: &ChartCanvasProps) -> Html {
     let canvas = use_node_ref();
-    let visibility = use_visibility(&canvas);
+    let layout = use_canvas_layout(&canvas);
     // The theme and the size are dependencies only to trigger a repaint. `paint` reads both from the canvas element.
-    let dependencies =
-        (canvas.clone(), props.plot.clone(), props.theme, props.paint_index, visibility);
-    use_effect_with(dependencies, |(canvas, plot, _, paint_index, visibility)| {
-        let paint_timer = visibility.in_view.then(|| {
+    let dependencies = (canvas.clone(), props.plot.clone(), props.theme, props.paint_index, layout);
+    use_effect_with(dependencies, |(canvas, plot, _, paint_index, layout)| {
+        let paint_timer = layout.in_view.then(|| {
             let canvas = canvas.clone();
             let plot = plot.clone();
             Timeout::new(paint_index * PAINT_STAGGER_MS, move || {
@@ -159,7 +158,7 @@ pub(crate) fn ChartCanvas(props: &ChartCanvasProps) -> Html {
 
 /// The visibility and size of a canvas.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub(super) struct Visibility {
+pub(super) struct CanvasLayout {
     /// Whether any part of the canvas is on screen.
     in_view: bool,
     /// The width and height, in CSS pixels.
@@ -168,22 +167,22 @@ pub(super) struct Visibility {
 
 /// Watches the size of a canvas, and whether it is scrolled out of view.
 #[hook]
-pub(super) fn use_visibility(canvas: &NodeRef) -> Visibility {
-    let visibility = use_state(Visibility::default);
-    let setter = visibility.setter();
+pub(super) fn use_canvas_layout(canvas: &NodeRef) -> CanvasLayout {
+    let layout = use_state(CanvasLayout::default);
+    let setter = layout.setter();
     // Each of the two observers below updates one field, so each needs the current value of the other field. The
     // callbacks read it from this cell. They cannot read `layout`, because a captured state handle keeps its value
     // from the first render.
-    let latest_visibility = use_mut_ref(Visibility::default);
+    let latest_layout = use_mut_ref(CanvasLayout::default);
     use_effect_with(canvas.clone(), move |canvas| {
         let element = canvas.cast::<Element>();
         let on_resize = {
-            let latest_visibility = latest_visibility.clone();
+            let latest_layout = latest_layout.clone();
             let setter = setter.clone();
             let element = element.clone();
             move || {
                 if let Some(element) = &element {
-                    let mut latest = latest_visibility.borrow_mut();
+                    let mut latest = latest_layout.borrow_mut();
                     latest.size = (element.client_width(), element.client_height());
                     setter.set(*latest);
                 }
@@ -194,7 +193,7 @@ pub(super) fn use_visibility(canvas: &NodeRef) -> Visibility {
                 // The last entry is the most recent change.
                 let entry = entries.pop().dyn_into::<IntersectionObserverEntry>();
                 if let Ok(entry) = entry {
-                    let mut latest = latest_visibility.borrow_mut();
+                    let mut latest = latest_layout.borrow_mut();
                     latest.in_view = entry.is_intersecting();
                     setter.set(*latest);
                 }
@@ -211,5 +210,5 @@ pub(super) fn use_visibility(canvas: &NodeRef) -> Visibility {
             drop((resize_observer, on_intersect));
         }
     });
-    *visibility
+    *layout
 }

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use ringside_lab::Quorum;
 use ringside_lab::guarantees::Exception;
 use ringside_language::{count, text};
-use ringside_viewer::features::staleness::{Details, Predictions, StalenessReadings};
+use ringside_viewer::features::staleness::{Predictions, ReadingDetails, StalenessReadings};
 use ringside_viewer::{LayoutMessage, ViewModel, format};
 use yew::prelude::*;
 
@@ -22,9 +22,9 @@ const UNPREDICTED_MS: f64 = 100.0;
 /// Renders the curve with its legend.
 pub(super) fn curve(model: &ViewModel) -> Html {
     let predictions = &model.snapshot.predictions;
-    let Some(details) = &model.snapshot.readings.details else { return Html::default() };
+    let Some(details) = &model.snapshot.staleness_readings.details else { return Html::default() };
     let quorum = model.snapshot.frame.quorum;
-    let freshness = Freshness { predicted: predictions.curve(), measured: &details.curve };
+    let freshness = Freshness { forecast: predictions.curve(), measured: &details.curve };
     let shown = predictions.curve_quorum().unwrap_or(quorum);
     let name = |other| format::quorum_label(shown, other);
     let previous =
@@ -45,7 +45,7 @@ pub(super) fn curve(model: &ViewModel) -> Html {
         <figure class="curve" aria-label={text!("After a write")}>
             <ChartCanvas {plot} theme={model.layout.theme} paint_index=0 summary={freshness.describe_at(0.0)} />
             <figcaption>
-                <span data-term={Term::Prediction.english_name()}>{ line }</span>
+                <span data-term={Term::Pbs.english_name()}>{ line }</span>
                 <span>{ count!(reads, "dots: # read of this run", "dots: # reads of this run") }</span>
             </figcaption>
         </figure>
@@ -53,7 +53,7 @@ pub(super) fn curve(model: &ViewModel) -> Html {
 }
 
 /// Returns what contradicts the prediction now.
-fn exceptions(details: &Details, quorum: Quorum) -> &[Exception] {
+fn exceptions(details: &ReadingDetails, quorum: Quorum) -> &[Exception] {
     details.guarantee(quorum).map(|guarantee| guarantee.exceptions.as_slice()).unwrap_or_default()
 }
 
@@ -75,13 +75,13 @@ pub(super) fn CurveDetails(props: &CurveDetailsProps) -> Html {
     let CurveDetailsProps { readings, predictions, read_out_ms, quorum } = props;
     let runtime = use_runtime();
     let Some(details) = &readings.details else { return Html::default() };
-    let freshness = Freshness { predicted: predictions.curve(), measured: &details.curve };
+    let freshness = Freshness { forecast: predictions.curve(), measured: &details.curve };
     let on_set = Callback::from(move |ms: f64| runtime.send(LayoutMessage::SetCurveTime(ms)));
     let exceptions = exceptions(details, *quorum);
     let title = text!("How fresh is a read?");
     html! {
         <section class="curve-details" aria-label={title}>
-            <h3>{ label_text(&title.into(), Some(Term::Prediction)) }</h3>
+            <h3>{ label_text(&title.into(), Some(Term::Pbs)) }</h3>
             if !exceptions.is_empty() {
                 <p class="caveats is-broken">
                     <b>{ text!("The prediction does not hold now. ") }</b>
@@ -104,7 +104,7 @@ pub(super) fn CurveDetails(props: &CurveDetailsProps) -> Html {
 fn facts(freshness: &Freshness<'_>) -> Html {
     let fact =
         |name: String, value: String| html! { <div><dt>{ name }</dt><dd>{ value }</dd></div> };
-    let visibility = freshness.predicted.map(|forecast| forecast.t_visibility_ms.as_slice());
+    let visibility = freshness.forecast.map(|forecast| forecast.t_visibility_ms.as_slice());
     let visible = visibility.unwrap_or_default().iter().map(|quantile| {
         let name = text!("{share} fresh after", share = format::percent(quantile.quantile));
         fact(name, format::measured_duration_ms(quantile.value_ms))
@@ -113,7 +113,7 @@ fn facts(freshness: &Freshness<'_>) -> Html {
     html! {
         <dl class="facts" aria-label={text!("The curve in numbers")}>
             { for visible }
-            if let Some(forecast) = freshness.predicted {
+            if let Some(forecast) = freshness.forecast {
                 { fact(text!("trials").to_owned(), format::thousands(u64::from(forecast.trials))) }
             }
             { fact(text!("reads after a write").to_owned(), format::thousands(reads)) }

@@ -8,7 +8,7 @@ use ringside_viewer::state::theme::Theme;
 use web_sys::HtmlCanvasElement;
 use yew::prelude::*;
 
-use super::chart::use_visibility;
+use super::chart::use_canvas_layout;
 use super::slo::badge;
 use crate::components::widgets::glossary::Term;
 use crate::graphics::charts::paint_strips;
@@ -29,7 +29,7 @@ pub(super) struct LiveChartProps {
 pub(super) fn LiveChart(props: &LiveChartProps) -> Html {
     let LiveChartProps { title, strips, theme } = props;
     let canvas = use_node_ref();
-    let visibility = use_visibility(&canvas);
+    let visibility = use_canvas_layout(&canvas);
     use_effect_with(
         (canvas.clone(), strips.clone(), *theme, visibility),
         |(canvas, strips, ..)| {

@@ -109,7 +109,7 @@ fn slo_target(index: usize, status: &TargetStatus, compression: f64) -> Html {
                     { text!("{alert} since {time}", time = moment_ms(status.since_ms)) }
                 </span>
             </p>
-            <p class="slo-budget" data-term={Term::Budget.english_name()}>
+            <p class="slo-budget" data-term={Term::ErrorBudget.english_name()}>
                 { budget_bar(status) }
                 <span>{ describe_budget(status) }</span>
             </p>

@@ -136,8 +136,8 @@ fn describe_checked_operations(verdict: &Verdict) -> String {
     if verdict.unchecked_operations == 0 {
         return operations;
     }
-    let unrecorded = format::thousands(verdict.unchecked_operations);
-    text!("{operations} ({later} later ones were not recorded)", later = unrecorded)
+    let unchecked_count = format::thousands(verdict.unchecked_operations);
+    text!("{operations} ({later} later ones were not recorded)", later = unchecked_count)
 }
 
 /// Renders whether one session guarantee has held, with a witness if it was broken.

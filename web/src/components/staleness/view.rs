@@ -34,9 +34,9 @@ pub(crate) fn measurements_panel(_: &Runtime, model: &ViewModel) -> Html {
     let snapshot = &model.snapshot;
     html! {
         <Panel name="measurements" title={SidePanel::Measurements.title()}>
-            <CurveDetails readings={snapshot.readings.clone()} predictions={snapshot.predictions.clone()}
+            <CurveDetails readings={snapshot.staleness_readings.clone()} predictions={snapshot.predictions.clone()}
                 read_out_ms={model.layout.selected_curve_time_ms} quorum={snapshot.frame.quorum} />
-            <Charts readings={snapshot.readings.clone()} theme={model.layout.theme} playing={model.playing} />
+            <Charts readings={snapshot.staleness_readings.clone()} theme={model.layout.theme} playing={model.playing} />
         </Panel>
     }
 }

@@ -18,7 +18,7 @@ pub(crate) fn story_bar(runtime: &Runtime, story: &StoryState) -> Html {
             </button>
         }
     };
-    let shown = StoryPosition::Step(story.shown.unwrap_or_default());
+    let shown = StoryPosition::Step(story.last_shown_step.unwrap_or_default());
     html! {
         <>
             { arrow(false, text!("Previous step"), text!("Previous step (PgUp)")) }

@@ -24,7 +24,7 @@ pub(crate) struct JumpSummaryCardProps {
 pub(super) fn JumpSummaryCard(props: &JumpSummaryCardProps) -> Html {
     let JumpSummary {
         destination: mark_label,
-        time_apart: apart,
+        time_apart,
         changes: parts,
         request,
         old_and_new_key: keys,
@@ -36,7 +36,7 @@ pub(super) fn JumpSummaryCard(props: &JumpSummaryCardProps) -> Html {
                 if !mark_label.is_empty() {
                     <b>{ mark_label }</b>
                 }
-                <span class="landing-apart">{ apart }</span>
+                <span class="landing-apart">{ time_apart }</span>
                 if let Some(request) = request {
                     <button type="button" class="why-button" onclick={props.on_why.reform(move |_| request)}>
                         { text!("Why?") }

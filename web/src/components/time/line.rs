@@ -22,7 +22,7 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
     } else {
         (Picture::Play, text!("Play"))
     };
-    let (old, reads) = snapshot.read_counts;
+    let (old, reads) = snapshot.stale_and_total_reads;
     let quorum = snapshot.frame.quorum;
     let [whole, milli, micro] = format::clock(snapshot.frame.now);
     let counted = if reads < READS_FOR_A_RATE {

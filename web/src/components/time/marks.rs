@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use ringside_lab::timeline::MarkKind;
 use ringside_language::text;
-use ringside_viewer::state::timeline_position::{RunName, Ticks};
+use ringside_viewer::state::timeline_position::{MarkCounts, RunName};
 use ringside_viewer::{TimeMessage, format};
 use yew::prelude::*;
 
@@ -16,7 +16,7 @@ use crate::runtime::use_runtime;
 #[derive(PartialEq, Properties)]
 pub(crate) struct MarkJumpsProps {
     /// The marks of the run.
-    pub(crate) ticks: Rc<Ticks>,
+    pub(crate) ticks: Rc<MarkCounts>,
     /// The kind of mark to jump to; `None` for any.
     pub(crate) kind: Option<MarkKind>,
     /// The run and its forks.
@@ -74,7 +74,7 @@ pub(crate) fn MarkJumps(props: &MarkJumpsProps) -> Html {
 }
 
 /// Lists the kinds of marks, each with its shape and its count.
-fn kinds(ticks: &Ticks) -> Vec<Choice> {
+fn kinds(ticks: &MarkCounts) -> Vec<Choice> {
     let choice = |kind: MarkKind| {
         let count = format::thousands(ticks.total(Some(kind)));
         let text = format!("{} {} ({count})", symbol(kind), format::capitalised(kind.name()));

@@ -9,7 +9,7 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use super::ticks::TickRows;
+use super::ticks::MarkRows;
 use crate::runtime::use_runtime;
 
 /// The moments that the scrubber shows.
@@ -44,7 +44,7 @@ pub(crate) fn Scrubber(props: &ScrubberProps) -> Html {
     let progress = seeking.and_then(|seeking| seeking.progress);
     html! {
         <div class="scrubber" style={format!("--part:{elapsed_fraction:.5}")}>
-            <TickRows ticks={position.ticks.clone()} {elapsed_fraction} />
+            <MarkRows mark_counts={position.mark_counts.clone()} {elapsed_fraction} />
             <input type="range" aria-label={text!("Time")} min="0" max={most.to_string()} step="any"
                 value={value.to_string()} aria-valuetext={spoken(shown, position.furthest)}
                 oninput={on_input} onchange={on_change} />

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use ringside_lab::timeline::MarkKind;
 use ringside_language::{count, text};
 use ringside_viewer::pictures::Point;
-use ringside_viewer::state::timeline_position::Ticks;
+use ringside_viewer::state::timeline_position::MarkCounts;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
@@ -14,9 +14,9 @@ use crate::browser::resize_observer::ResizeWatcher;
 
 /// The props of `MarkRows`.
 #[derive(PartialEq, Properties)]
-pub(crate) struct TickRowsProps {
+pub(crate) struct MarkRowsProps {
     /// The marks to draw, counted by kind for each interval of the timeline.
-    pub(crate) ticks: Rc<Ticks>,
+    pub(crate) mark_counts: Rc<MarkCounts>,
     /// The current time as a fraction of the timeline, from 0 to 1.
     pub(crate) elapsed_fraction: f64,
 }
@@ -24,7 +24,7 @@ pub(crate) struct TickRowsProps {
 /// The height of a row, in SVG units.
 const ROW_HEIGHT: f64 = 6.0;
 /// Half the height of a shape, in SVG units.
-const HALF_SHAPE: f64 = 2.5;
+const HALF_SHAPE_HEIGHT: f64 = 2.5;
 
 /// The height of all five rows together, in SVG units. The stylesheet sets the height in pixels, which determines the
 /// size of a unit.
@@ -36,17 +36,17 @@ const MIN_SHAPE_DISTANCE: f64 = 6.0;
 
 /// The marks above the scrubber. A mark's kind determines its row and shape, and marks after the current time are paler.
 #[component]
-pub(super) fn TickRows(props: &TickRowsProps) -> Html {
+pub(super) fn MarkRows(props: &MarkRowsProps) -> Html {
     let container = use_node_ref();
     let width = use_width(&container);
-    let paths = use_memo((props.ticks.clone(), width), |(ticks, width)| {
-        MarkKind::ALL.map(|kind| marks_path(ticks, kind, *width))
+    let paths = use_memo((props.mark_counts.clone(), width), |(mark_counts, width)| {
+        MarkKind::ALL.map(|kind| marks_path(mark_counts, kind, *width))
     });
     let now_x = f64::from(width) * props.elapsed_fraction;
     html! {
         <div ref={container} class="tick-rows">
             <svg viewBox={format!("0 0 {} {HEIGHT}", width.max(1))} role="img"
-                aria-label={describe_marks(&props.ticks)}>
+                aria-label={describe_marks(&props.mark_counts)}>
                 { for MarkKind::ALL.iter().zip(&*paths).map(|(kind, path)| html! {
                     <path class={css_class(*kind)} d={path.clone()} />
                 }) }
@@ -67,8 +67,8 @@ const fn row_index(kind: MarkKind) -> u8 {
         | MarkKind::MissedOwnWrite
         | MarkKind::Conflict
         | MarkKind::LostWrite
-        | MarkKind::Overwritten => 2,
-        MarkKind::Failure => 3,
+        | MarkKind::LostUpdate => 2,
+        MarkKind::FailedOperation => 3,
         MarkKind::Alert | MarkKind::NotLinearizable => 4,
     }
 }
@@ -79,10 +79,10 @@ const fn css_class(kind: MarkKind) -> &'static str {
         MarkKind::Fault => "tick-fault",
         MarkKind::StaleRead => "tick-stale",
         MarkKind::BackwardRead | MarkKind::MissedOwnWrite => "tick-backward",
-        MarkKind::LostWrite | MarkKind::Overwritten => "tick-lost",
+        MarkKind::LostWrite | MarkKind::LostUpdate => "tick-lost",
         MarkKind::NotLinearizable => "tick-broken",
         MarkKind::Conflict => "tick-conflict",
-        MarkKind::Failure => "tick-failure",
+        MarkKind::FailedOperation => "tick-failure",
         MarkKind::Alert => "tick-alert",
     }
 }
@@ -93,28 +93,28 @@ pub(super) const fn symbol(kind: MarkKind) -> &'static str {
         MarkKind::Fault => "\u{25b2}",
         MarkKind::StaleRead => "\u{25cf}",
         MarkKind::BackwardRead | MarkKind::MissedOwnWrite => "\u{25c4}",
-        MarkKind::LostWrite | MarkKind::Overwritten => "\u{25bc}",
+        MarkKind::LostWrite | MarkKind::LostUpdate => "\u{25bc}",
         MarkKind::NotLinearizable => "\u{2605}",
         MarkKind::Conflict => "\u{25c6}",
-        MarkKind::Failure => "\u{2715}",
+        MarkKind::FailedOperation => "\u{2715}",
         MarkKind::Alert => "\u{25a0}",
     }
 }
 
 /// Returns one SVG path with all marks of a kind. `width` is the width of the timeline in SVG units.
-fn marks_path(ticks: &Ticks, kind: MarkKind, width: u32) -> AttrValue {
+fn marks_path(mark_counts: &MarkCounts, kind: MarkKind, width: u32) -> AttrValue {
     let width = f64::from(width.max(1));
-    let middle = ROW_HEIGHT * (f64::from(row_index(kind)) + 0.5);
-    let shapes = ticks.positions(kind, MIN_SHAPE_DISTANCE / width).into_iter();
+    let centre_y = ROW_HEIGHT * (f64::from(row_index(kind)) + 0.5);
+    let shapes = mark_counts.positions(kind, MIN_SHAPE_DISTANCE / width).into_iter();
     let shapes: Vec<String> =
-        shapes.map(|position| shape_path(kind, position * width, middle)).collect();
+        shapes.map(|position| shape_path(kind, position * width, centre_y)).collect();
     AttrValue::from(shapes.concat())
 }
 
 /// Returns the SVG path of one mark, centred on `(x, y)`. [`symbol`] shows the shape of each kind.
 fn shape_path(kind: MarkKind, x: f64, y: f64) -> String {
-    let half = HALF_SHAPE;
-    let size = HALF_SHAPE * 2.0;
+    let half = HALF_SHAPE_HEIGHT;
+    let size = HALF_SHAPE_HEIGHT * 2.0;
     match kind {
         MarkKind::Fault => format!("M{x:.1} {:.1}l{half} {size}h-{size}z", y - half),
         MarkKind::StaleRead => {
@@ -129,13 +129,13 @@ fn shape_path(kind: MarkKind, x: f64, y: f64) -> String {
         MarkKind::Conflict => {
             format!("M{x:.1} {:.1}l{half} {half}-{half} {half}-{half}-{half}z", y - half)
         }
-        MarkKind::LostWrite | MarkKind::Overwritten => {
+        MarkKind::LostWrite | MarkKind::LostUpdate => {
             format!("M{x:.1} {:.1}l-{half}-{size}h{size}z", y + half)
         }
         // This kind of mark is the most important, and occurs at most once for each key, so it is drawn as a large
         // star.
         MarkKind::NotLinearizable => star_path(x, y - half),
-        MarkKind::Failure => {
+        MarkKind::FailedOperation => {
             let left = x - half + 0.4;
             let top = y - half + 0.4;
             let arm = size - 0.8;
@@ -149,7 +149,7 @@ fn shape_path(kind: MarkKind, x: f64, y: f64) -> String {
 fn star_path(x: f64, y: f64) -> String {
     // The ten corners alternate between the outer and the inner radius. `polar` takes a fraction of a full turn.
     let point = |corner: u32| {
-        let radius = HALF_SHAPE * if corner.is_multiple_of(2) { 2.2 } else { 0.9 };
+        let radius = HALF_SHAPE_HEIGHT * if corner.is_multiple_of(2) { 2.2 } else { 0.9 };
         let from_middle = Point::polar(f64::from(corner) / 10.0, radius);
         format!("{:.1} {:.1}", x + from_middle.x, y + from_middle.y)
     };
@@ -157,8 +157,8 @@ fn star_path(x: f64, y: f64) -> String {
 }
 
 /// Describes the marks as a count per kind.
-fn describe_marks(ticks: &Ticks) -> String {
-    let totals = MarkKind::ALL.map(|kind| (kind, ticks.total(Some(kind))));
+fn describe_marks(mark_counts: &MarkCounts) -> String {
+    let totals = MarkKind::ALL.map(|kind| (kind, mark_counts.total(Some(kind))));
     let nonzero_totals = totals.into_iter().filter(|(_, count)| *count > 0);
     let parts: Vec<String> =
         nonzero_totals.map(|(kind, number)| describe_count(kind, number)).collect();
@@ -177,8 +177,8 @@ fn describe_count(kind: MarkKind, number: u64) -> String {
         MarkKind::Conflict => count!(number, "# conflict", "# conflicts"),
         MarkKind::LostWrite => count!(number, "# lost write", "# lost writes"),
         // A lost update is a write that was overwritten by a client that had read the same version.
-        MarkKind::Overwritten => count!(number, "# lost update", "# lost updates"),
-        MarkKind::Failure => count!(number, "# failed operation", "# failed operations"),
+        MarkKind::LostUpdate => count!(number, "# lost update", "# lost updates"),
+        MarkKind::FailedOperation => count!(number, "# failed operation", "# failed operations"),
         MarkKind::Alert => count!(number, "# alert", "# alerts"),
         MarkKind::NotLinearizable => {
             count!(number, "# non-linearizable answer", "# non-linearizable answers")
@@ -224,9 +224,9 @@ mod tests {
             |kind, at| Mark { at: Instant::from_us(at), entry_number: at, kind, request: None };
         let marks =
             [mark(MarkKind::StaleRead, 1), mark(MarkKind::StaleRead, 9), mark(MarkKind::Fault, 5)];
-        let ticks = Ticks::new(marks.iter(), Instant::from_us(10));
+        let ticks = MarkCounts::new(marks.iter(), Instant::from_us(10));
         assert_eq!(describe_marks(&ticks), "Marks: 1 fault, 2 stale reads");
-        assert_eq!(describe_marks(&Ticks::default()), "No marks");
+        assert_eq!(describe_marks(&MarkCounts::default()), "No marks");
         let drawn = MarkKind::ALL.map(|kind| marks_path(&ticks, kind, 600).matches('M').count());
         assert_eq!(drawn, [1, 2, 0, 0, 0, 0, 0, 0, 0, 0]);
     }

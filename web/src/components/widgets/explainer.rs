@@ -44,21 +44,22 @@ pub(crate) struct ExplainerProps {
 /// Shows the explanations, and renders the button that starts keyboard navigation through all terms.
 #[component]
 pub(crate) fn Explainer(props: &ExplainerProps) -> Html {
-    let explainer = use_memo((), |()| ExplainerState::default());
-    explainer.refresh(&props.snapshot);
+    let state = use_memo((), |()| ExplainerState::default());
+    state.refresh(&props.snapshot);
     use_effect_with((), {
-        let explainer = explainer.clone();
+        let state = state.clone();
         move |()| {
-            let listeners = explainer.listen();
+            let listeners = state.listen();
             move || drop(listeners)
         }
     });
     let on_click = {
-        let explainer = explainer.clone();
+        let state = state.clone();
         Callback::from(move |event: MouseEvent| {
-            let opener = event.target().and_then(|target| target.dyn_into::<HtmlElement>().ok());
-            explainer.opener.replace(opener);
-            explainer.move_focus(FocusMove::First);
+            let start_button =
+                event.target().and_then(|target| target.dyn_into::<HtmlElement>().ok());
+            state.start_button.replace(start_button);
+            state.move_focus(FocusMove::First);
         })
     };
     html! {
@@ -98,7 +99,7 @@ struct ExplainerState {
     /// The term that has the focus during keyboard navigation.
     focused_term: RefCell<Option<HtmlElement>>,
     /// The button that started keyboard navigation. Escape returns the focus to it.
-    opener: RefCell<Option<HtmlElement>>,
+    start_button: RefCell<Option<HtmlElement>>,
 }
 
 impl ExplainerState {
@@ -148,20 +149,20 @@ impl ExplainerState {
         let document = gloo::utils::document();
         let options =
             EventListenerOptions { passive: false, ..EventListenerOptions::run_in_capture_phase() };
-        let on = |name: &'static str, handler: fn(&Rc<Self>, &Event)| {
+        let add_listener = |name: &'static str, handler: fn(&Rc<Self>, &Event)| {
             let state = self.clone();
             EventListener::new_with_options(&document, name, options, move |event| {
                 handler(&state, event);
             })
         };
         vec![
-            on("pointerover", Self::on_pointer_over),
-            on("pointerdown", Self::on_pointer_down),
-            on("click", Self::on_click),
-            on("wheel", |state, _| state.hide()),
-            on("focusin", Self::on_focus),
-            on("focusout", Self::on_blur),
-            on("keydown", Self::on_key),
+            add_listener("pointerover", Self::on_pointer_over),
+            add_listener("pointerdown", Self::on_pointer_down),
+            add_listener("click", Self::on_click),
+            add_listener("wheel", |state, _| state.hide()),
+            add_listener("focusin", Self::on_focus),
+            add_listener("focusout", Self::on_blur),
+            add_listener("keydown", Self::on_key),
         ]
     }
 
@@ -289,9 +290,9 @@ impl ExplainerState {
             (_, Some(focus_move)) => self.move_focus(focus_move),
             ("Escape", _) if is_term_focused || self.tip.borrow().is_some() => {
                 self.hide();
-                if let Some(opener) = self.opener.take().filter(|_| is_term_focused) {
+                if let Some(start_button) = self.start_button.take().filter(|_| is_term_focused) {
                     self.is_keyboard_focus.set(false);
-                    let _ = opener.focus();
+                    let _ = start_button.focus();
                 }
             }
             ("Shift" | "Control" | "Alt" | "Meta", _) => return,

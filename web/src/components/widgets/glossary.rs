@@ -32,7 +32,7 @@ pub(crate) enum Term {
     Popularity,
     Latency,
     LossRate,
-    Vote,
+    QuorumVotes,
     Answers,
     ReplicaDigest,
     HintsAndRepairs,
@@ -46,10 +46,10 @@ pub(crate) enum Term {
     RunDigest,
     LostMessages,
     Slo,
-    Budget,
+    ErrorBudget,
     Verdict,
     Phi,
-    Prediction,
+    Pbs,
 }
 
 /// The app writes an empty list of replaced writes as `{}`. The texts below cannot contain `{}`, because braces mark
@@ -149,7 +149,7 @@ const ENTRIES: [(Term, Label, Label); 31] = [
         label!("The share of messages between nodes that never arrive."),
     ),
     (
-        Term::Vote,
+        Term::QuorumVotes,
         label!("Quorum votes"),
         label!(
             "There is one circle for each answer that the operation needs. When the last circle \
@@ -262,7 +262,7 @@ const ENTRIES: [(Term, Label, Label); 31] = [
         ),
     ),
     (
-        Term::Budget,
+        Term::ErrorBudget,
         label!("Error budget"),
         label!(
             "The share of an SLO\u{2019}s allowed violations that is left. At 100% none of the \
@@ -286,7 +286,7 @@ const ENTRIES: [(Term, Label, Label); 31] = [
         ),
     ),
     (
-        Term::Prediction,
+        Term::Pbs,
         label!("PBS"),
         label!(
             "Probabilistically bounded staleness. This model uses message delays to predict how \
@@ -333,7 +333,7 @@ impl Term {
         let describe_quorum = |needed: u16| {
             text!(
                 "Now {least} of {n}. {promise}",
-                promise = frame.guarantee.describe(),
+                promise = frame.read_guarantee.describe(),
                 least = needed
             )
         };
@@ -347,10 +347,10 @@ impl Term {
                 // `Strength::Broken` means that R + W > N, yet a read can miss the last write. Only that case needs a
                 // reason.
                 let reason = frame
-                    .guarantee
+                    .read_guarantee
                     .reason()
-                    .filter(|_| frame.guarantee.strength() == Strength::Broken);
-                [Some(frame.guarantee.describe()), reason]
+                    .filter(|_| frame.read_guarantee.strength() == Strength::Broken);
+                [Some(frame.read_guarantee.describe()), reason]
                     .into_iter()
                     .flatten()
                     .collect::<Vec<_>>()
@@ -373,7 +373,7 @@ impl Term {
                 text!("Now {rate} operations a second.")
             }
             Self::Workload => text!("Now it is off.").to_owned(),
-            Self::Vote => text!("Now a read needs {r} and a write {w}."),
+            Self::QuorumVotes => text!("Now a read needs {r} and a write {w}."),
             Self::ReplicaDigest if !settings.quorum.digests => {
                 text!("Digest reads are off now.").to_owned()
             }
@@ -423,7 +423,7 @@ mod tests {
         assert!(
             now(&lab, Term::W).starts_with("Now 1 of 3. Read and write quorums may not overlap")
         );
-        assert!(now(&lab, Term::Vote).contains("a read needs 1 and a write 1"));
+        assert!(now(&lab, Term::QuorumVotes).contains("a read needs 1 and a write 1"));
     }
 
     #[test]

@@ -10,14 +10,14 @@ const fn scale(values: &'static [f64], unit: Unit) -> Scale {
     Scale { values, unit, infinity_label: None }
 }
 
-const INFINITE: f64 = f64::INFINITY;
+const INFINITY: f64 = f64::INFINITY;
 const SECOND: f64 = 1e3;
 const MINUTE: f64 = 60.0 * SECOND;
 const HOUR: f64 = 60.0 * MINUTE;
 const DAY: f64 = 24.0 * HOUR;
 
 /// The rate of the workload, in operations per second.
-pub(crate) static RATE: Scale = scale(
+pub(crate) static WORKLOAD_RATE: Scale = scale(
     &[1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, 1_000.0, 2_000.0, 5_000.0],
     Unit::PerSecond,
 );
@@ -98,7 +98,7 @@ pub(crate) static LIFETIME: Scale = Scale {
         HOUR,
         DAY,
         10.0 * DAY,
-        INFINITE,
+        INFINITY,
     ],
     unit: Unit::Time,
     infinity_label: Some(label!("forever")),
@@ -111,14 +111,14 @@ pub(crate) static KEYS_PER_SECOND: Scale = scale(
 );
 
 /// A count without a unit, such as a batch size.
-pub(crate) static NUMBER: Scale = scale(
+pub(crate) static COUNT: Scale = scale(
     &[1.0, 2.0, 3.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, 1_000.0, 10_000.0],
     Unit::Plain,
 );
 
 /// A limit on the number of operations in progress, which may be unlimited.
 pub(crate) static CONCURRENCY_LIMIT: Scale = Scale {
-    values: &[1.0, 2.0, 3.0, 5.0, 10.0, 20.0, 50.0, 100.0, 500.0, INFINITE],
+    values: &[1.0, 2.0, 3.0, 5.0, 10.0, 20.0, 50.0, 100.0, 500.0, INFINITY],
     unit: Unit::Plain,
     infinity_label: Some(label!("unlimited")),
 };
@@ -147,7 +147,7 @@ pub(crate) static MAILBOX_SIZE: Scale = scale(
 pub(crate) static CHAOS: Scale = scale(&[0.0, 0.05, 0.1, 0.2, 0.3, 0.5, 0.75, 1.0], Unit::Percent);
 
 /// The extra delay of a slow node, or of one message.
-pub(crate) static SLOWDOWN: Scale =
+pub(crate) static EXTRA_DELAY: Scale =
     scale(&[1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, 1_000.0], Unit::Time);
 
 /// The extra delay of a slow link between two nodes.
@@ -189,7 +189,7 @@ mod tests {
     #[test]
     fn scales_ascend_and_find_their_own_stops() {
         let all = [
-            &RATE,
+            &WORKLOAD_RATE,
             &SHARE,
             &WORKING_SET,
             &MEAN_DELAY,
@@ -198,7 +198,7 @@ mod tests {
             &RETENTION_TIME,
             &LIFETIME,
             &KEYS_PER_SECOND,
-            &NUMBER,
+            &COUNT,
             &CONCURRENCY_LIMIT,
             &QUANTILE,
             &PHI,
@@ -206,7 +206,7 @@ mod tests {
             &SERVICE_TIME,
             &MAILBOX_SIZE,
             &CHAOS,
-            &SLOWDOWN,
+            &EXTRA_DELAY,
             &LINK_DELAY,
             &SKEW,
             &DRIFT,
@@ -217,25 +217,25 @@ mod tests {
                 assert_eq!(scale.nearest(scale.value(stop)), stop);
             }
         }
-        assert_eq!(RATE.nearest(12.0), 3);
-        assert_eq!(RATE.nearest(INFINITE), 0, "infinity does not panic");
+        assert_eq!(WORKLOAD_RATE.nearest(12.0), 3);
+        assert_eq!(WORKLOAD_RATE.nearest(INFINITY), 0, "infinity does not panic");
         assert_eq!(LIFETIME.nearest(20.0 * DAY), LIFETIME.last() - 1);
     }
 
     #[test]
     fn values_are_written_with_their_unit() {
-        assert_eq!(RATE.written(12.0), "12/s");
+        assert_eq!(WORKLOAD_RATE.written(12.0), "12/s");
         assert_eq!(MEAN_DELAY.written(10.9), "10.9 ms");
         assert_eq!(MESSAGE_FAULT_SHARE.written(0.005), "0.5%");
         assert_eq!(WORKING_SET.written(1.0), "1 key");
         assert_eq!(PERIOD.written(500.0), "500 ms");
-        assert_eq!([LIFETIME.written(3.0 * HOUR), LIFETIME.written(INFINITE)], ["3 h", "forever"]);
+        assert_eq!([LIFETIME.written(3.0 * HOUR), LIFETIME.written(INFINITY)], ["3 h", "forever"]);
         assert_eq!([SKEW.written(-500.0), SKEW.written(SECOND)], ["\u{2212}500 ms", "+1 s"]);
         assert_eq!([DRIFT.written(0.0), DRIFT.written(1_000.0)], ["0 ppm", "+1\u{202f}000 ppm"]);
         assert_eq!(
-            [QUANTILE.written(0.95), CONCURRENCY_LIMIT.written(INFINITE)],
+            [QUANTILE.written(0.95), CONCURRENCY_LIMIT.written(INFINITY)],
             ["p95", "unlimited"]
         );
-        assert_eq!([NUMBER.written(10_000.0), PHI.written(0.5)], ["10\u{202f}000", "0.5"]);
+        assert_eq!([COUNT.written(10_000.0), PHI.written(0.5)], ["10\u{202f}000", "0.5"]);
     }
 }

@@ -19,7 +19,7 @@ const MIN_RELIABLE_READS: u64 = 30;
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Freshness<'a> {
     /// The PBS forecast, or `None` if it is not ready yet or cannot be made.
-    pub(crate) predicted: Option<&'a Forecast>,
+    pub(crate) forecast: Option<&'a Forecast>,
     /// The points that were measured in the run. Each point covers the reads in one range of times after a write.
     pub(crate) measured: &'a [CurvePoint],
 }
@@ -27,13 +27,13 @@ pub(crate) struct Freshness<'a> {
 impl Freshness<'_> {
     /// Whether the curve has neither a forecast nor a measured point.
     pub(crate) fn is_empty(&self) -> bool {
-        self.predicted.is_none() && self.measured.is_empty()
+        self.forecast.is_none() && self.measured.is_empty()
     }
 
     /// Returns the predicted chance of a fresh read `ms` after a write, interpolated linearly between the forecast's
     /// points. Returns `None` if there is no forecast, or if `ms` is after the forecast's last point.
     pub(crate) fn predicted_at(&self, ms: f64) -> Option<f64> {
-        let forecast_points = &self.predicted?.fresh;
+        let forecast_points = &self.forecast?.fresh;
         let next_index = forecast_points.partition_point(|(at, _)| *at < ms);
         let (next_ms, next_share) = forecast_points.get(next_index)?;
         let Some((previous_ms, previous_share)) =
@@ -98,13 +98,13 @@ impl Freshness<'_> {
     pub(crate) fn plot(
         &self,
         name: &str,
-        previous: Option<(&str, &Forecast)>,
-        slowest_ms: f64,
+        previous_forecast: Option<(&str, &Forecast)>,
+        worst_case_visibility_ms: f64,
     ) -> Plot {
         // Round up to 1, 2 or 5 times a power of ten. The axis ends no later than the last time that the user can
         // select.
-        let axis_end_ms =
-            round_step(slowest_ms.max(1.0)).min(SELECTABLE_TIMES_MS[SELECTABLE_TIMES_MS.len() - 1]);
+        let axis_end_ms = round_step(worst_case_visibility_ms.max(1.0))
+            .min(SELECTABLE_TIMES_MS[SELECTABLE_TIMES_MS.len() - 1]);
         let visible_points = |forecast: &Forecast| -> Vec<(f64, Share)> {
             // The tolerance of 0.1% prevents a rounding error from dropping a point that lies at the very end of the
             // axis.
@@ -118,10 +118,10 @@ impl Freshness<'_> {
         let stale_line = |name, stroke, fresh: &[(f64, Share)]| {
             Line::new(name, stroke, fresh.iter().map(|(at, share)| (*at, Some(1.0 - share.value))))
         };
-        let predicted = self.predicted.map(visible_points).unwrap_or_default();
+        let predicted = self.forecast.map(visible_points).unwrap_or_default();
         let mut lines = vec![stale_line(name, Stroke::Solid, &predicted)];
         lines.extend(
-            previous
+            previous_forecast
                 .map(|(name, forecast)| stale_line(name, Stroke::Grey, &visible_points(forecast))),
         );
         let points =
@@ -178,7 +178,7 @@ impl Freshness<'_> {
             };
             self.measured.iter().map(row).collect()
         };
-        Table { headers, rows, left_out: 0 }
+        Table { headers, rows, omitted_row_count: 0 }
     }
 }
 
@@ -234,7 +234,7 @@ mod tests {
     #[test]
     fn chances_are_interpolated_between_the_forecast_times() {
         let forecast = forecast();
-        let curve = Freshness { predicted: Some(&forecast), measured: &[] };
+        let curve = Freshness { forecast: Some(&forecast), measured: &[] };
         for ms in [0.0, 0.7, 3.3, 61.0] {
             let chance = curve.predicted_at(ms).expect("a chance");
             assert!((chance - (1.0 - 0.5 * (-ms / 10.0_f64).exp())).abs() < 2e-4, "{ms}: {chance}");
@@ -246,7 +246,8 @@ mod tests {
     fn the_sentence_describes_the_measured_and_the_predicted_chance() {
         let forecast = forecast();
         let measured = [point(4.0, 0.7)];
-        let sentence = |predicted, measured, ms| Freshness { predicted, measured }.describe_at(ms);
+        let sentence =
+            |predicted, measured, ms| Freshness { forecast: predicted, measured }.describe_at(ms);
         assert_eq!(
             sentence(Some(&forecast), &measured, 5.0),
             "A read that starts 5 ms after a write is acknowledged saw it in 70% of 40 cases; PBS \
@@ -265,17 +266,17 @@ mod tests {
     fn the_difference_is_weighted_by_reads() {
         let forecast = forecast();
         let exact = |from_ms: f64| {
-            let curve = Freshness { predicted: Some(&forecast), measured: &[] };
+            let curve = Freshness { forecast: Some(&forecast), measured: &[] };
             point(from_ms, curve.predicted_at(from_ms * 1.5).expect("a chance"))
         };
         let mut measured = [exact(1.0), exact(8.0)];
         let apart = |measured: &[CurvePoint]| {
-            Freshness { predicted: Some(&forecast), measured }.rms_error().expect("a difference")
+            Freshness { forecast: Some(&forecast), measured }.rms_error().expect("a difference")
         };
         assert!(apart(&measured) < 1e-12);
         measured[0].fresh.value += 0.02;
         assert!((apart(&measured) - 0.02 / 2.0_f64.sqrt()).abs() < 1e-9);
-        assert_eq!(Freshness { predicted: Some(&forecast), measured: &[] }.rms_error(), None);
+        assert_eq!(Freshness { forecast: Some(&forecast), measured: &[] }.rms_error(), None);
     }
 
     #[test]
@@ -283,19 +284,19 @@ mod tests {
         let forecast = forecast();
         let measured = [point(4.0, 0.7)];
         let before =
-            Freshness { predicted: Some(&forecast), measured: &measured }.plot("R 1", None, 62.0);
+            Freshness { forecast: Some(&forecast), measured: &measured }.plot("R 1", None, 62.0);
         assert!((before.point_series[0].points[0].value - 0.3).abs() < 1e-9);
         assert_eq!(before.lines[0].values.len(), before.band.len());
 
         let fresh = curve_times_ms().into_iter().map(|ms| (ms, share(1.0))).collect();
         let strict = Forecast { fresh, ..Forecast::default() };
-        let after = Freshness { predicted: Some(&strict), measured: &[] }.plot(
+        let after = Freshness { forecast: Some(&strict), measured: &[] }.plot(
             "R 2",
             Some(("R 1", &forecast)),
             62.0,
         );
         assert_eq!((&after.x_axis, &after.y_axis), (&before.x_axis, &before.y_axis));
         assert_eq!(after.lines[1], Line { stroke: Stroke::Grey, ..before.lines[0].clone() });
-        assert!(Freshness { predicted: None, measured: &[] }.plot("", None, 0.0).is_empty());
+        assert!(Freshness { forecast: None, measured: &[] }.plot("", None, 0.0).is_empty());
     }
 }

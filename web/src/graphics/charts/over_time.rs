@@ -64,11 +64,14 @@ pub(crate) static CHARTS: [TimeChart; 7] = [
             let staleness = &data.measured.staleness;
             let stale = staleness.stale;
             let reads = staleness.reads;
-            let rate = format::share_of(stale, reads);
+            let share_text = format::share_of(stale, reads);
             // With few reads, `share_of` returns a text such as "3 of 41" instead of a percentage. The sentence already
             // has those two numbers, so append `share_text` only if it is a percentage.
-            if rate.ends_with('%') {
-                return text!("{stale} of {reads} reads so far were stale: {rate}.");
+            if share_text.ends_with('%') {
+                return text!(
+                    "{stale} of {reads} reads so far were stale: {rate}.",
+                    rate = share_text
+                );
             }
             text!("{stale} of {reads} reads so far were stale.")
         },
@@ -187,14 +190,17 @@ pub(crate) static CHARTS: [TimeChart; 7] = [
 ];
 
 fn stale_reads(data: &ChartData<'_>) -> Plot {
-    let rate = line(data, text!("stale"), Stroke::Solid, |window| {
+    let share_line = line(data, text!("stale"), Stroke::Solid, |window| {
         (window.reads > 0).then(|| window.stale as f64 / window.reads as f64)
     });
-    let alerts = |status: &TargetStatus| alert_thresholds(status, format::percent);
-    let thresholds =
-        slo_thresholds(data, |indicator| matches!(indicator, Indicator::StaleReadRate), alerts);
-    let max_value = y_axis_max(y_values(std::slice::from_ref(&rate)), &thresholds);
-    time_plot(data, Axis::shares(text!("share of reads"), max_value), vec![rate], thresholds)
+    let to_thresholds = |status: &TargetStatus| alert_thresholds(status, format::percent);
+    let thresholds = slo_thresholds(
+        data,
+        |indicator| matches!(indicator, Indicator::StaleReadRate),
+        to_thresholds,
+    );
+    let max_value = y_axis_max(y_values(std::slice::from_ref(&share_line)), &thresholds);
+    time_plot(data, Axis::shares(text!("share of reads"), max_value), vec![share_line], thresholds)
 }
 
 fn staleness_age(data: &ChartData<'_>) -> Plot {
@@ -204,7 +210,7 @@ fn staleness_age(data: &ChartData<'_>) -> Plot {
         line(data, "p50", Stroke::Dotted, |window| window.age_ms.p50),
         line(data, text!("max"), Stroke::TableOnly, |window| window.age_ms.max),
     ];
-    let target_thresholds = |status: &TargetStatus| {
+    let to_thresholds = |status: &TargetStatus| {
         // `status.objective` is the definition of the SLO.
         let value = status.objective.target;
         let name = text!("p95 at most {target}", target = format::configured_duration_ms(value));
@@ -213,11 +219,16 @@ fn staleness_age(data: &ChartData<'_>) -> Plot {
     let thresholds = slo_thresholds(
         data,
         |indicator| matches!(indicator, Indicator::StalenessAge { .. }),
-        target_thresholds,
+        to_thresholds,
     );
     // The last line, "max", appears only in the table, so it must not stretch the axis.
     let max_value = y_axis_max(y_values(&lines[..3]), &thresholds);
-    time_plot(data, Axis::ms(text!("age of the returned value"), max_value), lines, thresholds)
+    time_plot(
+        data,
+        Axis::linear_ms(text!("age of the returned value"), max_value),
+        lines,
+        thresholds,
+    )
 }
 
 /// Plots how long acknowledged writes took to reach all their replicas, and how long the oldest unfinished write has
@@ -229,11 +240,12 @@ fn convergence(data: &ChartData<'_>) -> Plot {
         line(data, "p50", Stroke::Dotted, |window| window.convergence_ms[0]),
         line(data, text!("waiting"), Stroke::Thin, |window| window.oldest_pending_ms),
     ];
-    let alerts = |status: &TargetStatus| alert_thresholds(status, format::configured_duration_ms);
+    let to_thresholds =
+        |status: &TargetStatus| alert_thresholds(status, format::configured_duration_ms);
     let thresholds = slo_thresholds(
         data,
         |indicator| matches!(indicator, Indicator::Convergence { .. }),
-        alerts,
+        to_thresholds,
     );
     let y_axis = log_axis(text!("until all replicas have it"), &lines, &thresholds);
     time_plot(data, y_axis, lines, thresholds)
@@ -351,7 +363,7 @@ fn log_axis(name: &str, lines: &[Line], thresholds: &[Threshold]) -> Axis {
     let max_value = y_values(lines)
         .chain(thresholds.iter().map(|threshold| threshold.value))
         .fold(1.0, f64::max);
-    Axis::decades(name, min_value.clamp(0.1, max_value), max_value)
+    Axis::log_ms(name, min_value.clamp(0.1, max_value), max_value)
 }
 
 fn time_plot(

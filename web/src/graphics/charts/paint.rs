@@ -116,7 +116,7 @@ impl PlotPainter<'_> {
 
     fn draw_grid(&self, chart: &mut PlottersChart<'_>) -> PaintResult {
         let (x_min, x_max) = self.plot.x_axis.transformed_ends();
-        let style = self.palette.rule.stroke_width(self.device_pixels(1.0));
+        let style = self.palette.grid_colour.stroke_width(self.device_pixels(1.0));
         let grid_lines = self.plot.y_axis.ticks.iter().map(|tick| {
             let y = self.plot.y_axis.scale.transform(tick.value);
             PathElement::new(vec![(x_min, y), (x_max, y)], style)
@@ -135,7 +135,7 @@ impl PlotPainter<'_> {
         let low = intervals.clone().map(|(at, (low, _))| self.chart_position(*at, *low));
         let high = intervals.rev().map(|(at, (_, high))| self.chart_position(*at, *high));
         let corners: Vec<(f64, f64)> = low.chain(high).collect();
-        let style = self.palette.ink.mix(0.15).filled();
+        let style = self.palette.data_colour.mix(0.15).filled();
         chart.draw_series([Polygon::new(corners, style)])?;
         Ok(())
     }
@@ -143,7 +143,7 @@ impl PlotPainter<'_> {
     /// Draws each threshold as a dashed horizontal line, unless the threshold lies above the top of the y axis.
     fn draw_thresholds(&self, chart: &mut PlottersChart<'_>) -> PaintResult {
         let (x_min, x_max) = self.plot.x_axis.transformed_ends();
-        let style = self.palette.soft.stroke_width(self.device_pixels(1.25));
+        let style = self.palette.muted_colour.stroke_width(self.device_pixels(1.25));
         let dash = self.signed_device_pixels(2.0);
         let gap = self.signed_device_pixels(4.0);
         for threshold in &self.plot.thresholds {
@@ -160,7 +160,7 @@ impl PlotPainter<'_> {
     fn draw_line(&self, chart: &mut PlottersChart<'_>, line: &Line) -> PaintResult {
         let width = if line.stroke == Stroke::Thin { 1.0 } else { 2.0 };
         let opacity = if line.stroke == Stroke::Grey { 0.35 } else { 1.0 };
-        let style = self.palette.ink.mix(opacity).stroke_width(self.device_pixels(width));
+        let style = self.palette.data_colour.mix(opacity).stroke_width(self.device_pixels(width));
         let positions: Vec<Option<(f64, f64)>> = line
             .values
             .iter()
@@ -205,17 +205,20 @@ impl PlotPainter<'_> {
     /// Draws a point with its confidence interval. A faint point, which has too little data to be reliable, is small
     /// and hollow, and has no interval. If a point lies below the axis, only its interval is drawn.
     fn draw_point(&self, chart: &mut PlottersChart<'_>, point: &Point) -> PaintResult {
-        let soft_style = self.palette.soft.stroke_width(self.device_pixels(1.0));
+        let muted_style = self.palette.muted_colour.stroke_width(self.device_pixels(1.0));
         if !point.is_faint {
             let ends = vec![
                 self.chart_position(point.at, point.low),
                 self.chart_position(point.at, point.high),
             ];
-            chart.draw_series([PathElement::new(ends, soft_style)])?;
+            chart.draw_series([PathElement::new(ends, muted_style)])?;
         }
         if point.value >= self.plot.y_axis.from {
-            let (size, style) =
-                if point.is_faint { (3.0, soft_style) } else { (4.0, self.palette.ink.filled()) };
+            let (size, style) = if point.is_faint {
+                (3.0, muted_style)
+            } else {
+                (4.0, self.palette.data_colour.filled())
+            };
             let position = self.chart_position(point.at, point.value);
             chart.draw_series([Circle::new(position, self.device_pixels(size), style)])?;
         }
@@ -230,14 +233,13 @@ impl PlotPainter<'_> {
         let mut occupied: Vec<[f64; 3]> = Vec::new();
         for point in self.points() {
             let Some(label) = &point.label else { continue };
-            let (x, y) = to_pixels(chart, self.chart_position(point.at, point.value));
-            let end = x + gap + self.text_writer.width(label);
-            if occupied
-                .iter()
-                .all(|[from, to, label_y]| end < *from || x > *to || (y - label_y).abs() > height)
-            {
+            let (x, y) = canvas_position(chart, self.chart_position(point.at, point.value));
+            let right_edge = x + gap + self.text_writer.width(label);
+            if occupied.iter().all(|[from, to, label_y]| {
+                right_edge < *from || x > *to || (y - label_y).abs() > height
+            }) {
                 self.text_writer.write(label, x + gap, y - height / 2.0, Anchor::Left);
-                occupied.push([x, end, y]);
+                occupied.push([x, right_edge, y]);
             }
         }
     }
@@ -250,12 +252,12 @@ impl PlotPainter<'_> {
         let y_min = plot.y_axis.transformed_ends().0;
         let gap = 5.0 * self.density;
         for tick in &plot.y_axis.ticks {
-            let (x, y) = to_pixels(chart, (x_min, plot.y_axis.scale.transform(tick.value)));
+            let (x, y) = canvas_position(chart, (x_min, plot.y_axis.scale.transform(tick.value)));
             text_writer.write(&tick.text, x - gap, y, Anchor::Right);
         }
         let mut previous_end = f64::NEG_INFINITY;
         for tick in &plot.x_axis.ticks {
-            let (x, y) = to_pixels(chart, (plot.x_axis.scale.transform(tick.value), y_min));
+            let (x, y) = canvas_position(chart, (plot.x_axis.scale.transform(tick.value), y_min));
             let half_width = text_writer.width(&tick.text) / 2.0;
             // Skip a label that would overlap the previous one.
             if x - half_width > previous_end + gap {
@@ -263,7 +265,7 @@ impl PlotPainter<'_> {
                 previous_end = x + half_width;
             }
         }
-        let (right, bottom) = to_pixels(chart, (plot.x_axis.transformed_ends().1, y_min));
+        let (right, bottom) = canvas_position(chart, (plot.x_axis.transformed_ends().1, y_min));
         text_writer.write(
             &plot.x_axis.name,
             right,
@@ -286,7 +288,7 @@ impl PlotPainter<'_> {
             let is_in_range = threshold.value <= plot.y_axis.to;
             let chart_y =
                 if is_in_range { self.chart_position(0.0, threshold.value).1 } else { y_max };
-            let (left, y) = to_pixels(chart, (x_min, chart_y));
+            let (left, y) = canvas_position(chart, (x_min, chart_y));
             let (text, y) = if is_in_range {
                 (threshold.name.clone(), y - self.text_writer.height() * 0.5)
             } else {
@@ -306,12 +308,12 @@ impl PlotPainter<'_> {
             .visible_lines()
             .filter_map(|line| {
                 let (at, value) = line.measured_points().next_back()?;
-                let (x, y) = to_pixels(chart, self.chart_position(at, value));
+                let (x, y) = canvas_position(chart, self.chart_position(at, value));
                 Some((x, y, line))
             })
             .collect();
         sort_by(&mut line_ends, |(_, one, _), (_, other, _)| one.total_cmp(other));
-        let bottom = to_pixels(chart, (x_min, plot.y_axis.transformed_ends().0)).1;
+        let bottom = canvas_position(chart, (x_min, plot.y_axis.transformed_ends().0)).1;
         let label_ys =
             spread_apart(line_ends.iter().map(|(_, y, _)| *y), self.text_writer.height(), bottom);
         for ((x, _, line), y) in line_ends.iter().zip(label_ys) {
@@ -325,7 +327,7 @@ fn range((from, to): (f64, f64)) -> std::ops::Range<f64> {
 }
 
 /// Converts chart coordinates to device pixels on the canvas.
-fn to_pixels(chart: &PlottersChart<'_>, position: (f64, f64)) -> (f64, f64) {
+fn canvas_position(chart: &PlottersChart<'_>, position: (f64, f64)) -> (f64, f64) {
     let (x, y) = chart.backend_coord(&position);
     (f64::from(x), f64::from(y))
 }

@@ -13,11 +13,11 @@ pub(super) struct Palette {
     /// The colour of text, in CSS notation.
     pub(super) text_colour: String,
     /// The colour of thresholds and intervals.
-    pub(super) soft: RGBColor,
+    pub(super) muted_colour: RGBColor,
     /// The colour of the grid lines at the ticks.
-    pub(super) rule: RGBColor,
+    pub(super) grid_colour: RGBColor,
     /// The colour of lines and points.
-    pub(super) ink: RGBColor,
+    pub(super) data_colour: RGBColor,
     /// The colour of stale reads, failures and partitions.
     pub(super) bad: RGBColor,
     /// The font size, in CSS pixels.
@@ -39,9 +39,9 @@ impl Palette {
         Some(Self {
             ground: read("--page"),
             text_colour: read("--ink-soft"),
-            soft: colour("--ink-soft"),
-            rule: colour("--rule"),
-            ink: colour("--ink"),
+            muted_colour: colour("--ink-soft"),
+            grid_colour: colour("--rule"),
+            data_colour: colour("--ink"),
             bad: colour("--bad"),
             size_px: css_number(&size).unwrap_or(12.0),
             face: read("font-family"),

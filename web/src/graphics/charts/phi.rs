@@ -31,7 +31,7 @@ pub(crate) fn phi_plot(phi_trace: &PhiTrace) -> Plot {
         }
         Detection::Timeout { .. } => {
             let name = text!("silence");
-            (Axis::ms(name, most), name, format::configured_duration_ms(threshold))
+            (Axis::linear_ms(name, most), name, format::configured_duration_ms(threshold))
         }
     };
     // Values above the axis are drawn along its upper end. The table contains them unclamped.
@@ -62,7 +62,11 @@ pub(crate) fn phi_table(phi_trace: &PhiTrace, most: usize) -> Table {
     }
     let left_out = rows.len().saturating_sub(most);
     rows.truncate(most);
-    Table { headers: vec![text!("until, s").to_owned(), name.to_owned()], rows, left_out }
+    Table {
+        headers: vec![text!("until, s").to_owned(), name.to_owned()],
+        rows,
+        omitted_row_count: left_out,
+    }
 }
 
 /// Describes the present value and the threshold, for screen readers.
@@ -134,7 +138,7 @@ mod tests {
         let table = phi_table(&phi_trace(detection, 900), 2);
         assert_eq!(table.rows[0], ["40.90000", "1.95"]);
         assert_eq!(table.rows[1][0], "40.00000");
-        assert_eq!((table.rows.len(), table.left_out), (2, 1));
+        assert_eq!((table.rows.len(), table.omitted_row_count), (2, 1));
         // Two heartbeats at the same instant make one row, because a row is identified by its time.
         let mut twice = phi_trace(detection, 900);
         twice.beats.push(twice.beats[2]);

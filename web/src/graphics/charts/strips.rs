@@ -62,9 +62,9 @@ impl StripsPainter<'_> {
     fn strip(&self, chart: &mut PlottersChart<'_>, strip: &Strip) -> PaintResult {
         let palette = &self.surface.palette;
         self.bands(chart, &strip.alerts, ALERTS_FROM, palette.bad.mix(0.6))?;
-        let base = palette.rule.stroke_width(self.pixels(1.0));
+        let base = palette.grid_colour.stroke_width(self.pixels(1.0));
         chart.draw_series([PathElement::new(vec![(0.0, 0.0), (1.0, 0.0)], base)])?;
-        let colour = if strip.is_harm { palette.bad } else { palette.ink };
+        let colour = if strip.is_harm { palette.bad } else { palette.data_colour };
         let positions: Vec<Option<(f64, f64)>> = strip
             .values
             .iter()
@@ -128,7 +128,7 @@ impl StripsPainter<'_> {
     }
 
     fn dashed(&self, chart: &mut PlottersChart<'_>, ends: [(f64, f64); 2]) -> PaintResult {
-        let style = self.surface.palette.soft.stroke_width(self.pixels(1.0));
+        let style = self.surface.palette.muted_colour.stroke_width(self.pixels(1.0));
         let dash = self.pixels(6.0).cast_signed();
         chart.draw_series(DashedLineSeries::new(ends, dash, dash, style))?;
         Ok(())

@@ -18,10 +18,10 @@ use web_sys::{
 };
 
 /// The number of PNG pixels per CSS pixel, in each direction.
-const DENSITY: f64 = 2.0;
+const PNG_SCALE: f64 = 2.0;
 
 /// Exports an element and its descendants as SVG.
-pub(crate) fn svg(element: &Element) -> String {
+pub(crate) fn export_svg(element: &Element) -> String {
     let bounds = element.get_bounding_client_rect();
     let width = bounds.width().max(1.0);
     let height = bounds.height().max(1.0);
@@ -40,7 +40,7 @@ pub(crate) fn svg(element: &Element) -> String {
 }
 
 /// Converts an SVG picture to PNG. Returns `None` if the browser can't.
-pub(crate) async fn png(svg: &str) -> Option<Blob> {
+pub(crate) async fn svg_to_png(svg: &str) -> Option<Blob> {
     let image = HtmlImageElement::new().ok()?;
     let encoded = js_sys::encode_uri_component(svg).as_string()?;
     image.set_src(&format!("data:image/svg+xml;charset=utf-8,{encoded}"));
@@ -49,16 +49,16 @@ pub(crate) async fn png(svg: &str) -> Option<Blob> {
     let height = f64::from(image.height());
     let canvas = gloo::utils::document().create_element("canvas").ok()?;
     let canvas: HtmlCanvasElement = canvas.dyn_into().ok()?;
-    canvas.set_width((width * DENSITY) as u32);
-    canvas.set_height((height * DENSITY) as u32);
+    canvas.set_width((width * PNG_SCALE) as u32);
+    canvas.set_height((height * PNG_SCALE) as u32);
     let context: CanvasRenderingContext2d = canvas.get_context("2d").ok()??.dyn_into().ok()?;
     context
         .draw_image_with_html_image_element_and_dw_and_dh(
             &image,
             0.0,
             0.0,
-            width * DENSITY,
-            height * DENSITY,
+            width * PNG_SCALE,
+            height * PNG_SCALE,
         )
         .ok()?;
     let blob_future = Promise::new(&mut |resolve: Function, _| {
@@ -227,11 +227,11 @@ impl SvgBuilder {
     fn draw_canvas(&mut self, element: &Element) {
         let [x, y, width, height] = self.relative_bounds(&element.get_bounding_client_rect());
         let canvas = element.dyn_ref::<HtmlCanvasElement>();
-        let Some(Ok(data)) = canvas.map(HtmlCanvasElement::to_data_url) else { return };
+        let Some(Ok(data_url)) = canvas.map(HtmlCanvasElement::to_data_url) else { return };
         _ = writeln!(
             self.markup,
             "<image x=\"{x:.2}\" y=\"{y:.2}\" width=\"{width:.2}\" height=\"{height:.2}\" \
-             href=\"{data}\"/>"
+             href=\"{data_url}\"/>"
         );
     }
 }

@@ -25,13 +25,14 @@ impl EdnReader<'_> {
     /// Reads a string, starting at its opening quote.
     pub(super) fn read_string(&mut self) -> Result<String, ReadError> {
         let line = self.line;
-        let unclosed = || ReadError { line, problem: "the string here is never closed".into() };
+        let unclosed_error =
+            || ReadError { line, problem: "the string here is never closed".into() };
         self.take_char();
         let mut text = String::new();
         loop {
-            let character = match self.take_char().ok_or_else(unclosed)? {
+            let character = match self.take_char().ok_or_else(unclosed_error)? {
                 '"' => return Ok(text),
-                '\\' => match self.take_char().ok_or_else(unclosed)? {
+                '\\' => match self.take_char().ok_or_else(unclosed_error)? {
                     'n' => '\n',
                     't' => '\t',
                     'r' => '\r',
@@ -128,10 +129,10 @@ impl EdnReader<'_> {
         };
         let character =
             character.ok_or_else(|| self.error(format!("\\{name} is not a character name")))?;
-        let named =
+        let named_entry =
             NAMED_CHARACTERS.iter().find(|(_, named_character)| *named_character == character);
         Ok(Datum::Word(
-            named.map_or_else(|| format!("\\{character}"), |(name, _)| format!("\\{name}")),
+            named_entry.map_or_else(|| format!("\\{character}"), |(name, _)| format!("\\{name}")),
         ))
     }
 }

@@ -94,12 +94,12 @@ impl Observer for Exchanges {
             EntryKind::Node { node, event } => self.observe_event(at, *node, event),
             EntryKind::Intervention(Intervention::Crash(node) | Intervention::Wipe(node)) => {
                 // `ends[0]` is the node that began the exchange. The exchange cannot continue without that node.
-                self.abort_exchanges(at, |record| record.begun.ends[0] == *node);
+                self.interrupt_exchanges(at, |record| record.header.ends[0] == *node);
             }
             EntryKind::Intervention(Intervention::Settings(settings))
                 if !settings.anti_entropy.on =>
             {
-                self.abort_exchanges(at, |_| true);
+                self.interrupt_exchanges(at, |_| true);
             }
             _ => {}
         }
@@ -149,7 +149,7 @@ impl Exchanges {
     }
 
     /// Ends the running exchanges for which `should_end` is true. This is needed after a crash or a change of settings.
-    fn abort_exchanges(&mut self, at: Instant, should_end: impl Fn(&ExchangeRecord) -> bool) {
+    fn interrupt_exchanges(&mut self, at: Instant, should_end: impl Fn(&ExchangeRecord) -> bool) {
         let records = self.running.values().filter(|record| should_end(record));
         let exchanges: Vec<RequestId> = records.map(|record| record.id()).collect();
         exchanges

@@ -7,7 +7,7 @@ use ringside_store::{HashPair, Instant, Key, NodeId, PayloadSize, RequestId};
 /// The maximum number of compared hash pairs that are kept for one exchange.
 const MAX_PAIRS: usize = 4_096;
 /// The maximum number of differing keys that are kept for one exchange, each with the versions of both nodes.
-const MAX_KEYS: usize = 128;
+const MAX_DIFFERING_KEYS: usize = 128;
 /// The maximum number of messages that are kept for one exchange. Even with the deepest trees, an exchange has only
 /// about twenty messages.
 const MAX_MESSAGES: usize = 64;
@@ -16,7 +16,7 @@ const MAX_MESSAGES: usize = 64;
 #[derive(Clone, Debug)]
 pub(crate) struct ExchangeRecord {
     /// The exchange's ID, its two nodes, and the ranges that they compare.
-    pub(crate) begun: ExchangeBegun,
+    pub(crate) header: ExchangeBegun,
     /// The time at which the exchange began.
     pub(crate) began_at: Instant,
     /// When and how the exchange ended, or `None` while it is running.
@@ -32,7 +32,7 @@ pub(crate) struct ExchangeRecord {
     /// The number of keys that were postponed to a later exchange, because a node had reached its rate limit.
     pub(crate) deferred_key_count: u32,
     /// The total number of hash pairs that are kept in `hash_comparisons`.
-    stored_pair_count: usize,
+    kept_pair_count: usize,
 }
 
 /// The way in which an exchange ended.
@@ -55,7 +55,7 @@ pub(crate) struct SentMessage {
     pub(crate) to: NodeId,
     pub(crate) sent_at: Instant,
     pub(crate) fate: Fate,
-    pub(crate) payload: PayloadSize,
+    pub(crate) payload_size: PayloadSize,
 }
 
 /// What has happened to a message so far.
@@ -102,16 +102,16 @@ pub(crate) struct KeyDifference {
     pub(crate) by: NodeId,
     pub(crate) key: Key,
     /// Two sets of versions: first those of the node that found the difference, then those of its peer.
-    pub(crate) held: [Siblings; 2],
+    pub(crate) versions: [Siblings; 2],
     /// The transfers of this key's versions. Each has the receiving node, the time, and whether that node's versions
     /// changed.
-    pub(crate) deliveries: Vec<(NodeId, Instant, bool)>,
+    pub(crate) transfers: Vec<(NodeId, Instant, bool)>,
 }
 
 impl ExchangeRecord {
-    pub(crate) const fn new(began_at: Instant, begun: ExchangeBegun) -> Self {
+    pub(crate) const fn new(began_at: Instant, header: ExchangeBegun) -> Self {
         Self {
-            begun,
+            header,
             began_at,
             ended: None,
             messages: Vec::new(),
@@ -121,12 +121,12 @@ impl ExchangeRecord {
             differing_keys: Vec::new(),
             differing_key_count: 0,
             deferred_key_count: 0,
-            stored_pair_count: 0,
+            kept_pair_count: 0,
         }
     }
 
     pub(crate) const fn id(&self) -> RequestId {
-        self.begun.exchange
+        self.header.exchange
     }
 
     pub(crate) fn add_message(
@@ -136,13 +136,13 @@ impl ExchangeRecord {
         to: NodeId,
         sent: &ExchangeSent,
     ) {
-        let ExchangeSent { message, size: payload } = *sent;
-        self.bytes += payload.bytes;
+        let ExchangeSent { message, size: payload_size } = *sent;
+        self.bytes += payload_size.bytes;
         if self.messages.len() < MAX_MESSAGES {
             let id = message.id;
             let kind = message.kind;
             let fate = Fate::InTransit;
-            self.messages.push(SentMessage { id, kind, from, to, sent_at: at, fate, payload });
+            self.messages.push(SentMessage { id, kind, from, to, sent_at: at, fate, payload_size });
         }
     }
 
@@ -152,13 +152,18 @@ impl ExchangeRecord {
         }
     }
 
-    pub(crate) fn add_hash_comparison(&mut self, at: Instant, by: NodeId, hashes: &[HashPair]) {
-        let kept_count = hashes.len().min(MAX_PAIRS - self.stored_pair_count);
-        self.stored_pair_count += kept_count;
+    pub(crate) fn add_hash_comparison(
+        &mut self,
+        at: Instant,
+        by: NodeId,
+        compared_pairs: &[HashPair],
+    ) {
+        let kept_count = compared_pairs.len().min(MAX_PAIRS - self.kept_pair_count);
+        self.kept_pair_count += kept_count;
         let differing_pair_count =
-            hashes.iter().filter(|pair| pair.mine != pair.theirs).count() as u32;
-        let pairs = hashes[..kept_count].to_vec();
-        let pair_count = hashes.len() as u32;
+            compared_pairs.iter().filter(|pair| pair.mine != pair.theirs).count() as u32;
+        let pairs = compared_pairs[..kept_count].to_vec();
+        let pair_count = compared_pairs.len() as u32;
         self.hash_comparisons.push(HashComparison {
             at,
             by,
@@ -170,18 +175,24 @@ impl ExchangeRecord {
 
     pub(crate) fn add_differing_key(&mut self, at: Instant, differing_key: DifferingKey) {
         self.differing_key_count += 1;
-        if self.differing_keys.len() < MAX_KEYS {
+        if self.differing_keys.len() < MAX_DIFFERING_KEYS {
             // `ends` are the two nodes of the exchange, and the first of them found the difference.
             let DifferingKey { ends: [by, _], key, held, .. } = differing_key;
-            self.differing_keys.push(KeyDifference { at, by, key, held, deliveries: Vec::new() });
+            self.differing_keys.push(KeyDifference {
+                at,
+                by,
+                key,
+                versions: held,
+                transfers: Vec::new(),
+            });
         }
     }
 
     pub(crate) fn add_key_transfer(&mut self, at: Instant, to: NodeId, key: &Key, changed: bool) {
-        if let Some(differing) =
-            self.differing_keys.iter_mut().find(|differing| differing.key == *key)
+        if let Some(difference) =
+            self.differing_keys.iter_mut().find(|difference| difference.key == *key)
         {
-            differing.deliveries.push((to, at, changed));
+            difference.transfers.push((to, at, changed));
         }
     }
 }

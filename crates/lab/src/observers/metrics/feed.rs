@@ -13,18 +13,18 @@ impl MetricsObserver {
         let at = observation.at;
         match observation.kind {
             ObservationKind::Copy { node, key, siblings } => {
-                let version_set = self.rules.version_set(siblings);
+                let version_set = self.oracle_rules.version_set(siblings);
                 self.feed_oracle(at, |oracle, at| oracle.holds(at, node, &key, &version_set));
             }
             ObservationKind::Hinted { node, key, siblings } => {
-                let version_set = self.rules.version_set(siblings);
+                let version_set = self.oracle_rules.version_set(siblings);
                 self.feed_oracle(at, |oracle, at| oracle.hinted(at, node, &key, &version_set));
             }
             ObservationKind::Named { request, key, dot } => {
                 self.feed_oracle(at, |oracle, _| oracle.named(request, &key, dot));
             }
             ObservationKind::Basis { request, siblings } => {
-                let versions = self.rules.version_set(siblings);
+                let versions = self.oracle_rules.version_set(siblings);
                 self.feed_oracle(at, |oracle, _| oracle.based_on(request, &versions));
             }
             ObservationKind::Told { client, key, writes } => {
@@ -59,7 +59,7 @@ impl MetricsObserver {
         let at = entry.at;
         match &entry.kind {
             EntryKind::Invoked { .. } | EntryKind::Returned { .. } => {
-                let rules = self.rules;
+                let rules = self.oracle_rules;
                 self.feed_oracle(at, |oracle, _| rules.pass_operation(oracle, entry));
                 self.observe_updates(entry);
                 self.true_values.observe(&entry.kind);
@@ -101,10 +101,10 @@ impl MetricsObserver {
     /// numbers mean something else under them.
     fn intervene(&mut self, at: Instant, act: &Intervention) {
         if let Intervention::Quorum(quorum) | Intervention::Levels { quorum, .. } = act {
-            self.quorums.change(at, *quorum);
+            self.quorum_meter.change(at, *quorum);
         }
         if let Intervention::Settings(settings) = act {
-            self.rules = OracleRules::new(settings);
+            self.oracle_rules = OracleRules::new(settings);
         }
         let changes_model = matches!(
             act,
@@ -130,7 +130,7 @@ impl MetricsObserver {
             _ => false,
         };
         if is_new_workload || (changes_model && !matches!(act, Intervention::Quorum(_))) {
-            self.quorums.restart(at);
+            self.quorum_meter.restart(at);
         }
     }
 }

@@ -51,9 +51,9 @@ pub(crate) struct MetricsObserver {
     /// The oracle, together with the SLO measurements.
     pub(crate) monitor: Monitor<RingsideStore>,
     /// Separate counts for each combination of N, R and W that the run has used.
-    pub(crate) quorums: QuorumMeter,
+    pub(crate) quorum_meter: QuorumMeter,
     /// Counts read-modify-writes, and detects lost updates.
-    pub(crate) updates: UpdateMeter,
+    pub(crate) update_meter: UpdateMeter,
     /// The values that counters and sets should have, given the updates so far.
     pub(crate) true_values: TrueValues,
     /// The latest workload. It is remembered after the workload is switched off.
@@ -61,14 +61,14 @@ pub(crate) struct MetricsObserver {
     /// The present N: the number of replicas of a key.
     n: u16,
     /// The store's settings that affect the oracle's findings.
-    rules: OracleRules,
+    oracle_rules: OracleRules,
     /// The anomalies that were found since the last call of `take_anomalies`.
     anomalies: Vec<FoundAnomaly>,
     /// The monitor's count of alert changes at the last call of `take_alert_times`. An alert change is the beginning or
     /// the end of an alert on the compressed timescale.
-    alert_changes_taken: u64,
+    seen_alert_change_count: u64,
     /// The latest time that `take_alert_times` has returned.
-    last_alert_change: Instant,
+    last_alert_time: Instant,
     /// The end of the current second of virtual time, in microseconds.
     second_end_us: u64,
     /// The metrics for testing a monitoring system's alerting rules, or `None` if this run tests no such rules.
@@ -98,15 +98,15 @@ impl MetricsObserver {
         let n = replicas.n;
         Self {
             monitor: Monitor::new(replicas, OracleLimits::default(), slo, COMPRESSION),
-            quorums: QuorumMeter::new(quorum),
-            updates: UpdateMeter::default(),
+            quorum_meter: QuorumMeter::new(quorum),
+            update_meter: UpdateMeter::default(),
             true_values: TrueValues::default(),
             workload,
             n,
-            rules: OracleRules::new(settings),
+            oracle_rules: OracleRules::new(settings),
             anomalies: Vec::new(),
-            alert_changes_taken: 0,
-            last_alert_change: Instant::ZERO,
+            seen_alert_change_count: 0,
+            last_alert_time: Instant::ZERO,
             second_end_us: SECOND_US,
             alert_metrics: None,
         }
@@ -119,7 +119,7 @@ impl MetricsObserver {
         at: Instant,
         report_event: impl FnOnce(&mut Oracle<RingsideStore>, u64),
     ) {
-        let Self { monitor, quorums, anomalies, alert_metrics, .. } = self;
+        let Self { monitor, quorum_meter, anomalies, alert_metrics, .. } = self;
         let at_us = at.as_us();
         monitor.observe(
             at_us,
@@ -142,7 +142,7 @@ impl MetricsObserver {
                     }
                     _ => {}
                 }
-                quorums.record(at, finding);
+                quorum_meter.record(at, finding);
                 alert_metrics.iter_mut().for_each(|alert_metrics| alert_metrics.record(finding));
             },
         );
@@ -150,7 +150,8 @@ impl MetricsObserver {
 
     /// Counts the read-modify-writes, and records an anomaly for each lost update.
     fn observe_updates(&mut self, entry: &Entry) {
-        let lost_update = self.updates.observe(&entry.kind, self.rules.has_one_version());
+        let lost_update =
+            self.update_meter.observe(&entry.kind, self.oracle_rules.has_one_version());
         if let Some(LostUpdate { lost, by }) = lost_update {
             let request = Some(lost);
             let anomaly = Anomaly::Overwritten { by };
@@ -180,22 +181,21 @@ impl MetricsObserver {
     /// Whether `take_alert_times` or `take_anomalies` has something new to return.
     pub(crate) const fn has_new_alerts_or_anomalies(&self) -> bool {
         !self.anomalies.is_empty()
-            || self.monitor.alert_changes(Timescale::Compressed) != self.alert_changes_taken
+            || self.monitor.alert_changes(Timescale::Compressed) != self.seen_alert_change_count
     }
 
     /// Returns the times at which alerts on the compressed timescale have begun or ended since the previous call, in
     /// ascending order.
     pub(crate) fn take_alert_times(&mut self) -> Vec<Instant> {
         let changes = self.monitor.alert_changes(Timescale::Compressed);
-        if std::mem::replace(&mut self.alert_changes_taken, changes) == changes {
+        if std::mem::replace(&mut self.seen_alert_change_count, changes) == changes {
             return Vec::new();
         }
         let alerts = self.monitor.slo_status(Timescale::Compressed).alerts;
         let times = alerts.iter().flat_map(|alert| [Some(alert.since_ms), alert.until_ms]);
         let times = times.flatten().map(|ms| Instant::from_us((ms * 1e3).round() as u64));
-        let new_times: SortedSet<Instant> =
-            times.filter(|at| *at > self.last_alert_change).collect();
-        self.last_alert_change = new_times.last().copied().unwrap_or(self.last_alert_change);
+        let new_times: SortedSet<Instant> = times.filter(|at| *at > self.last_alert_time).collect();
+        self.last_alert_time = new_times.last().copied().unwrap_or(self.last_alert_time);
         new_times.into_iter().collect()
     }
 
@@ -205,8 +205,8 @@ impl MetricsObserver {
     }
 
     /// Returns the number of stale reads so far.
-    pub(crate) fn stale_reads(&self) -> u64 {
-        self.quorums.stale()
+    pub(crate) fn stale_read_count(&self) -> u64 {
+        self.quorum_meter.stale()
     }
 
     /// Returns the anomalies that were found since the previous call.

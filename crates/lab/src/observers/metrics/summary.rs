@@ -102,7 +102,7 @@ impl Summary {
             messages: MessageReport {
                 sent: counts_by_name(&self.messages.sent),
                 delivered: counts_by_name(&self.messages.delivered),
-                dropped: counts_by_name(&self.messages.lost),
+                lost: counts_by_name(&self.messages.lost),
             },
             reads: self.reads.report(),
             writes: self.writes.report(),
@@ -130,11 +130,14 @@ impl OperationCounters {
     }
 
     fn report(&self) -> OperationReport {
-        let latency_at = |quantile: f64| {
+        let latency_ms_at = |quantile: f64| {
             (self.ok > 0).then(|| self.latency_us.value_at_quantile(quantile) as f64 / 1e3)
         };
-        let latency_ms =
-            Quantiles { p50: latency_at(0.5), p99: latency_at(0.99), p99_9: latency_at(0.999) };
+        let latency_ms = Quantiles {
+            p50: latency_ms_at(0.5),
+            p99: latency_ms_at(0.99),
+            p99_9: latency_ms_at(0.999),
+        };
         OperationReport { ok: self.ok, failed: self.failed, latency_ms }
     }
 }
@@ -209,7 +212,8 @@ pub struct MessageReport {
     /// The number of messages that arrived.
     pub delivered: SortedMap<&'static str, u64>,
     /// The number of messages that were lost: at random, on a cut link, at a stopped node or by a command.
-    pub dropped: SortedMap<&'static str, u64>,
+    #[serde(rename = "dropped")]
+    pub lost: SortedMap<&'static str, u64>,
 }
 
 /// The outcomes and latencies of either reads or writes.

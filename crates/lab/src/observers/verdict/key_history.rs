@@ -18,7 +18,7 @@ pub(crate) struct KeyHistory<'log> {
     /// The starts and ends of the operations, in the order in which they happened.
     pub(crate) events: Vec<HistoryEvent>,
     /// The number of later operations on the key that were not recorded, because a size limit was reached.
-    pub(crate) left_out: u64,
+    pub(crate) unrecorded_count: u64,
     /// The first read that violated monotonic reads, and the first read that violated read-your-writes.
     pub(crate) violations: SessionViolations,
 }
@@ -113,7 +113,7 @@ impl Histories {
         let mut history = KeyHistory {
             operations: Vec::new(),
             events: Vec::new(),
-            left_out: self.key_states[key_index as usize].left_out_count,
+            unrecorded_count: self.key_states[key_index as usize].unrecorded_count,
             violations: self.key_states[key_index as usize].violations,
         };
         let mut operation_indices = BTreeMap::new();
@@ -145,7 +145,13 @@ impl<'log> KeyHistory<'log> {
         operation_indices: &mut BTreeMap<RequestId, usize>,
     ) {
         let HistoryRecord { at, request, .. } = *record;
-        if let RecordKind::Requested { operation, value, has_ttl, latest_wins } = &record.kind {
+        if let RecordKind::Requested {
+            operation,
+            value,
+            has_ttl,
+            is_last_write_wins: latest_wins,
+        } = &record.kind
+        {
             let index = self.operations.len();
             operation_indices.insert(request, index);
             self.events.push(HistoryEvent::Invoked(index));

@@ -58,10 +58,10 @@ pub(crate) struct Histories {
     open_operations: HashTable<RequestId, OpenOperation>,
     log: RecordLog,
     /// The number of the journal entry that is being processed.
-    current_entry: u64,
+    current_entry_number: u64,
     /// The size of all histories, counted in operations as described at `MAX_OPERATIONS`.
     total_size: u32,
-    rules: VerdictRules,
+    verdict_settings: VerdictSettings,
 }
 
 /// The size of the recorded prefix of a key's history, and the key's first violations.
@@ -70,7 +70,7 @@ struct KeyState {
     /// The number of operations in the prefix.
     operation_count: u32,
     /// The number of later operations that were not recorded.
-    left_out_count: u64,
+    unrecorded_count: u64,
     /// The number of records in the prefix. An operation has several records.
     record_count: u32,
     violations: SessionViolations,
@@ -98,7 +98,7 @@ struct OpenOperation {
 
 /// The store settings on which a verdict depends.
 #[derive(Clone, Copy, Debug)]
-struct VerdictRules {
+struct VerdictSettings {
     /// Whether all values have a time to live.
     has_default_ttl: bool,
     /// Whether a key keeps only its latest version. See [`latest_wins`].
@@ -111,7 +111,7 @@ pub(crate) fn latest_wins(settings: &Settings) -> bool {
     settings.quorum.register || settings.versions.order == Order::LastWriteWins
 }
 
-impl VerdictRules {
+impl VerdictSettings {
     fn new(settings: &Settings) -> Self {
         Self {
             has_default_ttl: settings.deletes.default_ttl.is_some(),
@@ -126,7 +126,7 @@ impl Observer for Histories {
     }
 
     fn observe(&mut self, entry: &Entry, anomalies: &Anomalies) {
-        self.current_entry = entry.number;
+        self.current_entry_number = entry.number;
         match &entry.kind {
             // Only counters and sets have a `data_type`. Such keys get no history.
             EntryKind::Invoked { request, operation, key, value, ttl }
@@ -141,15 +141,20 @@ impl Observer for Histories {
                     request,
                     OpenOperation { key_index, operation, dot: None, has_client_given_up: false },
                 );
-                let has_ttl =
-                    operation == Operation::Put && (ttl.is_some() || self.rules.has_default_ttl);
+                let has_ttl = operation == Operation::Put
+                    && (ttl.is_some() || self.verdict_settings.has_default_ttl);
                 let value = value.clone();
-                let latest_wins = self.rules.latest_wins;
+                let latest_wins = self.verdict_settings.latest_wins;
                 self.push_record(
                     entry.at,
                     request,
                     key_index,
-                    RecordKind::Requested { operation, value, has_ttl, latest_wins },
+                    RecordKind::Requested {
+                        operation,
+                        value,
+                        has_ttl,
+                        is_last_write_wins: latest_wins,
+                    },
                 );
             }
             EntryKind::Node {
@@ -158,11 +163,11 @@ impl Observer for Histories {
                 self.record_dot(entry.at, *request, *dot);
             }
             EntryKind::Returned { request, outcome } => {
-                self.record_violations(*request, anomalies.for_request(*request));
+                self.remember_violations(*request, anomalies.for_request(*request));
                 self.record_outcome(entry.at, *request, outcome);
             }
             EntryKind::Intervention(Intervention::Settings(settings)) => {
-                self.change_rules(entry.at, settings);
+                self.change_settings(entry.at, settings);
             }
             _ => {}
         }
@@ -186,9 +191,9 @@ impl Histories {
             has_skipped_keys: false,
             open_operations: HashTable::default(),
             log: RecordLog::default(),
-            current_entry: 0,
+            current_entry_number: 0,
             total_size: 0,
-            rules: VerdictRules::new(settings),
+            verdict_settings: VerdictSettings::new(settings),
         }
     }
 
@@ -198,7 +203,7 @@ impl Histories {
         let key_state =
             self.key_indices.get(key).map(|&key_index| &self.key_states[key_index as usize]);
         key_state
-            .map_or(0, |key_state| u64::from(key_state.record_count) + key_state.left_out_count)
+            .map_or(0, |key_state| u64::from(key_state.record_count) + key_state.unrecorded_count)
     }
 
     /// Whether some keys have no history, because there were too many keys.
@@ -227,10 +232,10 @@ impl Histories {
         };
         let key_state = &mut self.key_states[key_index as usize];
         if is_full
-            || key_state.left_out_count > 0
+            || key_state.unrecorded_count > 0
             || key_state.operation_count >= MAX_OPERATIONS_PER_KEY
         {
-            key_state.left_out_count += 1;
+            key_state.unrecorded_count += 1;
             return None;
         }
         key_state.operation_count += 1;
@@ -244,7 +249,7 @@ impl Histories {
             at,
             request,
             key_index,
-            entry: self.current_entry as u32,
+            entry: self.current_entry_number as u32,
             kind,
         });
     }
@@ -263,13 +268,13 @@ impl Histories {
     }
 
     /// Remembers a read if it is the first on its key to violate a session guarantee.
-    fn record_violations(&mut self, request: RequestId, anomalies: &[Anomaly]) {
+    fn remember_violations(&mut self, request: RequestId, anomalies: &[Anomaly]) {
         let Some(open) = self.open_operations.get(&request) else { return };
         let SessionViolations { monotonic_reads, read_your_writes } =
             &mut self.key_states[open.key_index as usize].violations;
         for anomaly in anomalies {
             match anomaly {
-                Anomaly::WentBack => _ = monotonic_reads.get_or_insert(request),
+                Anomaly::BackwardRead => _ = monotonic_reads.get_or_insert(request),
                 Anomaly::MissedOwnWrite => _ = read_your_writes.get_or_insert(request),
                 _ => {}
             }
@@ -282,14 +287,14 @@ impl Histories {
         let OpenOperation { key_index, operation, dot, .. } = open;
         let kind = match outcome {
             Outcome::Answered(Response::Found { siblings, .. }) => {
-                let siblings_cost =
-                    siblings.iter().map(|version| 1 + clock_cost(version)).sum::<u32>();
+                let siblings_size =
+                    siblings.iter().map(|version| 1 + clock_size(version)).sum::<u32>();
                 // `admit_operation` has already counted one operation, which covers the first sibling.
-                self.total_size = self.total_size.saturating_add(siblings_cost.saturating_sub(1));
+                self.total_size = self.total_size.saturating_add(siblings_size.saturating_sub(1));
                 RecordKind::found(siblings)
             }
             Outcome::Answered(Response::Stored { version }) => {
-                self.total_size = self.total_size.saturating_add(clock_cost(version));
+                self.total_size = self.total_size.saturating_add(clock_size(version));
                 RecordKind::Stored(Arc::clone(version))
             }
             _ if operation == Operation::Get || had_no_effect(outcome) => RecordKind::Failed,
@@ -314,10 +319,10 @@ impl Histories {
 
     /// Switches to new settings. If they introduce a default time to live, that default may also apply to the puts in
     /// progress, so each of these puts gets a `TtlAdded` record.
-    fn change_rules(&mut self, at: Instant, settings: &Settings) {
-        let new_rules = VerdictRules::new(settings);
-        let old_rules = std::mem::replace(&mut self.rules, new_rules);
-        if old_rules.has_default_ttl || !new_rules.has_default_ttl {
+    fn change_settings(&mut self, at: Instant, settings: &Settings) {
+        let new_settings = VerdictSettings::new(settings);
+        let old_settings = std::mem::replace(&mut self.verdict_settings, new_settings);
+        if old_settings.has_default_ttl || !new_settings.has_default_ttl {
             return;
         }
         let puts = self.open_operations.iter().filter(|(_, open)| open.operation == Operation::Put);
@@ -343,7 +348,7 @@ pub(crate) const fn had_no_effect(outcome: &Outcome) -> bool {
 
 /// Returns how much a version's clock (`version.past`) adds to `total_size`: one operation for every eight clock
 /// entries.
-fn clock_cost(version: &Version) -> u32 {
+fn clock_size(version: &Version) -> u32 {
     // `beyond` lists the single dots that the clock has in addition to its vector.
     let clock_entry_count = version.past.vector().iter().count() + version.past.beyond().len();
     clock_entry_count as u32 / 8
@@ -386,7 +391,7 @@ mod tests {
                 2 * history.operations.len(),
                 "each operation is kept with its outcome"
             );
-            (history.operations.len(), history.left_out)
+            (history.operations.len(), history.unrecorded_count)
         });
         kept.expect("the key is known")
     }

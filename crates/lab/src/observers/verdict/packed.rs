@@ -139,7 +139,7 @@ enum VersionRef<'text> {
     New {
         /// The unique ID of the write.
         dot: Dot,
-        past: PackedContext,
+        context: PackedContext,
         /// The version's position in the order of writes if the key is a linearizable register, or else zero.
         rank: u64,
         /// The time of the write minus the time of the record.
@@ -230,27 +230,30 @@ impl DeltaCodec {
         let client = ClientId::of(record.request).0;
         let ordinal = ClientId::ordinal(record.request);
         let mut requests = self.requests.iter().rev().zip(0..);
-        let request_match = match &record.kind {
+        let earlier_request = match &record.kind {
             RecordKind::Requested { .. } => None,
             _ => requests.find(|((request, _), _)| *request == record.request),
         };
-        let operation_ref = request_match
+        let operation_ref = earlier_request
             .map_or(OperationRef::Other { client, ordinal }, |(_, distance)| {
                 OperationRef::Recent(distance)
             });
-        let requested_value = request_match.and_then(|((_, value), _)| value.as_ref());
+        let requested_value = earlier_request.and_then(|((_, value), _)| value.as_ref());
         let encode_version = |version| self.encode_version(record.at, requested_value, version);
         let kind = match &record.kind {
-            RecordKind::Requested { operation, value, has_ttl, latest_wins } => {
-                PackedKind::Requested {
-                    client,
-                    ordinal,
-                    operation: *operation,
-                    value: value.as_ref().map(Value::as_str),
-                    has_ttl: *has_ttl,
-                    latest_wins: *latest_wins,
-                }
-            }
+            RecordKind::Requested {
+                operation,
+                value,
+                has_ttl,
+                is_last_write_wins: latest_wins,
+            } => PackedKind::Requested {
+                client,
+                ordinal,
+                operation: *operation,
+                value: value.as_ref().map(Value::as_str),
+                has_ttl: *has_ttl,
+                latest_wins: *latest_wins,
+            },
             RecordKind::TtlAdded => PackedKind::TtlAdded(operation_ref),
             RecordKind::DotAssigned(dot) => PackedKind::DotAssigned(operation_ref, *dot),
             RecordKind::Found(version) => PackedKind::Found(operation_ref, encode_version(version)),
@@ -279,25 +282,31 @@ impl DeltaCodec {
             }
             OperationRef::Other { client, ordinal } => (ClientId(client).request(ordinal), None),
         };
-        let without_version = |operation_ref, kind| (resolve(operation_ref).0, kind);
-        let with_version = |operation_ref, version_ref, kind: fn(Arc<Version>) -> RecordKind| {
-            let (request, requested_value) = resolve(operation_ref);
-            (request, kind(self.decode_version(at, requested_value, version_ref)))
-        };
+        let decode_without_version = |operation_ref, kind| (resolve(operation_ref).0, kind);
+        let decode_with_version =
+            |operation_ref, version_ref, kind: fn(Arc<Version>) -> RecordKind| {
+                let (request, requested_value) = resolve(operation_ref);
+                (request, kind(self.decode_version(at, requested_value, version_ref)))
+            };
         let (request, kind) = match packed.kind {
             PackedKind::Requested { client, ordinal, operation, value, has_ttl, latest_wins } => {
                 let value = value.map(Value::new);
-                let kind = RecordKind::Requested { operation, value, has_ttl, latest_wins };
+                let kind = RecordKind::Requested {
+                    operation,
+                    value,
+                    has_ttl,
+                    is_last_write_wins: latest_wins,
+                };
                 (ClientId(client).request(ordinal), kind)
             }
             PackedKind::TtlAdded(operation_ref) => {
-                without_version(operation_ref, RecordKind::TtlAdded)
+                decode_without_version(operation_ref, RecordKind::TtlAdded)
             }
             PackedKind::DotAssigned(operation_ref, dot) => {
-                without_version(operation_ref, RecordKind::DotAssigned(dot))
+                decode_without_version(operation_ref, RecordKind::DotAssigned(dot))
             }
             PackedKind::Found(operation_ref, version_ref) => {
-                with_version(operation_ref, version_ref, RecordKind::Found)
+                decode_with_version(operation_ref, version_ref, RecordKind::Found)
             }
             PackedKind::FoundMany(operation_ref, version_refs) => {
                 let (request, requested_value) = resolve(operation_ref);
@@ -307,11 +316,13 @@ impl DeltaCodec {
                 (request, RecordKind::FoundMany(versions.collect()))
             }
             PackedKind::Stored(operation_ref, version_ref) => {
-                with_version(operation_ref, version_ref, RecordKind::Stored)
+                decode_with_version(operation_ref, version_ref, RecordKind::Stored)
             }
-            PackedKind::Failed(operation_ref) => without_version(operation_ref, RecordKind::Failed),
+            PackedKind::Failed(operation_ref) => {
+                decode_without_version(operation_ref, RecordKind::Failed)
+            }
             PackedKind::Unknown(operation_ref) => {
-                without_version(operation_ref, RecordKind::Unknown)
+                decode_without_version(operation_ref, RecordKind::Unknown)
             }
         };
         HistoryRecord {
@@ -339,7 +350,7 @@ impl DeltaCodec {
         };
         VersionRef::New {
             dot: version.dot,
-            past: self.encode_context(&version.past),
+            context: self.encode_context(&version.past),
             rank: version.rank,
             written_offset_us: signed_difference(version.written.as_us(), at.as_us()),
             ttl_us: version
@@ -359,7 +370,7 @@ impl DeltaCodec {
             VersionRef::Recent(distance) => {
                 return Arc::clone(&self.versions[self.versions.len() - 1 - distance as usize]);
             }
-            VersionRef::New { dot, past, rank, written_offset_us, ttl_us, value } => {
+            VersionRef::New { dot, context: past, rank, written_offset_us, ttl_us, value } => {
                 (dot, past, rank, written_offset_us, ttl_us, value)
             }
         };
@@ -375,7 +386,7 @@ impl DeltaCodec {
             dot,
             past: match past {
                 PackedContext::Deltas(deltas) => Context::from_vector(self.apply_deltas(&deltas)),
-                PackedContext::Other(past) => past,
+                PackedContext::Other(context) => context,
             },
             rank,
             written: Instant::from_us(written_us),
@@ -478,7 +489,12 @@ mod tests {
                 let [one, two, three] = indices.map(|index| Arc::clone(index.get(&versions)));
                 let operation = if value.is_none() { Operation::Get } else { Operation::Put };
                 let kind = match what {
-                    0 | 1 => RecordKind::Requested { operation, value, has_ttl, latest_wins },
+                    0 | 1 => RecordKind::Requested {
+                        operation,
+                        value,
+                        has_ttl,
+                        is_last_write_wins: latest_wins,
+                    },
                     2 => RecordKind::TtlAdded,
                     3 => RecordKind::DotAssigned(dot),
                     4 => RecordKind::Found(one),

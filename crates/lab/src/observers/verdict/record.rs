@@ -27,7 +27,7 @@ pub(crate) enum RecordKind {
         /// Whether the value has a time to live.
         has_ttl: bool,
         /// Whether the latest timestamp won at the time of the request.
-        latest_wins: bool,
+        is_last_write_wins: bool,
     },
     /// The value has a time to live, because settings changed while the operation was in progress.
     TtlAdded,

@@ -38,19 +38,19 @@ impl ShownCounts {
 pub enum FollowerCue {
     /// Find the next highlight with [`Follower::preview`], pass the finished preview to [`Follower::accept_preview`],
     /// and ask again.
-    Search,
+    FindHighlight,
     /// Select this operation, which begins now, and its key. Then ask again.
     Select(RequestId, String),
     /// Advance the run. The [`Stretch`] gives the speed, and the virtual time up to which that speed applies. The speed
     /// is zero while the run waits for the user to read a result.
-    Run(Stretch),
+    Play(Stretch),
 }
 
 /// Who chooses the operation that the app shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Selection {
+pub enum SelectionMode {
     /// The follower chooses: it selects each highlight in turn.
-    Following,
+    ByFollower,
     /// The user has made a selection, so highlights are played faster. The field holds the request ID of the user's
     /// selected operation, or of a repair of the selected key, if there is one. While that request is in progress, it
     /// is played instead of the highlights.
@@ -71,7 +71,7 @@ pub struct Follower {
     /// Whether [`FollowerCue::Select`] has been returned for the current highlight.
     is_selected: bool,
     /// The virtual time at which the run began to fast-forward to the highlight, or `None` if it has not begun.
-    gap_start: Option<Instant>,
+    fast_forward_start: Option<Instant>,
     /// The real time for which the highlight's result has been shown, in milliseconds.
     result_shown_ms: f64,
 }
@@ -85,7 +85,7 @@ impl Default for Follower {
             spacing: Duration::ZERO,
             shown_counts: ShownCounts::default(),
             is_selected: false,
-            gap_start: None,
+            fast_forward_start: None,
             result_shown_ms: 0.0,
         }
     }
@@ -105,7 +105,7 @@ impl Follower {
 
     /// Takes the result of a finished preview as the next highlight.
     pub fn accept_preview(&mut self, preview: Preview) {
-        (self.is_selected, self.gap_start, self.result_shown_ms) = (false, None, 0.0);
+        (self.is_selected, self.fast_forward_start, self.result_shown_ms) = (false, None, 0.0);
         match preview.result() {
             Ok(highlight) => self.highlight = Some(highlight),
             Err(quiet_until) => self.quiet_until = Some(quiet_until),
@@ -120,26 +120,26 @@ impl Follower {
 
     /// Returns the instruction for the current state of the run. After [`FollowerCue::Play`], call
     /// [`Follower::add_elapsed`] with the real time that has passed, and then call this again.
-    pub fn cue(&mut self, lab: &Lab, selection: Selection) -> FollowerCue {
+    pub fn cue(&mut self, lab: &Lab, selection_mode: SelectionMode) -> FollowerCue {
         let now = lab.now();
-        if let Selection::ByUser(Some(user_request)) = selection
+        if let SelectionMode::ByUser(Some(user_request)) = selection_mode
             && lab.is_under_way(user_request)
         {
-            return FollowerCue::Run(lab.pace(Attention::Operation(user_request)));
+            return FollowerCue::Play(lab.pace(Attention::Operation(user_request)));
         }
         let Some(highlight) = &self.highlight else {
             return match self.quiet_until.filter(|quiet_until| now < *quiet_until) {
-                Some(until) => FollowerCue::Run(Stretch {
+                Some(until) => FollowerCue::Play(Stretch {
                     until,
                     us_per_ms: REAL_TIME_US_PER_MS,
                     is_skipping: false,
                 }),
-                None => FollowerCue::Search,
+                None => FollowerCue::FindHighlight,
             };
         };
         if now < highlight.from {
             let highlight_start = highlight.from;
-            return FollowerCue::Run(self.fast_forward(now, highlight_start));
+            return FollowerCue::Play(self.fast_forward(now, highlight_start));
         }
         if let (Some(request), Some(key), false) =
             (highlight.request, &highlight.key, self.is_selected)
@@ -148,7 +148,8 @@ impl Follower {
             return FollowerCue::Select(request, key.clone());
         }
         // A highlight without a key is a background task, which is played at the faster, secondary speed.
-        let is_main_operation = selection == Selection::Following && highlight.key.is_some();
+        let is_main_operation =
+            selection_mode == SelectionMode::ByFollower && highlight.key.is_some();
         if let Some(request) = highlight.request.filter(|request| lab.is_under_way(*request)) {
             self.result_shown_ms = 0.0;
             let attention = if is_main_operation {
@@ -156,7 +157,7 @@ impl Follower {
             } else {
                 Attention::Secondary(request)
             };
-            return FollowerCue::Run(lab.pace(attention));
+            return FollowerCue::Play(lab.pace(attention));
         }
         // Only a notable event has a `kind`.
         let result_ms =
@@ -164,14 +165,14 @@ impl Follower {
         if self.result_shown_ms < result_ms {
             let stretch = lab.pace(Attention::Messages);
             // If no message is moving, the stretch would skip ahead. Pause instead, while the user reads the result.
-            return FollowerCue::Run(if stretch.is_skipping {
+            return FollowerCue::Play(if stretch.is_skipping {
                 Stretch::paused(now)
             } else {
                 stretch
             });
         }
         self.finish_highlight();
-        FollowerCue::Search
+        FollowerCue::FindHighlight
     }
 
     /// Ends the current highlight: counts it as shown, and adjusts the spacing before the next highlight.
@@ -191,8 +192,8 @@ impl Follower {
     /// Returns a stretch that ends at `until`, with a speed at which the whole fast-forward takes `FAST_FORWARD_MS` of
     /// real time.
     fn fast_forward(&mut self, now: Instant, until: Instant) -> Stretch {
-        let gap_start = *self.gap_start.get_or_insert(now);
-        let us_per_ms = until.since(gap_start).as_us().max(1) as f64 / FAST_FORWARD_MS;
+        let fast_forward_start = *self.fast_forward_start.get_or_insert(now);
+        let us_per_ms = until.since(fast_forward_start).as_us().max(1) as f64 / FAST_FORWARD_MS;
         Stretch { until, us_per_ms, is_skipping: true }
     }
 }

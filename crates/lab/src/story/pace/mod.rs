@@ -10,7 +10,7 @@ mod preview;
 mod watcher;
 
 pub use exchanges::ExchangeWatcher;
-pub use follower::{Follower, FollowerCue, Selection};
+pub use follower::{Follower, FollowerCue, SelectionMode};
 pub use preview::{Highlight, Preview};
 pub use watcher::Watcher;
 
@@ -21,16 +21,16 @@ use ringside_store::{Duration, Instant, RequestId};
 use crate::lab::Lab;
 
 /// The real time in which a message of the followed operation travels between two nodes, in milliseconds.
-const FOLLOWED_MESSAGE_MS: f64 = 2_000.0;
+const FOLLOWED_NODE_FLIGHT_MS: f64 = 2_000.0;
 /// The real time in which a message of the followed operation travels between a client and a node, in milliseconds.
-const CLIENT_MESSAGE_MS: f64 = 1_000.0;
+const FOLLOWED_CLIENT_FLIGHT_MS: f64 = 1_000.0;
 /// The minimum real time that a message's flight takes, in milliseconds. A lost message is visible for only half of
 /// that time, because it disappears halfway.
-const MIN_MESSAGE_MS: f64 = 1_000.0;
+const MIN_FLIGHT_MS: f64 = 1_000.0;
 /// The real time in which any other message should travel, in milliseconds. If several messages are in flight, the
 /// speed is chosen so that the median flight takes this long. `MIN_FLIGHT_MS` takes priority, and can make the flight
 /// longer.
-const OTHER_MESSAGE_MS: f64 = 800.0;
+const OTHER_FLIGHT_MS: f64 = 800.0;
 /// The real time that a whole request timeout takes while the followed operation waits, in milliseconds.
 const TIMEOUT_PLAYBACK_MS: f64 = 3_000.0;
 /// The real time that it takes to skip a *gap*, a period without messages, in milliseconds.
@@ -105,10 +105,10 @@ impl TimeConverter {
             *remaining_ms = 0.0;
             return now;
         }
-        let until_end_us = stretch.until.since(now).as_us() as f64;
+        let stretch_left_us = stretch.until.since(now).as_us() as f64;
         let budget_us = *remaining_ms * stretch.us_per_ms + self.carry_us;
-        if budget_us >= until_end_us {
-            *remaining_ms = (*remaining_ms - until_end_us / stretch.us_per_ms).max(0.0);
+        if budget_us >= stretch_left_us {
+            *remaining_ms = (*remaining_ms - stretch_left_us / stretch.us_per_ms).max(0.0);
             self.carry_us = 0.0;
             return stretch.until.max(now);
         }
@@ -131,13 +131,17 @@ impl Lab {
                 let real_ms = |message: &InFlight| {
                     let is_client = |endpoint| matches!(endpoint, Endpoint::Client(_));
                     let involves_client = is_client(message.from) || is_client(message.to);
-                    if involves_client { CLIENT_MESSAGE_MS } else { FOLLOWED_MESSAGE_MS }
+                    if involves_client {
+                        FOLLOWED_CLIENT_FLIGHT_MS
+                    } else {
+                        FOLLOWED_NODE_FLIGHT_MS
+                    }
                 };
                 self.pace_of_request(request, real_ms)
                     .unwrap_or_else(|| self.pace_of_any_messages())
             }
             Attention::Secondary(request) => self
-                .pace_of_request(request, |_| OTHER_MESSAGE_MS)
+                .pace_of_request(request, |_| OTHER_FLIGHT_MS)
                 .unwrap_or_else(|| self.pace_of_any_messages()),
         }
     }
@@ -181,9 +185,9 @@ impl Lab {
             |message: &InFlight| !ClientId::of(message.request).is_background();
         let operation_messages =
             self.in_flight().filter(|message| is_moving(message) && is_client_operation(message));
-        self.pace_for_messages(operation_messages, |_| OTHER_MESSAGE_MS)
+        self.pace_for_messages(operation_messages, |_| OTHER_FLIGHT_MS)
             .or_else(|| {
-                self.pace_for_messages(self.in_flight().filter(is_moving), |_| OTHER_MESSAGE_MS)
+                self.pace_for_messages(self.in_flight().filter(is_moving), |_| OTHER_FLIGHT_MS)
             })
             .unwrap_or_else(|| self.pace_of_gap())
     }
@@ -204,7 +208,7 @@ impl Lab {
         for message in messages {
             let flight_us = message.arrives.since(message.sent).as_us().max(1) as f64;
             speeds.push(flight_us / real_ms(&message));
-            max_speed = max_speed.min(flight_us / MIN_MESSAGE_MS);
+            max_speed = max_speed.min(flight_us / MIN_FLIGHT_MS);
             until =
                 Some(until.map_or(message.arrives, |until: Instant| until.min(message.arrives)));
         }
@@ -217,13 +221,15 @@ impl Lab {
     /// Returns the pace that skips a period without messages.
     fn pace_of_gap(&self) -> Stretch {
         let now = self.now();
-        let Some(next) = self.next_event_time().filter(|next| *next > now) else {
+        let Some(next_event_time) =
+            self.next_event_time().filter(|next_event_time| *next_event_time > now)
+        else {
             let until = now + Duration::from_ms(1);
             return Stretch { until, us_per_ms: REAL_TIME_US_PER_MS, is_skipping: true };
         };
-        let gap_us = next.since(now).as_us() as f64;
+        let gap_us = next_event_time.since(now).as_us() as f64;
         Stretch {
-            until: next,
+            until: next_event_time,
             us_per_ms: (gap_us / GAP_PLAYBACK_MS).max(REAL_TIME_US_PER_MS),
             is_skipping: true,
         }

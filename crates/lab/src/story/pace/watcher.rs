@@ -3,7 +3,7 @@
 use ringside_sim::Contents;
 use ringside_store::{Duration, Instant, RequestId, Status};
 
-use super::{Attention, OTHER_MESSAGE_MS, REAL_TIME_US_PER_MS, Stretch};
+use super::{Attention, OTHER_FLIGHT_MS, REAL_TIME_US_PER_MS, Stretch};
 use crate::lab::Lab;
 
 /// The real time in which a caption is read before time is skipped, in milliseconds.
@@ -62,7 +62,11 @@ impl Watcher {
 
 impl Lab {
     /// Returns the next moment at which the run can change, or `None` if all that concerns a key and a request is over.
-    pub fn next_step_to_rest(&self, key: &str, request: Option<RequestId>) -> Option<Instant> {
+    pub fn next_change_before_rest(
+        &self,
+        key: &str,
+        request: Option<RequestId>,
+    ) -> Option<Instant> {
         (!matches!(self.activity(key, request), Activity::Idle)).then(|| self.next_event())
     }
 
@@ -93,7 +97,7 @@ impl Lab {
                     (matches!(contents, Contents::Keys(_)) && flight.held.is_none())
                         .then_some(flight)
                 });
-            return match self.pace_for_messages(parts, |_| OTHER_MESSAGE_MS) {
+            return match self.pace_for_messages(parts, |_| OTHER_FLIGHT_MS) {
                 Some(stretch) if newcomer.disk.live_keys() < WATCHED_KEYS => {
                     Activity::Streaming(stretch)
                 }

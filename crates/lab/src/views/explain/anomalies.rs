@@ -13,14 +13,15 @@ use crate::observers::Anomaly;
 
 impl Explanation {
     /// Adds the versions that the client of a read knew before, and that the answer lacks.
-    pub(super) fn explain_went_back(
+    pub(super) fn explain_backward_read(
         &mut self,
         evidence: &OperationEvidence<'_>,
         anomalies: &[Anomaly],
         answer: &Siblings,
     ) {
-        let who = capitalised(&client_name(ClientId::of(evidence.request_of(evidence.invoked()))));
-        for (anomaly, own) in [(Anomaly::WentBack, false), (Anomaly::MissedOwnWrite, true)] {
+        let who =
+            capitalised(&client_name(ClientId::of(evidence.request_of(evidence.invoked_entry()))));
+        for (anomaly, own) in [(Anomaly::BackwardRead, false), (Anomaly::MissedOwnWrite, true)] {
             if !anomalies.contains(&anomaly) {
                 continue;
             }

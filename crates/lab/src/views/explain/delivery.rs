@@ -22,7 +22,9 @@ const READ_KINDS: [MessageKind; 2] = [MessageKind::Read, MessageKind::Digest];
 /// is no such entry.
 pub(super) fn answer_entry_number(evidence: &OperationEvidence<'_>, node: NodeId) -> u64 {
     evidence
-        .find_event(evidence.request_of(evidence.invoked()), |_, event| is_answer_of(event, node))
+        .find_event(evidence.request_of(evidence.invoked_entry()), |_, event| {
+            is_answer_of(event, node)
+        })
         .map_or(u64::MAX, |entry| entry.number)
 }
 
@@ -56,9 +58,9 @@ pub(super) fn why_unseen<'lab>(
 pub(super) fn stored_entry<'lab>(
     evidence: &OperationEvidence<'lab>,
     node: NodeId,
-    write: RequestId,
+    write_request: RequestId,
 ) -> Option<&'lab Entry> {
-    evidence.find_event(write, |event_node, event| {
+    evidence.find_event(write_request, |event_node, event| {
         event_node == node && matches!(event, Event::Stored { changed: true, .. })
     })
 }
@@ -69,14 +71,14 @@ pub(super) fn why_missing<'lab>(
     evidence: &OperationEvidence<'lab>,
     node: NodeId,
     version: &Version,
-    write: RequestId,
+    write_request: RequestId,
     before_entry: u64,
 ) -> Cause<'lab> {
     let write_name = version_name(version);
     // Find the last entry that says that the write's message was delivered or lost. If there is no such entry, use the
     // message's first entry.
     let mut message_entry: Option<&Entry> = None;
-    for entry in evidence.messages_to(write, &WRITE_KINDS, node) {
+    for entry in evidence.messages_to(write_request, &WRITE_KINDS, node) {
         let is_delivered_or_lost =
             matches!(entry.kind, EntryKind::Delivered { .. } | EntryKind::Lost { .. });
         if is_delivered_or_lost || message_entry.is_none() {
@@ -84,13 +86,13 @@ pub(super) fn why_missing<'lab>(
         }
     }
     if let Some(entry) =
-        stored_entry(evidence, node, write).filter(|entry| entry.number < before_entry)
+        stored_entry(evidence, node, write_request).filter(|entry| entry.number < before_entry)
     {
         return why_missing_after_storing(evidence, node, &write_name, entry);
     }
     match message_entry {
         Some(entry) => why_undelivered(evidence, node, &write_name, entry),
-        None => why_unsent(evidence, node, &write_name, write),
+        None => why_unsent(evidence, node, &write_name, write_request),
     }
 }
 
@@ -180,10 +182,10 @@ fn why_unsent<'lab>(
     evidence: &OperationEvidence<'lab>,
     node: NodeId,
     write_name: &str,
-    write: RequestId,
+    write_request: RequestId,
 ) -> Cause<'lab> {
     let hint_entry = evidence.find_event(
-        write,
+        write_request,
         |_, event| matches!(event, Event::Hinting { target, .. } if *target == node),
     );
     if let Some(entry) = hint_entry
@@ -198,7 +200,7 @@ fn why_unsent<'lab>(
         return (text, vec![entry]);
     }
     let coordinating_entry =
-        evidence.find_event(write, |_, event| matches!(event, Event::Coordinating { .. }));
+        evidence.find_event(write_request, |_, event| matches!(event, Event::Coordinating { .. }));
     match coordinating_entry {
         Some(entry) if !was_asked(entry, node) => (
             text!("{node} was not among the replicas that {what} was sent to.", what = write_name),
@@ -229,7 +231,7 @@ pub(super) fn why_no_vote<'lab>(
     node: NodeId,
     frame: &OperationFrame,
 ) -> Cause<'lab> {
-    let request = frame.request;
+    let request_id = frame.request;
     let (request_kinds, answer_kinds): (&[MessageKind], &[MessageKind]) =
         if is_write(frame.operation) {
             (&WRITE_KINDS, &[MessageKind::WriteAck])
@@ -242,8 +244,10 @@ pub(super) fn why_no_vote<'lab>(
         let is_past_sending = |entry: &&&Entry| !matches!(entry.kind, EntryKind::Sent { .. });
         entries.iter().rev().find(is_past_sending).or(entries.last()).copied()
     };
-    let answer_entry = latest_entry(evidence.messages_from(request, answer_kinds, node).collect());
-    let request_entry = latest_entry(evidence.messages_to(request, request_kinds, node).collect());
+    let answer_entry =
+        latest_entry(evidence.messages_from(request_id, answer_kinds, node).collect());
+    let request_entry =
+        latest_entry(evidence.messages_to(request_id, request_kinds, node).collect());
     match (answer_entry, request_entry) {
         (Some(entry), _) => explain_message(evidence, node, entry, "answer"),
         (None, Some(entry)) => explain_message(evidence, node, entry, "request"),

@@ -45,7 +45,7 @@ impl<'lab> OperationEvidence<'lab> {
     }
 
     /// Returns the entry in which the operation began.
-    pub(super) fn invoked(&self) -> &'lab Entry {
+    pub(super) fn invoked_entry(&self) -> &'lab Entry {
         self.own_entries[0]
     }
 
@@ -56,7 +56,7 @@ impl<'lab> OperationEvidence<'lab> {
     }
 
     /// Returns the last entry in which a coordinator accepted the operation.
-    pub(super) fn coordinating(&self) -> Option<&'lab Entry> {
+    pub(super) fn coordinating_entry(&self) -> Option<&'lab Entry> {
         let is_coordinating = |entry: &&&Entry| {
             matches!(&entry.kind, EntryKind::Node { event: Event::Coordinating { .. }, .. })
         };
@@ -64,7 +64,7 @@ impl<'lab> OperationEvidence<'lab> {
     }
 
     /// Returns the entry that ended the operation, with the outcome.
-    pub(super) fn returned(&self) -> Option<(&'lab Entry, &'lab Outcome)> {
+    pub(super) fn returned_entry(&self) -> Option<(&'lab Entry, &'lab Outcome)> {
         self.own_entries.iter().rev().find_map(|entry| match &entry.kind {
             EntryKind::Returned { outcome, .. } => Some((*entry, outcome)),
             _ => None,
@@ -74,10 +74,10 @@ impl<'lab> OperationEvidence<'lab> {
     /// Returns the last write to the operation's key that was acknowledged before the operation began. The result is
     /// the entry in which the writer received the acknowledgement, and the written version.
     pub(super) fn last_acknowledged_write(&self) -> Option<(&'lab Entry, &'lab Version)> {
-        let EntryKind::Invoked { key, .. } = &self.invoked().kind else { return None };
-        let invocation_number = self.invoked().number;
+        let EntryKind::Invoked { key, .. } = &self.invoked_entry().kind else { return None };
+        let invocation_number = self.invoked_entry().number;
         let mut requests_on_key = SortedSet::new();
-        let mut newest_write = None;
+        let mut last_write = None;
         for entry in self.journal.iter().take_while(|entry| entry.number < invocation_number) {
             match &entry.kind {
                 EntryKind::Invoked { request, key: entry_key, .. } if entry_key == key => {
@@ -93,17 +93,17 @@ impl<'lab> OperationEvidence<'lab> {
                 EntryKind::Returned {
                     request,
                     outcome: Outcome::Answered(Response::Stored { version }),
-                } if requests_on_key.contains(request) => newest_write = Some((*entry, &**version)),
+                } if requests_on_key.contains(request) => last_write = Some((*entry, &**version)),
                 _ => {}
             }
         }
-        newest_write
+        last_write
     }
 
     /// Lists the versions of the key that the operation's client had already read or written, oldest first.
     pub(super) fn versions_seen_by_client(&self) -> Vec<SeenVersion<'lab>> {
-        let EntryKind::Invoked { key, .. } = &self.invoked().kind else { return Vec::new() };
-        let invocation_number = self.invoked().number;
+        let EntryKind::Invoked { key, .. } = &self.invoked_entry().kind else { return Vec::new() };
+        let invocation_number = self.invoked_entry().number;
         let client = ClientId::of(self.request);
         let mut requests_on_key = SortedSet::new();
         let mut seen_versions = Vec::new();
@@ -140,7 +140,7 @@ impl<'lab> OperationEvidence<'lab> {
     /// Finds the write to the operation's key that has the dot `wanted_dot`. Returns the entry in which its coordinator
     /// assigned the dot, and that coordinator.
     pub(super) fn dot_assignment(&self, wanted_dot: Dot) -> Option<(&'lab Entry, NodeId)> {
-        let EntryKind::Invoked { key, .. } = &self.invoked().kind else { return None };
+        let EntryKind::Invoked { key, .. } = &self.invoked_entry().kind else { return None };
         self.journal.iter().find_map(|entry| match &entry.kind {
             EntryKind::Node {
                 node,

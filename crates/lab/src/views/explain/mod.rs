@@ -57,12 +57,12 @@ impl Lab {
         let frame = operation_frame(evidence.own_entries())?;
         let mut explanation = Explanation { request, title: "", sentences: Vec::new() };
         explanation.add_introduction(&evidence, &frame);
-        match evidence.returned().map(|(entry, outcome)| (entry, outcome.clone())) {
+        match evidence.returned_entry().map(|(entry, outcome)| (entry, outcome.clone())) {
             Some((entry, Outcome::Answered(Response::Found { siblings, .. }))) => {
                 let anomalies = self.checker.anomalies.for_request(request);
                 explanation.explain_read(&evidence, &frame, entry, &siblings, anomalies);
                 // This call adds sentences only if the read missed versions that its client had already seen.
-                explanation.explain_went_back(&evidence, anomalies, &siblings);
+                explanation.explain_backward_read(&evidence, anomalies, &siblings);
             }
             Some((entry, Outcome::Answered(Response::Stored { version }))) => {
                 explanation.explain_write(&evidence, &frame, entry, &version);
@@ -100,8 +100,9 @@ impl Explanation {
         let key = &frame.key;
         let at = moment(frame.invoked);
         let request_sentence = text!("{who} began the {operation} of {key} at {at}.");
-        let Some((entry, coordinator)) = evidence.coordinating().zip(frame.coordinator) else {
-            self.add_sentence(request_sentence, &[evidence.invoked()], &[]);
+        let Some((entry, coordinator)) = evidence.coordinating_entry().zip(frame.coordinator)
+        else {
+            self.add_sentence(request_sentence, &[evidence.invoked_entry()], &[]);
             return;
         };
         let replicas: Vec<NodeId> = frame.replicas.iter().map(|replica| replica.node).collect();
@@ -112,7 +113,7 @@ impl Explanation {
         );
         self.add_sentence(
             format!("{request_sentence} {coordinator_sentence}"),
-            &[evidence.invoked(), entry],
+            &[evidence.invoked_entry(), entry],
             &replicas,
         );
     }
@@ -155,7 +156,7 @@ impl Explanation {
             name = version_name(latest_write),
             client = client_name(ClientId::of(evidence.request_of(ack_entry))),
             at = moment(ack_entry.at),
-            ago = measured_duration(evidence.invoked().at.since(ack_entry.at))
+            ago = measured_duration(evidence.invoked_entry().at.since(ack_entry.at))
         );
         if is_stale {
             self.title = STALE_TITLE.text();

@@ -10,8 +10,8 @@ use ringside_store::version::Siblings;
 use ringside_store::{Event, Key, Node, NodeId, RequestId};
 
 use super::{
-    Frame, HintFrame, HintStage, KeyFrame, NodeFrame, OperationFrame, PlannedCommandFrame,
-    ReplicaFrame, TimeLimit, operation_frame, version_frames,
+    Frame, HintFrame, HintStage, KeyFrame, NodeFrame, OperationDeadline, OperationFrame,
+    PlannedCommandFrame, ReplicaFrame, operation_frame, version_frames,
 };
 use crate::lab::Lab;
 use crate::observers::metrics::RingReport;
@@ -21,7 +21,7 @@ use crate::run::Due;
 pub(crate) const FULL_TURN: f64 = 18_446_744_073_709_551_616.0;
 
 /// The maximum number of planned commands that a frame lists.
-const MAX_PLANS: usize = 20;
+const MAX_PLANNED_COMMANDS: usize = 20;
 
 /// The key and the operation that a frame shows in detail.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -45,7 +45,7 @@ impl Lab {
             levels: cluster.levels(),
             placement: cluster.placement().cloned(),
             centres_guarantee: self.centres_guarantee(),
-            guarantee: self.guarantee(),
+            read_guarantee: self.guarantee(),
             latency: self.run.latency.clone(),
             legs: self.run.legs.clone(),
             regions: cluster.channels().regions,
@@ -71,11 +71,11 @@ impl Lab {
                 .map(|(link, impairment)| (*link, *impairment))
                 .collect(),
             link_losses: self.link_losses(),
-            planned_commands: self.plans(),
+            planned_commands: self.planned_command_frames(),
             planned_command_count: self.run.schedule.iter().len(),
             key: focus.key.as_deref().filter(|key| !key.is_empty()).map(|key| self.key_frame(key)),
             operation: self.build_operation_frame(focus.operation),
-            totals: self.checker.summary.totals(self.checker.metrics.stale_reads()),
+            totals: self.checker.summary.totals(self.checker.metrics.stale_read_count()),
             mechanisms: self.checker.summary.mechanisms().clone(),
         }
     }
@@ -97,7 +97,7 @@ impl Lab {
     }
 
     /// Returns the indices in `Scenario::events` of the events that have not been executed yet.
-    pub fn events_ahead(&self) -> Vec<u32> {
+    pub fn planned_event_indices(&self) -> Vec<u32> {
         let event_count = self.run.scenario.events.len() as u32;
         // The schedule numbers the scenario's events first. Higher numbers belong to commands that the user planned.
         self.run
@@ -116,17 +116,17 @@ impl Lab {
     }
 
     /// Returns the numbers that the schedule has given to the planned writes, reads and deletes.
-    pub fn requests_ahead(&self) -> Vec<u32> {
+    pub fn planned_request_numbers(&self) -> Vec<u32> {
         let requests = self.run.schedule.iter().filter(|due| due.command.request().is_some());
         requests.map(|due| due.number).collect()
     }
 
-    fn plans(&self) -> Vec<PlannedCommandFrame> {
-        let to_plan_frame = |due: &Due| {
+    fn planned_command_frames(&self) -> Vec<PlannedCommandFrame> {
+        let to_frame = |due: &Due| {
             let Due { number, at, command } = due;
             PlannedCommandFrame { number: *number, at: *at, description: command.describe() }
         };
-        self.run.schedule.iter().take(MAX_PLANS).map(to_plan_frame).collect()
+        self.run.schedule.iter().take(MAX_PLANNED_COMMANDS).map(to_frame).collect()
     }
 
     fn node_frame(&self, view: &NodeView<'_>) -> NodeFrame {
@@ -134,8 +134,8 @@ impl Lab {
         // `view.node` is the running node. It is `None` while the node is down, so a node that is down suspects nobody.
         let members = view.node.into_iter().flat_map(Node::members);
         let suspected = members.filter(|member| {
-            let is_believed_up = view.node.is_some_and(|node| node.believes_up(member.node));
-            !member.status.is_gone() && !is_believed_up
+            let is_considered_up = view.node.is_some_and(|node| node.believes_up(member.node));
+            !member.status.is_gone() && !is_considered_up
         });
         let placement = self.run.cluster.placement();
         let regions = self.run.cluster.channels().regions;
@@ -147,7 +147,7 @@ impl Lab {
             up: view.up,
             key_count: view.disk.live_keys(),
             coordinating: view.coordinating as u32,
-            wipes: view.disk.generation(),
+            wipe_count: view.disk.generation(),
             paused: view.paused,
             slow_by: view.slow_by,
             queued_messages: view.waiting,
@@ -161,21 +161,21 @@ impl Lab {
         }
     }
 
-    fn key_frame(&self, name: &str) -> KeyFrame {
-        let key = self.key(name);
+    fn key_frame(&self, key_name: &str) -> KeyFrame {
+        let key = self.key(key_name);
         let preference_list = self.run.cluster.preference_list(&key);
         let nodes: Vec<_> = self.run.cluster.nodes().collect();
-        let held: Vec<Siblings> = preference_list
+        let siblings_by_replica: Vec<Siblings> = preference_list
             .iter()
             .map(|node| nodes[node.index()].disk.get(&key).cloned().unwrap_or_default())
             .collect();
-        let agreed = held.windows(2).all(|pair| pair[0] == pair[1]);
+        let agreed = siblings_by_replica.windows(2).all(|pair| pair[0] == pair[1]);
         let replicas = preference_list
             .iter()
-            .zip(&held)
-            .map(|(&node, held)| ReplicaFrame { node, versions: version_frames(held) });
+            .zip(&siblings_by_replica)
+            .map(|(&node, siblings)| ReplicaFrame { node, versions: version_frames(siblings) });
         KeyFrame {
-            key: name.to_owned(),
+            key: key_name.to_owned(),
             position: key.position() as f64 / FULL_TURN,
             replicas: replicas.collect(),
             agreed,
@@ -196,7 +196,7 @@ impl Lab {
         }?;
         frame.neighbours = self.neighbours(request);
         frame.anomalies = self.checker.anomalies.for_request(request).to_vec();
-        frame.time_limit = self.time_limit(request);
+        frame.deadline = self.time_limit(request);
         let key = self.key(&frame.key);
         for hint in &mut frame.hints {
             hint.stage = self.current_hint_stage(&key, hint);
@@ -205,13 +205,13 @@ impl Lab {
     }
 
     /// Returns the next time limit of an operation in progress: either the coordinator's timeout or the client's.
-    fn time_limit(&self, request: RequestId) -> Option<TimeLimit> {
+    fn time_limit(&self, request: RequestId) -> Option<OperationDeadline> {
         let (waiter, at) = self.run.cluster.deadline(request)?;
         let timeout = match waiter {
             Endpoint::Node(_) => self.run.scenario.cluster.request_timeout,
             Endpoint::Client(_) => self.run.scenario.network.client_timeout,
         };
-        Some(TimeLimit { waiter, at, timeout })
+        Some(OperationDeadline { waiter, at, timeout })
     }
 
     /// Returns the operations just before and just after `request`, to which the user can navigate. If the user sent
@@ -249,8 +249,8 @@ impl Lab {
             _ => false,
         });
         handoff_entries
-            .map(|entry| HintStage::HandedOver(entry.at))
+            .map(|entry| HintStage::HandedOff(entry.at))
             .next()
-            .unwrap_or(HintStage::Gone)
+            .unwrap_or(HintStage::Dropped)
     }
 }

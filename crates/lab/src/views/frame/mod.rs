@@ -44,7 +44,7 @@ pub struct Frame {
     /// The guarantees across data centres, or `None` if there are no data centres.
     pub centres_guarantee: Option<CentresGuarantee>,
     /// The guarantee for reads under the current quorum and consistency levels.
-    pub guarantee: ReadGuarantee,
+    pub read_guarantee: ReadGuarantee,
     /// The latency model between nodes.
     pub latency: LatencyModel,
     /// Separate delays for the four legs of an operation: write, acknowledgement, read and answer. `None` if these
@@ -127,7 +127,7 @@ pub struct NodeFrame {
     /// The number of operations that the node is coordinating.
     pub coordinating: u32,
     /// The number of times that the node's disk was wiped.
-    pub wipes: u16,
+    pub wipe_count: u16,
     /// Whether the node is paused.
     pub paused: bool,
     /// The extra time that the node takes for each message.
@@ -224,12 +224,12 @@ pub struct OperationFrame {
     /// operations, only the user's operations count.
     pub neighbours: [Option<RequestId>; 2],
     /// The operation's next deadline, or `None` once the operation has ended.
-    pub time_limit: Option<TimeLimit>,
+    pub deadline: Option<OperationDeadline>,
 }
 
 /// The deadline at which a coordinator or a client gives up on an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct TimeLimit {
+pub struct OperationDeadline {
     /// The coordinator or the client that is waiting.
     pub waiter: Endpoint,
     /// The time of the deadline.
@@ -259,9 +259,9 @@ pub enum HintStage {
     /// The holder has kept the hint since this time.
     Kept(Instant),
     /// The hint was handed off to its target at this time.
-    HandedOver(Instant),
+    HandedOff(Instant),
     /// The hint was kept and then dropped, because it expired or its holder lost its disk.
-    Gone,
+    Dropped,
     /// The holder refused the hint, or the message to the holder was lost. The text is the reason, as a clause that can
     /// follow "because".
     Refused(&'static str),
@@ -283,7 +283,7 @@ pub struct ReadRepairFrame {
     /// Whether the repair changed the replica.
     pub changed: bool,
     /// The reason why the repair was lost, or `None` if it was not lost.
-    pub lost: Option<Loss>,
+    pub loss_reason: Option<Loss>,
 }
 
 /// A replica's vote that counted towards the quorum.
@@ -339,7 +339,7 @@ pub enum Vote {
     /// The replica was asked and has not answered yet.
     Waiting,
     /// The replica was asked and has not answered, and no message in flight can bring an answer.
-    Never,
+    NoAnswerComing,
     /// The request to the replica, or its answer, was lost.
     Lost {
         /// The time of the loss.

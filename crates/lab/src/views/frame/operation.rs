@@ -64,7 +64,7 @@ pub(crate) fn operation_frame<'a>(
         hints: Vec::new(),
         repairs: Vec::new(),
         neighbours: [None; 2],
-        time_limit: None,
+        deadline: None,
     };
     // The messages in flight that can still lead to a vote, each with the replica that would vote.
     let mut in_flight: SortedMap<MessageId, NodeId> = SortedMap::new();
@@ -85,7 +85,7 @@ pub(crate) fn operation_frame<'a>(
         let was_asked = replica.is_coordinator || replica.asked_at.is_some();
         let has_message_in_flight = in_flight.values().any(|node| *node == replica.node);
         if replica.vote == Vote::Waiting && was_asked && !has_message_in_flight {
-            replica.vote = Vote::Never;
+            replica.vote = Vote::NoAnswerComing;
         }
     }
     Some(frame)
@@ -159,7 +159,7 @@ impl OperationFrame {
             }
             MessageKind::Repair => {
                 if let Some(repair) = self.last_repair_mut(to) {
-                    repair.lost = repair.applied_at.is_none().then_some(why);
+                    repair.loss_reason = repair.applied_at.is_none().then_some(why);
                 }
             }
             _ => {}
@@ -196,11 +196,12 @@ impl OperationFrame {
                 before_reply: self.decided_at.is_none(),
                 applied_at: None,
                 changed: false,
-                lost: None,
+                loss_reason: None,
             }),
             Event::Repaired { changed, .. } => {
                 if let Some(repair) = self.last_repair_mut(node) {
-                    (repair.applied_at, repair.changed, repair.lost) = (Some(at), *changed, None);
+                    (repair.applied_at, repair.changed, repair.loss_reason) =
+                        (Some(at), *changed, None);
                 }
                 if let Some(replica) = self.replica_mut(node) {
                     replica.repaired_at = Some(at);
@@ -330,7 +331,7 @@ impl OperationFrame {
 
     fn describe_outcome(&self, outcome: &Outcome) -> String {
         let asked = self.replicas.len();
-        let counted = self.counted_votes.len();
+        let counted_vote_count = self.counted_votes.len();
         let needed = self.needed;
         let is_write = self.operation != Operation::Get;
         // A level such as `LOCAL_QUORUM` counts answers by data centre, so the description names the level.
@@ -345,11 +346,12 @@ impl OperationFrame {
             Outcome::Answered(Response::Stored { .. }) => match self.counted_fallbacks() {
                 0 => text!(
                     "ok: {lit} of {asked} replicas acknowledged, {needed} needed",
-                    lit = counted
+                    lit = counted_vote_count
                 ),
                 fallbacks => text!(
                     "ok: {replicas} and {stand_ins} acknowledged, {needed} needed",
-                    replicas = count!((counted - fallbacks) as u64, "# replica", "# replicas"),
+                    replicas =
+                        count!((counted_vote_count - fallbacks) as u64, "# replica", "# replicas"),
                     stand_ins = count!(fallbacks as u64, "# fallback", "# fallbacks")
                 ),
             },
@@ -357,7 +359,7 @@ impl OperationFrame {
                 let found = describe_read_result(siblings);
                 text!(
                     "ok: {lit} of {asked} replicas answered, {needed} needed; {found}",
-                    lit = counted
+                    lit = counted_vote_count
                 )
             }
             Outcome::Answered(Response::Unavailable { cause, answered, needed, asked }) => {

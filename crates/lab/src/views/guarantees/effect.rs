@@ -52,7 +52,7 @@ mod tests {
         let is_moving = false;
         let has_levels = false;
         ReadGuarantee {
-            shared,
+            overlap: shared,
             exceptions,
             are_ranges_moving: is_moving,
             has_levels,
@@ -81,7 +81,7 @@ mod tests {
 
     #[test]
     fn a_broken_guarantee_is_not_repeated() {
-        let effect = effect((3, 2, 2), vec![Exception::TwoRings]);
+        let effect = effect((3, 2, 2), vec![Exception::RingsDiffer]);
         assert!(effect.starts_with("a read can miss the last write now"), "{effect}");
     }
 }

@@ -23,14 +23,14 @@ impl Lab {
             found.push(Exception::PerRequestQuorums);
         }
         if self.rings_differ() {
-            found.push(Exception::TwoRings);
+            found.push(Exception::RingsDiffer);
         }
         let off = self.nodes_with_wrong_clocks();
         if !off.is_empty() && self.values_expire() {
-            found.push(Exception::Expiry(off.clone()));
+            found.push(Exception::WrongClocksWithExpiry(off.clone()));
         }
         if !off.is_empty() && settings.versions.order == Order::LastWriteWins {
-            found.push(Exception::Clocks(off));
+            found.push(Exception::WrongClocksWithTimestamps(off));
         }
         let has_deleted = || {
             let dropped = self.checker.summary.mechanisms().tombstones.collected > 0;
@@ -41,7 +41,7 @@ impl Lab {
 && (quorum.w() < quorum.n() || self.checker.summary.totals(0).writes.failed > 0)
             && has_deleted()
         {
-            found.push(Exception::Tombstones(grace));
+            found.push(Exception::TombstonesDropped(grace));
         }
         let keys = self.under_replicated_keys(quorum, reads);
         if keys > 0 {

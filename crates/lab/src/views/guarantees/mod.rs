@@ -34,7 +34,7 @@ const MAX_LISTED: usize = 3;
 pub struct ReadGuarantee {
     /// The minimum number of replicas that a read quorum and a write quorum share, based on their sizes alone: usually
     /// R + W - N. At zero or below, a read quorum can miss a write quorum entirely.
-    pub shared: i32,
+    pub overlap: i32,
     /// The reasons why a read can miss the last write although the quorums overlap. Empty if there are no such reasons,
     /// or if `overlap` is zero or below.
     pub exceptions: Vec<Exception>,
@@ -68,13 +68,13 @@ pub enum Exception {
     /// under other settings, or it is kept only as a hint, or a disk that held it was lost.
     UnderReplicated(u64),
     /// A node was removed, but not all nodes know that yet, so their rings differ.
-    TwoRings,
+    RingsDiffer,
     /// Last write wins compares wall clocks, and the clocks of these nodes are wrong.
-    Clocks(Vec<NodeId>),
+    WrongClocksWithTimestamps(Vec<NodeId>),
     /// Values expire by wall clock time, and the clocks of these nodes are wrong.
-    Expiry(Vec<NodeId>),
+    WrongClocksWithExpiry(Vec<NodeId>),
     /// Tombstones are dropped after this time, so a replica that missed a delete can bring the value back.
-    Tombstones(Duration),
+    TombstonesDropped(Duration),
     /// Individual requests have chosen quorums that are too small to overlap.
     PerRequestQuorums,
 }
@@ -101,21 +101,21 @@ impl Exception {
             Self::PerRequestQuorums => {
                 text!("Some requests have chosen a smaller R or W.").to_owned()
             }
-            Self::TwoRings => {
+            Self::RingsDiffer => {
                 text!("Nodes disagree about who is in the ring, so they ask different replicas.")
                     .to_owned()
             }
-            Self::Clocks(nodes) => text!(
+            Self::WrongClocksWithTimestamps(nodes) => text!(
                 "The latest timestamp wins, and {clocks}: acknowledged writes can be lost.",
                 clocks = describe_wrong_clocks(nodes)
             ),
-            Self::Expiry(nodes) => {
+            Self::WrongClocksWithExpiry(nodes) => {
                 text!(
                     "Values expire by wall clock time, and {clocks}.",
                     clocks = describe_wrong_clocks(nodes)
                 )
             }
-            Self::Tombstones(grace) => text!(
+            Self::TombstonesDropped(grace) => text!(
                 "Tombstones are dropped after {grace}: a replica that missed a delete brings the \
                  value back.",
                 grace = configured_duration(*grace)
@@ -137,7 +137,7 @@ fn describe_wrong_clocks(nodes: &[NodeId]) -> String {
 impl ReadGuarantee {
     /// Returns whether reads are guaranteed to see the last write.
     pub const fn strength(&self) -> Strength {
-        match (self.shared, self.exceptions.is_empty()) {
+        match (self.overlap, self.exceptions.is_empty()) {
             (..=0, _) => Strength::Absent,
             (_, true) => Strength::Kept,
             (_, false) => Strength::Broken,
@@ -181,7 +181,7 @@ impl ReadGuarantee {
 
     /// Describes the guarantee in a sentence, without listing the exceptions.
     pub fn describe(&self) -> String {
-        match (self.strength(), self.shared) {
+        match (self.strength(), self.overlap) {
             (Strength::Absent, _) => {
                 text!("Read and write quorums may not overlap, so a read can be stale.").to_owned()
             }
@@ -213,9 +213,9 @@ impl Lab {
             return ReadGuarantee { has_levels, ..self.guarantee_under(quorum) };
         };
         // With data centres, take the smallest overlap of a read and a write, wherever each is coordinated.
-        let shared = self.guarantee_between_centres(placement).shared();
+        let overlap = self.guarantee_between_centres(placement).shared();
         let read_needs = self.needed_by_centre(placement, Operation::Get);
-        ReadGuarantee { has_levels, ..self.guarantee_for_overlap(shared, quorum, &read_needs) }
+        ReadGuarantee { has_levels, ..self.guarantee_for_overlap(overlap, quorum, &read_needs) }
     }
 
     /// Returns the guarantee that reads would have if the run switched to `quorum` now, without consistency levels.
@@ -225,24 +225,24 @@ impl Lab {
     pub fn guarantee_under(&self, quorum: Quorum) -> ReadGuarantee {
         // If the ring has fewer than N nodes, a key has fewer than N replicas, so the quorums overlap more.
         let node_count = self.run.cluster.ring().nodes().len() as u16;
-        let shared = quorum.overlap() + i32::from(quorum.n().saturating_sub(node_count));
-        self.guarantee_for_overlap(shared, quorum, &[Needed::Any(quorum.r())])
+        let overlap = quorum.overlap() + i32::from(quorum.n().saturating_sub(node_count));
+        self.guarantee_for_overlap(overlap, quorum, &[Needed::Any(quorum.r())])
     }
 
     /// Builds the guarantee for quorums that share `overlap` replicas. `read_needs` says which answers a read needs.
     /// That can depend on the data centre of the read's coordinator, so there may be several entries.
     fn guarantee_for_overlap(
         &self,
-        shared: i32,
+        overlap: i32,
         quorum: Quorum,
         read_needs: &[Needed],
     ) -> ReadGuarantee {
-        let exceptions = if shared > 0 { self.exceptions(quorum, read_needs) } else { Vec::new() };
+        let exceptions = if overlap > 0 { self.exceptions(quorum, read_needs) } else { Vec::new() };
         let settings = self.run.cluster.settings();
         // Without gossip no node is ever suspected, so no fallback is used.
         let is_sloppy = settings.quorum.sloppy && settings.gossip.on;
         ReadGuarantee {
-            shared,
+            overlap,
             exceptions,
             are_ranges_moving: self.are_ranges_moving(),
             has_levels: false,

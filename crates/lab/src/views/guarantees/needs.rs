@@ -60,24 +60,24 @@ enum SettingFix {
 impl UnmetDependency {
     /// Returns the command that applies the fix to `settings` or `quorum`, and changes nothing else.
     pub fn fix_command(&self, settings: &Settings, quorum: Quorum) -> Command {
-        let mut changed = settings.clone();
+        let mut new_settings = settings.clone();
         match self.fix {
             SettingFix::Fallbacks => {
-                (changed.gossip.on, changed.hints.on) = (true, true);
+                (new_settings.gossip.on, new_settings.hints.on) = (true, true);
                 // `count` makes hints count towards W, and `Holder::StandIn` makes a fallback keep them.
-                (changed.hints.count, changed.hints.holder) = (true, Holder::StandIn);
+                (new_settings.hints.count, new_settings.hints.holder) = (true, Holder::StandIn);
             }
-            SettingFix::Gossip => changed.gossip.on = true,
-            SettingFix::AskAll => changed.quorum.ask = Ask::All,
-            SettingFix::AskQuorum => changed.quorum.ask = Ask::Quorum,
-            SettingFix::DottedVectors => changed.versions.order = Order::Dotted,
-            SettingFix::Strict => changed.quorum.sloppy = false,
+            SettingFix::Gossip => new_settings.gossip.on = true,
+            SettingFix::AskAll => new_settings.quorum.ask = Ask::All,
+            SettingFix::AskQuorum => new_settings.quorum.ask = Ask::Quorum,
+            SettingFix::DottedVectors => new_settings.versions.order = Order::Dotted,
+            SettingFix::Strict => new_settings.quorum.sloppy = false,
             SettingFix::Majorities => {
                 let majority = quorum.n() / 2 + 1;
                 return Command::Quorum { n: quorum.n(), r: majority, w: majority };
             }
         }
-        Command::Settings(Box::new(changed))
+        Command::Settings(Box::new(new_settings))
     }
 }
 

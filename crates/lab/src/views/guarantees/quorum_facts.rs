@@ -27,9 +27,11 @@ pub struct QuorumFacts {
     /// Whether two acknowledged writes always share a replica: 2 W > N.
     pub writes_overlap: bool,
     /// The number of replicas that can be down while reads succeed.
-    pub reads_survive: u16,
+    #[serde(rename = "reads_survive")]
+    pub max_down_for_reads: u16,
     /// The number of replicas that can be down while writes succeed.
-    pub writes_survive: u16,
+    #[serde(rename = "writes_survive")]
+    pub max_down_for_writes: u16,
     /// The chance that R replicas, chosen at random, miss a write that W replicas hold: C(N - W, R) / C(N, R).
     pub p_miss: f64,
 }
@@ -49,8 +51,8 @@ impl QuorumFacts {
             w,
             overlap: i32::from(r) + i32::from(w) - i32::from(n),
             writes_overlap: 2 * u32::from(w) > u32::from(n),
-            reads_survive: n - r,
-            writes_survive: n - w,
+            max_down_for_reads: n - r,
+            max_down_for_writes: n - w,
             p_miss: k_staleness(n, r, w, 1),
         })
     }
@@ -101,7 +103,7 @@ mod tests {
         // Six replicas, W = N/2 + 1: R = N/2 - 1 is one too few.
         assert!((facts(6, 2, 4).p_miss - 1.0 / 15.0).abs() < 1e-12);
         assert!((facts(10, 1, 8).p_miss - 0.2).abs() < 1e-12);
-        assert_eq!((facts(10, 1, 8).overlap, facts(5, 3, 3).reads_survive), (-1, 2));
+        assert_eq!((facts(10, 1, 8).overlap, facts(5, 3, 3).max_down_for_reads), (-1, 2));
         assert!(facts(5, 3, 3).writes_overlap && !facts(4, 3, 2).writes_overlap);
         assert_eq!(QuorumFacts::new(3, 4, 1).expect_err("r is too large").field(), Some("r"));
     }

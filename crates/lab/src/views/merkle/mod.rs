@@ -24,9 +24,9 @@ pub struct ExchangeSummary {
     /// The request ID of the exchange.
     pub id: RequestId,
     /// The two nodes: the initiator and its peer.
-    pub nodes: [NodeId; 2],
+    pub ends: [NodeId; 2],
     /// The time at which the exchange began.
-    pub began: Instant,
+    pub began_at: Instant,
     /// When and how the exchange ended, or `None` while it runs.
     pub ended: Option<(Instant, ExchangeEnding)>,
     /// The number of ranges that the exchange compares.
@@ -45,7 +45,7 @@ pub struct ExchangeFrame {
     /// The exchange, or `None` if this frame compares the current trees of two nodes.
     pub summary: Option<ExchangeSummary>,
     /// The two nodes. In an exchange, the first node is the initiator.
-    pub nodes: [NodeId; 2],
+    pub ends: [NodeId; 2],
     /// The depth of the trees.
     pub depth: u8,
     /// The ranges that both nodes hold.
@@ -87,7 +87,7 @@ pub struct ExchangeMessage {
     /// The receiver.
     pub to: NodeId,
     /// The time at which the message was sent.
-    pub sent: Instant,
+    pub sent_at: Instant,
     /// Whether the message is in flight, has arrived or was lost.
     pub fate: Fate,
     /// The size of the message's payload.
@@ -103,13 +103,13 @@ pub struct DifferingKeyFrame {
     /// The key.
     pub key: String,
     /// The index of the key's range in [`ExchangeFrame::ranges`].
-    pub range: usize,
+    pub range_index: usize,
     /// The index of the key's leaf in the trees of that range.
     pub leaf: u32,
     /// The time at which the key was found to differ.
     pub at: Instant,
     /// The versions that each node held at that time.
-    pub held: [Vec<VersionFrame>; 2],
+    pub held_when_compared: [Vec<VersionFrame>; 2],
     /// The versions that each node holds now.
     pub held_now: [Vec<VersionFrame>; 2],
     /// Each delivery of versions by the exchange: the receiver, the time, and whether the receiver's versions changed.
@@ -123,9 +123,9 @@ pub struct BytesFrame {
     pub sent: u64,
     /// The bytes needed to list every key in the ranges with a digest of its versions. This is the larger of the two
     /// nodes' totals.
-    pub digest_list: u64,
+    pub digest_list_bytes: u64,
     /// The bytes needed to send every key in the ranges with its versions. This is the larger of the two nodes' totals.
-    pub all_versions: u64,
+    pub all_versions_bytes: u64,
     /// The number of keys in the ranges, on the node that has more.
     pub key_count: u64,
     /// The time at which the sizes were measured: the beginning of the exchange, or now.
@@ -133,7 +133,7 @@ pub struct BytesFrame {
 }
 
 /// The sizes of the buckets, indexed by end (0 or 1), then by range, then by leaf.
-type BucketSizesByNode = [Vec<Vec<BucketSize>>; 2];
+type BucketSizesByEnd = [Vec<Vec<BucketSize>>; 2];
 
 impl Lab {
     /// Lists the latest anti-entropy exchanges, newest first: the running exchanges, the last 24 that found a
@@ -146,30 +146,34 @@ impl Lab {
     ///
     /// `requested_range` is the index of the range. If it is `None` or out of bounds, the first range that differs is
     /// selected, or else the range with the most keys.
-    pub fn exchange(&self, exchange: RequestId, range: Option<usize>) -> Option<ExchangeFrame> {
+    pub fn exchange(
+        &self,
+        exchange: RequestId,
+        requested_range: Option<usize>,
+    ) -> Option<ExchangeFrame> {
         let record = self.observers.exchanges.find(exchange)?;
-        let start = &record.begun;
+        let setup = &record.header;
         // The bucket sizes are normally recorded when an exchange begins. If that was skipped because it was too
         // expensive, measure them now.
-        let (bucket_sizes, measured_at) = match &start.bucket_sizes {
+        let (bucket_sizes, measured_at) = match &setup.bucket_sizes {
             Some(bucket_sizes) => (bucket_sizes.clone(), record.began_at),
-            None => (self.bucket_sizes(start.ends, &start.ranges, start.depth), self.now()),
+            None => (self.bucket_sizes(setup.ends, &setup.ranges, setup.depth), self.now()),
         };
         let keys = differing_keys(self, record);
-        let ranges = start.ranges.iter().enumerate().map(|(index, range)| {
+        let ranges = setup.ranges.iter().enumerate().map(|(index, range)| {
             // `compared` maps the number of each compared tree node to its hashes at both ends. Number 1 is the root.
             let roots_differ = record.compared(*range).get(&1).map(|[a, b]| a != b);
             range_summary(*range, index, &bucket_sizes, roots_differ, &keys)
         });
         let ranges: Vec<RangeSummary> = ranges.collect();
-        let selected = select_range(&ranges, range);
+        let selected = select_range(&ranges, requested_range);
         let trees = selected.map(|index| {
-            let compared = record.compared(start.ranges[index]);
+            let compared = record.compared(setup.ranges[index]);
             let selected_bucket_sizes = [&bucket_sizes[0][index][..], &bucket_sizes[1][index][..]];
-            let current_trees = self.trees_at(start.ends, start.ranges[index], start.depth);
+            let current_trees = self.trees_at(setup.ends, setup.ranges[index], setup.depth);
             TreesFrame::new(
                 index,
-                start.depth,
+                setup.depth,
                 &compared,
                 selected_bucket_sizes,
                 [&current_trees[0], &current_trees[1]],
@@ -177,8 +181,8 @@ impl Lab {
         });
         Some(ExchangeFrame {
             summary: Some(exchange_summary(record)),
-            nodes: start.ends,
-            depth: start.depth,
+            ends: setup.ends,
+            depth: setup.depth,
             trees,
             ranges,
             messages: exchange_messages(record),
@@ -189,7 +193,7 @@ impl Lab {
     }
 
     /// Measures the current sizes of both ends' buckets in `ranges`.
-    fn bucket_sizes(&self, ends: [NodeId; 2], ranges: &[Range], depth: u8) -> BucketSizesByNode {
+    fn bucket_sizes(&self, ends: [NodeId; 2], ranges: &[Range], depth: u8) -> BucketSizesByEnd {
         let views: Vec<NodeView<'_>> = self.run.cluster.nodes().collect();
         ends.map(|end| {
             let disk = views[end.index()].disk;
@@ -201,15 +205,15 @@ impl Lab {
 fn exchange_summary(record: &ExchangeRecord) -> ExchangeSummary {
     ExchangeSummary {
         id: record.id(),
-        nodes: record.begun.ends,
-        began: record.began_at,
+        ends: record.header.ends,
+        began_at: record.began_at,
         ended: record.ended,
-        range_count: record.begun.ranges.len() as u32,
+        range_count: record.header.ranges.len() as u32,
         differing_key_count: record.differing_key_count,
         has_repaired: record
             .differing_keys
             .iter()
-            .flat_map(|key| &key.deliveries)
+            .flat_map(|key| &key.transfers)
             .any(|(.., changed)| *changed),
         bytes: record.bytes,
     }
@@ -227,51 +231,52 @@ fn select_range(ranges: &[RangeSummary], requested: Option<usize>) -> Option<usi
 fn range_summary(
     range: Range,
     index: usize,
-    bucket_sizes: &BucketSizesByNode,
-    differs: Option<bool>,
+    bucket_sizes: &BucketSizesByEnd,
+    roots_differ: Option<bool>,
     keys: &[DifferingKeyFrame],
 ) -> RangeSummary {
     RangeSummary {
         bounds: [range.start, range.end].map(|position| position as f64 / FULL_TURN),
         key_counts: [0, 1]
             .map(|end| bucket_sizes[end][index].iter().map(|bucket| bucket.keys).sum()),
-        roots_differ: differs,
-        differing_key_count: keys.iter().filter(|key| key.range == index).count() as u32,
+        roots_differ,
+        differing_key_count: keys.iter().filter(|key| key.range_index == index).count() as u32,
     }
 }
 
-fn bytes_frame(sent: u64, bucket_sizes: &BucketSizesByNode, measured_at: Instant) -> BytesFrame {
+fn bytes_frame(sent: u64, bucket_sizes: &BucketSizesByEnd, measured_at: Instant) -> BytesFrame {
     let buckets = |end: usize| bucket_sizes[end].iter().flatten();
     let sum = |end: usize, measure: fn(&BucketSize) -> u64| buckets(end).map(measure).sum::<u64>();
     let larger_sum = |measure: fn(&BucketSize) -> u64| sum(0, measure).max(sum(1, measure));
     BytesFrame {
         sent,
-        digest_list: larger_sum(|bucket| bucket.listed_bytes),
-        all_versions: larger_sum(|bucket| bucket.bytes),
+        digest_list_bytes: larger_sum(|bucket| bucket.listed_bytes),
+        all_versions_bytes: larger_sum(|bucket| bucket.bytes),
         key_count: larger_sum(|bucket| u64::from(bucket.keys)),
         measured_at,
     }
 }
 
 fn differing_keys(lab: &Lab, record: &ExchangeRecord) -> Vec<DifferingKeyFrame> {
-    let start = &record.begun;
+    let setup = &record.header;
     let keys = record.differing_keys.iter().filter_map(|differing_key| {
         let position = differing_key.key.position();
-        let range = start.ranges.iter().position(|range| range.contains(position))?;
-        let mut held = [0, 1].map(|end| version_frames(&differing_key.held[end]));
+        let range_index =
+            setup.ranges.iter().position(|range_index| range_index.contains(position))?;
+        let mut held = [0, 1].map(|end| version_frames(&differing_key.versions[end]));
         // `differing_key.held` starts with the versions of the node that found the difference, `differing_key.by`. The
         // frame must start with the initiator's versions.
-        if differing_key.by != start.ends[0] {
+        if differing_key.by != setup.ends[0] {
             held.swap(0, 1);
         }
         Some(DifferingKeyFrame {
             key: differing_key.key.name().to_owned(),
-            range,
-            leaf: Tree::new(start.ranges[range], start.depth).leaf_at(position),
+            range_index,
+            leaf: Tree::new(setup.ranges[range_index], setup.depth).leaf_at(position),
             at: differing_key.at,
-            held,
-            held_now: lab.held_at(start.ends, &differing_key.key),
-            deliveries: differing_key.deliveries.clone(),
+            held_when_compared: held,
+            held_now: lab.held_at(setup.ends, &differing_key.key),
+            deliveries: differing_key.transfers.clone(),
         })
     });
     keys.collect()
@@ -282,7 +287,7 @@ fn exchange_messages(record: &ExchangeRecord) -> Vec<ExchangeMessage> {
     // Each message with hashes descends one level of the trees, so counting those messages gives the level.
     let mut level = 0;
     let messages = record.messages.iter().map(|message| {
-        let SentMessage { kind, from, to, sent_at, fate, payload, .. } = *message;
+        let SentMessage { kind, from, to, sent_at, fate, payload_size: payload, .. } = *message;
         let has_hashes = kind == MessageKind::TreeHashes && payload.hashes > 0;
         let message_level = has_hashes.then_some(level);
         level += u8::from(has_hashes);
@@ -295,7 +300,7 @@ fn exchange_messages(record: &ExchangeRecord) -> Vec<ExchangeMessage> {
             level: message_level,
             from,
             to,
-            sent: sent_at,
+            sent_at,
             fate,
             payload,
             match_counts: counts,
@@ -323,20 +328,20 @@ fn match_counts(record: &ExchangeRecord, message: &SentMessage, arrived_at: Inst
             })
         }
         MessageKind::TreeKeys => {
-            let buckets = record
+            let comparisons = record
                 .bucket_comparisons
                 .iter()
-                .filter(|bucket| (bucket.at, bucket.by) == (arrived_at, message.to));
-            buckets.fold([0, 0], |[same, different], bucket| {
-                [same + bucket.same_key_count, different + bucket.differing_key_count]
+                .filter(|comparison| (comparison.at, comparison.by) == (arrived_at, message.to));
+            comparisons.fold([0, 0], |[same, different], comparison| {
+                [same + comparison.same_key_count, different + comparison.differing_key_count]
             })
         }
         _ => {
-            let deliveries = record.differing_keys.iter().flat_map(|key| &key.deliveries);
+            let deliveries = record.differing_keys.iter().flat_map(|key| &key.transfers);
             let by_this_message =
                 deliveries.filter(|(to, when, _)| (*to, *when) == (message.to, arrived_at));
-            by_this_message.fold([0, 0], |[same, changed], (_, _, has_changed)| {
-                if *has_changed { [same, changed + 1] } else { [same + 1, changed] }
+            by_this_message.fold([0, 0], |[unchanged, changed], (_, _, has_changed)| {
+                if *has_changed { [unchanged, changed + 1] } else { [unchanged + 1, changed] }
             })
         }
     }

@@ -51,7 +51,7 @@ impl Lab {
         });
         Some(ExchangeFrame {
             summary: None,
-            nodes: ends,
+            ends,
             depth,
             ranges,
             trees,
@@ -70,10 +70,10 @@ impl Lab {
     }
 
     fn is_repairing(&self, record: &ExchangeRecord) -> bool {
-        let [one, other] = record.begun.ends;
+        let [one, other] = record.header.ends;
         let root = |node, range| Some(self.node_view(node).node?.tree(range)?.root());
         let differs =
-            record.begun.ranges.iter().any(|range| root(one, *range) != root(other, *range));
+            record.header.ranges.iter().any(|range| root(one, *range) != root(other, *range));
         // An exchange whose message was lost only waits for its timeout.
         let goes_on = self.in_flight().any(|flight| flight.request == record.id());
         if !differs || !goes_on || !self.can_arrive(one, other) || !self.can_arrive(other, one) {
@@ -149,11 +149,11 @@ impl Lab {
                     let held = self.held_at(ends, key);
                     found.push(DifferingKeyFrame {
                         key: key.name().to_owned(),
-                        range,
+                        range_index: range,
                         leaf,
                         at: self.now(),
                         held_now: held.clone(),
-                        held,
+                        held_when_compared: held,
                         deliveries: Vec::new(),
                     });
                 }

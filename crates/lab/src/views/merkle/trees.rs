@@ -22,7 +22,7 @@ pub struct TreesFrame {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TreeNode {
     /// The number of the node: 1 is the root, and 2i and 2i + 1 are the children of i.
-    pub node: u32,
+    pub number: u32,
     /// The level of the node, from 0 for the root.
     pub level: u8,
     /// The hash of the node at each end.
@@ -32,7 +32,7 @@ pub struct TreeNode {
     /// The number of leaves under the node, or one for a leaf.
     pub leaves: u32,
     /// The number of keys under the node at each end.
-    pub keys: [u32; 2],
+    pub key_counts: [u32; 2],
 }
 
 /// The compared nodes by number, with the hash at each end.
@@ -69,12 +69,12 @@ impl TreesFrame {
             });
             let hashes_now = trees_now.map(|tree| tree.hash(node));
             nodes.push(TreeNode {
-                node,
+                number: node,
                 level,
                 hashes: *hashes,
                 hashes_now,
                 leaves: 1 << below,
-                keys,
+                key_counts: keys,
             });
             waiting.extend([node.saturating_mul(2).saturating_add(1), node.saturating_mul(2)]);
         }
@@ -92,7 +92,7 @@ impl ExchangeRecord {
     pub(super) fn compared(&self, range: Range) -> Compared {
         let mut compared = Compared::new();
         for comparison in &self.hash_comparisons {
-            let is_first = comparison.by == self.begun.ends[0];
+            let is_first = comparison.by == self.header.ends[0];
             for pair in comparison.pairs.iter().filter(|pair| pair.range == range) {
                 let HashPair { node, mine, theirs, .. } = *pair;
                 let hashes = if is_first { [mine, theirs] } else { [theirs, mine] };

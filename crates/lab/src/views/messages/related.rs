@@ -50,7 +50,7 @@ impl Lab {
                 Anomaly::MissedOwnWrite => {
                     related.extend(last_before(&|other| !other.is_read && is_own(other)));
                 }
-                Anomaly::WentBack => {
+                Anomaly::BackwardRead => {
                     related.extend(last_before(&|other| other.is_read && is_own(other)));
                 }
                 Anomaly::Overwritten { by } => related.push(*by),

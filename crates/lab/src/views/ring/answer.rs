@@ -3,7 +3,7 @@
 use ringside_language::text;
 use ringside_store::{NodeId, Operation, RequestId};
 
-use super::requests::RequestContext;
+use super::requests::OperationContext;
 use crate::format::{Person, capitalised, measured_duration};
 use crate::lab::Lab;
 use crate::observers::{Anomaly, describe_anomalies};
@@ -46,7 +46,7 @@ pub struct Votes {
     pub asked: usize,
 }
 
-impl RequestContext<'_> {
+impl OperationContext<'_> {
     pub(super) fn answer(&self, lab: &Lab) -> AnswerFrame {
         let operation = self.operation;
         let is_read = operation.operation == Operation::Get;

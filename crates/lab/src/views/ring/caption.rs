@@ -79,7 +79,7 @@ impl CaptionSubject<'_> {
     }
 
     /// Returns the repair that the operation caused, if the subject is an operation.
-    pub(super) const fn repair(&self) -> Option<Repair> {
+    pub(super) const fn caused_repair(&self) -> Option<Repair> {
         if let Self::Operation(_, repair) = self { *repair } else { None }
     }
 
@@ -137,9 +137,9 @@ impl Lab {
                 (None, Some(operation)) => entry.at >= operation.invoked,
                 (None, None) => true,
             };
-            let repair_in_flight =
+            let repair_under_way =
                 self.repairs_under_way(replica_versions, operation).into_iter().find(is_relevant);
-            repair_in_flight
+            repair_under_way
                 .or_else(|| self.last_repair(&replica_versions.key, &is_recent, &is_relevant))
         } else {
             None

@@ -47,7 +47,8 @@ impl Lab {
                     r = frame.quorum.r(),
                     w = frame.quorum.w()
                 ),
-                quorum_warning().unwrap_or_else(|| frame.guarantee.describe_simply().to_owned()),
+                quorum_warning()
+                    .unwrap_or_else(|| frame.read_guarantee.describe_simply().to_owned()),
             ),
             Intervention::Crash(node) => Caption::new(
                 text!("{node} is down. Its disk stays."),
@@ -79,12 +80,13 @@ impl Lab {
 
     /// Returns the caption for when nothing is happening: how many nodes replicate the key, and whether they agree.
     pub(super) fn idle_caption(&self, replica_versions: &ReplicaVersions) -> Caption {
-        let nodes = self.members().len();
+        let node_count = self.members().len();
         let key = shorten(replica_versions.key.name());
         let headline = count!(
             replica_versions.replicas.len() as u64,
             "# of these {nodes} nodes keeps a replica of the key \u{201c}{key}\u{201d}.",
-            "# of these {nodes} nodes keep a replica of the key \u{201c}{key}\u{201d}."
+            "# of these {nodes} nodes keep a replica of the key \u{201c}{key}\u{201d}.",
+            nodes = node_count
         );
         Caption::new(headline, replica_versions.describe_agreement())
     }
@@ -116,20 +118,22 @@ impl Lab {
         let count_replicas_on = |side: &[NodeId]| {
             replica_versions.replicas.iter().filter(|(replica, _)| side.contains(replica)).count()
         };
-        let all = replica_versions.replicas.len();
+        let replica_count = replica_versions.replicas.len();
         // By default the user plays two people: Ann on the first side of a partition, and Ben on the second. A scenario
         // that names its own people can put them on either side, so the caption then names nobody.
         let headline = if self.scenario().names.people.is_empty() {
             text!(
                 "A partition: Ann reaches {first} of {all} replicas, and Ben {second}.",
                 first = count_replicas_on(first_side),
-                second = count_replicas_on(second_side)
+                second = count_replicas_on(second_side),
+                all = replica_count
             )
         } else {
             text!(
                 "A partition: one side has {first} of {all} replicas, and another {second}.",
                 first = count_replicas_on(first_side),
-                second = count_replicas_on(second_side)
+                second = count_replicas_on(second_side),
+                all = replica_count
             )
         };
         let cluster = self.cluster();
@@ -209,16 +213,17 @@ impl Lab {
 fn quorum_warning(frame: &Frame, replica_versions: &ReplicaVersions) -> Option<String> {
     // Nodes other than the replicas can answer in two cases: fallback nodes if the quorum is sloppy, and the new owners
     // while a range is moving. Counting the replicas is then not enough.
-    if frame.guarantee.is_sloppy || frame.guarantee.are_ranges_moving {
+    if frame.read_guarantee.is_sloppy || frame.read_guarantee.are_ranges_moving {
         return None;
     }
     let replicas = replica_versions.replicas.iter().map(|(node, _)| *node);
-    let down: Vec<NodeId> = replicas.filter(|node| !frame.nodes[node.index()].up).collect();
-    if down.is_empty() {
+    let down_replicas: Vec<NodeId> =
+        replicas.filter(|node| !frame.nodes[node.index()].up).collect();
+    if down_replicas.is_empty() {
         return None;
     }
-    let up_count = replica_versions.replicas.len() - down.len();
-    let nodes = list_nodes(&down);
+    let up_count = replica_versions.replicas.len() - down_replicas.len();
+    let nodes = list_nodes(&down_replicas);
     match (up_count < usize::from(frame.quorum.w()), up_count < usize::from(frame.quorum.r())) {
         (true, true) => Some(text!("Without {nodes}, no write and no read can reach its quorum.")),
         (true, false) => Some(text!("Without {nodes}, no write can reach its quorum.")),

@@ -1,6 +1,6 @@
 //! Data for the Ring view: which replicas of a key have the write, which answered the read, and the caption.
 //!
-//! The view can *mark* each replica in two ways: as having the write ([`HolderFrame::is_written`]), and as having
+//! The view can *mark* each replica in two ways: as having the write ([`HolderFrame::has_write`]), and as having
 //! answered the read ([`HolderFrame::is_read`]). The marks show whether the write quorum and the read quorum overlap.
 
 mod answer;
@@ -29,7 +29,7 @@ use crate::lab::Lab;
 use crate::observers::Anomaly;
 use earlier_operations::EarlierOperations;
 use holdings::ReplicaVersions;
-use requests::RequestContext;
+use requests::OperationContext;
 
 /// The data for the Ring view: the replicas of the selected key, and their roles in the selected operation.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -61,7 +61,7 @@ pub struct HolderFrame {
     pub fallback_for: Option<NodeId>,
     /// If the selected operation is a write, whether the node has that write. If the operation is a read, whether the
     /// node had the latest write at the time of the read.
-    pub is_written: bool,
+    pub has_write: bool,
     /// Whether the node's answer counted towards the read's quorum.
     pub is_read: bool,
 }
@@ -69,7 +69,7 @@ pub struct HolderFrame {
 impl HolderFrame {
     /// Whether the node is a replica that both has the write and answered the read.
     pub const fn is_in_both_quorums(&self) -> bool {
-        self.is_written && self.is_read && self.fallback_for.is_none()
+        self.has_write && self.is_read && self.fallback_for.is_none()
     }
 }
 
@@ -99,12 +99,12 @@ impl Lab {
             // write that a read missed.
             let earlier_operations = self.earlier_operations(operation, &replica_versions.key);
             self.mark_operation(operation, &earlier_operations, &mut holders);
-            let context = RequestContext {
+            let context = OperationContext {
                 operation,
                 earlier_operations: &earlier_operations,
                 holders: &holders,
             };
-            (Some(context.answer(self)), context.caption(self, subject.repair().as_ref()))
+            (Some(context.answer(self)), context.caption(self, subject.caused_repair().as_ref()))
         } else {
             Self::mark_worst_case(frame, &replica_versions, &mut holders);
             (None, self.cluster_caption(frame, &replica_versions, &subject))
@@ -130,7 +130,7 @@ impl Lab {
                 node: node_view.id,
                 versions,
                 fallback_for,
-                is_written: false,
+                has_write: false,
                 is_read: false,
             };
             if let Some(replica) = key.replicas.iter().find(|replica| replica.node == node_view.id)
@@ -154,7 +154,7 @@ impl Lab {
         holders: &mut [HolderFrame],
     ) {
         // Consistency levels count answers per data centre, which R and W alone cannot express. So mark nothing.
-        if frame.guarantee.has_levels && frame.placement.is_some() {
+        if frame.read_guarantee.has_levels && frame.placement.is_some() {
             return;
         }
         let stale = replica_versions.stale();
@@ -166,7 +166,7 @@ impl Lab {
         let is_up = |index: &usize| frame.nodes[holders[*index].node.index()].up;
         ranked_indices.retain(is_up);
         let mut written_count = usize::from(frame.quorum.w());
-        if frame.guarantee.strength() == Strength::Broken {
+        if frame.read_guarantee.strength() == Strength::Broken {
             // The quorums are large enough to overlap, but reads can still be stale, for example because W was raised
             // after the last write. So mark only the up-to-date replicas as having the write.
             written_count = written_count.min(ranked_indices.len());
@@ -174,7 +174,7 @@ impl Lab {
         ranked_indices.extend(stale_indices.into_iter().filter(is_up));
         let running_count = ranked_indices.len();
         for (rank, index) in ranked_indices.into_iter().enumerate() {
-            holders[index].is_written = rank < written_count;
+            holders[index].has_write = rank < written_count;
             holders[index].is_read = rank + usize::from(frame.quorum.r()) >= running_count;
         }
     }
@@ -193,7 +193,7 @@ impl Lab {
         let nodes_with_write =
             self.nodes_that_stored(operation.request, operation.invoked, self.now());
         for holder in holders {
-            holder.is_written =
+            holder.has_write =
                 nodes_with_write.contains(&holder.node) || has_counted_vote(operation, holder.node);
         }
     }
@@ -211,15 +211,15 @@ impl Lab {
             None => Vec::new(),
         };
         let is_stale = read.anomalies.iter().any(Anomaly::is_stale);
-        let returned = read.outcome.as_ref().map_or(&[][..], |outcome| &outcome.versions);
+        let returned_versions = read.outcome.as_ref().map_or(&[][..], |outcome| &outcome.versions);
         for holder in holders {
             holder.is_read = has_counted_vote(read, holder.node);
             let counted_replica =
                 read.replicas.iter().find(|replica| replica.node == holder.node && holder.is_read);
             let has_returned_version = counted_replica.is_some_and(|replica| {
-                replica.versions.iter().any(|version| returned.contains(version))
+                replica.versions.iter().any(|version| returned_versions.contains(version))
             });
-            holder.is_written = !(is_stale && holder.is_read)
+            holder.has_write = !(is_stale && holder.is_read)
                 && (has_returned_version || nodes_with_write.contains(&holder.node));
         }
     }

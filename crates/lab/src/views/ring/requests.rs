@@ -19,7 +19,7 @@ use crate::observers::{Anomaly, describe_anomalies};
 use crate::views::frame::{OperationFrame, OutcomeFrame, ReplicaRequest, Vote};
 
 /// An operation, with the context needed to write its caption.
-pub(super) struct RequestContext<'run> {
+pub(super) struct OperationContext<'run> {
     pub(super) operation: &'run OperationFrame,
     /// Facts from the earlier operations on the key that help to explain this operation, such as the writes that a read
     /// missed.
@@ -28,7 +28,7 @@ pub(super) struct RequestContext<'run> {
     pub(super) holders: &'run [HolderFrame],
 }
 
-impl RequestContext<'_> {
+impl OperationContext<'_> {
     /// Whether the operation is a read that returned a stale result.
     pub(super) fn is_stale(&self) -> bool {
         self.operation.anomalies.iter().any(Anomaly::is_stale)
@@ -138,7 +138,7 @@ impl RequestContext<'_> {
             None => text!("The write fails.").to_owned(),
         };
         let nodes_with_write =
-            self.holders.iter().filter(|holder| holder.is_written).map(|holder| holder.node);
+            self.holders.iter().filter(|holder| holder.has_write).map(|holder| holder.node);
         let nodes_with_write: Vec<NodeId> = nodes_with_write.collect();
         // `needed` is still 0 if no node ever began to coordinate the operation.
         let detail = match (operation.counted_votes.len(), usize::from(operation.needed)) {
@@ -215,11 +215,12 @@ impl RequestContext<'_> {
     fn siblings_of_write(&self) -> Vec<&str> {
         let Some(written) = &self.earlier_operations.written_version else { return Vec::new() };
         let dot = written.dot.to_string();
-        let mut version_lists = self.holders.iter().map(|holder| &holder.versions);
-        let sibling_set = version_lists.find(|versions| {
+        let mut versions_by_holder = self.holders.iter().map(|holder| &holder.versions);
+        let versions_with_siblings = versions_by_holder.find(|versions| {
             versions.len() > 1 && versions.iter().any(|version| version.dot == dot)
         });
-        let others = sibling_set.into_iter().flatten().filter(|version| version.dot != dot);
+        let others =
+            versions_with_siblings.into_iter().flatten().filter(|version| version.dot != dot);
         others.filter_map(|version| version.value.as_deref()).collect()
     }
 
@@ -237,7 +238,7 @@ impl RequestContext<'_> {
         if let Some(nodes) = nodes_with_vote(|vote| vote == Vote::Waiting) {
             text!("{voters} confirmed it. It did not wait for {nodes}.")
         } else if let Some(nodes) =
-            nodes_with_vote(|vote| matches!(vote, Vote::Never | Vote::Lost { .. }))
+            nodes_with_vote(|vote| matches!(vote, Vote::NoAnswerComing | Vote::Lost { .. }))
         {
             text!("{voters} confirmed it. No vote came from {nodes}.")
         } else if let Some(nodes) = nodes_with_vote(|vote| matches!(vote, Vote::Late(_))) {

@@ -29,7 +29,7 @@ impl Lab {
 
     /// Returns the numbers of read-modify-writes so far, and of those that were lost.
     pub const fn updates(&self) -> Updates {
-        self.checker.metrics.updates.counts()
+        self.checker.metrics.update_meter.counts()
     }
 
     /// Returns the counts and histograms behind [`Lab::measured`]. They can be summed over several runs.
@@ -62,12 +62,12 @@ impl Lab {
     /// Lists the measurements under each (N, R, W) that has been in force since [`Lab::by_quorum_since`], in the
     /// order of N, R and W.
     pub fn by_quorum(&self) -> Vec<QuorumFigures> {
-        self.checker.metrics.quorums.figures(self.now())
+        self.checker.metrics.quorum_meter.figures(self.now())
     }
 
     /// Returns the stale reads and all reads of the row of [`Lab::by_quorum`] that is in force.
     pub fn current_quorum_read_counts(&self) -> (u64, u64) {
-        self.checker.metrics.quorums.reads()
+        self.checker.metrics.quorum_meter.reads()
     }
 
     /// Returns the number of reads that have been answered or have failed.
@@ -79,7 +79,7 @@ impl Lab {
     /// Returns the time since which the latencies, the workload and the store's settings have not changed. The
     /// measurements by N, R and W begin at this time.
     pub fn by_quorum_since(&self) -> Instant {
-        self.checker.metrics.quorums.began()
+        self.checker.metrics.quorum_meter.began()
     }
 
     /// Starts counting the metrics that an instrumented store would export.

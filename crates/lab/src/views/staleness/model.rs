@@ -28,7 +28,7 @@ const MIN_WRITE_GAP_FACTOR: f64 = 20.0;
 /// The minimum number of nodes at the start of a layout that stay in ring order. The remaining nodes are sorted.
 const MIN_ORDERED_NODES: usize = 8;
 /// The maximum number of workload keys whose popularity is computed. They are the most popular keys.
-const MAX_RANKED_KEYS: u32 = 1_000;
+const MAX_WEIGHTED_KEYS: u32 = 1_000;
 
 /// The parameters of a run for the PBS model, with the caveats of a prediction.
 #[derive(Clone, Debug, PartialEq)]
@@ -89,24 +89,24 @@ impl Lab {
                 Coordinator::Any { nodes: node_count }
             }
         };
-        let wars = Wars::new(quorum.n(), quorum.r(), quorum.w(), reads_to, self.legs());
+        let wars = Wars::new(quorum.n(), quorum.r(), quorum.w(), reads_to, self.model_legs());
         let wars = wars.map_err(ModelError)?.with_coordinator(coordinator);
         Ok(wars.with_levels(to_model_level(levels.read), to_model_level(levels.write)))
     }
 
     /// Returns the delays of the four legs, with the layouts of the keys if regions affect the prediction.
-    pub(crate) fn legs(&self) -> Legs {
+    pub(crate) fn model_legs(&self) -> Legs {
         let channels = self.run.cluster.channels();
         let delay_of =
             |leg: &Option<Latency>| Delay::from(leg.as_ref().unwrap_or(&channels.latency));
         let ringside_sim::Legs { w, a, r, s } = &channels.legs;
         let levels = self.run.cluster.levels();
-        let levels_count_by_region =
+        let is_quorum_per_region =
             [levels.read, levels.write].into_iter().flatten().any(Level::needs_centres);
         // Regions matter only if a consistency level counts answers by region, or if messages between regions have an
         // extra delay (`regions.apart`).
         let are_relevant = |regions: &Regions| {
-            regions.count > 1 && (levels_count_by_region || regions.apart > Duration::ZERO)
+            regions.count > 1 && (is_quorum_per_region || regions.apart > Duration::ZERO)
         };
         let regions = channels.regions.filter(are_relevant);
         let remote_ms = regions.map_or(0.0, |regions| regions.apart.as_ms());
@@ -141,9 +141,10 @@ impl Lab {
         let ring = self.run.cluster.ring();
         let workload = &self.run.workload;
         let node_count = ring.nodes().len() as u16;
-        if workload.on && workload.keys <= MAX_RANKED_KEYS {
-            let preference_list =
-                |number| ring.preference_list(SimWorkload::key(number).position(), node_count);
+        if workload.on && workload.keys <= MAX_WEIGHTED_KEYS {
+            let preference_list = |key_index| {
+                ring.preference_list(SimWorkload::key(key_index).position(), node_count)
+            };
             return key_shares(workload).into_iter().zip((0..).map(preference_list)).collect();
         }
         let length = |range: Range| range.end.wrapping_sub(range.start) as f64;
@@ -227,18 +228,18 @@ impl Lab {
             });
         }
         // A clogged link holds its messages back until it is unclogged.
-        let blocked_links = cluster.cuts().len() + cluster.clogs().len();
-        if blocked_links > 0 {
+        let blocked_link_count = cluster.cuts().len() + cluster.clogs().len();
+        if blocked_link_count > 0 {
             caveats.push(count!(
-                blocked_links as u64,
+                blocked_link_count as u64,
                 "# link is cut or clogged.",
                 "# links are cut or clogged."
             ));
         }
-        let impaired_links = cluster.impairments().len();
-        if impaired_links > 0 {
+        let impaired_link_count = cluster.impairments().len();
+        if impaired_link_count > 0 {
             caveats.push(count!(
-                impaired_links as u64,
+                impaired_link_count as u64,
                 "# link is slow or lossy.",
                 "# links are slow or lossy."
             ));
@@ -285,7 +286,7 @@ fn network_caveats(channels: &Channels) -> Vec<String> {
 
 /// Returns the caveats for store features that the model ignores.
 fn store_caveats(settings: &Settings) -> Vec<String> {
-    let quorum = &settings.quorum;
+    let quorum_settings = &settings.quorum;
     let caveats = [
         (
             settings.read_repair == ReadRepair::Asynchronous,
@@ -298,13 +299,16 @@ fn store_caveats(settings: &Settings) -> Vec<String> {
         (settings.anti_entropy.on, text!("Anti-entropy repairs replicas.")),
         (settings.hints.on, text!("Hints deliver the writes that replicas missed.")),
         (
-            quorum.sloppy && settings.gossip.on,
+            quorum_settings.sloppy && settings.gossip.on,
             text!("Fallback nodes answer in place of suspected nodes."),
         ),
-        (quorum.register, text!("Reads write back, and writes read first: keys are registers.")),
-        (quorum.digests, text!("A read asks again if the digests differ.")),
         (
-            quorum.speculation.is_some() && quorum.ask == Ask::Quorum,
+            quorum_settings.register,
+            text!("Reads write back, and writes read first: keys are registers."),
+        ),
+        (quorum_settings.digests, text!("A read asks again if the digests differ.")),
+        (
+            quorum_settings.speculation.is_some() && quorum_settings.ask == Ask::Quorum,
             text!("Slow reads ask one more replica."),
         ),
     ];
@@ -319,20 +323,20 @@ fn store_caveats(settings: &Settings) -> Vec<String> {
 /// [`MAX_WEIGHTED_KEYS`] keys. A Zipf distribution over more keys is treated as if it had only that many keys, so the
 /// returned shares are too high.
 fn key_shares(workload: &Workload) -> Vec<f64> {
-    let ranked_key_count = workload.keys.clamp(1, MAX_RANKED_KEYS);
+    let weighted_key_count = workload.keys.clamp(1, MAX_WEIGHTED_KEYS);
     let popularity = match workload.distribution {
         Distribution::Uniform => Popularity::uniform(workload.keys.max(1)),
         // With `Latest`, the most popular key keeps changing, but the shares by rank stay the same.
         Distribution::Zipf { exponent } | Distribution::Latest { exponent } => {
-            Popularity::zipf(ranked_key_count, exponent)
+            Popularity::zipf(weighted_key_count, exponent)
         }
-        Distribution::Hotspot { keys: hot_key_share, operations } => {
+        Distribution::Hotspot { key_share: hot_key_share, operation_share: operations } => {
             Popularity::hotspot(workload.keys.max(1), hot_key_share, operations)
         }
     };
     popularity.map_or_else(
         |_| Vec::new(),
-        |popularity| (0..ranked_key_count).map(|key| popularity.share(key)).collect(),
+        |popularity| (0..weighted_key_count).map(|key| popularity.share(key)).collect(),
     )
 }
 
@@ -341,9 +345,9 @@ fn key_shares(workload: &Workload) -> Vec<f64> {
 ///
 /// The estimate adds up the probabilities that one of the two legs alone takes that long. This is accurate if `limit`
 /// is far above the usual delays, because a slow round trip is then almost always due to one slow leg.
-fn round_trip_chance_above(legs: &Legs, time: Duration) -> f64 {
-    let remaining_ms = time.as_ms() - 2.0 * legs.remote_ms;
-    let chance_too_slow = |delay: &Delay| delay.chance_above(remaining_ms);
+fn round_trip_chance_above(legs: &Legs, limit: Duration) -> f64 {
+    let leg_limit_ms = limit.as_ms() - 2.0 * legs.remote_ms;
+    let chance_too_slow = |delay: &Delay| delay.chance_above(leg_limit_ms);
     f64::max(
         chance_too_slow(&legs.w) + chance_too_slow(&legs.a),
         chance_too_slow(&legs.r) + chance_too_slow(&legs.s),

@@ -83,11 +83,11 @@ fn network(frame: &Frame) -> String {
         }
         None => text!("delays whose tail is so long that they have no mean").to_owned(),
     };
-    let lost = text!("{share} of messages lost", share = percent(frame.loss));
+    let loss_text = text!("{share} of messages lost", share = percent(frame.loss));
     // A clogged link holds its messages back until it is unclogged.
     let clog_count = frame.clogs.len() as u64;
     let clogged = (clog_count > 0).then(|| count!(clog_count, "# link clogged", "# links clogged"));
-    let parts = [delay, lost, partitions(frame)];
+    let parts = [delay, loss_text, partitions(frame)];
     parts.into_iter().chain(clogged).collect::<Vec<_>>().join(", ")
 }
 
@@ -126,9 +126,9 @@ fn load(frame: &Frame) -> String {
     let busiest_node = frame.nodes.iter().max_by_key(|node| node.queued_messages);
     match busiest_node.filter(|node| node.queued_messages > 0) {
         Some(node) => {
-            let longest_queue =
+            let longest_queue_text =
                 text!("{most} of them at {node}", most = node.queued_messages, node = node.id);
-            format!("{rate_text}; {queued_text}, {longest_queue}")
+            format!("{rate_text}; {queued_text}, {longest_queue_text}")
         }
         None => format!("{rate_text}; {queued_text}"),
     }
@@ -138,9 +138,9 @@ fn nodes_down(frame: &Frame) -> String {
     let is_down = |node: &&NodeFrame| !node.up && !node.status.is_gone();
     let is_paused = |node: &&NodeFrame| node.up && node.paused;
     let down = count_and_name(frame.nodes.iter().filter(is_down))
-        .map(|(number, nodes)| count!(number, "{nodes} is down", "{nodes} are down"));
+        .map(|(node_count, nodes)| count!(node_count, "{nodes} is down", "{nodes} are down"));
     let paused = count_and_name(frame.nodes.iter().filter(is_paused))
-        .map(|(number, nodes)| count!(number, "{nodes} is paused", "{nodes} are paused"));
+        .map(|(node_count, nodes)| count!(node_count, "{nodes} is paused", "{nodes} are paused"));
     let parts: Vec<String> = down.into_iter().chain(paused).collect();
     if parts.is_empty() { text!("no node is down").to_owned() } else { parts.join("; ") }
 }
@@ -206,7 +206,7 @@ fn repair_throttle(frame: &Frame, measured: &Measured) -> String {
     } else {
         text!("anti-entropy is off").to_owned()
     };
-    let handoff = if hints.on {
+    let handoff_text = if hints.on {
         text!("handoff is limited to {rate} keys a second", rate = hints.keys_per_second)
     } else {
         text!("handoff is off").to_owned()
@@ -214,12 +214,12 @@ fn repair_throttle(frame: &Frame, measured: &Measured) -> String {
     let throttled_count = frame.mechanisms.anti_entropy.throttled;
     let throttled_text = count!(throttled_count, "throttled # time", "throttled # times");
     // `accrual_per_s` is the rate at which stale pairs appear, and `payoff_per_s` the rate at which they are repaired.
-    let backlog = text!(
+    let stale_pair_rates_text = text!(
         "each second, {accrual} replicas become stale and {payoff} are repaired",
         accrual = fixed(measured.debt.accrual_per_s, 1),
         payoff = fixed(measured.debt.payoff_per_s, 1)
     );
-    format!("{anti_entropy_text}, {handoff}, {throttled_text}; {backlog}")
+    format!("{anti_entropy_text}, {handoff_text}, {throttled_text}; {stale_pair_rates_text}")
 }
 
 fn partitions(frame: &Frame) -> String {
@@ -240,8 +240,12 @@ fn stuck_replica(frame: &Frame) -> String {
             && (!node.up || node.paused || node.slow_by > Duration::ZERO || is_cut_off(frame, node))
     });
     match count_and_name(impaired_nodes) {
-        Some((number, nodes)) => {
-            count!(number, "{nodes} is not working normally", "{nodes} are not working normally")
+        Some((node_count, nodes)) => {
+            count!(
+                node_count,
+                "{nodes} is not working normally",
+                "{nodes} are not working normally"
+            )
         }
         None => text!("every node works normally").to_owned(),
     }
@@ -260,11 +264,11 @@ fn is_cut_off(frame: &Frame, node: &NodeFrame) -> bool {
 /// nodes, the text gives only their number, such as `7 nodes`. Returns `None` if there are no nodes.
 fn count_and_name<'a>(nodes: impl Iterator<Item = &'a NodeFrame>) -> Option<(u64, String)> {
     let nodes: Vec<NodeId> = nodes.map(|node| node.id).collect();
-    let number = nodes.len() as u64;
+    let node_count = nodes.len() as u64;
     match nodes.len() {
         0 => None,
-        1..=MAX_LISTED => Some((number, list(&nodes))),
-        _ => Some((number, count!(number, "# node", "# nodes"))),
+        1..=MAX_LISTED => Some((node_count, list(&nodes))),
+        _ => Some((node_count, count!(node_count, "# node", "# nodes"))),
     }
 }
 

@@ -160,7 +160,7 @@ impl Lab {
     ///
     /// The number is not a count of operations. It counts the stored records, of which each operation has several, plus
     /// the operations that were left out because a limit was reached. It is zero for an unknown key.
-    pub fn history_length(&self, key: &str) -> u64 {
+    pub fn history_revision(&self, key: &str) -> u64 {
         self.observers.histories.revision(&self.key(key))
     }
 }
@@ -170,7 +170,7 @@ fn check_history(key: &str, history: &KeyHistory) -> Verdict {
     Verdict {
         key: key.to_owned(),
         operations: history.operations.len() as u64,
-        unchecked_operations: history.left_out,
+        unchecked_operations: history.unrecorded_count,
         linearizable: register_verdict.linearizable,
         unknown_reason: register_verdict.unknown_reason,
         witness: register_verdict.witness,
@@ -210,7 +210,7 @@ fn unknown_verdict(key: &str, why: String) -> Verdict {
 }
 
 /// Builds a witness with the explanation `why`. `operation_indices` are indices into `history.operations`.
-fn witness_frame(history: &KeyHistory, operation_indices: &[usize], why: &str) -> WitnessFrame {
+fn build_witness(history: &KeyHistory, operation_indices: &[usize], why: &str) -> WitnessFrame {
     let to_witness_operation = |key_operation: &KeyOperation| WitnessOperation {
         request: key_operation.request,
         description: descriptions::name_operation(key_operation),

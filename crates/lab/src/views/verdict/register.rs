@@ -138,16 +138,16 @@ const fn violated(witness: WitnessFrame) -> RegisterVerdict {
 /// Builds the witness for the read at `read_index`, which returned siblings.
 fn siblings_witness(history: &KeyHistory, read_index: usize) -> WitnessFrame {
     let key_operation = &history.operations[read_index];
-    let count = match key_operation.result {
+    let sibling_count = match key_operation.result {
         OperationResult::Found(versions) => versions.live().count(),
         _ => 0,
     };
     let why = text!(
         "a register holds one value, and {name} returned {count}",
         name = descriptions::name_operation(key_operation),
-        count = descriptions::number(count)
+        count = descriptions::number(sibling_count)
     );
-    super::witness_frame(history, &[read_index], &why)
+    super::build_witness(history, &[read_index], &why)
 }
 
 /// Translates the first `event_count` events of a history into operations on a register.
@@ -169,14 +169,14 @@ fn translate<'log>(history: &KeyHistory<'log>, event_count: usize) -> Translatio
                 let id = register_history.invoke(u64::from(key_operation.client().0), (), call);
                 sources.push(OperationSource::Client(index));
                 // The expiry is a write that never ends, so it may take effect at any later time, or never.
-                let expiry = key_operation.has_ttl.then(|| {
+                let expiry_id = key_operation.has_ttl.then(|| {
                     sources.push(OperationSource::Expiry(index));
                     register_history.invoke(EXPIRY_PROCESS, (), Call::Write(Value::Nothing))
                 });
-                ids[index] = (id, expiry);
+                ids[index] = (id, expiry_id);
             }
             HistoryEvent::Returned(index) => {
-                let (id, expiry) = ids[index];
+                let (id, expiry_id) = ids[index];
                 match history.operations[index].result {
                     OperationResult::Found(versions) => {
                         let Some(value) = Value::from_read(versions) else {
@@ -188,7 +188,9 @@ fn translate<'log>(history: &KeyHistory<'log>, event_count: usize) -> Translatio
                     OperationResult::Stored(_) => register_history.ok(id),
                     OperationResult::Failed => {
                         register_history.fail(id);
-                        expiry.into_iter().for_each(|expiry| register_history.fail(expiry));
+                        expiry_id
+                            .into_iter()
+                            .for_each(|expiry_id| register_history.fail(expiry_id));
                     }
                     // `info` records that the operation may take effect at any time, or never.
                     OperationResult::Unknown | OperationResult::InProgress => {
@@ -243,7 +245,7 @@ impl WitnessExplainer<'_, '_> {
     }
 
     /// Explains a contradiction in a sentence. `operation_count` is the size of the witness.
-    fn explain(&self, contradiction: &Contradiction, count: usize) -> String {
+    fn explain(&self, contradiction: &Contradiction, operation_count: usize) -> String {
         let name = |id: &OperationId| self.name(*id);
         match contradiction {
             Contradiction::NeverWritten { read, failed: None } => {
@@ -299,7 +301,7 @@ impl WitnessExplainer<'_, '_> {
                 text!(
                     "no order explains these {count} operations: the longest valid order is \
                      {order}, which leaves {value}, and {next} cannot come next",
-                    count = descriptions::number(count),
+                    count = descriptions::number(operation_count),
                     order = names.join(", "),
                     value = last_written.unwrap_or_else(|| text!("nothing").to_owned())
                 )

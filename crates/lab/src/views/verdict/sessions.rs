@@ -41,8 +41,8 @@ impl<'log> OperationVersions<'log> {
         is_last_write_wins: bool,
         seen_versions: &SeenVersions,
     ) -> Self {
-        let all = versions.into_iter().flat_map(Versions::iter);
-        let latest_rank = all.map(|version| seen_versions.rank(version)).max();
+        let all_versions = versions.into_iter().flat_map(Versions::iter);
+        let latest_rank = all_versions.map(|version| seen_versions.rank(version)).max();
         Self { versions, latest_rank, is_last_write_wins }
     }
 
@@ -103,12 +103,12 @@ pub(super) fn check(
         // `linearizability_breach` has a later journal entry, the violation is attributed to that breach instead.
         let revealing_answer = operation_indices
             .last()
-            .and_then(|last_index| first_answer_showing(history, *last_index, &seen_versions));
+            .and_then(|last_index| first_answer_revealing(history, *last_index, &seen_versions));
         let broken_by = revealing_answer
             .into_iter()
             .chain(linearizability_breach)
             .max_by_key(|breach| breach.entry);
-        let witness = Some(super::witness_frame(history, &operation_indices, &explanation));
+        let witness = Some(super::build_witness(history, &operation_indices, &explanation));
         SessionVerdict { guarantee: guarantee_name(guarantee), holds: false, witness, broken_by }
     };
     report.judgements.into_iter().map(to_session_verdict).collect()
@@ -127,7 +127,7 @@ fn read_guarantee_verdict(
     let witness = read_index.map(|read_index| {
         let missed_index = missed_operation(history, seen_versions, guarantee, read_index);
         let operation_indices: Vec<usize> = missed_index.into_iter().chain([read_index]).collect();
-        super::witness_frame(
+        super::build_witness(
             history,
             &operation_indices,
             &explain_violation(history, guarantee, &operation_indices),
@@ -188,13 +188,13 @@ const fn guarantee_name(guarantee: Guarantee) -> &'static str {
 
 /// Returns the first answer that reveals the result of the operation at `operation_index`. That is either the
 /// operation's own answer, or the answer of a read that saw the operation's version or a newer one.
-fn first_answer_showing<'log>(
+fn first_answer_revealing<'log>(
     history: &KeyHistory<'log>,
     operation_index: usize,
     seen_versions: &SeenVersions<'log>,
 ) -> Option<Breach> {
     let written = seen_versions.written(&history.operations[operation_index]);
-    let shows_result = |index: usize| match history.operations[index].result {
+    let reveals_result = |index: usize| match history.operations[index].result {
         OperationResult::Found(_) | OperationResult::Stored(_) if index == operation_index => true,
         OperationResult::Found(versions) => written.is_some_and(|written| {
             let is_last_write_wins = history.operations[index].is_last_write_wins;
@@ -205,7 +205,7 @@ fn first_answer_showing<'log>(
         _ => false,
     };
     history.events.iter().find_map(|event| match event {
-        HistoryEvent::Returned(index) if shows_result(*index) => {
+        HistoryEvent::Returned(index) if reveals_result(*index) => {
             Breach::of(&history.operations[*index])
         }
         _ => None,

@@ -15,7 +15,7 @@ use ringside_store::version::{Actor, Context, Dot, Siblings, Version};
 use ringside_store::{Instant, Key, NodeId, RequestId};
 
 use super::graph::{Graph, bit};
-use super::last_write_wins::LatestWins;
+use super::last_write_wins::LastWriteWinsReport;
 use super::{
     HintHeld, Holder, Lineage, LineageVersion, VersionWriter, WriteOutcome, clock_entries, graph,
 };
@@ -30,14 +30,14 @@ const MAX_LISTED_VERSIONS: usize = 40;
 #[derive(Clone, Debug, Default)]
 pub(super) struct VersionFacts {
     /// The position of this version in the order in which the catalog learned of the versions.
-    ordinal: usize,
+    discovery_index: usize,
     /// The version as it was acknowledged to its writer, or else as it was first recorded. `None` if only its dot is
     /// known.
     pub(super) version: Option<Arc<Version>>,
     pub(super) value: Option<String>,
     writer: Option<VersionWriter>,
     /// Whether the write was acknowledged or failed.
-    pub(super) ending: WriteOutcome,
+    pub(super) outcome: WriteOutcome,
     /// Whether some node stores the version now, as a replica or in a hint.
     pub(super) is_stored: bool,
     /// Whether some node stores the version as a tombstone.
@@ -57,8 +57,10 @@ pub(super) struct VersionCatalog {
 impl VersionCatalog {
     /// Returns the facts about a version, and first adds the version to the catalog if it is new.
     fn facts_mut(&mut self, dot: Dot) -> &mut VersionFacts {
-        let ordinal = self.facts.len();
-        self.facts.entry(dot).or_insert_with(|| VersionFacts { ordinal, ..VersionFacts::default() })
+        let discovery_index = self.facts.len();
+        self.facts
+            .entry(dot)
+            .or_insert_with(|| VersionFacts { discovery_index, ..VersionFacts::default() })
     }
 
     /// Records the versions in a sibling set. `is_stored` says whether a node stores them now.
@@ -97,12 +99,12 @@ impl VersionCatalog {
             VersionEvent::Acknowledged(version) => {
                 let facts = self.facts_mut(version.dot);
                 facts.version = Some(Arc::clone(version));
-                facts.ending = WriteOutcome::Acknowledged;
+                facts.outcome = WriteOutcome::Acknowledged;
                 facts.value = version.value.as_ref().map(|value| value.as_str().to_owned());
             }
             VersionEvent::Failed(request) => {
                 if let Some(&dot) = self.dots_by_request.get(request) {
-                    self.facts_mut(dot).ending = WriteOutcome::Failed;
+                    self.facts_mut(dot).outcome = WriteOutcome::Failed;
                 }
             }
             VersionEvent::Wiped(_) => {}
@@ -161,7 +163,7 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
         catalog.sibling_sets.insert(merged.iter().map(|version| version.dot).collect());
     }
     // Work out which writes the last-write-wins rule drops, or would drop.
-    let last_write_wins = LatestWins::new(&catalog, &events, order);
+    let last_write_wins = LastWriteWinsReport::new(&catalog, &events, order);
     let (mut dots, omitted_count) = select_versions(&catalog);
     let (graph, generations) = sort_by_generation(&catalog, &mut dots);
     let index_of = |dot: Dot| dots.iter().position(|other| *other == dot);
@@ -181,14 +183,14 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
         rank: state.rank,
         up: state.up,
         version_count: state.versions.len(),
-        holds: indices_of(&state.versions),
+        versions: indices_of(&state.versions),
         hints: state
             .hints
             .iter()
             .map(|(target, siblings, since)| HintHeld {
                 target: *target,
                 since: *since,
-                holds: indices_of(siblings),
+                versions: indices_of(siblings),
             })
             .collect(),
     });
@@ -218,13 +220,13 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
 /// Selects the versions to list, preferring stored versions and then the most recent versions. Also returns the number
 /// of versions that are left out.
 fn select_versions(catalog: &VersionCatalog) -> (Vec<Dot>, usize) {
-    let mut dots: Vec<(&Dot, &VersionFacts)> = catalog.facts.iter().collect();
+    let mut versions: Vec<(&Dot, &VersionFacts)> = catalog.facts.iter().collect();
     // Put the stored versions before the others. Within each of these two groups, put the newest version first.
-    sort_by_key(&mut dots, |(_, facts)| (!facts.is_stored, usize::MAX - facts.ordinal));
-    let omitted_count = dots.len().saturating_sub(MAX_LISTED_VERSIONS);
-    dots.truncate(MAX_LISTED_VERSIONS);
-    sort_by_key(&mut dots, |(_, facts)| facts.ordinal);
-    (dots.into_iter().map(|(dot, _)| *dot).collect(), omitted_count)
+    sort_by_key(&mut versions, |(_, facts)| (!facts.is_stored, usize::MAX - facts.discovery_index));
+    let omitted_count = versions.len().saturating_sub(MAX_LISTED_VERSIONS);
+    versions.truncate(MAX_LISTED_VERSIONS);
+    sort_by_key(&mut versions, |(_, facts)| facts.discovery_index);
+    (versions.into_iter().map(|(dot, _)| *dot).collect(), omitted_count)
 }
 
 /// Sorts `dots` by generation. Returns the graph of the versions and the generation of each, both indexed like the
@@ -284,11 +286,11 @@ fn describe_version(
         value: facts.value.clone(),
         // A version that was written with a value, but is now stored as a tombstone, has expired.
         expired: facts.is_tombstone && facts.value.is_some(),
-        past: version.map(|version| version.past.to_string()),
+        context: version.map(|version| version.past.to_string()),
         clock_entries: clock_entries(&clock, actors),
         generation,
         writer: facts.writer,
         wall_time: version.map(|version| version.written),
-        outcome: facts.ending,
+        outcome: facts.outcome,
     }
 }

@@ -261,11 +261,8 @@ mod tests {
         let mut clock = Context::new();
         clock.insert(dot(0));
         clock.insert(dot(1));
-        let node = |of, siblings| Vertex {
-            dot: dot(of),
-            past: Some(clock.clone()),
-            sibling_mask: siblings,
-        };
+        let node =
+            |of, sibling_mask| Vertex { dot: dot(of), past: Some(clock.clone()), sibling_mask };
         let graph = Graph::new(&[node(0, bit(1)), node(1, bit(0))]);
         assert_eq!(graph.edges(), []);
         // If they were seen separately, each would claim to come after the other, so neither does.

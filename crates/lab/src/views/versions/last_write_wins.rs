@@ -15,7 +15,7 @@ use crate::observers::versions::{TimedEvent, VersionEvent};
 ///
 /// Only writes that no later writer had seen count as dropped: no writer chose to replace them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct LatestWins {
+pub struct LastWriteWinsReport {
     /// Whether last write wins is the store's present rule.
     pub in_force: bool,
     /// The number of conflicts: sets of writes that were kept as siblings, where sets that share a write are
@@ -45,7 +45,7 @@ pub struct Dropped {
     pub by: Dot,
 }
 
-impl LatestWins {
+impl LastWriteWinsReport {
     pub(super) fn new(catalog: &VersionCatalog, events: &[&TimedEvent], order: Order) -> Self {
         let conflicts = conflicts(catalog);
         let would_drop = conflicts.iter().flat_map(|conflict| &conflict.dropped);
@@ -67,7 +67,7 @@ fn dropped(catalog: &VersionCatalog, dot: Dot, by: Dot) -> Option<Dropped> {
         dot,
         value: known.value.clone(),
         written: known.version.as_ref().map(|version| version.written),
-        acknowledged: known.ending == WriteOutcome::Acknowledged,
+        acknowledged: known.outcome == WriteOutcome::Acknowledged,
         by,
     })
 }

@@ -9,7 +9,7 @@ mod graph;
 mod last_write_wins;
 mod merge;
 
-pub use last_write_wins::{Dropped, LatestWins};
+pub use last_write_wins::{Dropped, LastWriteWinsReport};
 pub use merge::{HeldState, Merge, Relation};
 
 pub use crate::observers::metrics::TrueValue;
@@ -57,7 +57,7 @@ pub struct Lineage {
     /// The current versions that the client has not seen. The client's next write would not replace them.
     pub unseen_versions: Vec<usize>,
     /// The conflicts between the key's writes, and the writes that the last-write-wins rule drops or would drop.
-    pub last_write_wins: LatestWins,
+    pub last_write_wins: LastWriteWinsReport,
     graph: Graph,
 }
 
@@ -71,7 +71,7 @@ pub struct LineageVersion {
     /// Whether the value has expired.
     pub expired: bool,
     /// The context that the write carried, as text, or `None` if only the version's dot was recorded.
-    pub past: Option<String>,
+    pub context: Option<String>,
     /// The version's clock, including its own write, as one entry for each of [`Lineage::actors`].
     pub clock_entries: Vec<ClockEntry>,
     /// The length of the version's longest chain of ancestors.
@@ -130,7 +130,7 @@ pub struct Holder {
     /// The number of versions that the node holds, including versions that are left out of [`Lineage::versions`].
     pub version_count: usize,
     /// The versions that the node holds, as indices into [`Lineage::versions`].
-    pub holds: Vec<usize>,
+    pub versions: Vec<usize>,
     /// The hints that the node keeps for other nodes.
     pub hints: Vec<HintHeld>,
 }
@@ -143,7 +143,7 @@ pub struct HintHeld {
     /// The time from which the hint has been kept.
     pub since: Instant,
     /// The versions in the hint, as indices into [`Lineage::versions`].
-    pub holds: Vec<usize>,
+    pub versions: Vec<usize>,
 }
 
 impl Lineage {
@@ -197,12 +197,12 @@ impl Lab {
 
 /// Splits a context into one clock entry per actor.
 fn clock_entries(context: &Context, actors: &[ringside_store::version::Actor]) -> Vec<ClockEntry> {
-    let cell = |actor: &ringside_store::version::Actor| ClockEntry {
+    let entry_of = |actor: &ringside_store::version::Actor| ClockEntry {
         upto: context.vector().get(*actor),
         // A context's vector covers each actor's writes up to the first gap. `beyond` holds the dots after that gap.
         beyond: (context.beyond().iter().filter(|dot| dot.actor == *actor))
             .map(|dot| dot.counter)
             .collect(),
     };
-    actors.iter().map(cell).collect()
+    actors.iter().map(entry_of).collect()
 }

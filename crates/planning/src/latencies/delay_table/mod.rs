@@ -30,7 +30,7 @@ use columns::{Column, LEGS, columns_from_header, columns_without_header};
 pub(super) use columns::{is_leg, is_one_way, is_summary};
 
 /// The maximum number of delays in a table, over all of its columns.
-const DELAYS_MAX: u32 = 4_000_000;
+const MAX_DELAYS: u32 = 4_000_000;
 
 /// Whether these column names are the header of a table of delays.
 pub(super) fn is_header(names: &[String]) -> bool {
@@ -74,8 +74,8 @@ pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Latenc
             )?);
             delay_count += 1;
         }
-        if delay_count > DELAYS_MAX {
-            return Err(LatencyProblem::TooManyDelays { max: DELAYS_MAX }.at_line(row.line));
+        if delay_count > MAX_DELAYS {
+            return Err(LatencyProblem::TooManyDelays { max: MAX_DELAYS }.at_line(row.line));
         }
     }
     for name in columns.iter().filter_map(|column| column.name_if_ignored.as_ref()) {

@@ -115,23 +115,22 @@ pub(super) fn read(
     let operations = text.lines().filter_map(strip_comment_mark).filter_map(ycsb_operation);
     // Find the tags and YCSB operations that match the user's `tag` option.
     let selection = Selection::new(options.tag.as_deref(), operations.chain(tags))?;
-    let mut log = Log::new(options, selection);
+    let mut reader = LogReader::new(options, selection);
     for (line_number, line) in (1..).zip(text.lines()) {
-        log.read_line(line_number, line).map_err(|problem| problem.at_line(line_number))?;
+        reader.read_line(line_number, line).map_err(|problem| problem.at_line(line_number))?;
     }
     // Redundant tags are left out of the result. Use an empty list of histograms for each such tag, to save the work of
     // decoding.
-    let histograms = log
-        .by_tag
-        .iter()
-        .map(|tagged| if log.is_redundant(tagged.tag) { &[][..] } else { &tagged.histograms[..] });
+    let histograms = reader.by_tag.iter().map(|tagged| {
+        if reader.is_redundant(tagged.tag) { &[][..] } else { &tagged.histograms[..] }
+    });
     let decoded = batch::decode(&batch::batches(histograms));
-    let sums = batch::sums(log.by_tag.len(), decoded);
-    log.into_latencies(file_name, &sums.map_err(|(line, problem)| problem.at_line(line))?)
+    let sums = batch::sums(reader.by_tag.len(), decoded);
+    reader.into_latencies(file_name, &sums.map_err(|(line, problem)| problem.at_line(line))?)
 }
 
 /// The state of reading a log: the intervals so far, and what the log's comment lines have said about them.
-struct Log<'text> {
+struct LogReader<'text> {
     options: &'text Options,
     selection: Selection<'text>,
     /// The start of the log, in seconds since 1970.
@@ -142,7 +141,7 @@ struct Log<'text> {
     end_s: f64,
     /// The comment that identifies the program that wrote the log: [`YCSB_COMMENT`], [`STRESS_COMMENT`] or
     /// [`JHICCUP_COMMENT`].
-    program: Option<&'static str>,
+    program_comment: Option<&'static str>,
     /// The operation that the latest YCSB comment named. It serves as the tag of intervals that have no tag. A file
     /// that consists of several logs joined together can name several operations.
     operation: Option<&'text str>,
@@ -160,7 +159,7 @@ struct TagHistograms<'text> {
     histograms: Vec<(u32, &'text str)>,
 }
 
-impl<'text> Log<'text> {
+impl<'text> LogReader<'text> {
     fn new(options: &'text Options, selection: Selection<'text>) -> Self {
         Self {
             options,
@@ -168,7 +167,7 @@ impl<'text> Log<'text> {
             start_s: None,
             base_s: None,
             end_s: 0.0,
-            program: None,
+            program_comment: None,
             operation: None,
             by_tag: Vec::new(),
             tag_indices: BTreeMap::new(),
@@ -193,7 +192,7 @@ impl<'text> Log<'text> {
             return Err(LatencyProblem::NotAnInterval);
         };
         let effective_tag = self.operation.filter(|_| tag == UNTAGGED).unwrap_or(tag);
-        if !self.record_and_filter_time(time_s, length_s)
+        if !self.record_time_and_check_range(time_s, length_s)
             || !(self.selection.contains(tag) || self.selection.contains(effective_tag))
         {
             return Ok(());
@@ -208,15 +207,15 @@ impl<'text> Log<'text> {
     }
 
     fn read_comment(&mut self, comment: &'text str) {
-        let seconds_after = |prefix: &str| {
+        let number_following = |prefix: &str| {
             comment.strip_prefix(prefix)?.split_whitespace().next()?.parse::<f64>().ok()
         };
-        self.start_s = seconds_after("[StartTime:").or(self.start_s);
-        self.base_s = seconds_after("[BaseTime:").or(self.base_s);
-        let program = [YCSB_COMMENT, STRESS_COMMENT, JHICCUP_COMMENT]
+        self.start_s = number_following("[StartTime:").or(self.start_s);
+        self.base_s = number_following("[BaseTime:").or(self.base_s);
+        let program_comment = [YCSB_COMMENT, STRESS_COMMENT, JHICCUP_COMMENT]
             .into_iter()
             .find(|prefix| comment.starts_with(prefix));
-        self.program = program.or(self.program);
+        self.program_comment = program_comment.or(self.program_comment);
         if let Some(operation) = ycsb_operation(comment)
             && self.operation.replace(operation).is_some()
         {
@@ -228,7 +227,7 @@ impl<'text> Log<'text> {
 
     /// Updates `start_s`, `base_s` and `end_s` with an interval's timestamp and length. Returns whether the interval
     /// begins in the time range that the user selected.
-    fn record_and_filter_time(&mut self, time_s: f64, length_s: f64) -> bool {
+    fn record_time_and_check_range(&mut self, time_s: f64, length_s: f64) -> bool {
         let start_s = *self.start_s.get_or_insert(time_s);
         let counts_from_start = time_s < start_s - YEAR_S;
         let base_s = *self.base_s.get_or_insert(if counts_from_start { start_s } else { 0.0 });
@@ -263,7 +262,7 @@ impl<'text> Log<'text> {
         // The `true` tells `Distribution::new` that the weights of the buckets are counts of operations.
         let raw_buckets = sums.iter().flatten().flat_map(|sum| sum.buckets(1.0));
         let unscaled = Distribution::new(raw_buckets.collect(), true);
-        let unit = match self.program {
+        let unit = match self.program_comment {
             Some(YCSB_COMMENT) => self.options.resolve_unit(Some(Unit::Microseconds), None),
             Some(STRESS_COMMENT) => {
                 self.options.resolve_unit_or(Unit::Nanoseconds, unscaled.as_ref())
@@ -273,7 +272,7 @@ impl<'text> Log<'text> {
         }?;
         // `parse_report` records the unit and the tags that are left out, for the summary that the user sees.
         let mut parse_report = ParseReport::default();
-        parse_report.record_unit(unit, UnitSource::Format, self.options);
+        parse_report.record_unit(unit, UnitSource::ToolDefault, self.options);
         let tag_count =
             self.by_tag.iter().filter(|tagged| self.has_tags && tagged.tag != UNTAGGED).count()
                 as u64;
@@ -299,7 +298,7 @@ impl<'text> Log<'text> {
         ];
         let summary = summary_parts.into_iter().flatten().collect::<Vec<_>>().join(", ");
         series::check_names_are_clear(&series)?;
-        let is_cassandra = self.program == Some(STRESS_COMMENT);
+        let is_cassandra = self.program_comment == Some(STRESS_COMMENT);
         Ok(Latencies {
             is_cassandra,
             ..parse_report.into_latencies(&summary, file_name, series, self.options)?

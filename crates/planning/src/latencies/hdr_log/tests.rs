@@ -77,7 +77,8 @@ fn the_intervals_of_a_tag_have_the_quantiles_that_were_recorded() {
         (1..20).for_each(|number| all.add(interval(number, slowness)).expect("it grows"));
         for quantile in [0.001, 0.5, 0.9, 0.99, 0.999] {
             let value_ms = all.value_at_quantile(quantile) as f64 / 1e6;
-            let (low_ms, high_ms) = series.distribution.quantile(quantile).expect("2,000 times");
+            let (low_ms, high_ms) =
+                series.distribution.quantile_bounds_ms(quantile).expect("2,000 times");
             assert!(low_ms <= value_ms && value_ms <= high_ms, "{quantile}: {value_ms}");
             assert!(high_ms - low_ms < value_ms * 0.002, "three digits");
         }
@@ -120,7 +121,8 @@ fn a_part_of_a_log_is_chosen_by_its_offset_whatever_its_times_count_from() {
             &text[..200]
         );
         for (quantile, value_ms) in [0.5, 0.99].into_iter().zip(&expected) {
-            let (low_ms, high_ms) = series[0].distribution.quantile(quantile).expect("300 times");
+            let (low_ms, high_ms) =
+                series[0].distribution.quantile_bounds_ms(quantile).expect("300 times");
             assert!(low_ms <= *value_ms && *value_ms <= high_ms, "{value_ms}");
         }
     }

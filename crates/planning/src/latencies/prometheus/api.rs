@@ -36,7 +36,7 @@ pub(in crate::latencies) fn read(
     options: &Options,
 ) -> Result<Latencies, LatencyFileError> {
     if let Some(answer) = json["error"].as_str() {
-        return Err(LatencyProblem::QueryFailed { answer: answer.to_owned() }.into());
+        return Err(LatencyProblem::QueryFailed { error_message: answer.to_owned() }.into());
     }
     let Some(results) = results(json).filter(|results| !results.is_empty()) else {
         return Err(LatencyProblem::EmptyQueryResult.into());

@@ -40,9 +40,9 @@ const OPERATION_LABELS: [&str; 11] = [
 const NON_LATENCY_WORDS: [&str; 7] = ["gc", "bytes", "size", "rows", "count", "cells", "batch"];
 
 /// The label by which `ScyllaDB` distinguishes client requests from its own background work.
-const SCYLLA_GROUP_LABEL: &str = "scheduling_group_name";
+const SCYLLA_SCHEDULING_LABEL: &str = "scheduling_group_name";
 /// For client requests, the value of `SCYLLA_SCHEDULING_LABEL` begins with one of these prefixes.
-const SCYLLA_CLIENT_GROUPS: [&str; 3] = ["statement", "sl:", "service_level"];
+const SCYLLA_CLIENT_PREFIXES: [&str; 3] = ["statement", "sl:", "service_level"];
 
 /// The tolerance for rounding errors in a sum of rates.
 const EPSILON: f64 = 1e-9;
@@ -70,7 +70,7 @@ impl Histogram {
     /// file's unit. [`combined_distribution`] converts them to milliseconds.
     fn buckets(&self) -> Result<Vec<Bucket>, BucketError> {
         let mut classic = self.classic.clone();
-        ringside_sorted::sort_by(&mut classic, |candidate, other| candidate.0.total_cmp(&other.0));
+        ringside_sorted::sort_by(&mut classic, |one, other| one.0.total_cmp(&other.0));
         let lacks_infinite_bucket = classic.last().is_some_and(|(bound, _)| bound.is_finite());
         if lacks_infinite_bucket {
             return Err(BucketError::NoInfiniteBucket);
@@ -164,9 +164,10 @@ impl<'a> Candidate<'a> {
     }
 
     fn measures_client_requests(&self) -> bool {
-        let group = self.labels.iter().find(|(label, _)| label == SCYLLA_GROUP_LABEL);
-        group.is_none_or(|(_, group)| {
-            SCYLLA_CLIENT_GROUPS.iter().any(|prefix| group.starts_with(prefix))
+        let scheduling_label =
+            self.labels.iter().find(|(label, _)| label == SCYLLA_SCHEDULING_LABEL);
+        scheduling_label.is_none_or(|(_, scheduling_group)| {
+            SCYLLA_CLIENT_PREFIXES.iter().any(|prefix| scheduling_group.starts_with(prefix))
         })
     }
 
@@ -269,7 +270,7 @@ fn latencies_from_histograms(
         };
         parse_report.record_unit(
             unit,
-            if stated_unit.is_some() { UnitSource::Metric } else { UnitSource::Format },
+            if stated_unit.is_some() { UnitSource::Metric } else { UnitSource::ToolDefault },
             options,
         );
         if !group[0].is_summary() {
@@ -310,7 +311,7 @@ fn describe_left_out(left_out: &Candidate<'_>, used: &[Candidate<'_>]) -> String
         return left_out.metric.to_owned();
     };
     let is_significant = |(label, value): &&(String, String)| {
-        label == SCYLLA_GROUP_LABEL
+        label == SCYLLA_SCHEDULING_LABEL
             || OPERATION_LABELS.contains(&&**label)
             || columns::is_failure(label, value)
     };

@@ -42,9 +42,9 @@ fn the_shards_of_a_node_add_up() {
     let series = series(latencies);
     assert_eq!([series[0].kind, series[1].kind], [SeriesKind::Read, SeriesKind::Write]);
     let reads = &series[0].distribution;
-    assert_eq!(reads.quantile(0.54), Some((0.0, 0.64)));
-    assert_eq!(reads.quantile(0.95), Some((0.64, 0.768)));
-    assert_eq!(reads.quantile(0.96), None, "it is above the last bound");
+    assert_eq!(reads.quantile_bounds_ms(0.54), Some((0.0, 0.64)));
+    assert_eq!(reads.quantile_bounds_ms(0.95), Some((0.64, 0.768)));
+    assert_eq!(reads.quantile_bounds_ms(0.96), None, "it is above the last bound");
 
     let options = Options { tag: Some("1".to_owned()), ..Options::default() };
     let of_one = read_exposition("x", SCYLLA, &options).expect("histograms");
@@ -71,9 +71,9 @@ fn an_answer_of_the_api_has_classic_or_native_buckets() {
     assert!(is_response(&answer) && is_response(&results));
     let series = series(read_api("x", &answer, &Options::default()));
     assert_eq!([series[0].kind, series[1].kind], [SeriesKind::Read, SeriesKind::Write]);
-    assert_eq!(series[0].distribution.quantile(0.6), Some((0.0, 10.0)));
-    assert_eq!(series[1].distribution.quantile(0.4), Some((0.0, 1.0)));
-    assert_eq!(series[1].distribution.quantile(0.999), Some((1.0, 2.0)));
+    assert_eq!(series[0].distribution.quantile_bounds_ms(0.6), Some((0.0, 10.0)));
+    assert_eq!(series[1].distribution.quantile_bounds_ms(0.4), Some((0.0, 1.0)));
+    assert_eq!(series[1].distribution.quantile_bounds_ms(0.999), Some((1.0, 2.0)));
 }
 
 #[test]
@@ -86,7 +86,7 @@ fn rates_have_no_number_of_operations() {
     let options = Options { unit: Some(Unit::Seconds), ..Options::default() };
     let series = series(read_api("read.json", &results, &options));
     assert_eq!((series[0].kind, series[0].distribution.count()), (SeriesKind::Read, None));
-    assert_eq!(series[0].distribution.quantile(0.999), Some((0.0, 10.0)));
+    assert_eq!(series[0].distribution.quantile_bounds_ms(0.999), Some((0.0, 10.0)));
 }
 
 #[test]
@@ -97,7 +97,7 @@ fn rounding_errors_of_rates_are_no_fault() {
     );
     let options = Options { unit: Some(Unit::Milliseconds), ..Options::default() };
     assert_eq!(
-        series(read_api("x", &results, &options))[0].distribution.quantile(0.999),
+        series(read_api("x", &results, &options))[0].distribution.quantile_bounds_ms(0.999),
         Some((0.0, 1.0))
     );
 }
@@ -116,7 +116,7 @@ fn quantiles_are_read_as_exporters_write_them() {
         let reads = &series[0].distribution;
         assert_eq!((series.len(), series[0].kind), (1, SeriesKind::Read), "{form}");
         assert_eq!(
-            [reads.quantile(0.99), reads.quantile(0.999)],
+            [reads.quantile_bounds_ms(0.99), reads.quantile_bounds_ms(0.999)],
             [Some((9.0, 9.0)), None],
             "{form}"
         );
@@ -135,7 +135,7 @@ fn the_quantiles_of_one_of_several_nodes_can_be_chosen() {
     assert_eq!(error.choices, ["node=\"a\"", "node=\"b\""]);
     let options = Options { tag: error.choices.last().cloned(), ..Options::default() };
     assert_eq!(
-        series(read_exposition("x", &text, &options))[0].distribution.quantile(0.9),
+        series(read_exposition("x", &text, &options))[0].distribution.quantile_bounds_ms(0.9),
         Some((4.0, 4.0))
     );
 }

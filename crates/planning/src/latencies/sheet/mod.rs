@@ -105,15 +105,15 @@ impl Sheet {
     /// below it.
     pub(super) fn header(&self, is_known: impl Fn(&[String]) -> bool) -> Option<SheetHeader> {
         let first_rows: Vec<SheetRow> = self.rows().take(HEADER_SEARCH_ROWS).collect();
-        let rows_before_numbers =
+        let rows_before_numeric_row =
             first_rows.iter().take_while(|row| !row.has_only_numbers()).count();
         let has_number = |index: usize| {
             first_rows
                 .get(index)
                 .is_some_and(|row| row.non_empty_cells().any(|cell| is_number(cell.1)))
         };
-        let candidate_rows =
-            (0..rows_before_numbers).filter(|index| !has_number(*index) && has_number(index + 1));
+        let candidate_rows = (0..rows_before_numeric_row)
+            .filter(|index| !has_number(*index) && has_number(index + 1));
         // Each candidate row gives up to three possible headers, which are tried in this order: `header_with_units`,
         // `earlier_header`, and the row itself.
         let headers = candidate_rows.flat_map(|index| {
@@ -122,21 +122,21 @@ impl Sheet {
                     || Unit::find(&cell.trim_matches(['(', ')', '[', ']']).to_lowercase()).is_some()
             };
             // If the candidate row holds only units, the column names are in the row above it.
-            let names_row = index
+            let names_index = index
                 .checked_sub(1)
                 .filter(|_| first_rows[index].non_empty_cells().all(|cell| is_unit(cell.1)));
-            let with_units = names_row.map(|names_row| {
+            let header_with_units = names_index.map(|names_index| {
                 let name_with_unit = |(column, name): (usize, &str)| {
                     format!("{name} {}", first_rows[index].cell(column))
                 };
-                let names = first_rows[names_row]
+                let names = first_rows[names_index]
                     .cells
                     .iter()
                     .map(trim_cell)
                     .enumerate()
                     .map(name_with_unit);
                 SheetHeader {
-                    line: first_rows[names_row].line,
+                    line: first_rows[names_index].line,
                     names: names.collect(),
                     rows_before_data: index + 1,
                 }
@@ -145,17 +145,17 @@ impl Sheet {
             // fewer values than the next row, also try the nearest earlier row that has a name in every column.
             let width = first_rows[index + 1].width();
             let earlier_rows = (0..index).rev().take_while(|earlier| !has_number(*earlier));
-            let names_every_column = |earlier: &usize| {
+            let has_name_in_every_column = |earlier: &usize| {
                 first_rows[*earlier].width() == width
                     && first_rows[*earlier].non_empty_cells().count() == width
             };
-            let has_gap = first_rows[index].non_empty_cells().count()
+            let has_missing_cells = first_rows[index].non_empty_cells().count()
                 < first_rows[index + 1].non_empty_cells().count();
             let earlier_header = earlier_rows
-                .filter(|_| has_gap)
-                .find(names_every_column)
+                .filter(|_| has_missing_cells)
+                .find(has_name_in_every_column)
                 .map(|earlier| first_rows[earlier].to_header(earlier + 1));
-            with_units
+            header_with_units
                 .into_iter()
                 .chain(earlier_header)
                 .chain([first_rows[index].to_header(index + 1)])
@@ -211,10 +211,10 @@ impl SheetRow {
     pub(super) fn time_ms(
         &self,
         cell: &str,
-        mark: DecimalMark,
+        decimal_mark: DecimalMark,
         unit: Option<Unit>,
     ) -> Result<f64, LatencyFileError> {
-        let ms = delay_ms(cell, mark, unit.map_or(1.0, Unit::ms));
+        let ms = delay_ms(cell, decimal_mark, unit.map_or(1.0, Unit::ms));
         ms.map_err(|error| error.in_cell(cell).at_line(self.line))
     }
 }

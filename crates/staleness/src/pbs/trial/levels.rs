@@ -26,12 +26,12 @@ impl Trials {
             let count = BLOCK_LEN.min((ordinals.end - start) as usize);
             for (index, [writer, reader]) in sites.iter().take(count).enumerate() {
                 let by_region = self.topology.region_masks(u64::from(start) + index as u64);
-                let near_writer = ReplicaSets { local: writer.near_mask(), by_region };
+                let near_writer = ReplicaSets { local: writer.same_region_mask(), by_region };
                 let counted = write.counted(near_writer);
                 let ack_ms = |replica: usize| acks[replica][0][index];
                 (_, write_ms[index]) = wait_for_answers(write, near_writer, counted, ack_ms);
 
-                let near_reader = ReplicaSets { local: reader.near_mask(), by_region };
+                let near_reader = ReplicaSets { local: reader.same_region_mask(), by_region };
                 let asked = self.replicas_to_ask(read, near_reader, reader.own_replica());
                 let answer_ms = |replica: usize| answers[replica][0][index];
                 let (taken, at_ms) = wait_for_answers(read, near_reader, asked, answer_ms);
@@ -166,7 +166,7 @@ mod tests {
             .collect();
         let [writer, reader] = sites.map(|site| {
             (0..trials.n)
-                .find(|replica| site.near_mask() >> replica & 1 == 1)
+                .find(|replica| site.same_region_mask() >> replica & 1 == 1)
                 .map(|replica| regions[replica])
         });
         let acks_ms: Vec<f64> = legs.iter().map(|[w, a, ..]| w + a).collect();

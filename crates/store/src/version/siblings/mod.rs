@@ -71,7 +71,7 @@ impl Siblings {
             Order::Dotted if other.len() > SMALL_SET_MAX => self.merge_dotted_in_bulk(other),
             Order::Dotted => self.insert_each(other),
             Order::Plain => self.merge_plain(other),
-            Order::LastWriteWins => self.merge_latest(other),
+            Order::LastWriteWins => self.merge_last_write_wins(other),
         }
     }
 
@@ -150,7 +150,7 @@ impl Siblings {
         }
         clock.merge(&held_clock);
         clock.raise(version.dot.actor, version.dot.counter);
-        self.add(version);
+        self.insert_sorted(version);
         self.set_shared_clock(&clock);
     }
 
@@ -387,7 +387,7 @@ impl Siblings {
             return false;
         }
         self.versions.retain(|held| !version.supersedes(held));
-        self.add(version);
+        self.insert_sorted(version);
         debug_assert_eq!(
             self.find_ordered_with(version),
             None,
@@ -421,13 +421,13 @@ impl Siblings {
             return true;
         }
         clock.merge(&their_clock);
-        other.versions.iter().for_each(|version| self.add(version));
+        other.versions.iter().for_each(|version| self.insert_sorted(version));
         self.set_shared_clock(&clock);
         true
     }
 
     /// Merges `other` under last write wins. Returns whether anything changed.
-    fn merge_latest(&mut self, other: &Self) -> bool {
+    fn merge_last_write_wins(&mut self, other: &Self) -> bool {
         if self.covers(other, Order::LastWriteWins) {
             return false;
         }
@@ -442,7 +442,7 @@ impl Siblings {
     }
 
     /// Inserts a version in the order of dots, unless the set already has its dot.
-    fn add(&mut self, version: &Arc<Version>) {
+    fn insert_sorted(&mut self, version: &Arc<Version>) {
         if let Err(index) = self.search_dot(version.dot) {
             self.versions.insert(index, Arc::clone(version));
         }

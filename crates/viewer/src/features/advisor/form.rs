@@ -221,12 +221,12 @@ impl AdvisorState {
 
     /// Returns the deployment that the form describes, or `None` if no latencies are chosen or a field is invalid.
     pub fn deployment(&self) -> Option<Deployment> {
-        let (_, latencies) = self.latencies.as_ref()?;
+        let (_, models) = self.latencies.as_ref()?;
         Some(Deployment {
-            reads_to: self.reads_to().unwrap_or(latencies.reads_to),
+            reads_to: self.reads_to().unwrap_or(models.reads_to),
             write_every: self.duration(Field::WriteEvery).ok()?,
             nodes: self.node_count().ok()?,
-            ..Deployment::new(Models::clone(latencies))
+            ..Deployment::new(Models::clone(models))
         })
     }
 
@@ -240,8 +240,8 @@ impl AdvisorState {
         let [first_bound, second_bound] =
             [number(Field::MinN)?.min(max_replicas), number(Field::MaxN)?.min(max_replicas)];
         let n_range = [first_bound.min(second_bound), first_bound.max(second_bound)];
-        let down = number(Field::ReplicasDown)?;
-        Some(AdviceJob { deployment, slo: self.slo().ok()?, n_range, down_count: down })
+        let down_count = number(Field::ReplicasDown)?;
+        Some(AdviceJob { deployment, slo: self.slo().ok()?, n_range, down_count })
     }
 
     /// Returns a job that reads the file again with the form's current options, or `None` if the options have not
@@ -325,8 +325,8 @@ impl AdvisorState {
     }
 
     /// Switches to other latencies, and discards the advice and the measurements for the previous latencies.
-    fn use_latencies(&mut self, source: LatencySource, latencies: Models) {
-        self.latencies = Some((source, Rc::new(latencies)));
+    fn use_latencies(&mut self, source: LatencySource, models: Models) {
+        self.latencies = Some((source, Rc::new(models)));
         self.advice = None;
         self.forget_opened_runs();
     }
@@ -355,14 +355,14 @@ impl AdvisorState {
         for figures in
             lab.by_quorum().into_iter().filter(|figures| figures.reads + figures.writes > 0)
         {
-            self.measurements.retain(|measured| measured.quorum != figures.quorum);
+            self.measurements.retain(|earlier| earlier.quorum != figures.quorum);
             self.measurements.push(figures);
         }
     }
 
     /// Returns the measurements for an N, R and W, or `None` if no run has used that choice.
     pub fn measured(&self, quorum: Quorum) -> Option<&QuorumFigures> {
-        self.measurements.iter().find(|measured| measured.quorum == quorum)
+        self.measurements.iter().find(|figures| figures.quorum == quorum)
     }
 
     /// Returns the selected row, or the best row if none is selected.

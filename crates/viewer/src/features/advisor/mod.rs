@@ -48,7 +48,7 @@ pub struct Advisor {
     state: Option<Rc<AdvisorState>>,
     /// The number of the latest request to the worker. Each answer repeats its request's number, so that outdated answers
     /// can be dropped.
-    request_number: u32,
+    latest_request_number: u32,
     /// The job that is reading a file, with the number of its request.
     pending_file_job: Option<(u32, Rc<FileJob>)>,
     /// The latest job that asked the worker for advice, with the number of its request.
@@ -63,17 +63,17 @@ impl Advisor {
 
     /// Sends a request to the worker, and returns the number of the request.
     fn send(&mut self, session: &mut Session, request: &AdvisorRequest) -> u32 {
-        self.request_number += 1;
+        self.latest_request_number += 1;
         session.emit(Effect::SendToWorker(
             WorkerKind::Advisor,
-            encode(&(self.request_number, request)),
+            encode(&(self.latest_request_number, request)),
         ));
-        self.request_number
+        self.latest_request_number
     }
 
     fn send_file_job(&mut self, session: &mut Session, job: FileJob) {
-        let number = self.send(session, &AdvisorRequest::ReadFile(Box::new(job.clone())));
-        self.pending_file_job = Some((number, Rc::new(job)));
+        let request_number = self.send(session, &AdvisorRequest::ReadFile(Box::new(job.clone())));
+        self.pending_file_job = Some((request_number, Rc::new(job)));
     }
 
     /// Applies an edit to the form. If the edit changes how the file is read, the worker is asked to read the file
@@ -91,8 +91,8 @@ impl Advisor {
         if let Some(job) = state.advice_job()
             && self.latest_advice_job.as_ref().is_none_or(|(_, sent_job)| *sent_job != job)
         {
-            let number = self.send(session, &AdvisorRequest::Advise(Box::new(job.clone())));
-            self.latest_advice_job = Some((number, job));
+            let request_number = self.send(session, &AdvisorRequest::Advise(Box::new(job.clone())));
+            self.latest_advice_job = Some((request_number, job));
         }
     }
 
@@ -110,11 +110,16 @@ impl Advisor {
         self.edit(session, edit);
     }
 
-    fn handle_answer(&mut self, session: &mut Session, (number, answer): (u32, AdvisorAnswer)) {
+    fn handle_answer(
+        &mut self,
+        session: &mut Session,
+        (answered_request_number, answer): (u32, AdvisorAnswer),
+    ) {
         match answer {
             AdvisorAnswer::FileRead(content) => {
-                let Some((_, job)) =
-                    self.pending_file_job.take_if(|(job_number, _)| *job_number == number)
+                let Some((_, job)) = self
+                    .pending_file_job
+                    .take_if(|(request_number, _)| *request_number == answered_request_number)
                 else {
                     return;
                 };
@@ -132,7 +137,7 @@ impl Advisor {
                 if self
                     .latest_advice_job
                     .as_ref()
-                    .is_some_and(|(job_number, _)| *job_number == number)
+                    .is_some_and(|(request_number, _)| *request_number == answered_request_number)
                 {
                     Rc::make_mut(self.state(session)).apply(Edit::StoreAdvice(advice));
                 }

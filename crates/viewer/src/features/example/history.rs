@@ -49,7 +49,7 @@ pub struct Card {
     /// For a read: the index of the card that wrote the value. It is `None` unless [`HistoryFrame::is_ordered`] is set.
     pub source_write: Option<usize>,
     /// Whether the operation is part of the contradiction that the checker found.
-    pub is_contradicted: bool,
+    pub is_in_contradiction: bool,
 }
 
 /// A history with its verdicts.
@@ -142,7 +142,7 @@ impl HistorySlides {
         let history = &self.record.history;
         let operations = history.operations();
         let all_ids: Vec<OperationId> = (0..operations.len() as u32).map(OperationId).collect();
-        let (order, contradiction, legend) = match verdict {
+        let (order, contradiction_ids, legend) = match verdict {
             Some(OrderingVerdict::Explained(explanations))
                 if let Some(explanation) = self.explanation_for_line(explanations, line) =>
             {
@@ -167,12 +167,13 @@ impl HistorySlides {
             ),
         };
         let shown_ids = order.unwrap_or(&all_ids);
-        let operation = |id: &OperationId| &operations[id.0 as usize];
+        let operation_with_id = |id: &OperationId| &operations[id.0 as usize];
         let card = |(index, id): (usize, &OperationId)| {
-            let current = operation(id);
+            let current = operation_with_id(id);
             // In an order that explains the reads, a read returns the value of the closest earlier write to its key.
             let is_source = |other: &OperationId| {
-                operation(other).key == current.key && operation(other).call.written().is_some()
+                operation_with_id(other).key == current.key
+                    && operation_with_id(other).call.written().is_some()
             };
             Card {
                 lane: current.process as usize,
@@ -182,7 +183,7 @@ impl HistorySlides {
                 } else {
                     None
                 },
-                is_contradicted: contradiction.contains(id),
+                is_in_contradiction: contradiction_ids.contains(id),
             }
         };
         let process_count =

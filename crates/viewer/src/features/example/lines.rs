@@ -25,7 +25,7 @@ const VIRTUAL_US_PER_REAL_MS: f64 = 0.3;
 const MAX_FRAME_MS: f64 = 100.0;
 
 /// Plays the lines of an example, and holds their answers.
-pub(super) struct Lines {
+pub(super) struct LinePlayer {
     steps: Vec<ExampleStep>,
     /// The time at which the setup lines, such as `x = v0`, have taken effect.
     setup_end: Instant,
@@ -48,8 +48,8 @@ const fn just_before(step: &ExampleStep) -> Instant {
     Instant::from_us(step.start.as_us().saturating_sub(1))
 }
 
-impl Lines {
-    pub(super) fn new(Example { scenario, steps, actions_begin_at: begins }: Example) -> Self {
+impl LinePlayer {
+    pub(super) fn new(Example { scenario, steps, actions_begin_at: setup_end }: Example) -> Self {
         let preloaded_key = scenario.events.iter().find_map(|event| match &event.command {
             Command::Preload { key, .. } => Some(key.clone()),
             _ => None,
@@ -61,7 +61,7 @@ impl Lines {
         let first_key = answers.first().map(|answer| answer.key.clone()).or(preloaded_key);
         Self {
             steps,
-            setup_end: begins,
+            setup_end,
             answers,
             first_key,
             current_index: None,
@@ -127,7 +127,7 @@ impl Lines {
         // Show the latest requests for this key, up to `MAX_SHOWN_REQUESTS`. If that many are shown, the oldest must be
         // a write, so that the diagram still shows a write after many reads have followed it.
         let mut requests: Vec<RequestId> = Vec::new();
-        for result in key_answers.filter_map(Answer::request) {
+        for result in key_answers.filter_map(Answer::request_result) {
             let is_last_slot = requests.len() + 1 == MAX_SHOWN_REQUESTS;
             if requests.len() < MAX_SHOWN_REQUESTS
                 && (!is_last_slot || result.operation != Operation::Get)
@@ -143,7 +143,7 @@ impl Lines {
         }
         session.selection.operation = line_answer
             .filter(|answer| answer.at <= now)
-            .and_then(Answer::request)
+            .and_then(Answer::request_result)
             .map(|result| result.request);
         if session.selection.operation.is_none() {
             // Also keep the app from falling back to the latest operation.
@@ -153,7 +153,7 @@ impl Lines {
             shown_example.line = line;
             shown_example.requests = Some(requests.into());
         }
-        session.is_model_outdated = true;
+        session.is_view_model_outdated = true;
     }
 
     /// Updates the current line after time has moved, for example because the user dragged the timeline.
@@ -167,10 +167,10 @@ impl Lines {
         let start = started_index.map(|index| self.steps[index].start);
         // There is nothing to update if the run is paused before a hidden question, or if the latest step that has
         // started is already the current step and is not hidden.
-        let is_asking = self
+        let is_before_hidden_question = self
             .current_step()
             .is_some_and(|step| now == just_before(step) && self.is_hidden(step.start));
-        if is_asking
+        if is_before_hidden_question
             || (start == self.current_step().map(|step| step.start)
                 && start.is_none_or(|start| !self.is_hidden(start)))
         {
@@ -192,9 +192,9 @@ impl Lines {
                 self.play_step(session, &step);
             }
             Some(step) if now < step.end => self.move_to(session, step.line),
-            shown_step => {
+            current_step => {
                 let next_index = self.steps.partition_point(|step| {
-                    shown_step.as_ref().is_some_and(|shown| step.start <= shown.start)
+                    current_step.as_ref().is_some_and(|current| step.start <= current.start)
                 });
                 let Some(start) = self.steps.get(next_index).map(|step| step.start) else { return };
                 let mut simultaneous_steps =
@@ -255,9 +255,9 @@ impl Lines {
         // Call the closure until it returns `true`, or until this frame's computing time is used up.
         deadline.repeat_until(&mut || {
             let lab = timeline.lab();
-            let has_message_in_flight = lab.in_flight().any(|flight| {
-                flight.held.is_none()
-                    && !matches!(flight.kind, MessageKind::Gossip | MessageKind::GossipAnswer)
+            let has_message_in_flight = lab.in_flight().any(|message| {
+                message.held.is_none()
+                    && !matches!(message.kind, MessageKind::Gossip | MessageKind::GossipAnswer)
             });
             let next_time = if has_message_in_flight {
                 let advance_us = elapsed_ms.unwrap_or_default()
@@ -292,7 +292,7 @@ impl Lines {
             .answers
             .iter()
             .filter(|answer| answer.key == session.selection.key)
-            .filter_map(Answer::request);
+            .filter_map(Answer::request_result);
         let values: Vec<&str> = key_requests
             .flat_map(|result| result.written_value.iter().chain(&result.returned_values))
             .take(12)
@@ -313,7 +313,7 @@ impl Lines {
                 text!("hidden").clone_into(&mut line_answer.text);
             } else if frame.is_presenting && answer.ended_at.is_none_or(|ended| ended > now) {
                 text!("waiting").clone_into(&mut line_answer.text);
-            } else if let Some(result) = answer.request() {
+            } else if let Some(result) = answer.request_result() {
                 line_answer.values.clone_from(&result.returned_values);
                 line_answer.is_warning = result.status != Status::Ok;
             }
@@ -327,7 +327,7 @@ impl Lines {
         }
     }
 
-    fn caption(&self, snapshot: &Snapshot, is_asking: bool) -> Caption {
+    fn caption(&self, snapshot: &Snapshot, is_answer_hidden: bool) -> Caption {
         let now = snapshot.frame.now;
         let Some(step) = self.current_step() else {
             let quorum = snapshot.frame.quorum;
@@ -358,13 +358,13 @@ impl Lines {
         // The Ring view has its own caption, which counts the replicas' votes towards the quorum of one request. Reuse
         // that text if it is about this line's request.
         let is_shown_on_ring = snapshot.ring.answer.as_ref().map(|ring_answer| ring_answer.request)
-            == answer.request().map(|result| result.request);
-        let votes_text = if is_shown_on_ring && answer.request().is_some() {
+            == answer.request_result().map(|result| result.request);
+        let votes_text = if is_shown_on_ring && answer.request_result().is_some() {
             snapshot.ring.caption.detail.as_str()
         } else {
             ""
         };
-        if is_asking {
+        if is_answer_hidden {
             Caption::new(guessing_prompt(answer), text!("Guess first, and then show the answer."))
         } else if answer.ended_at.is_none_or(|ended| ended > now) {
             // The request is still running, so describe it without its result, as in "Ann writes x = v1".
@@ -380,7 +380,7 @@ impl Lines {
 
 fn guessing_prompt(answer: &Answer) -> String {
     let key = format::short_key(&answer.key);
-    let Some(result) = answer.request() else {
+    let Some(result) = answer.request_result() else {
         return text!("What does each node hold of {key}?");
     };
     let who = format::client_name(ClientId::of(result.request));
@@ -393,6 +393,6 @@ fn guessing_prompt(answer: &Answer) -> String {
 
 /// Jumps to `moment` at once, without showing a summary of what has changed.
 fn seek(session: &mut Session, moment: Instant) {
-    session.seek(Goal::Moment(moment), Arrival::Silent);
+    session.seek(Goal::Moment(moment), Arrival::DoNothing);
     session.complete_seek();
 }

@@ -34,7 +34,7 @@ use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
 use crate::{Change, Deadline, Feature, Message, Session, Snapshot};
 use history::HistorySlides;
-use lines::Lines;
+use lines::LinePlayer;
 
 /// An action in the editor.
 #[derive(Clone, Debug)]
@@ -44,7 +44,7 @@ pub enum ExampleMessage {
     /// Opens the editor on the example that the current run was compiled from, or on the draft if the run has no
     /// example. The value is the number of the line to go to. It is `u32::MAX` if the run's link names no line, and the
     /// editor then opens at the end of the text.
-    Resume(u32),
+    OpenOnCurrentRun(u32),
     /// Opens the text of a file, given the file's name and its text.
     OpenFile(String, String),
     /// Replaces the text with the starter at this index, or with the draft for `None`. A starter does not overwrite the
@@ -116,7 +116,7 @@ pub struct Editor {
     default_title: String,
     error: Option<ExampleError>,
     /// The last valid text, while the editor is open.
-    last_valid: Option<ParsedText>,
+    last_valid_text: Option<ParsedText>,
     /// The draft, if it has changed since the app was loaded. Otherwise the draft is read from the browser's storage.
     draft: Option<Draft>,
 }
@@ -129,9 +129,9 @@ struct ParsedText {
 
 enum Content {
     /// An example, with the playback state of its lines.
-    Lines(Box<Lines>),
+    Example(Box<LinePlayer>),
     /// A textbook history, with its verdicts.
-    History(Box<HistorySlides>),
+    TextbookHistory(Box<HistorySlides>),
 }
 
 /// The text that the user typed last, and the last version of that text that was valid.
@@ -150,11 +150,11 @@ fn parse_text(text: &str, title: &str) -> Result<(Content, Scenario), ExampleErr
         let history = TextbookHistory::parse(text)?;
         // A textbook history is not simulated. Its scenario has no events, and only lets a link carry the text.
         let scenario = text_only_scenario(text, history.title.as_deref().unwrap_or(title));
-        return Ok((Content::History(Box::new(HistorySlides::new(history))), scenario));
+        return Ok((Content::TextbookHistory(Box::new(HistorySlides::new(history))), scenario));
     }
     let example = Script::parse(text)?.compile(title)?;
     let scenario = example.scenario.clone();
-    Ok((Content::Lines(Box::new(Lines::new(example))), scenario))
+    Ok((Content::Example(Box::new(LinePlayer::new(example))), scenario))
 }
 
 impl Editor {
@@ -168,7 +168,7 @@ impl Editor {
 
     fn store_draft(&mut self, session: &mut Session) {
         let valid_text =
-            self.last_valid.as_ref().map(|parsed| parsed.text.to_string()).unwrap_or_default();
+            self.last_valid_text.as_ref().map(|parsed| parsed.text.to_string()).unwrap_or_default();
         session.store(StorageKey::Example, &format!("{valid_text}{SEPARATOR}{}", self.text));
         self.draft = Some(Draft { valid_text, text: self.text.to_string() });
     }
@@ -179,7 +179,7 @@ impl Editor {
         title.clone_into(&mut self.default_title);
         session.layout.dialog = None;
         if session.example.is_none() {
-            self.last_valid = None;
+            self.last_valid_text = None;
             session.open_with_undo(text_only_scenario("", title), Origin::Own, false);
         }
         session.set_lesson(None);
@@ -188,28 +188,28 @@ impl Editor {
     }
 
     /// Shows the starter example at an index, or the draft for `None`.
-    fn load_starter_or_draft(&mut self, session: &mut Session, starter: Option<usize>) {
-        let draft = self.draft(session).filter(|_| starter.is_none());
-        let starter = STARTERS[starter.unwrap_or_default().min(STARTERS.len() - 1)].text;
+    fn load_starter_or_draft(&mut self, session: &mut Session, starter_index: Option<usize>) {
+        let draft = self.draft(session).filter(|_| starter_index.is_none());
+        let starter_text = STARTERS[starter_index.unwrap_or_default().min(STARTERS.len() - 1)].text;
         // Load the draft's last valid text first, so that there is a run to show even if the draft has an error.
-        self.replace_text(session, draft.as_ref().map_or(starter, |draft| &draft.valid_text));
+        self.load_text(session, draft.as_ref().map_or(starter_text, |draft| &draft.valid_text));
         if let Some(draft) = draft.filter(|draft| draft.text != draft.valid_text) {
-            self.replace_text(session, &draft.text);
+            self.load_text(session, &draft.text);
         }
     }
 
     /// Puts another text into the editor on the app's behalf, and chooses the current line. If the text has an error,
     /// that is the line with the error. Otherwise it is the line of the last answer before the example's first
     /// question, or of the last answer if there is no question.
-    fn replace_text(&mut self, session: &mut Session, text: &str) {
+    fn load_text(&mut self, session: &mut Session, text: &str) {
         self.revision += 1;
         // Start from the empty text, which is valid, so that the editor opens even if `text` has an error.
-        if self.last_valid.is_none() {
+        if self.last_valid_text.is_none() {
             self.set_text(session, "");
         }
         self.set_text(session, text);
-        let line = match &self.last_valid {
-            Some(ParsedText { content: Content::Lines(lines), .. }) => lines.initial_line(),
+        let line = match &self.last_valid_text {
+            Some(ParsedText { content: Content::Example(lines), .. }) => lines.initial_line(),
             _ => 0,
         };
         self.move_to(session, self.error.as_ref().map_or(line, |error| error.line));
@@ -229,7 +229,7 @@ impl Editor {
                 show_run(session, scenario);
                 session.example =
                     Some(ExamplePosition { is_presenting, ..ExamplePosition::default() });
-                self.last_valid = Some(ParsedText { text: self.text.clone(), content });
+                self.last_valid_text = Some(ParsedText { text: self.text.clone(), content });
             }
             Err(error) => self.error = Some(error),
         }
@@ -237,23 +237,25 @@ impl Editor {
 
     /// Opens the editor on the example that the current run was compiled from, or with the draft if the run has no
     /// example. Does nothing if the run no longer matches its example, for instance because the user has given commands.
-    fn resume(&mut self, session: &mut Session, line: u32) {
+    fn open_on_current_run(&mut self, session: &mut Session, line: u32) {
         let scenario = session.run.scenario.clone();
         let Some(example) = &scenario.example else {
             text!("My example").clone_into(&mut self.default_title);
-            self.last_valid = None;
+            self.last_valid_text = None;
             session.set_view(ViewKind::Messages);
             return self.load_starter_or_draft(session, None);
         };
-        let Ok((content, compiled)) = parse_text(&example.text, &scenario.title) else { return };
-        if !compiled.has_same_run(&scenario) || !session.lab().commands().is_empty() {
+        let Ok((content, compiled_scenario)) = parse_text(&example.text, &scenario.title) else {
+            return;
+        };
+        if !compiled_scenario.has_same_run(&scenario) || !session.lab().commands().is_empty() {
             return;
         }
         self.default_title.clone_from(&scenario.title);
         self.text = example.text.as_str().into();
         self.revision += 1;
         self.error = None;
-        self.last_valid = Some(ParsedText { text: self.text.clone(), content });
+        self.last_valid_text = Some(ParsedText { text: self.text.clone(), content });
         session.example = Some(ExamplePosition::default());
         // `u32::MAX` means that the link gave no line. Switch to the Messages view, in which the editor normally opens.
         if line == u32::MAX {
@@ -272,9 +274,9 @@ impl Editor {
 
     fn move_to(&mut self, session: &mut Session, line: u32) {
         let line = line.min(self.text.lines().count() as u32 + 1);
-        match self.last_valid.as_mut().map(|parsed| &mut parsed.content) {
-            Some(Content::Lines(lines)) => lines.move_to(session, line),
-            Some(Content::History(_)) => {
+        match self.last_valid_text.as_mut().map(|parsed| &mut parsed.content) {
+            Some(Content::Example(lines)) => lines.move_to(session, line),
+            Some(Content::TextbookHistory(_)) => {
                 session.example.iter_mut().for_each(|position| position.line = line);
             }
             None => {}
@@ -318,8 +320,8 @@ impl Editor {
             // such as stale reads, and the marks would give the answers away.
             self.set_text(session, &self.text.clone());
             self.move_to(session, 0);
-            if let Some(ParsedText { content: Content::History(history), .. }) =
-                &mut self.last_valid
+            if let Some(ParsedText { content: Content::TextbookHistory(history), .. }) =
+                &mut self.last_valid_text
             {
                 history.begin_presentation();
             }
@@ -327,10 +329,10 @@ impl Editor {
     }
 
     fn step(&mut self, session: &mut Session, is_forward: bool) {
-        match self.last_valid.as_mut().map(|parsed| &mut parsed.content) {
-            Some(Content::Lines(lines)) if is_forward => lines.next(session),
-            Some(Content::Lines(lines)) => lines.previous(session),
-            Some(Content::History(history)) => history.change_slide(is_forward),
+        match self.last_valid_text.as_mut().map(|parsed| &mut parsed.content) {
+            Some(Content::Example(lines)) if is_forward => lines.next(session),
+            Some(Content::Example(lines)) => lines.previous(session),
+            Some(Content::TextbookHistory(history)) => history.change_slide(is_forward),
             None => {}
         }
     }
@@ -359,12 +361,14 @@ impl Feature for Editor {
                     session,
                     name.rsplit_once('.').map_or(&name, |(stem, _)| stem),
                 );
-                self.replace_text(session, &text);
+                self.load_text(session, &text);
             }
-            ExampleMessage::Resume(line) => self.resume(session, line),
+            ExampleMessage::OpenOnCurrentRun(line) => self.open_on_current_run(session, line),
             // The remaining messages are ignored while the editor is closed.
             _ if session.example.is_none() => {}
-            ExampleMessage::LoadStarter(starter) => self.load_starter_or_draft(session, starter),
+            ExampleMessage::LoadStarter(starter_index) => {
+                self.load_starter_or_draft(session, starter_index)
+            }
             ExampleMessage::Edit(text, line) => self.edit(session, &text, line),
             // While the text has an error, its line numbers may not match the run, so the cursor is not followed.
             ExampleMessage::MoveTo(line) => {
@@ -376,8 +380,8 @@ impl Feature for Editor {
             }
             ExampleMessage::ApplyCorrection => self.apply_correction(session),
             ExampleMessage::ShowModel(model) => {
-                if let Some(ParsedText { content: Content::History(history), .. }) =
-                    &mut self.last_valid
+                if let Some(ParsedText { content: Content::TextbookHistory(history), .. }) =
+                    &mut self.last_valid_text
                 {
                     history.show_model(model);
                 }
@@ -397,9 +401,9 @@ impl Feature for Editor {
         // being edited, open the editor again.
         let text = session.run.scenario.example.as_ref().map(|example| example.text.as_str());
         let is_same_text =
-            self.last_valid.as_ref().is_some_and(|parsed| Some(&*parsed.text) == text);
+            self.last_valid_text.as_ref().is_some_and(|parsed| Some(&*parsed.text) == text);
         if change == Change::Run && session.example.is_none() && is_same_text {
-            self.resume(session, 0);
+            self.open_on_current_run(session, 0);
         }
     }
 
@@ -407,8 +411,8 @@ impl Feature for Editor {
         if session.example.is_none() || !session.is_playing() {
             return;
         }
-        match self.last_valid.as_mut().map(|parsed| &mut parsed.content) {
-            Some(Content::Lines(lines)) => lines.play_frame(session, deadline),
+        match self.last_valid_text.as_mut().map(|parsed| &mut parsed.content) {
+            Some(Content::Example(lines)) => lines.play_frame(session, deadline),
             _ => session.set_playing(false),
         }
     }
@@ -419,20 +423,22 @@ impl Feature for Editor {
             session.example = None;
         }
         match &session.example {
-            None => self.last_valid = None,
+            None => self.last_valid_text = None,
             // Leaving Stage, the mode for projectors, also ends the presentation.
             Some(position) if position.is_presenting && !session.layout.is_stage_on => {
                 self.set_presenting(session, false);
             }
             Some(_) => {}
         }
-        if let Some(ParsedText { content: Content::Lines(lines), .. }) = &mut self.last_valid {
+        if let Some(ParsedText { content: Content::Example(lines), .. }) = &mut self.last_valid_text
+        {
             lines.follow_time(session);
         }
     }
 
     fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
-        let (Some(position), Some(parsed)) = (session.example.clone(), &self.last_valid) else {
+        let (Some(position), Some(parsed)) = (session.example.clone(), &self.last_valid_text)
+        else {
             return;
         };
         let mut frame = ExampleFrame {
@@ -448,18 +454,18 @@ impl Feature for Editor {
             has_other_draft: self.draft(session).is_some_and(|draft| *draft.text != *self.text),
         };
         match &parsed.content {
-            Content::Lines(lines) => lines.show(session, snapshot, &mut frame),
-            Content::History(history) => history.show(session, snapshot, &mut frame),
+            Content::Example(lines) => lines.show(session, snapshot, &mut frame),
+            Content::TextbookHistory(history) => history.show(session, snapshot, &mut frame),
         }
         // The answers belong to the last valid text, so keep only those before the first line that has changed since.
         if self.error.is_some() {
-            let unchanged_lines = self
+            let unchanged_line_count = self
                 .text
                 .lines()
                 .zip(parsed.text.lines())
                 .take_while(|(new, old)| new == old)
                 .count();
-            frame.answers.retain(|answer| answer.line as usize <= unchanged_lines);
+            frame.answers.retain(|answer| answer.line as usize <= unchanged_line_count);
         }
         // Remove the buttons that the caption would offer, such as the next step of the tour.
         snapshot.offers.clear();

@@ -32,7 +32,7 @@ use crate::state::view::ViewKind;
 use crate::{Change, Deadline, Feature, Message, Session, Snapshot};
 
 /// The number of journal entries that the grader examines between two deadline checks.
-const SLICE_ENTRIES: u64 = 4_000;
+const ENTRIES_PER_DEADLINE_CHECK: u64 = 4_000;
 
 /// An action in a lesson.
 #[derive(Clone, Debug)]
@@ -50,7 +50,7 @@ pub enum LessonMessage {
     /// Records a vote in class, given the index of a choice and the number of hands that were raised for it.
     CountHands(usize, u32),
     /// Ends the lesson, and opens its scenario for free play.
-    TryFreely,
+    OpenFreePlay,
     /// Runs the challenge to its end, grades it, and then puts its link on the clipboard.
     GradeAndShare,
     /// Ends the lesson, and opens this scenario in the Versions view. The scenario comes from the clock calculator, a
@@ -162,7 +162,7 @@ impl Lessons {
     }
 
     /// Opens a scenario and goes to a position in the lesson. Returns whether the scenario could be opened.
-    fn open_run(
+    fn open_scenario_at(
         &mut self,
         session: &mut Session,
         scenario: Result<Scenario, ScenarioError>,
@@ -195,7 +195,7 @@ impl Lessons {
         let Some(run) = lesson.runs.get(index) else {
             return self.go_to(session, Some(position.at(Section::Rules)));
         };
-        if self.open_run(
+        if self.open_scenario_at(
             session,
             run.scenario(&lesson.text),
             Some(position.at(Section::Run(index))),
@@ -205,12 +205,12 @@ impl Lessons {
     }
 
     /// Performs the action of the lesson's main button, which depends on the section.
-    fn take_next_step(&mut self, session: &mut Session) {
+    fn press_main_button(&mut self, session: &mut Session) {
         let Some((lesson, position)) = self.current_lesson(session) else { return };
         match position.section {
             Section::Goal => self.begin_run(session, &lesson, &position, 0),
             Section::Run(index) => {
-                if let Some(index) = self.next_in_run(session, &lesson, index) {
+                if let Some(index) = self.advance_in_run(session, &lesson, index) {
                     self.begin_run(session, &lesson, &position, index);
                 }
             }
@@ -218,7 +218,7 @@ impl Lessons {
                 let Some(challenge) = &lesson.challenge else {
                     return self.open_free_play(session);
                 };
-                if self.open_run(
+                if self.open_scenario_at(
                     session,
                     challenge.scenario(),
                     Some(position.at(Section::Challenge)),
@@ -235,7 +235,7 @@ impl Lessons {
 
     fn open_free_play(&mut self, session: &mut Session) {
         if let Some((lesson, _)) = self.current_lesson(session)
-            && self.open_run(session, lesson.free_scenario.scenario(), None)
+            && self.open_scenario_at(session, lesson.free_scenario.scenario(), None)
         {
             session.show_view(ViewKind::Ring);
         }
@@ -244,7 +244,7 @@ impl Lessons {
     /// Performs the main button's action in the lesson's run with this index. Returns the index of a run that the
     /// caller must begin: the next run if this run is over, or this run again if its story was closed. Otherwise
     /// returns `None`.
-    fn next_in_run(
+    fn advance_in_run(
         &mut self,
         session: &mut Session,
         lesson: &Lesson,
@@ -337,15 +337,15 @@ impl Feature for Lessons {
             LessonMessage::Open(name) => self.go_to(session, Some(LessonPosition::goal(&name))),
             LessonMessage::OpenFile(file_name, text) => self.open_file(session, &file_name, &text),
             LessonMessage::Close => self.go_to(session, None),
-            LessonMessage::Next => self.take_next_step(session),
+            LessonMessage::Next => self.press_main_button(session),
             LessonMessage::Pick(choice) => self.apply_to_quiz(Event::Pick(choice)),
             LessonMessage::CountHands(choice, hands) => {
                 self.apply_to_quiz(Event::Count(choice, hands));
             }
-            LessonMessage::TryFreely => self.open_free_play(session),
+            LessonMessage::OpenFreePlay => self.open_free_play(session),
             LessonMessage::GradeAndShare => self.grade_challenge(session, true),
             LessonMessage::ShowCalculatedScenario(scenario) => {
-                if self.open_run(session, (*scenario).clone(), None) {
+                if self.open_scenario_at(session, (*scenario).clone(), None) {
                     session.show_view(ViewKind::Versions);
                     if session.run.scenario.story.is_some() {
                         session.tell_story();
@@ -367,9 +367,9 @@ impl Feature for Lessons {
         if let Some(quiz) = &mut self.quiz {
             quiz.continue_solving(deadline);
         }
-        let finished_grader = self
-            .grader
-            .take_if(|(grader, _)| deadline.repeat_until(&mut || grader.advance(SLICE_ENTRIES)));
+        let finished_grader = self.grader.take_if(|(grader, _)| {
+            deadline.repeat_until(&mut || grader.advance(ENTRIES_PER_DEADLINE_CHECK))
+        });
         if let Some((grader, should_copy_link)) = finished_grader {
             self.grade = Some(Rc::new(Ok(grader.grading())));
             if should_copy_link {

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use ringside_lab::Instant;
 use ringside_teaching::lesson::{Answer, Lesson, Question, Trial};
 
-use super::SLICE_ENTRIES;
+use super::ENTRIES_PER_DEADLINE_CHECK;
 use super::progress::{Event, Progress, QuestionStage};
 use crate::state::lesson::LessonPosition;
 use crate::state::slide::Slide;
@@ -49,7 +49,7 @@ impl Quiz {
         let open_before = self.progress.open_question();
         let stage_before = self.progress.stage;
         if let Some(story) = &session.story {
-            if let Some(step) = story.shown {
+            if let Some(step) = story.last_shown_step {
                 self.progress.apply(Event::Reach(step));
             }
             if story.phase == Phase::Over {
@@ -60,7 +60,7 @@ impl Quiz {
         if is_other_question {
             self.begin_trial(session, questions);
         }
-        let shown = session.story.as_ref().and_then(|story| story.shown);
+        let shown = session.story.as_ref().and_then(|story| story.last_shown_step);
         if self
             .answering_step(session, questions)
             .zip(shown)
@@ -122,9 +122,9 @@ impl Quiz {
     }
 
     pub(super) fn continue_solving(&mut self, deadline: &Deadline) {
-        if let Some(trial) =
-            self.trial.take_if(|trial| deadline.repeat_until(&mut || trial.advance(SLICE_ENTRIES)))
-        {
+        if let Some(trial) = self.trial.take_if(|trial| {
+            deadline.repeat_until(&mut || trial.advance(ENTRIES_PER_DEADLINE_CHECK))
+        }) {
             let answer = Answer { findings: trial.findings() };
             self.solution = Some(Rc::new(Solution { answer, until: trial.until() }));
         }

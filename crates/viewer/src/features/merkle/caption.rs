@@ -17,7 +17,7 @@ pub(super) fn caption(frame: &MerkleFrame, settings: AntiEntropy) -> Caption {
             text!("Merkle trees compare replicas, so they need an N of 2 or more."),
         );
     };
-    let [a, b] = shown.nodes;
+    let [a, b] = shown.ends;
     match &shown.summary {
         None => present(frame, shown, settings),
         Some(line) if line.has_repaired => repaired(frame, shown, line),
@@ -51,7 +51,7 @@ fn shared_ranges(line: &ExchangeSummary) -> String {
 }
 
 fn present(frame: &MerkleFrame, shown: &ExchangeFrame, settings: AntiEntropy) -> Caption {
-    let [a, b] = shown.nodes;
+    let [a, b] = shown.ends;
     if !frame.do_roots_differ() {
         return Caption::new(
             text!("{a} and {b} each hash the keys of a range into a Merkle tree."),
@@ -75,9 +75,9 @@ fn descending(
     line: &ExchangeSummary,
     trees: &TreesFrame,
 ) -> Caption {
-    let [a, b] = shown.nodes;
+    let [a, b] = shown.ends;
     let equal = trees.nodes.iter().filter(|node| !node.differs());
-    let skipped: u32 = equal.map(|node| node.keys[0]).sum();
+    let skipped: u32 = equal.map(|node| node.key_counts[0]).sum();
     let skips = if skipped == 0 {
         text!("They skip every subtree whose hashes are equal.").to_owned()
     } else {
@@ -128,7 +128,7 @@ fn repaired(frame: &MerkleFrame, shown: &ExchangeFrame, line: &ExchangeSummary) 
     };
     let detail = if frame.updated_level != Some(0) {
         text!("The hashes change from the leaf up.")
-    } else if shown.bytes.sent > shown.bytes.all_versions {
+    } else if shown.bytes.sent > shown.bytes.all_versions_bytes {
         text!("Here the hashes cost more than they save: trees pay off only with many keys.")
     } else if frame.do_roots_differ() {
         text!("The roots still differ, because this exchange has not delivered all keys.")

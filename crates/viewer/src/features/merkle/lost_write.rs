@@ -20,7 +20,10 @@ pub(super) fn lacks_keys(lab: &Lab) -> bool {
 
 pub(super) fn lose_write(session: &mut Session) {
     // A hint would repair the replica before anti-entropy does.
-    if session.act(session.switch_command(Mechanism::HintedHandoff, false)).is_err() {
+    if session
+        .execute_user_command(session.switch_command(Mechanism::HintedHandoff, false))
+        .is_err()
+    {
         return;
     }
     if lacks_keys(session.lab()) {

@@ -24,15 +24,15 @@ use crate::{Change, Feature, Mechanism, Message, Session, Snapshot, ViewFrame};
 const SEARCH_AHEAD: Duration = Duration::from_ms(10_000);
 /// After a repair, the new hashes are animated level by level from the leaf up to the root. This is the real time that
 /// the animation takes, in milliseconds.
-const HASH_RISE_MS: f64 = 1_600.0;
+const REPAIR_ANIMATION_MS: f64 = 1_600.0;
 
 /// An action in the Merkle trees view.
 #[derive(Clone, Copy, Debug)]
 pub enum MerkleMessage {
     /// Shows this exchange while the details panel is open. `None` lets the view choose an exchange itself.
-    Choose(Option<RequestId>),
+    ChooseExchange(Option<RequestId>),
     /// Shows the trees of the range with this index while the details panel is open.
-    SetRange(usize),
+    ChooseRange(usize),
     /// Goes to the next step of this exchange.
     StepForward(RequestId),
     /// Goes to the previous step of this exchange.
@@ -90,7 +90,7 @@ impl MerkleFrame {
 #[derive(Debug, Default)]
 pub struct Merkle {
     chosen_exchange: Option<RequestId>,
-    chosen_range: Option<usize>,
+    chosen_range_index: Option<usize>,
     /// The exchange that was most recently drawn while it had not yet repaired anything, and the real time of that
     /// drawing, in milliseconds. The repair animation starts at that time.
     unrepaired_exchange: Option<(RequestId, f64)>,
@@ -120,7 +120,7 @@ impl Merkle {
         // If the key's replicas disagree, show their current trees instead of a past repair. That applies only while no
         // client is active, because otherwise the disagreement may just be a write in flight.
         let is_quiet = !lab.workload().on
-            && lab.in_flight().all(|flight| !ClientId::of(flight.request).is_user());
+            && lab.in_flight().all(|message| !ClientId::of(message.request).is_user());
         let has_lasting_difference = is_quiet && key.is_some_and(|key| !key.agreed);
         let last_repair = || {
             recent_exchanges
@@ -132,12 +132,12 @@ impl Merkle {
             .find(is_recent)
             .or_else(|| lab.repairing_exchange())
             .or_else(last_repair);
-        let frame_for_range = |range| match exchange {
-            Some(exchange) => exchange_trees(lab, exchange, range),
-            None => current_trees(lab, key, range),
+        let frame_for_range = |range_index| match exchange {
+            Some(exchange) => exchange_trees(lab, exchange, range_index),
+            None => current_trees(lab, key, range_index),
         };
-        let exchange_frame = frame_for_range(self.chosen_range)?;
-        let has_key = |range: &RangeSummary| {
+        let exchange_frame = frame_for_range(self.chosen_range_index)?;
+        let contains_key = |range: &RangeSummary| {
             let [start, end] = range.bounds;
             key.is_some_and(|key| {
                 (key.position - start).rem_euclid(1.0) <= (end - start).rem_euclid(1.0)
@@ -147,13 +147,13 @@ impl Merkle {
         match exchange_frame
             .ranges
             .iter()
-            .position(|range| range.roots_differ == Some(true) && has_key(range))
+            .position(|range| range.roots_differ == Some(true) && contains_key(range))
         {
-            Some(key_range)
-                if self.chosen_range.is_none()
-                    && exchange_frame.trees.as_ref()?.index != key_range =>
+            Some(key_range_index)
+                if self.chosen_range_index.is_none()
+                    && exchange_frame.trees.as_ref()?.index != key_range_index =>
             {
-                frame_for_range(Some(key_range))
+                frame_for_range(Some(key_range_index))
             }
             _ => Some(exchange_frame),
         }
@@ -174,8 +174,8 @@ impl Merkle {
         let watched_exchange = self
             .unrepaired_exchange
             .filter(|(exchange, _)| *exchange == summary.id && session.is_playing());
-        let progress =
-            watched_exchange.map_or(1.0, |(_, at_ms)| (session.now_ms() - at_ms) / HASH_RISE_MS);
+        let progress = watched_exchange
+            .map_or(1.0, |(_, at_ms)| (session.now_ms() - at_ms) / REPAIR_ANIMATION_MS);
         Some(
             exchange_frame.depth.saturating_sub((progress * f64::from(exchange_frame.depth)) as u8),
         )
@@ -189,11 +189,11 @@ impl Feature for Merkle {
         };
         session.complete_seek();
         let (exchange, goal) = match message {
-            MerkleMessage::Choose(exchange) => {
-                self.chosen_range = None;
+            MerkleMessage::ChooseExchange(exchange) => {
+                self.chosen_range_index = None;
                 return self.chosen_exchange = exchange;
             }
-            MerkleMessage::SetRange(range) => return self.chosen_range = Some(range),
+            MerkleMessage::ChooseRange(range) => return self.chosen_range_index = Some(range),
             MerkleMessage::LoseWrite => return lost_write::lose_write(session),
             MerkleMessage::StepForward(exchange) => (
                 exchange,
@@ -211,7 +211,7 @@ impl Feature for Merkle {
             ),
             MerkleMessage::WatchAgain(exchange, began) => (exchange, Goal::Moment(began)),
         };
-        session.seek_for_user(goal, Arrival::Silent);
+        session.seek_for_user(goal, Arrival::DoNothing);
         session.complete_seek();
         session.follow_exchange(exchange);
         session.set_playing(matches!(message, MerkleMessage::WatchAgain(..)));
@@ -226,15 +226,16 @@ impl Feature for Merkle {
     fn update(&mut self, session: &mut Session) {
         if !session.shows_details() {
             self.chosen_exchange = None;
-            self.chosen_range = None;
+            self.chosen_range_index = None;
         }
         // Stop following an exchange that has ended. The exception is when this view is open and the speed is
         // automatic: the playback then shows the exchange's result first, and stops following it afterwards.
-        let is_paced = session.layout.view == ViewKind::Merkle && session.speed.is_automatic;
+        let is_open_at_automatic_speed =
+            session.layout.view == ViewKind::Merkle && session.speed.is_automatic;
         let is_over = session
             .followed_exchange()
             .is_some_and(|exchange| !session.lab().is_under_way(exchange));
-        if is_over && !is_paced && session.is_playing() {
+        if is_over && !is_open_at_automatic_speed && session.is_playing() {
             session.unfollow_exchange();
         }
     }
@@ -277,21 +278,27 @@ fn exchanges_of_story(session: &Session) -> impl Iterator<Item = RequestId> {
     let steps = story.and_then(|story| {
         let steps = &story.prepared.as_ref()?.timed_story.steps;
         // `last_shown_step` is an index, so `+ 2` includes that step and the next.
-        Some(&steps[..steps.len().min(story.shown? + 2)])
+        Some(&steps[..steps.len().min(story.last_shown_step? + 2)])
     });
     let steps = steps.into_iter().flatten().rev();
-    let exchange_steps = steps
-        .filter(|step| matches!(step.step.when, Trigger::Difference(_) | Trigger::Exchanged(_)));
+    let exchange_steps = steps.filter(|step| {
+        matches!(step.definition.when, Trigger::Difference(_) | Trigger::Exchanged(_))
+    });
     exchange_steps.filter_map(|step| step.request)
 }
 
 /// Returns the trees of an exchange. Until the exchange's root hashes have arrived, each tree consists only of its
 /// current root.
-fn exchange_trees(lab: &Lab, exchange: RequestId, range: Option<usize>) -> Option<ExchangeFrame> {
-    let mut exchange_frame = lab.exchange(exchange, range)?;
+fn exchange_trees(
+    lab: &Lab,
+    exchange: RequestId,
+    range_index: Option<usize>,
+) -> Option<ExchangeFrame> {
+    let mut exchange_frame = lab.exchange(exchange, range_index)?;
     if exchange_frame.trees.as_ref().is_none_or(|trees| trees.nodes.is_empty()) {
-        exchange_frame.trees =
-            lab.current_merkle_trees(exchange_frame.nodes, range).and_then(|current| current.trees);
+        exchange_frame.trees = lab
+            .current_merkle_trees(exchange_frame.ends, range_index)
+            .and_then(|current| current.trees);
         if let Some(trees) = &mut exchange_frame.trees {
             trees.nodes.truncate(1);
         }
@@ -300,8 +307,13 @@ fn exchange_trees(lab: &Lab, exchange: RequestId, range: Option<usize>) -> Optio
 }
 
 /// Returns the current trees of two replicas of a key, preferring two replicas that disagree on the key.
-fn current_trees(lab: &Lab, key: Option<&KeyFrame>, range: Option<usize>) -> Option<ExchangeFrame> {
-    let ends = if let Some((first, others)) = key.and_then(|key| key.replicas.split_first()) {
+fn current_trees(
+    lab: &Lab,
+    key: Option<&KeyFrame>,
+    range_index: Option<usize>,
+) -> Option<ExchangeFrame> {
+    let replica_pair = if let Some((first, others)) = key.and_then(|key| key.replicas.split_first())
+    {
         let differing = others.iter().find(|replica| replica.versions != first.versions);
         [first.node, differing.or(others.first())?.node]
     } else {
@@ -309,7 +321,7 @@ fn current_trees(lab: &Lab, key: Option<&KeyFrame>, range: Option<usize>) -> Opt
         let cluster = lab.cluster();
         *cluster.ring().preference_list(0, cluster.quorum().n()).first_chunk()?
     };
-    lab.current_merkle_trees(ends, range)
+    lab.current_merkle_trees(replica_pair, range_index)
 }
 
 /// Lists the actions that the caption suggests. It suggests none while an exchange is running or about to repair a

@@ -109,7 +109,7 @@ impl Session {
             if let Some(previous) =
                 self.url_state.previous.take_if(|previous| previous.entry.run_id == entry.run_id)
             {
-                return self.restore(*previous, entry);
+                return self.restore_previous_run(*previous, entry);
             }
         } else if let Some(language) = fragment.as_deref().and_then(Language::from_url)
             && language != self.environment.language

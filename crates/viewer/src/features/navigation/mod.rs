@@ -85,7 +85,7 @@ pub struct Navigation;
 impl Feature for Navigation {
     fn handle(&mut self, session: &mut Session, message: Message) {
         match message {
-            Message::Run(message) => session.handle_run(message),
+            Message::Run(message) => session.handle_run_message(message),
             Message::Story(message) => session.handle_story(message),
             _ => unreachable!("the viewer routes each message to its feature"),
         }
@@ -97,7 +97,7 @@ impl Feature for Navigation {
 }
 
 impl Session {
-    fn handle_run(&mut self, message: RunMessage) {
+    fn handle_run_message(&mut self, message: RunMessage) {
         let is_playing = self.is_playing();
         let origin = self.run.origin;
         match message {
@@ -124,7 +124,7 @@ impl Session {
             }
             RunMessage::OpenTour(part) => self.open_tour(part),
             RunMessage::OpenShortestRun(question, run) => self.show_shortest_run(question, &run),
-            RunMessage::Reset => self.start_over(),
+            RunMessage::Reset => self.reset_run_and_form(),
             RunMessage::Undo => self.return_to_previous_run(),
             RunMessage::CopyLink => self.copy_link(),
             RunMessage::CopyEmbedding(embedding) => self.copy_embedding(embedding),
@@ -133,7 +133,7 @@ impl Session {
 
     /// Resets the run and the form. If the run is the opening or a lesson's challenge, it then stays paused until the
     /// user acts. Any other run keeps playing if it was playing.
-    fn start_over(&mut self) {
+    fn reset_run_and_form(&mut self) {
         let is_playing = self.is_playing();
         let challenge = self.challenge.clone();
         self.reopen_scenario(text!("The run was reset."));
@@ -209,14 +209,14 @@ impl Session {
 
     /// Reopens the run's scenario, and shows `notice_text` with an Undo button. It does nothing if the run has not
     /// begun.
-    fn reopen_scenario(&mut self, notice: &str) {
+    fn reopen_scenario(&mut self, notice_text: &str) {
         self.complete_seek();
         if self.run.has_begun() {
             let Ok(lab) = Lab::open((*self.run.scenario).clone()) else {
                 unreachable!("the scenario has been opened before");
             };
             self.open_lab(lab, self.run.origin);
-            self.notify(Notice::undoable(notice));
+            self.notify(Notice::undoable(notice_text));
         }
     }
 
@@ -229,7 +229,7 @@ impl Session {
         should_play: bool,
     ) -> bool {
         self.complete_seek();
-        let notice = (self.run.has_begun() && !self.is_untouched_opening()).then(|| {
+        let notice = (self.run.has_begun() && !self.is_untouched_demo()).then(|| {
             let title = translated(&self.run.scenario.title);
             let at = format::moment(self.run.timeline.now());
             Notice::undoable(text!("You left \u{201c}{title}\u{201d} at {at}."))
@@ -275,7 +275,7 @@ impl Session {
                 self.url_state.fragment = Some(fragment.clone());
                 self.emit(Effect::History(HistoryEffect::Push(entry, fragment)));
             }
-            _ => self.url_state.on_refused(),
+            _ => self.url_state.on_write_refused(),
         }
     }
 
@@ -303,7 +303,7 @@ impl Session {
             return;
         }
         match self.url_state.previous.take_if(|previous| !previous.is_reachable_by_back) {
-            Some(previous) => self.restore(*previous, self.url_state.entry),
+            Some(previous) => self.restore_previous_run(*previous, self.url_state.entry),
             None if self.url_state.previous.is_some() => {
                 self.emit(Effect::History(HistoryEffect::Back));
             }
@@ -312,7 +312,7 @@ impl Session {
     }
 
     /// Shows a previous run in the state in which the user left it.
-    fn restore(&mut self, previous: PreviousRun, entry: HistoryEntry) {
+    fn restore_previous_run(&mut self, previous: PreviousRun, entry: HistoryEntry) {
         self.switch_run(previous.run, previous.replay, entry);
         self.apply_view_params(previous.view_params);
         // The URL is not updated while time runs, so it may hold an older state than the restored run. Save it now, or

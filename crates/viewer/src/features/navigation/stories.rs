@@ -107,7 +107,7 @@ impl Session {
             return;
         }
         let mut cancelled = 0_u64;
-        for number in self.lab().events_ahead() {
+        for number in self.lab().planned_event_indices() {
             cancelled += u64::from(self.execute(Command::Cancel(number)).is_ok());
         }
         if cancelled > 0 {

@@ -34,7 +34,7 @@ const MERGE_CHANGES_MS: f64 = 4_000.0;
 const MAX_SLO_STRIPS: usize = 4;
 
 /// Builds the chart "Over time".
-pub(super) fn over_time(lab: &Lab, slo_status: &SloStatus) -> Strips {
+pub(super) fn over_time_chart(lab: &Lab, slo_status: &SloStatus) -> Strips {
     let seconds = lab.recent_seconds();
     let share_axis = |name| value_axis(name, Unit::Share, Scale::Linear, 1.0);
     // The last argument of `Strip::new` says whether any value above zero is bad, and so is drawn in red.
@@ -43,11 +43,9 @@ pub(super) fn over_time(lab: &Lab, slo_status: &SloStatus) -> Strips {
         per_second_values(&seconds, stale_share),
         true,
     );
-    let slo_targets = slo_status.objectives.iter().map(|status| &status.objective);
-    stale_reads.threshold = slo_targets
-        .filter(|slo_target| slo_target.indicator == Indicator::StaleReadRate)
-        .map(|slo_target| slo_target.target)
-        .next();
+    let slos = slo_status.objectives.iter().map(|status| &status.objective);
+    stale_reads.threshold =
+        slos.filter(|slo| slo.indicator == Indicator::StaleReadRate).map(|slo| slo.target).next();
     let failed = Strip::new(
         share_axis(text!("Failed requests")),
         per_second_values(&seconds, failed_share),
@@ -68,12 +66,12 @@ pub(super) fn over_time(lab: &Lab, slo_status: &SloStatus) -> Strips {
     // `debt` is the repair backlog: the number of pairs of a key and a replica that is stale for that key.
     let stale_replicas =
         Strip::new(axis, per_second_values(&seconds, |second| Some(second.debt as f64)), false);
-    chart(lab, vec![stale_reads, failed, latency, stale_replicas])
+    build_chart(lab, vec![stale_reads, failed, latency, stale_replicas])
 }
 
 /// Builds the chart "SLOs", with one strip for each SLO. The line shows the indicator second by second. The large
 /// figure beside it is the indicator over the SLO's whole evaluation period.
-pub(super) fn slos(lab: &Lab, slo_status: &SloStatus) -> Strips {
+pub(super) fn slos_chart(lab: &Lab, slo_status: &SloStatus) -> Strips {
     let seconds = lab.recent_seconds();
     let now_ms = ms(lab.now());
     let strips = slo_status.objectives.iter().enumerate().filter_map(|(index, status)| {
@@ -84,7 +82,7 @@ pub(super) fn slos(lab: &Lab, slo_status: &SloStatus) -> Strips {
         });
         Some(Strip { alerts: alert_spans.collect(), ..slo_strip(status, &seconds)? })
     });
-    chart(lab, strips.take(MAX_SLO_STRIPS).collect())
+    build_chart(lab, strips.take(MAX_SLO_STRIPS).collect())
 }
 
 /// Returns the strip of an SLO, or `None` if its indicator has no per-second value.
@@ -162,7 +160,7 @@ fn per_second_values(
     seconds.iter().map(|second| (second.to_ms, value(second))).collect()
 }
 
-fn chart(lab: &Lab, strips: Vec<Strip>) -> Strips {
+fn build_chart(lab: &Lab, strips: Vec<Strip>) -> Strips {
     let now = lab.now();
     let chart_start = first_shown_instant(now);
     let partitions = lab.partitions_since(chart_start).into_iter().map(|span| TimeSpan {
@@ -286,14 +284,14 @@ pub(super) fn slos_caption(slo_status: &SloStatus) -> Caption {
         "Dashed lines are the targets. The large figures cover the last {window}.",
         window = format::configured_duration_ms(slo_status.window_ms)
     );
-    let alerting_targets: Vec<&TargetStatus> =
+    let alerting_slos: Vec<&TargetStatus> =
         slo_status.objectives.iter().filter(|status| status.state != Severity::Fine).collect();
-    let headline = match alerting_targets[..] {
+    let headline = match alerting_slos[..] {
         [status] => {
             text!("An alert is firing: {name}.", name = indicator_name(status.objective.indicator))
         }
         [] => text!("No alert is firing.").to_owned(),
-        _ => text!("Alerts are firing for {number} SLOs.", number = alerting_targets.len()),
+        _ => text!("Alerts are firing for {number} SLOs.", number = alerting_slos.len()),
     };
     Caption::new(headline, detail)
 }

@@ -42,20 +42,20 @@ const LIVE_CHART_INTERVAL_MS: f64 = 100.0;
 #[derive(Clone, Debug, Default)]
 pub struct StalenessReadings {
     /// A serial number, which increases with each new set of readings.
-    pub number: u64,
+    pub serial_number: u64,
     /// The measurements, or `None` until a view has needed them.
-    pub details: Option<Details>,
+    pub details: Option<ReadingDetails>,
 }
 
 impl PartialEq for StalenessReadings {
     fn eq(&self, other: &Self) -> bool {
-        self.number == other.number
+        self.serial_number == other.serial_number
     }
 }
 
 /// The detailed readings that the Staleness view shows.
 #[derive(Clone, Debug)]
-pub struct Details {
+pub struct ReadingDetails {
     /// The SLOs, whose thresholds the charts show.
     pub slo_status: SloStatus,
     /// The measurements of the run so far.
@@ -75,7 +75,7 @@ pub struct Details {
     pub model_parameters: Result<ModelParameters, ModelError>,
 }
 
-impl Details {
+impl ReadingDetails {
     /// Returns the read guarantee for an N, R and W, or `None` if the Compare view has no such row.
     pub fn guarantee(&self, quorum: Quorum) -> Option<&ReadGuarantee> {
         self.guarantees.iter().find(|(other, _)| *other == quorum).map(|(_, guarantee)| guarantee)
@@ -125,9 +125,11 @@ impl Staleness {
         if is_due {
             self.readings_inputs = Some((position, timescale));
             self.readings_taken_ms = now_ms;
-            let details = Some(details(session.lab(), timescale));
-            self.readings =
-                Rc::new(StalenessReadings { number: self.readings.number + 1, details });
+            let details = Some(take_readings(session.lab(), timescale));
+            self.readings = Rc::new(StalenessReadings {
+                serial_number: self.readings.serial_number + 1,
+                details,
+            });
         }
     }
 
@@ -145,9 +147,9 @@ impl Staleness {
             let lab = session.lab();
             let slo_status = lab.slo_status(session.layout.timescale);
             let (strips, caption) = if session.layout.staleness_chart == StalenessChart::Slos {
-                (live::slos(lab, &slo_status), live::slos_caption(&slo_status))
+                (live::slos_chart(lab, &slo_status), live::slos_caption(&slo_status))
             } else {
-                let strips = live::over_time(lab, &slo_status);
+                let strips = live::over_time_chart(lab, &slo_status);
                 let caption = live::over_time_caption(lab, &strips);
                 (strips, caption)
             };
@@ -193,7 +195,7 @@ impl Feature for Staleness {
 
     fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
         if session.shows_measurements() {
-            snapshot.readings = self.readings.clone();
+            snapshot.staleness_readings = self.readings.clone();
             snapshot.predictions = self.predictions.clone();
         }
         match (session.layout.view, session.layout.staleness_chart) {
@@ -213,7 +215,7 @@ impl Feature for Staleness {
     }
 }
 
-fn details(lab: &Lab, timescale: Timescale) -> Details {
+fn take_readings(lab: &Lab, timescale: Timescale) -> ReadingDetails {
     let current_quorum = lab.cluster().quorum();
     // Consistency levels, such as `LOCAL_QUORUM`, can override R and W. The levels apply only to the row of the current
     // N, R and W, so that row uses `Lab::guarantee`. The other rows use `Lab::guarantee_under`, which ignores levels.
@@ -221,7 +223,7 @@ fn details(lab: &Lab, timescale: Timescale) -> Details {
         let is_current = quorum == current_quorum;
         (quorum, if is_current { lab.guarantee() } else { lab.guarantee_under(quorum) })
     });
-    Details {
+    ReadingDetails {
         slo_status: lab.slo_status(timescale),
         measured: lab.measured(),
         windows: lab.series(),
@@ -239,7 +241,7 @@ fn compare_caption(frame: &Frame) -> Caption {
             "R {}, W {}: {}",
             frame.quorum.r(),
             frame.quorum.w(),
-            frame.guarantee.describe_simply()
+            frame.read_guarantee.describe_simply()
         ),
         text!("Shares and times are predicted. Click a row to apply it."),
     )
@@ -248,15 +250,15 @@ fn compare_caption(frame: &Frame) -> Caption {
 /// Returns the caption of the staleness curve, or `None` until the prediction has arrived. If the settings guarantee
 /// something about reads, for example because R + W > N, the caption states that guarantee instead.
 fn curve_caption(frame: &Frame, predictions: &Predictions) -> Option<Caption> {
-    let guarantee = &frame.guarantee;
+    let guarantee = &frame.read_guarantee;
     if guarantee.strength() != Strength::Absent {
         return Some(Caption::new(guarantee.describe_simply(), ""));
     }
-    let forecast = predictions.row(frame.quorum)?;
+    let prediction = predictions.row(frame.quorum)?;
     // The first entry of `fresh` is the chance of a fresh read at 0 ms after a write.
-    let stale_share = 1.0 - forecast.fresh.first()?.1.value;
+    let stale_share = 1.0 - prediction.fresh.first()?.1.value;
     // The first entry of `t_visibility_ms` is the time after which 99% of the reads are fresh.
-    let visibility = forecast.t_visibility_ms.first()?;
+    let visibility = prediction.t_visibility_ms.first()?;
     Some(Caption::new(
         text!(
             "Right after a write, {share} of the reads are predicted to miss it.",

@@ -99,7 +99,7 @@ impl Predictions {
 #[derive(Debug, Default)]
 pub(super) struct WorkerRequests {
     curve_request_number: u32,
-    curve_model: Option<Wars>,
+    curve_inputs: Option<Wars>,
     rows_request_number: u32,
     rows_inputs: Option<RowsInputs>,
 }
@@ -127,7 +127,7 @@ impl WorkerRequests {
         let wars = match model {
             Ok(model) => &model.wars,
             Err(error) => {
-                self.curve_model = None;
+                self.curve_inputs = None;
                 let predictions = Rc::make_mut(predictions);
                 predictions.curve_quorum = None;
                 predictions.curve = Some(Err(WordedError::new(error)));
@@ -135,9 +135,9 @@ impl WorkerRequests {
             }
         };
         let model_quorum = [wars.n(), wars.r(), wars.w()];
-        if self.curve_model.as_ref() != Some(wars) {
+        if self.curve_inputs.as_ref() != Some(wars) {
             self.curve_request_number += 1;
-            self.curve_model = Some(wars.clone());
+            self.curve_inputs = Some(wars.clone());
             let job = prediction_job(wars, model_quorum, curve_times_ms(), CURVE_TRIALS);
             send(session, &PredictorRequest::Curve(self.curve_request_number, Box::new(job)));
         }
@@ -149,10 +149,10 @@ impl WorkerRequests {
             levels: (wars.levels() != Levels::default()).then_some((wars.levels(), model_quorum)),
         };
         if self.rows_inputs.as_ref() != Some(&rows_inputs) {
-            let job_of = |row: &Quorum| {
-                prediction_job(wars, [row.n(), row.r(), row.w()], vec![0.0], ROW_TRIALS)
+            let row_job = |quorum: &Quorum| {
+                prediction_job(wars, [quorum.n(), quorum.r(), quorum.w()], vec![0.0], ROW_TRIALS)
             };
-            let jobs = rows_inputs.quorums.iter().map(job_of).collect();
+            let jobs = rows_inputs.quorums.iter().map(row_job).collect();
             self.rows_request_number += 1;
             self.rows_inputs = Some(rows_inputs);
             send(session, &PredictorRequest::Rows(self.rows_request_number, jobs));
@@ -162,7 +162,7 @@ impl WorkerRequests {
     /// Stores an answer to one of the latest requests, and drops any other answer.
     pub(super) fn store_answer(&self, answer: Answer, predictions: &mut Predictions) {
         let forecast = answer.outcome.map(Rc::new);
-        match (answer.purpose, &self.curve_model, &self.rows_inputs) {
+        match (answer.purpose, &self.curve_inputs, &self.rows_inputs) {
             (Purpose::Curve, Some(wars), _)
                 if answer.request_number == self.curve_request_number =>
             {

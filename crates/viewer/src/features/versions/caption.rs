@@ -91,7 +91,7 @@ fn two_siblings(lineage: &Lineage, one: usize, other: usize) -> Caption {
 }
 
 fn lost_write(lineage: &Lineage, winner: usize, loser: usize) -> Caption {
-    let is_held = lineage.holders.iter().any(|holder| holder.holds.contains(&loser));
+    let is_held = lineage.holders.iter().any(|holder| holder.versions.contains(&loser));
     let [winner, loser] = [winner, loser].map(|version| name(lineage, version));
     let point = if lineage.order == Order::LastWriteWins {
         text!("Last write wins: {winner} has a later timestamp than {loser}.")

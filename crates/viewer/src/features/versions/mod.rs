@@ -81,15 +81,15 @@ impl Merge {
         };
         // If the form's coordinator is on Ben's side of a partition, Ben would make the request instead of Ann. Ignore
         // that coordinator in this case.
-        let chosen_coordinator = session.request_form().chosen_through;
-        let through = chosen_coordinator.filter(|_| {
+        let chosen_coordinator = session.request_form().chosen_coordinator;
+        let coordinator = chosen_coordinator.filter(|_| {
             session.person_and_coordinator(&self.key, Person::FIRST, chosen_coordinator).0
                 == Person::FIRST
         });
         let value = self.value.clone().filter(|_| !needs_read);
-        let command = request_command(Person::FIRST, operation, &self.key, value, through);
+        let command = request_command(Person::FIRST, operation, &self.key, value, coordinator);
         // The first `?` is for a refused command, and the second for a command that made no request.
-        let request = session.act(command).ok()??;
+        let request = session.execute_user_command(command).ok()??;
         self.stage =
             if needs_read { MergeStage::Reading(request) } else { MergeStage::Writing(request) };
         self.command_count = session.lab().commands().len();
@@ -224,8 +224,8 @@ impl Feature for Versions {
         // Give each value in the picture its own colour and shape.
         session.assign_value_marks(snapshot, &values);
 
-        let merge_report = self.merge_caption_and_offers(&frame.lineage, snapshot);
-        let (view_caption, offers) = merge_report
+        let merge_caption_and_offers = self.merge_caption_and_offers(&frame.lineage, snapshot);
+        let (view_caption, offers) = merge_caption_and_offers
             .unwrap_or_else(|| (caption::of_versions(&frame), default_offers(&frame, snapshot)));
         snapshot.view_caption = Some(view_caption);
         session.add_offers(snapshot, offers);
@@ -279,18 +279,18 @@ fn make_conflict(session: &mut Session) {
         }
     };
     // `InformPeople` gives Ann and Ben the causal context of the key's current value.
-    if session.act(Command::InformPeople { key: key.clone() }).is_err() {
+    if session.execute_user_command(Command::InformPeople { key: key.clone() }).is_err() {
         return;
     }
     for (person, value, replica) in
         [(Person::FIRST, ann_value, replicas.first()), (Person::SECOND, ben_value, replicas.last())]
     {
-        let through = choose_coordinator(session, person, replica);
+        let coordinator = choose_coordinator(session, person, replica);
         let form = RequestForm {
             key: key.clone(),
             value,
             person,
-            through,
+            through: coordinator,
             ttl: None,
             ..session.request_form()
         };
@@ -307,9 +307,9 @@ fn request_command(
     operation: Operation,
     key: &str,
     value: Option<String>,
-    through: Option<NodeId>,
+    coordinator: Option<NodeId>,
 ) -> Command {
-    Command::Ask { person, operation, key: key.to_owned(), value, through, ttl: None }
+    Command::Ask { person, operation, key: key.to_owned(), value, through: coordinator, ttl: None }
 }
 
 /// Returns the versions of the selected key. The result is empty if no key is selected.

@@ -173,7 +173,7 @@ fn counter_cell(held: &HeldState, actor: Actor) -> Cell {
         .entries()
         .iter()
         .find(|(other, _)| *other == actor)
-        .map(|(_, count)| (count.added, count.subtracted))
+        .map(|(_, totals)| (totals.added, totals.subtracted))
     {
         None => Cell::Unknown,
         Some((added, 0)) => Cell::Present(format!("+{added}")),

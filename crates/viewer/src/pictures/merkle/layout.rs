@@ -20,7 +20,7 @@ pub(super) enum Below {
     /// A closed subtree that is equal at both ends.
     Equal,
     /// A subtree that the exchange has not reached yet.
-    Ahead,
+    Unreached,
     /// A closed subtree that differs.
     Different,
     /// The keys of a leaf that differs.
@@ -67,8 +67,8 @@ struct TreeLayout<'frame> {
 
 impl TreeLayout<'_> {
     fn children(&self, parent: TreeNode) -> Option<[TreeNode; 2]> {
-        let find = |number| self.trees.nodes.iter().find(|node| node.node == number).copied();
-        let children = [find(2 * parent.node)?, find(2 * parent.node + 1)?];
+        let find = |number| self.trees.nodes.iter().find(|node| node.number == number).copied();
+        let children = [find(2 * parent.number)?, find(2 * parent.number + 1)?];
         (parent.level < self.deepest).then_some(children)
     }
 
@@ -85,7 +85,7 @@ impl TreeLayout<'_> {
             _ if !node.differs() => Below::Equal,
             _ if open.is_some() => Below::Children,
             Some(_) if node.level == self.trees.depth => Below::Keys,
-            Some(_) => Below::Ahead,
+            Some(_) => Below::Unreached,
             None => Below::Different,
         };
         self.placed.push(Placed { node, at, parent, below });

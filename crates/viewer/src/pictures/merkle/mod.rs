@@ -40,7 +40,7 @@ struct Trees<'frame> {
     nodes: Vec<Placed>,
     /// The vertical distance from the roots to the bottom of the trees. A subtree that the exchange has not reached yet
     /// is drawn as a triangle down to this depth.
-    floor_depth: f64,
+    tree_height: f64,
 }
 
 pub(super) fn draw(frame: &MerkleFrame, lab: &Lab, marks: &ValueMarks, size: Size) -> Scene {
@@ -53,17 +53,18 @@ pub(super) fn draw(frame: &MerkleFrame, lab: &Lab, marks: &ValueMarks, size: Siz
         return scene;
     };
     let height = size.height - TOP_MARGIN - BOTTOM_MARGIN;
-    let rows =
+    let row_count =
         ((height / MIN_ROW_HEIGHT) as u8 + 1).clamp(3, 6).min(compared_trees.depth.max(2) + 1);
     let width = (size.width / 2.0 - if size.is_narrow() { 8.0 } else { 30.0 }).min(460.0);
-    let room = Room { width, rows, row_height: (height / f64::from(rows - 1)).min(90.0) };
+    let room =
+        Room { width, rows: row_count, row_height: (height / f64::from(row_count - 1)).min(90.0) };
     let trees = Trees {
         frame,
         exchange,
         range_index: compared_trees.index,
         roots: [0.25, 0.75].map(|share| Point::new(share * size.width, TOP_MARGIN)),
         nodes: layout::place_nodes(compared_trees, frame.deepest_level, room),
-        floor_depth: f64::from(rows - 1) * room.row_height + 30.0,
+        tree_height: f64::from(row_count - 1) * room.row_height + 30.0,
     };
     trees.describe(&mut scene);
     for side in [0, 1] {
@@ -90,7 +91,7 @@ impl Trees<'_> {
         // number of its ancestor at the level of `node`.
         let levels_below = self.exchange.depth - node.level;
         self.exchange.differing_keys.iter().filter(move |key| {
-            key.range == self.range_index && key.leaf >> levels_below == node.node
+            key.range_index == self.range_index && key.leaf >> levels_below == node.number
         })
     }
 
@@ -101,9 +102,9 @@ impl Trees<'_> {
     }
 
     fn draw_tree(&self, scene: &mut Scene, marks: &ValueMarks, side: usize) {
-        let name = self.exchange.nodes[side].to_string();
+        let replica_name = self.exchange.ends[side].to_string();
         let beside_root = self.roots[side].moved(-BOX_WIDTH / 2.0 - 12.0, 0.0);
-        scene.text(Text::big(beside_root, name).aligned(Align::End));
+        scene.text(Text::big(beside_root, replica_name).aligned(Align::End));
         for placed in &self.nodes {
             let at = self.position(side, placed.at);
             let hashes = self.frame.hashes(&placed.node);
@@ -132,14 +133,16 @@ impl Trees<'_> {
     fn draw_below_node(&self, scene: &mut Scene, marks: &ValueMarks, side: usize, placed: &Placed) {
         let at = self.position(side, placed.at);
         let node = placed.node;
-        let key_count_label = count!(node.keys[side], "# key", "# keys");
+        let key_count_label = count!(node.key_counts[side], "# key", "# keys");
         match placed.below {
             Below::Children => {}
             Below::Keys => self.draw_key(scene, marks, side, placed),
             // A tall triangle stands for a subtree that the exchange has not reached yet, or for a whole tree that is
             // equal on both sides.
-            Below::Ahead | Below::Equal if placed.below == Below::Ahead || node.level == 0 => {
-                let height = self.floor_depth - placed.at.y - BOX_HEIGHT / 2.0;
+            Below::Unreached | Below::Equal
+                if placed.below == Below::Unreached || node.level == 0 =>
+            {
+                let height = self.tree_height - placed.at.y - BOX_HEIGHT / 2.0;
                 let width = if node.level == 0 {
                     scene.size.width * 0.4
                 } else {
@@ -161,7 +164,7 @@ impl Trees<'_> {
                     key_count_label
                 };
                 // Do not label an empty subtree with "0 keys", unless it differs.
-                if differs || node.keys[side] > 0 {
+                if differs || node.key_counts[side] > 0 {
                     scene.try_text(Text::note(at.moved(0.0, 43.0), label));
                 }
             }
@@ -171,12 +174,13 @@ impl Trees<'_> {
     fn draw_key(&self, scene: &mut Scene, marks: &ValueMarks, side: usize, leaf: &Placed) {
         let at = self.position(side, leaf.at).moved(0.0, KEY_OFFSET);
         let Some(key) = self.key_of(leaf.node) else {
-            scene.try_text(Text::note(at, count!(leaf.node.keys[side], "# key", "# keys")));
+            scene.try_text(Text::note(at, count!(leaf.node.key_counts[side], "# key", "# keys")));
             return;
         };
         // Until the exchange has delivered a version of this key, show the versions as they were when compared.
         // Afterwards, show the current versions.
-        let versions = if key.deliveries.is_empty() { &key.held } else { &key.held_now };
+        let versions =
+            if key.deliveries.is_empty() { &key.held_when_compared } else { &key.held_now };
         scene.values(marks, &values(&versions[side]), at, 27.0);
         let name = TextStyle::Note.fit(&key.key, 80.0);
         let label = match self.keys_below(leaf.node).count() - 1 {
@@ -205,7 +209,7 @@ impl Trees<'_> {
 
     /// Draws an arrow for each key that the exchange has repaired, and the exchange's message in flight.
     fn draw_repairs_and_message(&self, scene: &mut Scene, lab: &Lab, marks: &ValueMarks) {
-        let ends = self.exchange.nodes;
+        let ends = self.exchange.ends;
         let exchange_id = self.exchange.summary.as_ref().map(|summary| summary.id);
         let flight = lab.in_flight().find(|flight| Some(flight.request) == exchange_id);
         let flight_state = flight.map(|flight| {
@@ -256,7 +260,7 @@ impl Trees<'_> {
 
     /// Describes the trees for screen readers.
     fn describe(&self, scene: &mut Scene) {
-        let [a, b] = self.exchange.nodes;
+        let [a, b] = self.exchange.ends;
         let range = self.range_index + 1;
         let range_count = self.exchange.ranges.len();
         scene.describe(&text!(
@@ -287,10 +291,10 @@ fn draw_bytes(scene: &mut Scene, exchange: &ExchangeFrame) {
     let Size { width, height } = scene.size;
     let max_length = (width - 260.0).min(380.0);
     let left = (width - max_length) / 2.0 - 10.0;
-    let max_bytes = exchange.bytes.sent.max(exchange.bytes.all_versions).max(1) as f64;
+    let max_bytes = exchange.bytes.sent.max(exchange.bytes.all_versions_bytes).max(1) as f64;
     let bars = [
         (text!("sent" in "bytes"), exchange.bytes.sent, Paint::Ink, height - 36.0),
-        (text!("all keys"), exchange.bytes.all_versions, Paint::Shade, height - 12.0),
+        (text!("all keys"), exchange.bytes.all_versions_bytes, Paint::Shade, height - 12.0),
     ];
     for (name, bytes, paint, y) in bars {
         let length = (bytes as f64 / max_bytes * max_length).max(3.0);

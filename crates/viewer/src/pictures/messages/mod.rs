@@ -23,7 +23,7 @@ use axis::Axis;
 /// The margin above the first lane and below the last lane. The operations' outcomes are written there.
 const MARGIN: f64 = 52.0;
 /// The positions at which a message's contents may be drawn, as fractions of its arrow, best first.
-const CONTENTS_POSITIONS: [f64; 7] = [0.5, 0.35, 0.65, 0.25, 0.75, 0.15, 0.85];
+const ICON_POSITIONS: [f64; 7] = [0.5, 0.35, 0.65, 0.25, 0.75, 0.15, 0.85];
 /// The arrow of a lost message ends after this fraction of the distance to the receiver's lane.
 const LOST_FRACTION: f64 = 0.72;
 /// The same fraction for a stalled message: one that is held in the network, or still waits in its receiver's queue.
@@ -34,7 +34,7 @@ const MAX_DESCRIBED_MESSAGES: usize = 30;
 /// The layout of a sequence diagram.
 struct Diagram<'frame> {
     frame: &'frame MessagesFrame,
-    marks: &'frame ValueMarks,
+    value_marks: &'frame ValueMarks,
     now: Instant,
     axis: Axis,
     /// The lanes from top to bottom, each with its y coordinate.
@@ -43,7 +43,12 @@ struct Diagram<'frame> {
     radius: f64,
 }
 
-pub(super) fn draw(frame: &MessagesFrame, now: Instant, marks: &ValueMarks, size: Size) -> Scene {
+pub(super) fn draw(
+    frame: &MessagesFrame,
+    now: Instant,
+    value_marks: &ValueMarks,
+    size: Size,
+) -> Scene {
     let mut scene = Scene::new(size);
     let endpoints = lane_endpoints(frame);
     let lane_spacing =
@@ -54,7 +59,7 @@ pub(super) fn draw(frame: &MessagesFrame, now: Instant, marks: &ValueMarks, size
         size.width - 4.0 - if frame.example_state.is_some() { state::width(size) } else { 0.0 };
     let diagram = Diagram {
         frame,
-        marks,
+        value_marks,
         now,
         axis: Axis::new(&frame.sequence, left + 14.0, right - 26.0),
         lanes: endpoints
@@ -75,7 +80,7 @@ pub(super) fn draw(frame: &MessagesFrame, now: Instant, marks: &ValueMarks, size
         diagram.draw_arrow(&mut scene, arrow);
     }
     diagram.draw_node_values(&mut scene);
-    diagram.draw_contents(&mut scene);
+    diagram.draw_contents_icons(&mut scene);
     for operation in frame.sequence.operations.iter().filter(|operation| operation.invoked <= now) {
         diagram.draw_operation_label(&mut scene, operation);
     }
@@ -183,8 +188,11 @@ impl Diagram<'_> {
     /// message, in a cross for a lost message, and in a pause sign for a stalled message.
     fn draw_arrow(&self, scene: &mut Scene, arrow: &Arrow) {
         let (from, to, progress) = self.arrow_geometry(arrow);
-        let paint =
-            if Some(arrow.request) == self.frame.selected { Paint::Strong } else { Paint::Line };
+        let paint = if Some(arrow.request) == self.frame.selected_request {
+            Paint::Strong
+        } else {
+            Paint::Line
+        };
         scene.line(paint, from, from.towards(to, progress));
         if self.now >= arrow.ended {
             match arrow.ending {
@@ -207,11 +215,11 @@ impl Diagram<'_> {
             if access.at > self.now {
                 scene.reserve(Rect::square(at, 1.8 * self.radius));
             } else if self.radius > 12.0 {
-                scene.disc(Paint::Card, at, self.radius);
+                scene.circle(Paint::Card, at, self.radius);
                 if access.contents == Contents::NoValue {
-                    scene.values(self.marks, &[], at, 22.0);
+                    scene.values(self.value_marks, &[], at, 22.0);
                 } else {
-                    scene.message_icon(self.marks, &access.contents, at);
+                    scene.message_icon(self.value_marks, &access.contents, at);
                 }
             }
         }
@@ -219,7 +227,7 @@ impl Diagram<'_> {
 
     /// Draws the messages' contents as icons. Each icon is assigned a free position on its arrow. The icon moves with
     /// the message up to that position, and then rests there.
-    fn draw_contents(&self, scene: &mut Scene) {
+    fn draw_contents_icons(&self, scene: &mut Scene) {
         let mut icons = Vec::new();
         for arrow in
             self.frame.sequence.messages.iter().filter(|arrow| arrow.contents != Contents::Other)
@@ -233,7 +241,7 @@ impl Diagram<'_> {
                 self.lanes.iter().all(|(_, lane_y)| (lane_y - y).abs() > 12.0)
             };
             let mut positions =
-                CONTENTS_POSITIONS.into_iter().filter(is_between_lanes).chain(CONTENTS_POSITIONS);
+                ICON_POSITIONS.into_iter().filter(is_between_lanes).chain(ICON_POSITIONS);
             let Some(final_position) = positions.find(|fraction| scene.is_free(area(*fraction)))
             else {
                 continue;
@@ -253,7 +261,7 @@ impl Diagram<'_> {
             // A moving icon is hidden while it passes over a label or another icon. `scene.texts()` lists both.
             let area = Rect::square(at, 22.0);
             if !is_moving || scene.texts().all(|(_, text_area)| !text_area.overlaps(area)) {
-                scene.message_icon(self.marks, &arrow.contents, at);
+                scene.message_icon(self.value_marks, &arrow.contents, at);
             }
         }
     }
@@ -291,9 +299,10 @@ impl Diagram<'_> {
             "{}: {label}.",
             format::capitalised(&format::endpoint_name(client))
         ));
-        let is_selected = Some(operation.request) == self.frame.selected;
-        let is_bad =
-            outcome.is_some_and(|outcome| !outcome.ok || (is_selected && self.frame.is_stale));
+        let is_selected = Some(operation.request) == self.frame.selected_request;
+        let is_bad = outcome.is_some_and(|outcome| {
+            !outcome.ok || (is_selected && self.frame.is_selected_read_stale)
+        });
         let at =
             self.point_on_lane(client, outcome.map_or(operation.invoked, |outcome| outcome.at));
         let half_width = TextStyle::Word.width(&label) / 2.0 + 1.0;

@@ -44,7 +44,7 @@ pub(super) fn draw(
         } else {
             values.join(" | ")
         };
-        scene.values(diagram.marks, &marks, Point::new(left + 12.0, *y), 22.0);
+        scene.values(diagram.value_marks, &marks, Point::new(left + 12.0, *y), 22.0);
         scene.try_text(note(left + 32.0, *y, TextStyle::Note.fit(&label, width - 40.0)));
         scene.describe(&text!("{node} holds {words}.", node = held.node, words = label));
         let remark = match hint {

@@ -3,7 +3,7 @@
 use crate::pictures::Point;
 use ringside_lab::NodeId;
 
-use super::{HEIGHT, HOLDER_RADIUS, PIECE_OFFSET, RING_RADIUS, WIDTH, arc, svg_point};
+use super::{HEIGHT, HOLDER_RADIUS, PIECE_SHIFT, RING_RADIUS, WIDTH, arc, svg_point};
 
 /// The distance that the line keeps from the edge of the picture.
 const MARGIN: f64 = 24.0;
@@ -70,7 +70,7 @@ impl Boundary {
 
     /// Returns the way by which the piece with a point moves away from the line.
     pub(super) fn shift(self, point: Point) -> Point {
-        let distance = PIECE_OFFSET.copysign(self.depth(point));
+        let distance = PIECE_SHIFT.copysign(self.depth(point));
         Point { x: self.normal.x * distance, y: self.normal.y * distance }
     }
 
@@ -78,7 +78,7 @@ impl Boundary {
     pub(super) fn track(self) -> String {
         let half_chord = (RING_RADIUS * RING_RADIUS - self.offset * self.offset).max(0.0).sqrt();
         let piece = |side: f64| {
-            let depth = side * PIECE_OFFSET;
+            let depth = side * PIECE_SHIFT;
             let pole = self.point(side * RING_RADIUS - self.offset + depth, 0.0);
             arc([self.point(depth, -side * half_chord), pole, self.point(depth, side * half_chord)])
         };

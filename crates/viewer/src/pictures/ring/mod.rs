@@ -31,7 +31,7 @@ pub const HOLDER_RADIUS: f64 = 44.0;
 /// The radius of the ring.
 pub(super) const RING_RADIUS: f64 = 180.0;
 /// The distance by which a partition moves a piece of the ring outwards.
-const PIECE_OFFSET: f64 = 20.0;
+const PIECE_SHIFT: f64 = 20.0;
 /// The maximum number of nodes for which the holders of the key fit on the ring. With more nodes, the holders are drawn
 /// inside the ring.
 const MAX_UNCROWDED_NODES: usize = 10;
@@ -87,8 +87,8 @@ pub struct ArrangementInput<'view> {
 
 impl Arrangement {
     /// Spaces the nodes evenly. Adjacent nodes of the same group share one piece of the ring.
-    pub fn new(plan: ArrangementInput<'_>) -> Self {
-        let grouped_nodes = plan.grouped_nodes;
+    pub fn new(input: ArrangementInput<'_>) -> Self {
+        let grouped_nodes = input.grouped_nodes;
         let node_count = grouped_nodes.len();
         let turns_per_node = 1.0 / node_count.max(1) as f64;
         let begins_piece = |index: &usize| {
@@ -102,7 +102,7 @@ impl Arrangement {
         // each gap.
         if let [first_start, second_start] = piece_starts[..] {
             let boundary =
-                Boundary::between(grouped_nodes, [first_start, second_start], plan.drawn_line);
+                Boundary::between(grouped_nodes, [first_start, second_start], input.drawn_line);
             arrangement.track = boundary.track();
             arrangement.gaps = boundary.path();
             for (index, shift) in shifts.iter_mut().enumerate() {
@@ -110,29 +110,30 @@ impl Arrangement {
             }
             arrangement.boundary = Some(boundary);
         } else if piece_starts.is_empty() {
-            arrangement.track = arc([0.0, 0.5, 1.0].map(|turn| Point::polar(turn, RING_RADIUS)));
+            arrangement.track = arc([0.0, 0.5, 1.0].map(|angle| Point::polar(angle, RING_RADIUS)));
         } else {
             for (piece_index, start) in piece_starts.iter().enumerate() {
                 let end = piece_starts
                     .get(piece_index + 1)
                     .copied()
                     .unwrap_or(piece_starts[0] + node_count);
-                let from = (*start as f64 - 0.5) * turns_per_node;
-                let to = (end as f64 - 0.5) * turns_per_node;
-                let middle = f64::midpoint(from, to);
-                let shift = Point::polar(middle, PIECE_OFFSET);
-                arrangement.track += &arc([from, middle, to]
-                    .map(|turn| add_points(Point::polar(turn, RING_RADIUS), shift)));
-                let [near, far] = [140.0, 245.0].map(|radius| svg_point(Point::polar(to, radius)));
+                let start_angle = (*start as f64 - 0.5) * turns_per_node;
+                let end_angle = (end as f64 - 0.5) * turns_per_node;
+                let middle_angle = f64::midpoint(start_angle, end_angle);
+                let shift = Point::polar(middle_angle, PIECE_SHIFT);
+                arrangement.track += &arc([start_angle, middle_angle, end_angle]
+                    .map(|angle| add_points(Point::polar(angle, RING_RADIUS), shift)));
+                let [near, far] =
+                    [140.0, 245.0].map(|radius| svg_point(Point::polar(end_angle, radius)));
                 arrangement.gaps.extend([format!("M{near}L{far}")]);
                 for index in *start..end {
                     shifts[index % node_count] = shift;
                 }
             }
         }
-        arrangement.place_nodes(plan, &shifts);
+        arrangement.place_nodes(input, &shifts);
         arrangement.seats =
-            seats::place_seats(&arrangement.spots, arrangement.boundary, plan.is_partitioned);
+            seats::place_seats(&arrangement.spots, arrangement.boundary, input.is_partitioned);
         arrangement
     }
 
@@ -196,11 +197,11 @@ impl Arrangement {
         };
         let start_circle = circle_of(from, to)?;
         let end_circle = circle_of(to, from)?;
-        let path_through = |bend: Point| {
+        let path_through = |control_point: Point| {
             let edge = |(centre, radius): (Point, f64)| {
-                centre.towards(bend, (radius / centre.distance(bend)).min(1.0))
+                centre.towards(control_point, (radius / centre.distance(control_point)).min(1.0))
             };
-            MessagePath([edge(start_circle), bend, edge(end_circle)])
+            MessagePath([edge(start_circle), control_point, edge(end_circle)])
         };
         let middle = start_circle.0.towards(end_circle.0, 0.5);
         if !matches!((from, to), (Endpoint::Node(_), Endpoint::Node(_))) {
@@ -208,20 +209,20 @@ impl Arrangement {
         }
         // A path between two nodes curves around the seats. The two directions bend by different amounts, so that a
         // request and its reply do not overlap.
-        let distance_from_centre = middle.distance(Point::default());
+        let middle_from_origin = middle.distance(Point::default());
         // The direction of the bend is from the origin towards `middle`. For diametrically opposite nodes, `middle` is
         // the origin itself, so bend at a right angle to the line between the nodes.
-        let outwards = if distance_from_centre < 1.0 {
+        let outwards = if middle_from_origin < 1.0 {
             Point { x: -start_circle.0.y, y: start_circle.0.x }
         } else {
             middle
         };
-        let direction_offset = if from < to { 0.0 } else { 44.0 };
+        let extra_bend = if from < to { 0.0 } else { 44.0 };
         // The distance of the control point from the origin. The curve's midpoint lies halfway between `middle` and the
         // control point, so the first term puts that midpoint 26 units outside a central seat. The second term is a
         // lower limit, which keeps the curve between two nearby nodes from bending far inwards.
         let preferred_distance =
-            (2.0 * (CLIENT_RADIUS + 26.0) - distance_from_centre).max(0.7 * distance_from_centre);
+            (2.0 * (CLIENT_RADIUS + 26.0) - middle_from_origin).max(0.7 * middle_from_origin);
         let bent_path = |distance: f64| {
             path_through(
                 Point::default().towards(outwards, distance / outwards.distance(Point::default())),
@@ -238,7 +239,7 @@ impl Arrangement {
         };
         let distance =
             [0.0, 60.0, 120.0].map(|extra| preferred_distance + extra).into_iter().find(is_clear);
-        Some(bent_path(distance.unwrap_or(preferred_distance) + direction_offset))
+        Some(bent_path(distance.unwrap_or(preferred_distance) + extra_bend))
     }
 
     /// Splits the nodes by the line through `from` and `to`, and returns the nodes on the side that has fewer. The list
@@ -263,14 +264,16 @@ pub struct MessagePath(pub(super) [Point; 3]);
 impl MessagePath {
     /// Returns the point at a fraction of the path, from 0 to 1.
     pub fn at(self, fraction: f64) -> Point {
-        let [start, bend, end] = self.0;
-        start.towards(bend, fraction).towards(bend.towards(end, fraction), fraction)
+        let [start, control_point, end] = self.0;
+        start
+            .towards(control_point, fraction)
+            .towards(control_point.towards(end, fraction), fraction)
     }
 
     /// Formats the curve as an SVG path.
     pub fn path(self) -> String {
-        let [start, bend, end] = self.0.map(svg_point);
-        format!("M{start}Q{bend} {end}")
+        let [start, control_point, end] = self.0.map(svg_point);
+        format!("M{start}Q{control_point} {end}")
     }
 }
 
@@ -368,7 +371,7 @@ mod tests {
                     nodes(0..count).into_iter().filter(|node| bits & (1 << node.0) != 0).collect();
                 let ring = arranged(count, &bens, count, None);
                 for (spot, before) in ring.spots.iter().zip(&whole.spots) {
-                    assert!(spot.centre.distance(before.centre) <= PIECE_OFFSET + 0.1);
+                    assert!(spot.centre.distance(before.centre) <= PIECE_SHIFT + 0.1);
                     assert_eq!(ring.seat_of(spot.node), usize::from(bens.contains(&spot.node)));
                     let is_apart =
                         |seat: &Seat| seat.centre.distance(spot.centre) > seat.radius + spot.radius;

@@ -158,7 +158,7 @@ impl Scene {
     }
 
     /// Adds a circle, and reserves its area.
-    pub(crate) fn disc(&mut self, paint: Paint, centre: Point, radius: f64) {
+    pub(crate) fn circle(&mut self, paint: Paint, centre: Point, radius: f64) {
         self.rect(paint, Rect::square(centre, 2.0 * radius), radius);
         self.reserve(Rect::square(centre, 1.8 * radius));
     }
@@ -209,15 +209,11 @@ impl Scene {
     }
 
     /// Adds the icon for a message's contents. The icons are the same as in the Ring view.
-    pub(crate) fn message_icon(
-        &mut self,
-        marks: &ValueMarks,
-        message_icon: &Contents,
-        centre: Point,
-    ) {
+    pub(crate) fn message_icon(&mut self, marks: &ValueMarks, contents: &Contents, centre: Point) {
         const SIZE: f64 = 22.0;
-        let path_from_centre = |steps: &str| format!("M{}{steps}", svg_point(centre));
-        match message_icon {
+        let path_from_centre =
+            |path_commands: &str| format!("M{}{path_commands}", svg_point(centre));
+        match contents {
             Contents::Value(value) => return self.value(marks, Some(value.as_str()), centre, SIZE),
             Contents::Siblings(one, other) => {
                 return self.values(
@@ -230,7 +226,7 @@ impl Scene {
             // All other contents get a circle, with a symbol in it that is added below.
             _ => self.rect(Paint::Sign, Rect::square(centre, SIZE), SIZE / 2.0),
         }
-        match message_icon {
+        match contents {
             Contents::Question => self.text(Text::note(centre, "?").strong()),
             Contents::Update => self.text(Text::note(centre, "\u{b1}").strong()),
             Contents::Hashes => self.text(Text::note(centre, "#").strong()),

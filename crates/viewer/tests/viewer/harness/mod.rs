@@ -179,7 +179,7 @@ impl Tab {
     fn change_history(&mut self, effect: HistoryEffect) {
         let Browser { history, index, .. } = &mut self.browser;
         match effect {
-            HistoryEffect::Mark(entry) => history[*index].0 = Some(entry),
+            HistoryEffect::Tag(entry) => history[*index].0 = Some(entry),
             HistoryEffect::Replace(entry, fragment) => {
                 history[*index] = (Some(entry), Some(fragment));
             }
@@ -332,7 +332,7 @@ fn feature_of(part: Part) -> Option<Box<dyn Feature>> {
         Part::Url => Box::new(UrlWriter),
         Part::Navigation => Box::new(Navigation),
         Part::Readings => Box::new(readings::Readings::default()),
-        Part::Proofs => Box::new(proofs::Proofs::default()),
+        Part::ModelCheckingResults => Box::new(proofs::Proofs::default()),
         Part::Staleness => Box::new(staleness::Staleness::default()),
         Part::Lessons => Box::new(lessons::Lessons::default()),
         Part::Advisor => Box::new(advisor::Advisor::default()),

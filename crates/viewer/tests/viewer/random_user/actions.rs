@@ -7,7 +7,7 @@ use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Command, Duration, Instant, NodeId, Person};
 use ringside_viewer::features::diagram::{DiagramMessage, Step};
 use ringside_viewer::features::find::FindMessage;
-use ringside_viewer::features::gossip::GossipMessage;
+use ringside_viewer::features::gossip::GossipViewMessage;
 use ringside_viewer::features::lessons::LessonMessage;
 use ringside_viewer::features::merkle::MerkleMessage;
 use ringside_viewer::features::navigation::{RunMessage, StoryMessage};
@@ -83,9 +83,8 @@ impl Action {
             Self::ClickWhy => {
                 snapshot.ring.answer.as_ref().map(|answer| Message::Explain(answer.request))
             }
-            Self::HoldMessage(index) => {
-                pick(*index, &snapshot.flights).map(|flight| Command::Hold(flight.id).into())
-            }
+            Self::HoldMessage(index) => pick(*index, &snapshot.actionable_messages)
+                .map(|flight| Command::Hold(flight.id).into()),
             other => return other.perform_in_browser(tab),
         };
         if let Some(message) = message {
@@ -225,7 +224,7 @@ fn guides() -> BoxedStrategy<Action> {
         2 => one_of([StoryMessage::Close, StoryMessage::Resume(StoryPosition::Step(1)), StoryMessage::Resume(StoryPosition::End)]),
         1 => one_of([Message::CloseTour, RunMessage::OpenTour(4).into()]),
         1 => one_of(LESSONS.map(|name| LessonMessage::Open(name.to_owned()))),
-        1 => one_of([LessonMessage::Close, LessonMessage::Pick(0), LessonMessage::TryFreely, LessonMessage::GradeAndShare]),
+        1 => one_of([LessonMessage::Close, LessonMessage::Pick(0), LessonMessage::OpenFreePlay, LessonMessage::GradeAndShare]),
     ]
     .boxed()
 }
@@ -253,7 +252,7 @@ fn views() -> BoxedStrategy<Action> {
             VersionsMessage::Merge.into(),
             VersionsMessage::MakeConflict.into(),
             MerkleMessage::LoseWrite.into(),
-            GossipMessage::SetSubject(NodeId(1)).into(),
+            GossipViewMessage::SetSubject(NodeId(1)).into(),
             TwinsMessage::Compare(CompareWith::Setting(TwinSetting::W(1))).into(),
             TwinsMessage::Compare(CompareWith::Run(1)).into(),
             TwinsMessage::ToNextDifference.into(),

@@ -29,7 +29,7 @@ impl Before {
             could_store: tab.model().is_ready(Part::Url)
                 && tab.loading.is_empty()
                 && !tab.model().has_download_failed(Part::Navigation),
-            person: form.chosen_through.is_none().then_some(form.person),
+            person: form.chosen_coordinator.is_none().then_some(form.person),
             commands: lab.commands().to_vec(),
             position: position(lab),
         }

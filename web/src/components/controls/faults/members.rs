@@ -19,7 +19,7 @@ pub(super) fn MemberFaults(props: &FaultScope) -> Html {
         props.chosen.iter().partition(|node| props.is_member(**node));
     let joining =
         if departed.is_empty() { vec![NodeId(frame.nodes.len() as u16)] } else { departed };
-    let remove = each(&members, |node| Command::Remove { node, by: None });
+    let remove = each(&members, |node| Command::Remove { node, notified_node: None });
     let delay = props.delay;
     html! {
         <>

@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use super::command_button::{CommandButton, each};
 use super::scope::FaultScope;
-use crate::components::widgets::{DetentSlider, SLOWDOWN, duration};
+use crate::components::widgets::{DetentSlider, EXTRA_DELAY, duration};
 
 /// The initial position of the slowness slider.
 const DEFAULT_SLOWNESS_MS: f64 = 50.0;
@@ -39,7 +39,7 @@ pub(super) fn NodeFaults(props: &FaultScope) -> Html {
                     effect={text!("Cuts each selected node off from all others")}
                     requires={text!("select some but not all of the nodes")} />
             </div>
-            <DetentSlider label={text!("Slower by")} scale={&SLOWDOWN} value={*by_ms} on_set={on_by} />
+            <DetentSlider label={text!("Slower by")} scale={&EXTRA_DELAY} value={*by_ms} on_set={on_by} />
             <div class="act-row">
                 <CommandButton label={text!("Slow down")} {delay}
                     commands={each(&any, |node| Command::Slow { node, by })}

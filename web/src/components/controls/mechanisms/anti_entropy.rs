@@ -7,7 +7,7 @@ use yew::prelude::*;
 use super::controls::slider;
 use super::handle::{InForce, SettingsHandle};
 use super::spec::{CounterLine, Spec};
-use crate::components::widgets::{KEYS_PER_SECOND, MERKLE_DEPTH, NUMBER, PERIOD, duration, whole};
+use crate::components::widgets::{COUNT, KEYS_PER_SECOND, MERKLE_DEPTH, PERIOD, duration, whole};
 
 pub(super) const SPEC: Spec = Spec {
     title: label!("Anti-entropy"),
@@ -47,7 +47,7 @@ fn controls(handle: &SettingsHandle) -> Html {
         <>
             { slider(label!("Every"), &PERIOD, anti_entropy.period.as_ms(),
                 handle.change(|settings, ms| settings.anti_entropy.period = duration(ms))) }
-            { slider(label!("Peers at once"), &NUMBER, f64::from(anti_entropy.concurrency),
+            { slider(label!("Peers at once"), &COUNT, f64::from(anti_entropy.concurrency),
                 handle.change(|settings, peers| settings.anti_entropy.concurrency = whole(peers))) }
             { slider(label!("Sends"), &KEYS_PER_SECOND, f64::from(anti_entropy.keys_per_second),
                 handle.change(|settings, rate| settings.anti_entropy.keys_per_second = whole(rate))) }

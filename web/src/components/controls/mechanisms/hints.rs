@@ -8,9 +8,7 @@ use yew::prelude::*;
 use super::controls::{DescribedChoice, name_of, segments, slider, switch};
 use super::handle::{InForce, SettingsHandle};
 use super::spec::{CounterLine, Spec};
-use crate::components::widgets::{
-    KEYS_PER_SECOND, NUMBER, PERIOD, RETENTION_TIME, duration, whole,
-};
+use crate::components::widgets::{COUNT, KEYS_PER_SECOND, PERIOD, RETENTION_TIME, duration, whole};
 
 pub(super) const SPEC: Spec = Spec {
     title: label!("Hinted handoff"),
@@ -78,7 +76,7 @@ fn controls(handle: &SettingsHandle) -> Html {
                 hints.count, handle.change(|settings, on| settings.hints.count = on)) }
             { slider(label!("Window"), &RETENTION_TIME, hints.window.as_ms(),
                 handle.change(|settings, ms| settings.hints.window = duration(ms))) }
-            { slider(label!("Limit per replica"), &NUMBER, f64::from(hints.most_per_target),
+            { slider(label!("Limit per replica"), &COUNT, f64::from(hints.most_per_target),
                 handle.change(|settings, most| settings.hints.most_per_target = whole(most))) }
             { slider(label!("Retry every"), &PERIOD, hints.period.as_ms(),
                 handle.change(|settings, ms| settings.hints.period = duration(ms))) }

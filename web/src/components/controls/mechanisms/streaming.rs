@@ -7,7 +7,7 @@ use yew::prelude::*;
 use super::controls::slider;
 use super::handle::{InForce, SettingsHandle};
 use super::spec::{CounterLine, Spec};
-use crate::components::widgets::{KEYS_PER_SECOND, NUMBER, whole};
+use crate::components::widgets::{COUNT, KEYS_PER_SECOND, whole};
 
 pub(super) const SPEC: Spec = Spec {
     title: label!("Streaming"),
@@ -54,7 +54,7 @@ fn controls(handle: &SettingsHandle) -> Html {
         <>
             { slider(label!("Sends"), &KEYS_PER_SECOND, f64::from(streaming.keys_per_second),
                 handle.change(|settings, rate| settings.streaming.keys_per_second = whole(rate))) }
-            { slider(label!("Batch size"), &NUMBER, f64::from(streaming.keys_per_message),
+            { slider(label!("Batch size"), &COUNT, f64::from(streaming.keys_per_message),
                 handle.change(|settings, keys| settings.streaming.keys_per_message = whole(keys))) }
         </>
     }

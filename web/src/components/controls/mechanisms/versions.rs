@@ -9,7 +9,7 @@ use yew::prelude::*;
 use super::controls::{DescribedChoice, name_of, segments, slider, switch};
 use super::handle::{InForce, SettingsHandle};
 use super::spec::{CounterLine, Spec};
-use crate::components::widgets::{NUMBER, RETENTION_TIME, duration, whole};
+use crate::components::widgets::{COUNT, RETENTION_TIME, duration, whole};
 
 pub(super) const SPEC: Spec = Spec {
     title: label!("Versions"),
@@ -84,7 +84,7 @@ fn controls(handle: &SettingsHandle) -> Html {
                 versions.truncation.is_some(), on_truncate) }
             { handle.need(DependentSetting::Truncation) }
             if let Some(truncation) = versions.truncation {
-                { slider(label!("Writers kept"), &NUMBER, f64::from(truncation.entries),
+                { slider(label!("Writers kept"), &COUNT, f64::from(truncation.entries),
                     handle.change(move |settings, entries| {
                         let truncation = Truncation { entries: whole(entries), ..truncation };
                         settings.versions.truncation = Some(truncation);

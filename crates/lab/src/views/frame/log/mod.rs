@@ -160,12 +160,12 @@ pub(crate) fn entry_line(entry: &Entry) -> Option<LogLine> {
         }
         EntryKind::Lost { message, why } => {
             let [kind, from, to] = message_names(message);
-            let why = match why {
+            let reason = match why {
                 Loss::Down => text!("{to} is stopped"),
                 Loss::Full => text!("{to} has a full mailbox"),
                 why => loss_reason(*why).to_owned(),
             };
-            (Tone::Failure, text!("{kind} from {from} to {to} lost: {why}"))
+            (Tone::Failure, text!("{kind} from {from} to {to} lost: {why}", why = reason))
         }
         EntryKind::Node { node, event } => events::describe(*node, event)?,
         EntryKind::Intervention(intervention) => {

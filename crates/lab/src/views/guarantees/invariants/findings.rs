@@ -28,7 +28,9 @@ impl Lab {
             Invariant::ReadYourWrites => {
                 broken(measured(|anomaly| anomaly == Anomaly::MissedOwnWrite))
             }
-            Invariant::MonotonicReads => broken(measured(|anomaly| anomaly == Anomaly::WentBack)),
+            Invariant::MonotonicReads => {
+                broken(measured(|anomaly| anomaly == Anomaly::BackwardRead))
+            }
             of_key => verdict.map_or_else(
                 || Finding::Unknown(text!("no key is selected").to_owned()),
                 |verdict| finding_from_verdict(of_key, verdict),
@@ -51,7 +53,7 @@ impl Lab {
             keys += 1;
             key = if Some(name) == selected { name } else { key };
         }
-        Finding::Differs { keys, key: key.to_owned() }
+        Finding::Differs { key_count: keys, key: key.to_owned() }
     }
 
     /// Returns the evidence that the replicas of a counter or a set agree on a state which its updates do not explain. After
@@ -122,7 +124,7 @@ fn evidence(verdict: &Verdict, breach: Breach, why: &str) -> Violation {
 }
 
 impl From<FirstAnomaly> for Violation {
-    fn from(FirstAnomaly { at, entry, request, anomaly }: FirstAnomaly) -> Self {
+    fn from(FirstAnomaly { at, entry_number: entry, request, anomaly }: FirstAnomaly) -> Self {
         let is_write = matches!(anomaly, Anomaly::Lost { .. } | Anomaly::Overwritten { .. });
         let anomaly = anomaly.describe();
         let why = match (request.map(ClientId::of), is_write) {

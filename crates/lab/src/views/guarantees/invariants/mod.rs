@@ -118,7 +118,8 @@ pub struct InvariantStatus {
     /// The invariant.
     pub invariant: Invariant,
     /// A sentence that explains why the invariant is not guaranteed now, or `None` if it is guaranteed.
-    pub exception: Option<String>,
+    #[serde(rename = "exception")]
+    pub why_not_guaranteed: Option<String>,
     /// Whether the invariant has held so far.
     pub finding: Finding,
 }
@@ -134,7 +135,8 @@ pub enum Finding {
     /// The replicas of some keys differ now, which may be temporary.
     Differs {
         /// The number of keys whose replicas differ.
-        keys: u64,
+        #[serde(rename = "keys")]
+        key_count: u64,
         /// One of those keys: the selected key if it is among them.
         key: String,
     },
@@ -173,7 +175,7 @@ pub enum Outcome {
 impl InvariantStatus {
     /// Returns the outcome, which combines whether the invariant is guaranteed with whether it has held.
     pub const fn outcome(&self) -> Outcome {
-        match (&self.finding, &self.exception) {
+        match (&self.finding, &self.why_not_guaranteed) {
             (Finding::Holds, None) => Outcome::Kept,
             (Finding::Holds, Some(_)) => Outcome::HeldWithoutGuarantee,
             (Finding::Broken(_), _) => Outcome::Broken,
@@ -191,7 +193,7 @@ impl InvariantStatus {
             Finding::Broken(violation) => {
                 text!("First broken at {at}. {why}", at = moment(violation.at), why = violation.why)
             }
-            Finding::Differs { keys, key } => {
+            Finding::Differs { key_count: keys, key } => {
                 let key = client_text(key);
                 match keys {
                     1 => text!("The replicas of {key} differ now."),
@@ -208,7 +210,7 @@ impl InvariantStatus {
 
     /// Describes whether the invariant is guaranteed now, in a sentence or two.
     pub fn describe_guarantee(&self) -> String {
-        let text = match (&self.exception, &self.finding) {
+        let text = match (&self.why_not_guaranteed, &self.finding) {
             (Some(reason), _) => return text!("Not guaranteed here. {reason}"),
             // An invariant cannot break while it is guaranteed, so it must have broken before the guarantee applied.
             (None, Finding::Broken(_)) => text!("Guaranteed now, but not when it was broken."),
@@ -234,7 +236,7 @@ impl Lab {
             .filter(|invariant| verdict.is_some() || !invariant.is_per_key());
         let status_of = |invariant| InvariantStatus {
             invariant,
-            exception: self.why_not_guaranteed(invariant, &read_guarantee),
+            why_not_guaranteed: self.why_not_guaranteed(invariant, &read_guarantee),
             finding: self.finding(invariant, verdict),
         };
         listed.map(status_of).collect()
@@ -282,8 +284,8 @@ impl Finding {
     fn combine(self, other: Self) -> Self {
         match (self, other) {
             (Self::Broken(one), Self::Broken(other)) => {
-                let is_earlier = (one.at, one.entry) <= (other.at, other.entry);
-                Self::Broken(if is_earlier { one } else { other })
+                let is_one_earlier = (one.at, one.entry) <= (other.at, other.entry);
+                Self::Broken(if is_one_earlier { one } else { other })
             }
             (broken @ Self::Broken(_), _) | (_, broken @ Self::Broken(_)) => broken,
             (Self::Holds, other) => other,

@@ -108,7 +108,7 @@ impl Lab {
         if let Some(grace) = settings.deletes.grace
             && quorum.w() < quorum.n()
         {
-            return Some(Exception::Tombstones(grace).describe());
+            return Some(Exception::TombstonesDropped(grace).describe());
         }
         let lost_disk_count = self.count_lost_disks();
         let min_replicas = u64::from(self.min_w());
@@ -202,7 +202,10 @@ impl Lab {
         } else {
             // Whatever W is, a failed delete can reach only some replicas, and a read can still see that delete. If
             // tombstones are dropped after a grace period, a later read can then return the deleted value again.
-            return settings.deletes.grace.map(|grace| Exception::Tombstones(grace).describe());
+            return settings
+                .deletes
+                .grace
+                .map(|grace| Exception::TombstonesDropped(grace).describe());
         };
         Some(reason.to_owned())
     }
@@ -226,11 +229,11 @@ impl Lab {
             return 2 * quorum.r() > quorum.n();
         };
         // The answers that a read needs depend on its coordinator's data centre, so compare every pair of data centres.
-        let read_needs = self.needed_by_centre(placement, Operation::Get);
+        let needed_per_centre = self.needed_by_centre(placement, Operation::Get);
         let overlaps_all = |needed: &Needed| {
-            read_needs.iter().all(|other| needed.overlap(other, &placement.replicas) > 0)
+            needed_per_centre.iter().all(|other| needed.overlap(other, &placement.replicas) > 0)
         };
-        read_needs.iter().all(overlaps_all)
+        needed_per_centre.iter().all(overlaps_all)
     }
 
     /// Returns the reason why a client can write without having seen its own previous write.
@@ -248,9 +251,9 @@ impl Lab {
     /// Returns the reason why a write's context can be incomplete. The context records which versions the writer had
     /// seen.
     fn why_contexts_are_incomplete(&self) -> Option<String> {
-        if let Some(rule) = self.run.cluster.settings().versions.truncation {
+        if let Some(truncation) = self.run.cluster.settings().versions.truncation {
             return Some(count!(
-                rule.entries,
+                truncation.entries,
                 "Clocks are truncated to # entry, so the store forgets what a writer had seen.",
                 "Clocks are truncated to # entries, so the store forgets what a writer had seen."
             ));
@@ -267,7 +270,7 @@ impl Lab {
         let skewed_nodes = self.nodes_with_wrong_clocks();
         let is_last_write_wins = self.run.cluster.settings().versions.order == Order::LastWriteWins;
         (is_last_write_wins && !skewed_nodes.is_empty())
-            .then(|| Exception::Clocks(skewed_nodes).describe())
+            .then(|| Exception::WrongClocksWithTimestamps(skewed_nodes).describe())
     }
 
     /// Returns the reason why a version can become a sibling of a version that its writer had seen.
