@@ -1,45 +1,21 @@
 //! Keyboard shortcuts, in one table that both the key handlers and the help read, so that they agree.
-//!
-//! The exception is the space-time diagram. The table lists the diagram's keys only for the help, and
-//! `components/diagram/plot.rs` matches the same keys itself.
 
 use ringside_language::{Label, label, text};
 use ringside_viewer::Shortcut;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
 
-/// The action of a key within the focused component. The *window* is the span of time that the space-time diagram
-/// shows.
+/// The action of a key within the focused component.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ScopedAction {
     /// Moves to the previous item, or to the left.
     Previous,
     /// Moves to the next item, or to the right.
     Next,
-    /// Moves to the item above.
-    Up,
-    /// Moves to the item below.
-    Down,
     /// Moves to the first item, or to the first of the row if there are several rows.
     First,
     /// Moves to the last item, or to the last of the row if there are several rows.
     Last,
-    /// Activates the focused item. In the diagram, this selects the operation that the item belongs to.
-    Select,
-    /// Asks for an explanation of the focused item's operation.
-    Explain,
-    /// Moves the window to earlier times.
-    Earlier,
-    /// Moves the window to later times.
-    Later,
-    /// Widens the window.
-    Wider,
-    /// Narrows the window.
-    Narrower,
-    /// Lets the window follow the current time.
-    FollowTime,
-    /// Fits the window to the selected operation.
-    Fit,
     /// Clears the selection, or leaves the component.
     Leave,
 }
@@ -51,8 +27,6 @@ pub(crate) enum KeyScope {
     Tabs,
     /// The lines of the event log.
     Log,
-    /// The space-time diagram, which shows messages between nodes over time.
-    Diagram,
     /// A panel or view that temporarily replaces other content.
     Panel,
 }
@@ -163,13 +137,6 @@ const FORWARD: bool = true;
 const SHIFT: bool = true;
 const NO_SHIFT: bool = false;
 
-/// The four arrow keys.
-const ARROWS: &[(&str, ScopedAction)] = &[
-    ("ArrowLeft", ScopedAction::Previous),
-    ("ArrowRight", ScopedAction::Next),
-    ("ArrowUp", ScopedAction::Up),
-    ("ArrowDown", ScopedAction::Down),
-];
 /// The keys that move to the first and the last item.
 const HOME_AND_END: &[(&str, ScopedAction)] =
     &[("Home", ScopedAction::First), ("End", ScopedAction::Last)];
@@ -359,46 +326,6 @@ const TABLE: &[Row] = &[
         &[("Escape", ScopedAction::Leave)],
     ),
     help_only(&["Esc"], label!("close the dialog")),
-    scoped(
-        KeyScope::Diagram,
-        &["\u{2190}", "\u{2192}", "\u{2191}", "\u{2193}"],
-        label!("in the diagram: move along a lane, along a message, or to the next lane"),
-        ARROWS,
-    ),
-    scoped(
-        KeyScope::Diagram,
-        &["Enter", "W", "Esc"],
-        label!("in the diagram: select the operation, explain it, or deselect it"),
-        &[
-            ("Enter", ScopedAction::Select),
-            ("w", ScopedAction::Explain),
-            ("W", ScopedAction::Explain),
-            ("Escape", ScopedAction::Leave),
-        ],
-    ),
-    scoped(
-        KeyScope::Diagram,
-        &["[", "]", "\u{2212}", "+"],
-        label!("in the diagram: scroll back or forward, and zoom in or out"),
-        &[
-            ("[", ScopedAction::Earlier),
-            ("]", ScopedAction::Later),
-            ("-", ScopedAction::Narrower),
-            ("+", ScopedAction::Wider),
-            ("=", ScopedAction::Wider),
-        ],
-    ),
-    scoped(
-        KeyScope::Diagram,
-        &["N", "F"],
-        label!("in the diagram: follow the current time, or show the whole operation"),
-        &[
-            ("n", ScopedAction::FollowTime),
-            ("N", ScopedAction::FollowTime),
-            ("f", ScopedAction::Fit),
-            ("F", ScopedAction::Fit),
-        ],
-    ),
 ];
 
 /// Lists the table's rows in a group.
@@ -523,7 +450,7 @@ mod tests {
             if let Bindings::Global(bindings) = row.bindings {
                 for (key, shift, shortcut) in bindings {
                     assert!(seen.insert((*key, *shift)), "{key} has two actions");
-                    assert_eq!(super::global_shortcut(key, *shift), Some(*shortcut));
+                    assert_eq!(global_shortcut(key, *shift), Some(*shortcut));
                     assert!(
                         ViewKind::from_shortcut_key(key).is_none(),
                         "{key} leads to a lens as well"

@@ -3,7 +3,7 @@
 //! A [`Scenario`] describes a cluster, its network and its workload in a readable file. A [`Lab`] runs it in virtual
 //! time and takes [`Command`]s: requests to the store, faults, and changes of settings. A [`timeline::Timeline`] seeks
 //! to any time in a run, and a link reproduces the run elsewhere. Observers of the journal answer questions about the
-//! run: what each node holds ([`frame`]), what happened when ([`diagram`]), why an operation ended as it did
+//! run: what each node holds ([`frame`]), which messages were sent ([`messages`]), why an operation ended as it did
 //! ([`explain`]), how versions relate ([`versions`]), whether the histories are linearizable ([`verdict`]), and how
 //! stale the reads are ([`staleness`]).
 //!

@@ -7,7 +7,6 @@ mod by_quorum;
 mod checklist;
 mod commands;
 mod companion;
-mod diagram;
 mod diff;
 mod exchanges;
 mod explain;

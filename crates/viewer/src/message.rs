@@ -10,7 +10,6 @@ use ringside_lab::timeline::{Column, Mark, MarkKind};
 use ringside_lab::{Command, Duration, Instant, MessageId, NodeId, Person, RequestId};
 
 use crate::features::advisor::AdvisorMessage;
-use crate::features::diagram::DiagramMessage;
 use crate::features::example::ExampleMessage;
 use crate::features::files::FileMessage;
 use crate::features::find::FindMessage;
@@ -104,8 +103,6 @@ pub enum Message {
     Advisor(AdvisorMessage),
     /// Controls the second window.
     Window(WindowMessage),
-    /// Controls the diagram of all messages.
-    Diagram(DiagramMessage),
     /// Controls the Versions view.
     Versions(VersionsMessage),
     /// Controls the Merkle trees view.
@@ -152,7 +149,6 @@ impl Message {
             Self::WorkerAnswer(WorkerKind::Predictor, _) => Part::Staleness,
             Self::WorkerAnswer(WorkerKind::Prover, _) => Part::ModelCheckingResults,
             Self::Window(_) => Part::SecondWindow,
-            Self::Diagram(_) => Part::Diagram,
             Self::Versions(_) => Part::View(ViewKind::Versions),
             Self::Merkle(_) => Part::View(ViewKind::Merkle),
             Self::Gossip(_) => Part::View(ViewKind::Gossip),
@@ -193,7 +189,6 @@ impl_from_for_message!(
     Find(FindMessage),
     Advisor(AdvisorMessage),
     Window(WindowMessage),
-    Diagram(DiagramMessage),
     Versions(VersionsMessage),
     Merkle(MerkleMessage),
     Gossip(GossipViewMessage),

@@ -25,8 +25,6 @@ pub enum Part {
     Example,
     /// The choice of N, R and W for measured latencies.
     Advisor,
-    /// The diagram of all messages, which the details of Messages show.
-    Diagram,
     /// Opening files.
     Files,
     /// The second window.
@@ -45,7 +43,6 @@ impl Part {
         match self {
             Self::View(ViewKind::Staleness) => &[Self::Staleness],
             Self::Panel(SidePanel::Measurements) => &[Self::Staleness, Self::Readings],
-            Self::Panel(SidePanel::Details) => &[Self::Diagram],
             Self::View(ViewKind::Compare) => &[Self::Staleness, Self::ModelCheckingResults],
             Self::Panel(SidePanel::Guarantees) => &[Self::Readings, Self::ModelCheckingResults],
             Self::Panel(_) | Self::Overlays => &[Self::Readings],

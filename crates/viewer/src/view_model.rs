@@ -15,7 +15,6 @@ use ringside_lab::{Command, InFlight, NodeId, Scenario};
 
 use crate::Part;
 use crate::features::advisor::AdvisorState;
-use crate::features::diagram::DiagramState;
 use crate::features::example::{ExampleFrame, HistoryFrame};
 use crate::features::find::FindState;
 use crate::features::gossip::GossipFrame;
@@ -30,7 +29,6 @@ use crate::features::twins::TwinsFrame;
 use crate::features::versions::{StatesFrame, VersionsFrame};
 use crate::part::{Loading, Parts};
 use crate::pictures::Point;
-use crate::pictures::diagram::DiagramFrame;
 use crate::pictures::strips::Strips;
 use crate::pictures::values::ValueMarks;
 use crate::state::checklist::Checklist;
@@ -212,8 +210,6 @@ pub struct Snapshot {
     pub model_check_results: Rc<ProofAnswers>,
     /// The data of the open view.
     pub view_frame: ViewFrame,
-    /// The settings and the data of the diagram of all messages, while the Messages view has its Details panel open.
-    pub diagram: Option<(DiagramState, Rc<DiagramFrame>)>,
     /// The caption of the open view, or `None` if the view uses the ring's caption.
     pub view_caption: Option<Caption>,
     /// A caption that overrides both the ring's caption and the open view's caption, if any.

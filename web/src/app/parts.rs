@@ -1,7 +1,6 @@
 //! The code of each part of the app, and the file that it is loaded from.
 
 use ringside_viewer::features::advisor::Advisor;
-use ringside_viewer::features::diagram::Diagram;
 use ringside_viewer::features::example::Editor;
 use ringside_viewer::features::explanations::Explanations;
 use ringside_viewer::features::files::Files;
@@ -25,7 +24,6 @@ use ringside_viewer::{Feature, Part};
 
 use super::{compare, dialogs, panels};
 use crate::components::details::details_panel;
-use crate::components::diagram::diagram_picture;
 use crate::components::example::example_panel;
 use crate::components::picture::scene_view;
 use crate::components::staleness::{measurements_panel, staleness_view};
@@ -44,7 +42,6 @@ pub(crate) fn load(part: Part) -> Loading<PartCode> {
         Part::Staleness => lazy!(staleness: PartCode = feature::<Staleness>()),
         Part::Lessons => lazy!(lessons: PartCode = both::<Lessons>(panels::lesson)),
         Part::Advisor => lazy!(staleness: PartCode = both::<Advisor>(compare::advisor)),
-        Part::Diagram => lazy!(details: PartCode = both::<Diagram>(diagram_picture)),
         Part::Example => lazy!(example: PartCode = both::<Editor>(example_panel)),
         Part::Files => lazy!(example: PartCode = feature::<Files>()),
         Part::Dialog(Dialog::Runs) => lazy!(lessons: PartCode = components(dialogs::runs)),

@@ -5,7 +5,6 @@ pub(crate) mod checklist;
 pub(crate) mod compare;
 pub(crate) mod controls;
 pub(crate) mod details;
-pub(crate) mod diagram;
 pub(crate) mod editor;
 pub(crate) mod example;
 pub(crate) mod export;

@@ -1,7 +1,6 @@
 //! Pictures as plain data, and their painters.
 
 pub(crate) mod charts;
-pub(crate) mod diagram_canvas;
 pub(crate) mod svg;
 
 /// Returns the number with which a CSS value begins, without its unit, or `None` if it begins with none. The browser parses it:

@@ -1,7 +1,6 @@
 //! The data behind the views: the observers' records, as plain data and sentences for display.
 
 pub mod checklist;
-pub mod diagram;
 pub mod explain;
 pub mod faults;
 pub mod frame;

@@ -39,10 +39,7 @@ impl Feature for Explanations {
         session.select_operation(request);
         session.close_explanation();
         session.time.explanation = Some(Rc::new(Why { request, asked, explanation }));
-        // The zoomable diagram highlights the evidence, so it stays open.
-        if !session.shows_diagram() {
-            session.show_panel(Some(SidePanel::Operation));
-        }
+        session.show_panel(Some(SidePanel::Operation));
     }
 }
 

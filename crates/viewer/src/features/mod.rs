@@ -2,7 +2,6 @@
 //! state, its messages and its data for the view.
 
 pub mod advisor;
-pub mod diagram;
 pub mod example;
 pub mod explanations;
 pub mod files;

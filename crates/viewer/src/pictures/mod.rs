@@ -1,7 +1,6 @@
 //! Pictures as plain data: geometry, shapes and colours by name. `web` paints them.
 
 pub mod cuts;
-pub mod diagram;
 mod gossip;
 mod hash_ring;
 mod history;

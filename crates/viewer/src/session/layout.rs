@@ -74,12 +74,6 @@ impl Session {
         self.layout.panel == Some(SidePanel::Details)
     }
 
-    /// Whether the zoomable diagram of all messages is shown. It appears when the Messages view has its Details panel
-    /// open.
-    pub(crate) fn shows_diagram(&self) -> bool {
-        self.layout.view == ViewKind::Messages && self.shows_details()
-    }
-
     /// Opens `panel` in place of the open panel, or closes the open panel if `panel` is `None`.
     pub(crate) fn show_panel(&mut self, panel: Option<SidePanel>) {
         // Only the Operation panel shows the explanation of an operation's outcome.

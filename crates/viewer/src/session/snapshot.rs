@@ -140,7 +140,6 @@ impl Session {
             predictions: Rc::default(),
             model_check_results: Rc::default(),
             view_frame: ViewFrame::Nothing,
-            diagram: None,
             view_caption: None,
             override_caption: None,
             example: None,

@@ -3,7 +3,6 @@
 use std::rc::Rc;
 
 use ringside_lab::twins::TwinSetting;
-use ringside_viewer::features::diagram::{DiagramMessage, Step};
 use ringside_viewer::features::gossip::{GossipFrame, GossipViewMessage};
 use ringside_viewer::features::hash_ring::HashRingMessage;
 use ringside_viewer::features::navigation::RunMessage;
@@ -186,33 +185,6 @@ fn the_arrows_of_an_operation_stay_where_they_are_while_it_goes_on() {
     tab.outcome();
     tab.wait_ms(3_000);
     assert!(arrows(&tab).contains(&request) && !tab.scene().is_animated);
-}
-
-#[test]
-fn the_diagram_opens_at_the_selected_operation_and_steps_through_its_events() {
-    let mut tab = Tab::quiet();
-    tab.write_at(C, "blue");
-    let write = tab.operation();
-    tab.play_for_ms(5_000);
-    tab.look(ViewKind::Messages);
-    tab.open_panel(SidePanel::Details);
-    let diagram = |tab: &Tab| tab.model().snapshot.diagram.clone().expect("the details are open").1;
-    let (from, to) = diagram(&tab).window;
-    assert!(from <= write.invoked && write.invoked < to);
-    tab.send(DiagramMessage::Step(Step::Before));
-    let last = diagram(&tab).chosen.clone().expect("the last event");
-    tab.send(DiagramMessage::Step(Step::Before));
-    assert!(
-        diagram(&tab)
-            .chosen
-            .as_ref()
-            .is_some_and(|event| event.at <= last.at && event.number != last.number)
-    );
-    tab.send(DiagramMessage::ExplainOperation);
-    assert_eq!(tab.model().time.explanation.as_ref().map(|why| why.request), Some(write.request));
-    assert!(tab.model().snapshot.diagram.is_some(), "the diagram stays, to show the evidence");
-    tab.send(RunMessage::Reset);
-    assert!(diagram(&tab).chosen.is_none() && !diagram(&tab).chosen_is_gone);
 }
 
 #[test]

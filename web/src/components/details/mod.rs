@@ -13,7 +13,6 @@ use yew::prelude::*;
 
 use crate::browser::styles;
 use crate::components::compare::compare_details;
-use crate::components::diagram::diagram_details;
 use crate::components::widgets::{Choice, Panel, Select};
 use crate::runtime::Runtime;
 
@@ -22,7 +21,6 @@ const STYLES: &str = include_str!("../../../../static/styles/details.css");
 pub(crate) fn details_panel(runtime: &Runtime, model: &ViewModel) -> Html {
     styles::add(STYLES);
     let contents = match &model.snapshot.view_frame {
-        ViewFrame::Messages(_) => diagram_details(runtime, model),
         ViewFrame::Versions(frame) => versions::details(runtime, frame),
         ViewFrame::States(frame) => versions::state_details(frame),
         ViewFrame::Merkle(frame) => merkle::details(runtime, frame),
@@ -30,7 +28,10 @@ pub(crate) fn details_panel(runtime: &Runtime, model: &ViewModel) -> Html {
         ViewFrame::Gossip(frame) => gossip::details(runtime, model, frame),
         ViewFrame::Twins(frame) => twins::details(runtime, frame, &model.snapshot.position),
         _ if model.layout.view == ViewKind::Compare => compare_details(model),
-        ViewFrame::Nothing | ViewFrame::Strips(_) | ViewFrame::History(_) => Html::default(),
+        ViewFrame::Nothing
+        | ViewFrame::Messages(_)
+        | ViewFrame::Strips(_)
+        | ViewFrame::History(_) => Html::default(),
     };
     html! { <Panel name="details" title={SidePanel::Details.title()}>{ contents }</Panel> }
 }

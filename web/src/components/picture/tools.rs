@@ -7,14 +7,14 @@ use ringside_viewer::features::hash_ring::{HashRingFrame, HashRingMessage};
 use ringside_viewer::features::merkle::{MerkleFrame, MerkleMessage};
 use ringside_viewer::features::twins::TwinsMessage;
 use ringside_viewer::state::layout::SidePanel;
-use ringside_viewer::{Message, Part, SelectionMessage, ViewFrame, ViewModel};
+use ringside_viewer::{Message, SelectionMessage, ViewFrame, ViewModel};
 use yew::prelude::*;
 
 use super::frame::{Tool, view_frame};
 use super::scene::ScenePicture;
 use crate::runtime::Runtime;
 
-/// Renders the open view. While the details of Messages are open, the diagram of all messages takes the picture's place.
+/// Renders the open view.
 pub(crate) fn scene_view(runtime: &Runtime, model: &ViewModel) -> Html {
     let tools = match &model.snapshot.view_frame {
         // A lesson and an embedded run show only the picture.
@@ -46,9 +46,7 @@ pub(crate) fn scene_view(runtime: &Runtime, model: &ViewModel) -> Html {
         }
         _ => Vec::new(),
     };
-    let diagram =
-        model.snapshot.diagram.as_ref().and_then(|_| runtime.render(Part::Diagram, model));
-    let picture = diagram.unwrap_or_else(|| html! { <ScenePicture playing={model.playing} /> });
+    let picture = html! { <ScenePicture playing={model.playing} /> };
     view_frame(runtime, model, tools, SidePanel::Details, picture)
 }
 

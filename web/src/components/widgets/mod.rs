@@ -1,6 +1,5 @@
 //! The small components that panels are made of, and the hook that sizes a canvas.
 
-mod canvas_room;
 mod choice;
 mod client_text;
 mod detent_slider;
@@ -21,7 +20,6 @@ mod term;
 mod text_table;
 mod value_text;
 
-pub(crate) use canvas_room::{RoomCanvas, use_canvas_room};
 pub(crate) use choice::Choice;
 pub(crate) use client_text::client_text;
 pub(crate) use detent_slider::DetentSlider;

@@ -9,8 +9,8 @@ use std::rc::Rc;
 use ringside_viewer::features::navigation::{Navigation, RunMessage};
 use ringside_viewer::features::url::{UrlMessage, UrlWriter};
 use ringside_viewer::features::{
-    advisor, diagram, example, explanations, files, find, gossip, hash_ring, lessons, merkle,
-    messages, proofs, readings, second_window, staleness, twins, versions,
+    advisor, example, explanations, files, find, gossip, hash_ring, lessons, merkle, messages,
+    proofs, readings, second_window, staleness, twins, versions,
 };
 use ringside_viewer::state::history::HistoryEntry;
 use ringside_viewer::state::layout::{Dialog, SidePanel};
@@ -341,7 +341,6 @@ fn feature_of(part: Part) -> Option<Box<dyn Feature>> {
         Part::SecondWindow => Box::new(second_window::SecondWindow::default()),
         Part::Dialog(Dialog::Find) => Box::new(find::Find::default()),
         Part::Panel(SidePanel::Operation) => Box::new(explanations::Explanations),
-        Part::Diagram => Box::new(diagram::Diagram::default()),
         Part::View(ViewKind::Messages) => Box::new(messages::Messages::default()),
         Part::View(ViewKind::Versions) => Box::new(versions::Versions::default()),
         Part::View(ViewKind::Merkle) => Box::new(merkle::Merkle::default()),

@@ -5,7 +5,6 @@ use proptest::sample::{Index, select};
 use proptest::strategy::Union;
 use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Command, Duration, Instant, NodeId, Person};
-use ringside_viewer::features::diagram::{DiagramMessage, Step};
 use ringside_viewer::features::find::FindMessage;
 use ringside_viewer::features::gossip::GossipViewMessage;
 use ringside_viewer::features::lessons::LessonMessage;
@@ -246,8 +245,6 @@ fn views() -> BoxedStrategy<Action> {
         1 => one_of([true, false].map(SelectionMessage::SetFollowing)),
         1 => Just(Action::ClickWhy),
         3 => one_of::<Message>([
-            DiagramMessage::Step(Step::Before).into(),
-            DiagramMessage::FitOperation.into(),
             VersionsMessage::Replace(Some("merged".to_owned())).into(),
             VersionsMessage::Merge.into(),
             VersionsMessage::MakeConflict.into(),
