@@ -1,6 +1,7 @@
 //! The trait through which the viewer reaches code that is loaded later.
 
 use std::any::Any;
+use std::convert::Infallible;
 
 use crate::{Deadline, Message, Session, Snapshot};
 
@@ -23,10 +24,20 @@ pub enum Change {
 /// own. A feature calls the [`Session`] and the functions of other features directly. To reach the *state* of another
 /// feature, it posts a message.
 pub trait Feature: Any {
-    /// Handles a message that is addressed to this feature.
-    fn handle(&mut self, _session: &mut Session, message: Message) {
-        unreachable!("{:?} takes no messages", message.part());
+    /// The feature's own messages, or [`Infallible`] if it takes none.
+    type Message: FeatureMessage
+    where
+        Self: Sized;
+
+    /// Handles one of the feature's own messages.
+    fn handle(&mut self, _session: &mut Session, _message: Self::Message)
+    where
+        Self: Sized,
+    {
     }
+
+    /// Receives an encoded answer from the feature's worker.
+    fn on_worker_answer(&mut self, _session: &mut Session, _answer: &[u8]) {}
 
     /// Forgets what no longer holds after a change of the run.
     fn on_change(&mut self, _session: &mut Session, _change: Change) {}
@@ -44,4 +55,47 @@ pub trait Feature: Any {
 
     /// Adds the feature's data to a snapshot.
     fn show(&mut self, _session: &mut Session, _snapshot: &mut Snapshot) {}
+}
+
+/// The type of one feature's messages.
+pub trait FeatureMessage: Sized {
+    /// Unwraps `message`, or returns `None` if it has another type.
+    fn from_message(message: Message) -> Option<Self>;
+}
+
+impl FeatureMessage for Infallible {
+    fn from_message(_message: Message) -> Option<Self> {
+        None
+    }
+}
+
+/// A feature whose code has loaded, in a form that lets the viewer keep features of different types in one list.
+pub struct LoadedFeature {
+    pub(crate) state: Box<dyn Feature>,
+    /// [`deliver_as`] for the type of `state`.
+    deliver: fn(&mut dyn Feature, &mut Session, Message),
+}
+
+impl LoadedFeature {
+    /// Creates the feature `F` in its initial state.
+    pub fn new<F: Feature + Default>() -> Self {
+        Self { state: Box::new(F::default()), deliver: deliver_as::<F> }
+    }
+
+    /// Passes a message, or the answer of a worker, to the feature.
+    pub(crate) fn deliver(&mut self, session: &mut Session, message: Message) {
+        match message {
+            Message::WorkerAnswer(_, answer) => self.state.on_worker_answer(session, &answer),
+            message => (self.deliver)(&mut *self.state, session, message),
+        }
+    }
+}
+
+/// Calls [`Feature::handle`] of a feature that has the type `F`.
+fn deliver_as<F: Feature>(feature: &mut dyn Feature, session: &mut Session, message: Message) {
+    let feature = (feature as &mut dyn Any).downcast_mut::<F>();
+    let (feature, message) = feature
+        .zip(F::Message::from_message(message))
+        .expect("the session routes each message to the feature that takes its type");
+    feature.handle(session, message);
 }

@@ -44,7 +44,7 @@ pub mod workers;
 
 pub use effect::{Effect, HistoryEffect, Timer};
 pub use environment::{Clock, Deadline, Environment};
-pub use feature::{Change, Feature};
+pub use feature::{Change, Feature, FeatureMessage, LoadedFeature};
 pub use message::{
     BrowserMessage, FormMessage, LayoutMessage, Message, SelectionMessage, Shortcut, TimeMessage,
 };

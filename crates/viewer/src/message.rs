@@ -36,7 +36,7 @@ use crate::state::theme::Theme;
 use crate::state::time::Stride;
 use crate::state::view::ViewKind;
 use crate::workers::WorkerKind;
-use crate::{Part, Timer};
+use crate::{FeatureMessage, Part, Timer};
 
 /// An input to the viewer.
 #[derive(Clone, Debug)]
@@ -115,49 +115,6 @@ pub enum Message {
     HashRing(HashRingMessage),
 }
 
-impl Message {
-    /// Returns the part that contains the feature for this message, or `None` if the session handles the message.
-    pub(crate) const fn part(&self) -> Option<Part> {
-        Some(match self {
-            Self::Request(_)
-            | Self::RequestThrough(..)
-            | Self::Command(_)
-            | Self::ScheduleCommand(..)
-            | Self::RequestAcrossPartition(_)
-            | Self::DrawPartition(..)
-            | Self::SwitchMechanism(..)
-            | Self::AddNode
-            | Self::TakeOffer(_)
-            | Self::Undo
-            | Self::CloseTour
-            | Self::Shortcut(_)
-            | Self::Notify(_)
-            | Self::DismissNotice
-            | Self::Form(_)
-            | Self::Selection(_)
-            | Self::Layout(_)
-            | Self::Time(_)
-            | Self::Browser(_) => return None,
-            Self::Explain(_) => Part::Panel(SidePanel::Operation),
-            Self::Url(_) => Part::Url,
-            Self::Run(_) | Self::Story(_) => Part::Navigation,
-            Self::Lesson(_) => Part::Lessons,
-            Self::Example(_) => Part::Example,
-            Self::File(_) => Part::Files,
-            Self::Find(_) | Self::WorkerAnswer(WorkerKind::Finder, _) => Part::Dialog(Dialog::Find),
-            Self::Advisor(_) | Self::WorkerAnswer(WorkerKind::Advisor, _) => Part::Advisor,
-            Self::WorkerAnswer(WorkerKind::Predictor, _) => Part::Staleness,
-            Self::WorkerAnswer(WorkerKind::Prover, _) => Part::ModelCheckingResults,
-            Self::Window(_) => Part::SecondWindow,
-            Self::Versions(_) => Part::View(ViewKind::Versions),
-            Self::Merkle(_) => Part::View(ViewKind::Merkle),
-            Self::Gossip(_) => Part::View(ViewKind::Gossip),
-            Self::Twins(_) => Part::View(ViewKind::Twins),
-            Self::HashRing(_) => Part::View(ViewKind::HashRing),
-        })
-    }
-}
-
 /// Implements `From<Type> for Message` for each listed `Variant(Type)`, so that a value of that type can be sent
 /// directly.
 macro_rules! impl_from_for_message {
@@ -183,6 +140,36 @@ impl_from_for_message!(
     Url(UrlMessage),
     Run(RunMessage),
     Story(StoryMessage),
+    Lesson(LessonMessage),
+    Example(ExampleMessage),
+    File(FileMessage),
+    Find(FindMessage),
+    Advisor(AdvisorMessage),
+    Window(WindowMessage),
+    Versions(VersionsMessage),
+    Merkle(MerkleMessage),
+    Gossip(GossipViewMessage),
+    Twins(TwinsMessage),
+    HashRing(HashRingMessage),
+);
+
+/// Implements [`FeatureMessage`] for the type in each listed `Variant(Type)` of `Message`.
+macro_rules! impl_feature_message {
+    ($($variant:ident($group:ty)),* $(,)?) => {$(
+        impl FeatureMessage for $group {
+            fn from_message(message: Message) -> Option<Self> {
+                match message {
+                    Message::$variant(message) => Some(message),
+                    _ => None,
+                }
+            }
+        }
+    )*};
+}
+
+impl_feature_message!(
+    Explain(RequestId),
+    Url(UrlMessage),
     Lesson(LessonMessage),
     Example(ExampleMessage),
     File(FileMessage),

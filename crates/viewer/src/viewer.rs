@@ -20,7 +20,8 @@ use crate::snapshot_rate::SnapshotRate;
 use crate::state::embedding::Embedding;
 use crate::state::notice::Notice;
 use crate::{
-    BrowserMessage, Clock, Effect, Environment, Feature, Message, Part, Session, Timer, ViewModel,
+    BrowserMessage, Clock, Effect, Environment, Feature, LoadedFeature, Message, Part, Session,
+    Timer, ViewModel,
 };
 
 /// The real time that background work may use each time its timer expires, in milliseconds.
@@ -43,9 +44,9 @@ const SECOND_WINDOW_REFRESH_MS: u32 = 100;
 /// it returns `None`, and draw [`Viewer::model`] if it has changed.
 pub struct Viewer {
     session: Session,
-    features: Vec<(Part, Box<dyn Feature>)>,
+    features: Vec<(Part, LoadedFeature)>,
     /// The messages for features that are not loaded yet, oldest first.
-    waiting_messages: Vec<Message>,
+    waiting_messages: Vec<(Part, Message)>,
     model: Rc<ViewModel>,
     animation: AnimationLoop,
 }
@@ -153,18 +154,18 @@ impl Viewer {
 
     /// Installs a part whose code has arrived, with its feature if it has one. The feature receives the messages that
     /// were queued for it.
-    pub fn install(&mut self, part: Part, feature: Option<Box<dyn Feature>>) {
+    pub fn install(&mut self, part: Part, feature: Option<LoadedFeature>) {
         if self.session.parts.is_installed(part) {
             return;
         }
         self.session.parts.set(part, Loading::Installed);
         self.features.extend(feature.map(|feature| (part, feature)));
-        for message in std::mem::take(&mut self.waiting_messages) {
-            if message.part() == Some(part) {
+        for (recipient, message) in std::mem::take(&mut self.waiting_messages) {
+            if recipient == part {
                 self.session.post(message);
                 self.dispatch();
             } else {
-                self.waiting_messages.push(message);
+                self.waiting_messages.push((recipient, message));
             }
         }
         self.rebuild_model();
@@ -210,7 +211,7 @@ impl Viewer {
 
     /// Returns the feature of this type, or `None` if it is not installed.
     pub(crate) fn feature<F: Feature>(&self) -> Option<&F> {
-        self.features.iter().find_map(|(_, feature)| (&**feature as &dyn Any).downcast_ref())
+        self.features.iter().find_map(|(_, feature)| (&*feature.state as &dyn Any).downcast_ref())
     }
 
     /// Tells the features about changes of the run, and delivers posted messages, until both queues are empty.
@@ -218,7 +219,7 @@ impl Viewer {
         loop {
             if let Some(change) = self.session.changes.pop_front() {
                 for (_, feature) in &mut self.features {
-                    feature.on_change(&mut self.session, change);
+                    feature.state.on_change(&mut self.session, change);
                 }
             } else if let Some(message) = self.session.inbox.pop_front() {
                 self.deliver(message);
@@ -231,26 +232,24 @@ impl Viewer {
     /// Passes a message to the session or to its feature. If the feature is not installed, this queues the message and
     /// requests the feature's code.
     fn deliver(&mut self, message: Message) {
-        let Some(part) = message.part() else {
-            if let Message::Browser(BrowserMessage::PartMissing(part)) = message {
-                self.drop_waiting_messages(part);
-            }
-            return self.session.handle(message);
-        };
+        if let Message::Browser(BrowserMessage::PartMissing(part)) = message {
+            self.drop_waiting_messages(part);
+        }
+        let Some((part, message)) = self.session.handle(message) else { return };
         if let Some((_, feature)) = self.features.iter_mut().find(|(other, _)| *other == part) {
-            feature.handle(&mut self.session, message);
+            feature.deliver(&mut self.session, message);
         } else {
             if matches!(message, Message::Run(RunMessage::UrlChanged { .. })) {
                 self.session.url_state.is_navigation_pending = true;
                 // The user has navigated with the browser, so drop the queued `RunMessage`s, except for `Start`. They
                 // would open runs, and so add entries to the browser's history on top of the entry that the user went
                 // to.
-                self.waiting_messages.retain(|earlier| match earlier {
+                self.waiting_messages.retain(|(_, earlier)| match earlier {
                     Message::Run(earlier) => matches!(earlier, RunMessage::Start(_)),
                     _ => true,
                 });
             }
-            self.waiting_messages.push(message);
+            self.waiting_messages.push((part, message));
             self.session.load_part(part);
         }
     }
@@ -258,7 +257,7 @@ impl Viewer {
     /// Drops the messages that wait for a part that could not be downloaded, and tells the user.
     fn drop_waiting_messages(&mut self, part: Part) {
         let count_before = self.waiting_messages.len();
-        self.waiting_messages.retain(|message| message.part() != Some(part));
+        self.waiting_messages.retain(|(recipient, _)| *recipient != part);
         // Without the navigation code, a pending change of the URL will never be followed.
         self.session.url_state.is_navigation_pending &= part != Part::Navigation;
         let is_story_waiting = part == Part::Navigation
@@ -277,7 +276,7 @@ impl Viewer {
 
     /// Whether any feature has unfinished background work.
     fn is_any_feature_busy(&self) -> bool {
-        self.features.iter().any(|(_, feature)| feature.is_busy(&self.session))
+        self.features.iter().any(|(_, feature)| feature.state.is_busy(&self.session))
     }
 
     /// Lets the features do background work for about `budget_ms` of real time.
@@ -287,7 +286,7 @@ impl Viewer {
             self.dispatch();
             let deadline = self.session.deadline(budget_ms);
             for (_, feature) in &mut self.features {
-                feature.work(&mut self.session, &deadline);
+                feature.state.work(&mut self.session, &deadline);
             }
         }
         self.dispatch();
@@ -308,7 +307,7 @@ impl Viewer {
     fn rebuild_model(&mut self) {
         if !self.session.is_seeking() {
             for (_, feature) in &mut self.features {
-                feature.update(&mut self.session);
+                feature.state.update(&mut self.session);
             }
             self.dispatch();
         }
@@ -318,7 +317,7 @@ impl Viewer {
             self.session.observe_run();
             let mut snapshot = self.session.snapshot();
             for (_, feature) in &mut self.features {
-                feature.show(&mut self.session, &mut snapshot);
+                feature.state.show(&mut self.session, &mut snapshot);
             }
             Rc::new(snapshot)
         };

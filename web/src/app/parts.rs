@@ -20,7 +20,7 @@ use ringside_viewer::features::url::UrlWriter;
 use ringside_viewer::features::versions::Versions;
 use ringside_viewer::state::layout::{Dialog, SidePanel};
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{Feature, Part};
+use ringside_viewer::{Feature, LoadedFeature, Part};
 
 use super::{compare, dialogs, panels};
 use crate::components::details::details_panel;
@@ -90,7 +90,7 @@ fn load_view(view: ViewKind) -> Loading<PartCode> {
 }
 
 fn feature<F: Feature + Default>() -> PartCode {
-    PartCode { feature: Some(Box::new(F::default())), render: None }
+    PartCode { feature: Some(LoadedFeature::new::<F>()), render: None }
 }
 
 fn components(render: Render) -> PartCode {

@@ -8,7 +8,7 @@ use std::rc::{Rc, Weak};
 
 use gloo::timers::callback::Timeout;
 use ringside_viewer::workers::WorkerKind;
-use ringside_viewer::{Feature, Message, Part, Timer, ViewModel, Viewer};
+use ringside_viewer::{LoadedFeature, Message, Part, Timer, ViewModel, Viewer};
 use wasm_bindgen::closure::Closure;
 use yew::{Callback, Html, hook, use_context};
 
@@ -21,7 +21,7 @@ pub(crate) type Render = fn(&Runtime, &ViewModel) -> Html;
 
 /// The code of a lazily loaded part of the app: a feature for the viewer, a render function, or both.
 pub(crate) struct PartCode {
-    pub(crate) feature: Option<Box<dyn Feature>>,
+    pub(crate) feature: Option<LoadedFeature>,
     pub(crate) render: Option<Render>,
 }
 

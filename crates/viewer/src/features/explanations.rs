@@ -9,17 +9,16 @@ use ringside_language::text;
 
 use crate::state::layout::SidePanel;
 use crate::state::time::Why;
-use crate::{Feature, Message, Session, format};
+use crate::{Feature, Session, format};
 
 /// The feature that explains operations.
 #[derive(Debug, Default)]
 pub struct Explanations;
 
 impl Feature for Explanations {
-    fn handle(&mut self, session: &mut Session, message: Message) {
-        let Message::Explain(request) = message else {
-            unreachable!("the viewer routes each message to its feature");
-        };
+    type Message = RequestId;
+
+    fn handle(&mut self, session: &mut Session, request: RequestId) {
         session.complete_seek();
         session.interrupt_story();
         session.set_playing(false);

@@ -15,7 +15,7 @@ use super::example::ExampleMessage;
 use super::lessons::LessonMessage;
 use crate::state::history::Origin;
 use crate::state::notice::Notice;
-use crate::{Feature, Message, Session};
+use crate::{Feature, Session};
 
 /// The size of the largest file that can be a scenario, a lesson or a workload, in bytes.
 const LARGEST_SCENARIO: usize = 4_000_000;
@@ -45,13 +45,14 @@ pub enum ReadFileError {
 pub struct Files;
 
 impl Feature for Files {
-    fn handle(&mut self, session: &mut Session, message: Message) {
+    type Message = FileMessage;
+
+    fn handle(&mut self, session: &mut Session, message: FileMessage) {
         match message {
-            Message::File(FileMessage::Open(name, bytes)) => open(session, name, bytes),
-            Message::File(FileMessage::Unreadable(name, error)) => {
+            FileMessage::Open(name, bytes) => open(session, name, bytes),
+            FileMessage::Unreadable(name, error) => {
                 session.refuse_file(&name, &error.to_string());
             }
-            _ => unreachable!("the viewer routes each message to its feature"),
         }
     }
 }

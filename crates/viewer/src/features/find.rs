@@ -15,7 +15,7 @@ use crate::state::layout::Dialog;
 use crate::state::notice::Notice;
 use crate::workers::finder::{FindAnswer, FindJob};
 use crate::workers::{WorkerKind, decode, encode};
-use crate::{Effect, Feature, Message, Session, Snapshot, format};
+use crate::{Effect, Feature, Session, Snapshot, format};
 
 /// The number of seeds that a search tries.
 pub const MAX_SEEDS: u32 = DEFAULT_SEED_COUNT;
@@ -158,14 +158,9 @@ impl Find {
 }
 
 impl Feature for Find {
-    fn handle(&mut self, session: &mut Session, message: Message) {
-        let message = match message {
-            Message::Find(message) => message,
-            Message::WorkerAnswer(_, answer) => {
-                return self.handle_answer(session, decode(&answer));
-            }
-            _ => unreachable!("the viewer routes each message to its feature"),
-        };
+    type Message = FindMessage;
+
+    fn handle(&mut self, session: &mut Session, message: FindMessage) {
         // Every action in the dialog stops a running search, so `Cancel` has nothing more to do.
         self.stop(session);
         match message {
@@ -181,6 +176,10 @@ impl Feature for Find {
             FindMessage::Start => self.start(session),
             FindMessage::Cancel => {}
         }
+    }
+
+    fn on_worker_answer(&mut self, session: &mut Session, answer: &[u8]) {
+        self.handle_answer(session, decode(answer));
     }
 
     fn update(&mut self, session: &mut Session) {

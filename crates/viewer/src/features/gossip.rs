@@ -12,7 +12,7 @@ use ringside_language::{count, text};
 
 use crate::state::offer::Offer;
 use crate::state::view::ViewKind;
-use crate::{Change, Feature, Mechanism, Message, Session, Snapshot, ViewFrame, format};
+use crate::{Change, Feature, Mechanism, Session, Snapshot, ViewFrame, format};
 
 /// The virtual time for which the picture draws a line between two nodes after they have gossiped.
 const GOSSIP_SHOWN_FOR: Duration = Duration::from_ms(200);
@@ -199,15 +199,12 @@ impl Gossip {
 }
 
 impl Feature for Gossip {
-    fn handle(&mut self, _session: &mut Session, message: Message) {
+    type Message = GossipViewMessage;
+
+    fn handle(&mut self, _session: &mut Session, message: GossipViewMessage) {
         match message {
-            Message::Gossip(GossipViewMessage::SetSubject(node)) => {
-                self.chosen_subject = Some(node)
-            }
-            Message::Gossip(GossipViewMessage::SetObserver(node)) => {
-                self.chosen_observer = Some(node)
-            }
-            _ => unreachable!("the viewer routes each message to its feature"),
+            GossipViewMessage::SetSubject(node) => self.chosen_subject = Some(node),
+            GossipViewMessage::SetObserver(node) => self.chosen_observer = Some(node),
         }
     }
 

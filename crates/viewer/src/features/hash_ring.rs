@@ -14,7 +14,7 @@ use ringside_lab::{NodeId, Token};
 use ringside_language::{count, text};
 
 use crate::state::view::ViewKind;
-use crate::{Change, Feature, Message, Session, Snapshot, ViewFrame, format};
+use crate::{Change, Feature, Session, Snapshot, ViewFrame, format};
 
 /// The maximum number of keys that are marked on the ring.
 const MAX_KEYS: usize = 150;
@@ -119,10 +119,10 @@ impl HashRing {
 }
 
 impl Feature for HashRing {
-    fn handle(&mut self, session: &mut Session, message: Message) {
-        let Message::HashRing(HashRingMessage::ShowHandover(is_shown)) = message else {
-            unreachable!("the viewer routes each message to its feature");
-        };
+    type Message = HashRingMessage;
+
+    fn handle(&mut self, session: &mut Session, message: HashRingMessage) {
+        let HashRingMessage::ShowHandover(is_shown) = message;
         self.handover_choice = session.lab().last_member_change().map(|change| (change, is_shown));
     }
 

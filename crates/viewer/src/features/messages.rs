@@ -1,6 +1,7 @@
 //! The Messages view: a sequence diagram of the selected operation, together with the operations that explain its
 //! result.
 
+use std::convert::Infallible;
 use std::rc::Rc;
 
 use ringside_lab::answers::KeyHoldings;
@@ -104,6 +105,8 @@ impl Messages {
 }
 
 impl Feature for Messages {
+    type Message = Infallible;
+
     fn on_change(&mut self, _session: &mut Session, _change: Change) {
         *self = Self::default();
     }

@@ -1,6 +1,7 @@
 //! Model checking: which anomalies the current settings allow. A worker finds the answers.
 
 use std::collections::VecDeque;
+use std::convert::Infallible;
 use std::rc::Rc;
 
 use ringside_lab::Quorum;
@@ -11,7 +12,7 @@ use crate::state::compare;
 use crate::state::layout::{DisplayMode, SidePanel};
 use crate::state::view::ViewKind;
 use crate::workers::{WorkerKind, decode, encode};
-use crate::{Effect, Feature, Message, Session, Snapshot};
+use crate::{Effect, Feature, Session, Snapshot};
 
 /// The questions that each row of Compare answers.
 pub const COMPARED_QUESTIONS: [Question; 2] = [Question::StaleRead, Question::BackwardRead];
@@ -68,11 +69,10 @@ impl Proofs {
 }
 
 impl Feature for Proofs {
-    fn handle(&mut self, _session: &mut Session, message: Message) {
-        let Message::WorkerAnswer(_, answer) = message else {
-            unreachable!("the viewer routes each message to its feature");
-        };
-        let (number, answer): (u32, ModelCheckResult) = decode(&answer);
+    type Message = Infallible;
+
+    fn on_worker_answer(&mut self, _session: &mut Session, answer: &[u8]) {
+        let (number, answer): (u32, ModelCheckResult) = decode(answer);
         self.ordered.retain(|ordered| *ordered != number);
         if let Some(asked) = self.asked.iter_mut().find(|asked| asked.number == number) {
             asked.answer = Some(Rc::new(answer));

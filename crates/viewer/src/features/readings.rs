@@ -1,6 +1,7 @@
 //! The *readings* that panels and screen readers need: the event log, the status of the SLOs, and the verdict on
 //! whether the selected key is linearizable.
 
+use std::convert::Infallible;
 use std::rc::Rc;
 
 use ringside_lab::frame::LogLine;
@@ -129,6 +130,8 @@ impl Readings {
 }
 
 impl Feature for Readings {
+    type Message = Infallible;
+
     fn on_change(&mut self, _session: &mut Session, change: Change) {
         if change != Change::Seek {
             self.last_check = None;

@@ -16,7 +16,7 @@ use crate::state::embedding::Embedding;
 use crate::state::history::Origin;
 use crate::state::slide::Slide;
 use crate::state::view_params::{Position, ViewParams};
-use crate::{Change, Deadline, Effect, Feature, Message, Session, Snapshot};
+use crate::{Change, Deadline, Effect, Feature, Session, Snapshot};
 
 /// An action or an event that concerns the second window.
 #[derive(Clone, Debug)]
@@ -99,10 +99,9 @@ impl SecondWindow {
 }
 
 impl Feature for SecondWindow {
-    fn handle(&mut self, session: &mut Session, message: Message) {
-        let Message::Window(message) = message else {
-            unreachable!("the viewer routes each message to its feature");
-        };
+    type Message = WindowMessage;
+
+    fn handle(&mut self, session: &mut Session, message: WindowMessage) {
         match message {
             WindowMessage::Open => {
                 let url = format!(

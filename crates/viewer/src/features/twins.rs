@@ -21,9 +21,7 @@ use crate::session::grouped_nodes;
 use crate::state::offer::Offer;
 use crate::state::timeline_position::RunName;
 use crate::state::view::ViewKind;
-use crate::{
-    Change, Deadline, Feature, Message, Session, Snapshot, TimeMessage, ViewFrame, Viewer, format,
-};
+use crate::{Change, Deadline, Feature, Session, Snapshot, TimeMessage, ViewFrame, Viewer, format};
 
 /// The minimum real time between two `TwinsFrame`s while time runs, in milliseconds. They are costly to build, because
 /// each holds the metrics of two runs.
@@ -314,10 +312,9 @@ impl Twins {
 }
 
 impl Feature for Twins {
-    fn handle(&mut self, session: &mut Session, message: Message) {
-        let Message::Twins(message) = message else {
-            unreachable!("the viewer routes each message to its feature");
-        };
+    type Message = TwinsMessage;
+
+    fn handle(&mut self, session: &mut Session, message: TwinsMessage) {
         match message {
             TwinsMessage::Compare(compare_with) => session.compare_with = Some(compare_with),
             TwinsMessage::CompareAdvised(quorum, run) => {

@@ -7,7 +7,7 @@ use crate::state::language::Language;
 use crate::state::notice::Notice;
 use crate::state::storage::StorageKey;
 use crate::state::view_params::ViewParams;
-use crate::{Effect, Feature, HistoryEffect, Message, Session};
+use crate::{Effect, Feature, HistoryEffect, Session};
 
 /// The maximum number of URL changes within [`WINDOW_MS`]. Safari refuses the hundredth change within that time.
 const MAX_WRITES: usize = 80;
@@ -31,10 +31,9 @@ pub enum UrlMessage {
 pub struct UrlWriter;
 
 impl Feature for UrlWriter {
-    fn handle(&mut self, session: &mut Session, message: Message) {
-        let Message::Url(message) = message else {
-            unreachable!("the viewer routes each message to its feature");
-        };
+    type Message = UrlMessage;
+
+    fn handle(&mut self, session: &mut Session, message: UrlMessage) {
         match message {
             UrlMessage::Save if session.is_url_outdated() => session.save_url(),
             UrlMessage::Save => {}

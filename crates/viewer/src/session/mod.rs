@@ -49,7 +49,7 @@ use crate::state::checklist::Checklist;
 use crate::state::embedding::Embedding;
 use crate::state::example::ExamplePosition;
 use crate::state::history::Origin;
-use crate::state::layout::Layout;
+use crate::state::layout::{Dialog, Layout, SidePanel};
 use crate::state::lesson::LessonPosition;
 use crate::state::notice::Notice;
 use crate::state::offer::Offer;
@@ -60,6 +60,8 @@ use crate::state::storage::StorageKey;
 use crate::state::story::StoryState;
 use crate::state::time::TimeState;
 use crate::state::tour::TourPosition;
+use crate::state::view::ViewKind;
+use crate::workers::WorkerKind;
 use crate::{BrowserMessage, Change, Clock, Deadline, Effect, Environment, Message, Part, Timer};
 use advance::Pacing;
 use commands::Form;
@@ -183,8 +185,8 @@ impl Session {
         session
     }
 
-    /// Handles a message that belongs to no feature.
-    pub(crate) fn handle(&mut self, message: Message) {
+    /// Handles a message that belongs to no feature. Returns any other message, with the part whose feature takes it.
+    pub(crate) fn handle(&mut self, message: Message) -> Option<(Part, Message)> {
         match message {
             Message::Request(verb) => self.send_request(verb, None),
             Message::RequestThrough(verb, node) => self.send_request(verb, Some(node)),
@@ -207,8 +209,32 @@ impl Session {
             Message::Layout(message) => self.handle_layout(message),
             Message::Time(message) => self.handle_time(message),
             Message::Browser(message) => self.handle_browser(message),
-            other => unreachable!("{:?} handles this message", other.part()),
+            Message::Explain(_) => return Some((Part::Panel(SidePanel::Operation), message)),
+            Message::Url(_) => return Some((Part::Url, message)),
+            Message::Run(_) | Message::Story(_) => return Some((Part::Navigation, message)),
+            Message::Lesson(_) => return Some((Part::Lessons, message)),
+            Message::Example(_) => return Some((Part::Example, message)),
+            Message::File(_) => return Some((Part::Files, message)),
+            Message::Find(_) | Message::WorkerAnswer(WorkerKind::Finder, _) => {
+                return Some((Part::Dialog(Dialog::Find), message));
+            }
+            Message::Advisor(_) | Message::WorkerAnswer(WorkerKind::Advisor, _) => {
+                return Some((Part::Advisor, message));
+            }
+            Message::WorkerAnswer(WorkerKind::Predictor, _) => {
+                return Some((Part::Staleness, message));
+            }
+            Message::WorkerAnswer(WorkerKind::Prover, _) => {
+                return Some((Part::ModelCheckingResults, message));
+            }
+            Message::Window(_) => return Some((Part::SecondWindow, message)),
+            Message::Versions(_) => return Some((Part::View(ViewKind::Versions), message)),
+            Message::Merkle(_) => return Some((Part::View(ViewKind::Merkle), message)),
+            Message::Gossip(_) => return Some((Part::View(ViewKind::Gossip), message)),
+            Message::Twins(_) => return Some((Part::View(ViewKind::Twins), message)),
+            Message::HashRing(_) => return Some((Part::View(ViewKind::HashRing), message)),
         }
+        None
     }
 
     fn handle_browser(&mut self, message: BrowserMessage) {

@@ -22,7 +22,7 @@ use crate::state::history::Origin;
 use crate::state::view::ViewKind;
 use crate::workers::advisor::{AdviceJob, AdvisorAnswer, AdvisorRequest, FileJob};
 use crate::workers::{WorkerKind, decode, encode};
-use crate::{Effect, Feature, Message, Session, Snapshot};
+use crate::{Effect, Feature, Session, Snapshot};
 
 /// An action in the advisor.
 #[derive(Clone, Debug)]
@@ -199,14 +199,9 @@ impl Advisor {
 }
 
 impl Feature for Advisor {
-    fn handle(&mut self, session: &mut Session, message: Message) {
-        let message = match message {
-            Message::Advisor(message) => message,
-            Message::WorkerAnswer(_, answer) => {
-                return self.handle_answer(session, decode(&answer));
-            }
-            _ => unreachable!("the viewer routes each message to its feature"),
-        };
+    type Message = AdvisorMessage;
+
+    fn handle(&mut self, session: &mut Session, message: AdvisorMessage) {
         match message {
             AdvisorMessage::UseLatencies(source) => self.use_latencies(session, source),
             AdvisorMessage::ReadFile(name, bytes) => {
@@ -226,6 +221,10 @@ impl Feature for Advisor {
             AdvisorMessage::RunSelected => self.run_selected(session),
             AdvisorMessage::CompareSelected => self.compare_selected(session),
         }
+    }
+
+    fn on_worker_answer(&mut self, session: &mut Session, answer: &[u8]) {
+        self.handle_answer(session, decode(answer));
     }
 
     fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {

@@ -32,7 +32,7 @@ use crate::state::example::ExamplePosition;
 use crate::state::history::Origin;
 use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
-use crate::{Change, Deadline, Feature, Message, Session, Snapshot};
+use crate::{Change, Deadline, Feature, Session, Snapshot};
 use history::HistorySlides;
 use lines::LinePlayer;
 
@@ -347,10 +347,9 @@ fn show_run(session: &mut Session, scenario: Scenario) {
 }
 
 impl Feature for Editor {
-    fn handle(&mut self, session: &mut Session, message: Message) {
-        let Message::Example(message) = message else {
-            unreachable!("the viewer routes each message to its feature");
-        };
+    type Message = ExampleMessage;
+
+    fn handle(&mut self, session: &mut Session, message: ExampleMessage) {
         match message {
             ExampleMessage::Open => {
                 self.prepare_session(session, text!("My example"));

@@ -29,7 +29,7 @@ use crate::state::lesson::{LessonPosition, Section};
 use crate::state::notice::Notice;
 use crate::state::story::{StoryPosition, StoryState};
 use crate::state::view::ViewKind;
-use crate::{Change, Deadline, Feature, Message, Session, Snapshot};
+use crate::{Change, Deadline, Feature, Session, Snapshot};
 
 /// The number of journal entries that the grader examines between two deadline checks.
 const ENTRIES_PER_DEADLINE_CHECK: u64 = 4_000;
@@ -329,10 +329,9 @@ impl Lessons {
 }
 
 impl Feature for Lessons {
-    fn handle(&mut self, session: &mut Session, message: Message) {
-        let Message::Lesson(message) = message else {
-            unreachable!("the viewer routes each message to its feature");
-        };
+    type Message = LessonMessage;
+
+    fn handle(&mut self, session: &mut Session, message: LessonMessage) {
         match message {
             LessonMessage::Open(name) => self.go_to(session, Some(LessonPosition::goal(&name))),
             LessonMessage::OpenFile(file_name, text) => self.open_file(session, &file_name, &text),

@@ -18,7 +18,7 @@ use ringside_lab::{ClientId, Duration, Instant, Lab, RequestId};
 use crate::session::{Arrival, Goal};
 use crate::state::offer::Offer;
 use crate::state::view::ViewKind;
-use crate::{Change, Feature, Mechanism, Message, Session, Snapshot, ViewFrame};
+use crate::{Change, Feature, Mechanism, Session, Snapshot, ViewFrame};
 
 /// How far ahead to search for the next step of an exchange, in virtual time.
 const SEARCH_AHEAD: Duration = Duration::from_ms(10_000);
@@ -183,10 +183,9 @@ impl Merkle {
 }
 
 impl Feature for Merkle {
-    fn handle(&mut self, session: &mut Session, message: Message) {
-        let Message::Merkle(message) = message else {
-            unreachable!("the viewer routes each message to its feature");
-        };
+    type Message = MerkleMessage;
+
+    fn handle(&mut self, session: &mut Session, message: MerkleMessage) {
         session.complete_seek();
         let (exchange, goal) = match message {
             MerkleMessage::ChooseExchange(exchange) => {

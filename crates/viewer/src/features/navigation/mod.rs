@@ -22,7 +22,7 @@ use crate::state::notice::Notice;
 use crate::state::story::StoryPosition;
 use crate::state::tour::TourPosition;
 use crate::state::view::ViewKind;
-use crate::{Deadline, Effect, Feature, HistoryEffect, Message, Session, format};
+use crate::{Deadline, Effect, Feature, FeatureMessage, HistoryEffect, Message, Session, format};
 
 /// An action that opens another run, or shares the current run.
 #[derive(Clone, Debug)]
@@ -82,12 +82,32 @@ pub enum StoryMessage {
 #[derive(Debug, Default)]
 pub struct Navigation;
 
-impl Feature for Navigation {
-    fn handle(&mut self, session: &mut Session, message: Message) {
+/// A message for [`Navigation`], which both opens runs and tells their stories.
+#[derive(Debug)]
+pub enum NavigationMessage {
+    /// Opens another run.
+    Run(RunMessage),
+    /// Moves through a story.
+    Story(StoryMessage),
+}
+
+impl FeatureMessage for NavigationMessage {
+    fn from_message(message: Message) -> Option<Self> {
         match message {
-            Message::Run(message) => session.handle_run_message(message),
-            Message::Story(message) => session.handle_story(message),
-            _ => unreachable!("the viewer routes each message to its feature"),
+            Message::Run(message) => Some(Self::Run(message)),
+            Message::Story(message) => Some(Self::Story(message)),
+            _ => None,
+        }
+    }
+}
+
+impl Feature for Navigation {
+    type Message = NavigationMessage;
+
+    fn handle(&mut self, session: &mut Session, message: NavigationMessage) {
+        match message {
+            NavigationMessage::Run(message) => session.handle_run_message(message),
+            NavigationMessage::Story(message) => session.handle_story(message),
         }
     }
 

@@ -7,6 +7,7 @@
 mod live;
 mod predictions;
 
+use std::convert::Infallible;
 use std::rc::Rc;
 
 use ringside_lab::frame::Frame;
@@ -28,7 +29,7 @@ use crate::state::layout::StalenessChart;
 use crate::state::view::ViewKind;
 use crate::state::view_params::Position;
 use crate::workers::decode;
-use crate::{Change, Feature, Message, Session, Snapshot, ViewFrame, format};
+use crate::{Change, Feature, Session, Snapshot, ViewFrame, format};
 
 /// The minimum real time between two readings while time runs, in milliseconds.
 const READING_INTERVAL_MS: f64 = 400.0;
@@ -159,11 +160,10 @@ impl Staleness {
 }
 
 impl Feature for Staleness {
-    fn handle(&mut self, _session: &mut Session, message: Message) {
-        let Message::WorkerAnswer(_, answer) = message else {
-            unreachable!("the viewer routes each message to its feature");
-        };
-        self.worker_requests.store_answer(decode(&answer), Rc::make_mut(&mut self.predictions));
+    type Message = Infallible;
+
+    fn on_worker_answer(&mut self, _session: &mut Session, answer: &[u8]) {
+        self.worker_requests.store_answer(decode(answer), Rc::make_mut(&mut self.predictions));
     }
 
     fn on_change(&mut self, _session: &mut Session, change: Change) {

@@ -24,7 +24,7 @@ use crate::session::merge_values;
 use crate::state::offer::Offer;
 use crate::state::request_form::{RequestForm, Verb};
 use crate::state::view::ViewKind;
-use crate::{Change, Feature, Message, Session, Snapshot, ViewFrame};
+use crate::{Change, Feature, Session, Snapshot, ViewFrame};
 
 /// An action in the Versions view.
 #[derive(Clone, Debug)]
@@ -173,9 +173,11 @@ impl Versions {
 }
 
 impl Feature for Versions {
-    fn handle(&mut self, session: &mut Session, message: Message) {
+    type Message = VersionsMessage;
+
+    fn handle(&mut self, session: &mut Session, message: VersionsMessage) {
         match message {
-            Message::Versions(VersionsMessage::Merge) => {
+            VersionsMessage::Merge => {
                 self.replace_siblings(session, |lineage| {
                     let siblings = lineage.current.iter().map(|index| &lineage.versions[*index]);
                     let values: Vec<&str> =
@@ -183,11 +185,10 @@ impl Feature for Versions {
                     (!values.is_empty()).then(|| merge_values(values.into_iter()))
                 });
             }
-            Message::Versions(VersionsMessage::Replace(value)) => {
+            VersionsMessage::Replace(value) => {
                 self.replace_siblings(session, |_| value);
             }
-            Message::Versions(VersionsMessage::MakeConflict) => make_conflict(session),
-            _ => unreachable!("the viewer routes each message to its feature"),
+            VersionsMessage::MakeConflict => make_conflict(session),
         }
     }
 

@@ -22,8 +22,8 @@ use ringside_viewer::workers::predictor::Predictor;
 use ringside_viewer::workers::prover::Prover;
 use ringside_viewer::workers::{Worker, WorkerKind};
 use ringside_viewer::{
-    BrowserMessage, Effect, Environment, Feature, HistoryEffect, Message, Part, Timer, ViewModel,
-    Viewer,
+    BrowserMessage, Effect, Environment, HistoryEffect, LoadedFeature, Message, Part, Timer,
+    ViewModel, Viewer,
 };
 
 pub(crate) use steps::{A, B, C, D, E, at_ms, shown_view};
@@ -327,26 +327,26 @@ impl Tab {
 }
 
 /// Returns the feature that the app installs with a part.
-fn feature_of(part: Part) -> Option<Box<dyn Feature>> {
+fn feature_of(part: Part) -> Option<LoadedFeature> {
     Some(match part {
-        Part::Url => Box::new(UrlWriter),
-        Part::Navigation => Box::new(Navigation),
-        Part::Readings => Box::new(readings::Readings::default()),
-        Part::ModelCheckingResults => Box::new(proofs::Proofs::default()),
-        Part::Staleness => Box::new(staleness::Staleness::default()),
-        Part::Lessons => Box::new(lessons::Lessons::default()),
-        Part::Advisor => Box::new(advisor::Advisor::default()),
-        Part::Example => Box::<example::Editor>::default(),
-        Part::Files => Box::new(files::Files),
-        Part::SecondWindow => Box::new(second_window::SecondWindow::default()),
-        Part::Dialog(Dialog::Find) => Box::new(find::Find::default()),
-        Part::Panel(SidePanel::Operation) => Box::new(explanations::Explanations),
-        Part::View(ViewKind::Messages) => Box::new(messages::Messages::default()),
-        Part::View(ViewKind::Versions) => Box::new(versions::Versions::default()),
-        Part::View(ViewKind::Merkle) => Box::new(merkle::Merkle::default()),
-        Part::View(ViewKind::Gossip) => Box::new(gossip::Gossip::default()),
-        Part::View(ViewKind::Twins) => Box::new(twins::Twins::default()),
-        Part::View(ViewKind::HashRing) => Box::new(hash_ring::HashRing::default()),
+        Part::Url => LoadedFeature::new::<UrlWriter>(),
+        Part::Navigation => LoadedFeature::new::<Navigation>(),
+        Part::Readings => LoadedFeature::new::<readings::Readings>(),
+        Part::ModelCheckingResults => LoadedFeature::new::<proofs::Proofs>(),
+        Part::Staleness => LoadedFeature::new::<staleness::Staleness>(),
+        Part::Lessons => LoadedFeature::new::<lessons::Lessons>(),
+        Part::Advisor => LoadedFeature::new::<advisor::Advisor>(),
+        Part::Example => LoadedFeature::new::<example::Editor>(),
+        Part::Files => LoadedFeature::new::<files::Files>(),
+        Part::SecondWindow => LoadedFeature::new::<second_window::SecondWindow>(),
+        Part::Dialog(Dialog::Find) => LoadedFeature::new::<find::Find>(),
+        Part::Panel(SidePanel::Operation) => LoadedFeature::new::<explanations::Explanations>(),
+        Part::View(ViewKind::Messages) => LoadedFeature::new::<messages::Messages>(),
+        Part::View(ViewKind::Versions) => LoadedFeature::new::<versions::Versions>(),
+        Part::View(ViewKind::Merkle) => LoadedFeature::new::<merkle::Merkle>(),
+        Part::View(ViewKind::Gossip) => LoadedFeature::new::<gossip::Gossip>(),
+        Part::View(ViewKind::Twins) => LoadedFeature::new::<twins::Twins>(),
+        Part::View(ViewKind::HashRing) => LoadedFeature::new::<hash_ring::HashRing>(),
         Part::Overlays | Part::Dialog(_) | Part::Panel(_) | Part::View(_) => return None,
     })
 }
