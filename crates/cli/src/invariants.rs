@@ -3,6 +3,8 @@
 use anyhow::{Context as _, Result};
 use clap::Args;
 use ringside_lab::Duration;
+use ringside_lab::guarantees::invariants;
+use ringside_lab::guarantees::invariants_of_all_keys;
 use ringside_lab::guarantees::{Finding, InvariantStatus, Outcome};
 use serde::Serialize;
 
@@ -54,9 +56,9 @@ pub(crate) fn list(arguments: &Invariants) -> Result<()> {
             let verdict = lab
                 .verdict(key)
                 .with_context(|| format!("--key {key}: no client used this key"))?;
-            lab.invariants(Some(&verdict))
+            invariants(&lab, Some(&verdict))
         }
-        None => lab.invariants_of_all_keys(),
+        None => invariants_of_all_keys(&lab),
     };
     if arguments.json {
         let rows: Vec<InvariantRow> = list.iter().map(row).collect();

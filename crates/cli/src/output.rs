@@ -6,6 +6,7 @@ use ringside_lab::answers::{Answer, Recorder};
 use ringside_lab::format::{
     describe_alert_end, fixed, indicator_name, indicator_value, share_of, standing_name,
 };
+use ringside_lab::frame::ring_report;
 use ringside_lab::slo::{Alert, SloStatus, TargetStatus, Timescale};
 use ringside_lab::staleness::{Measured, OperationReport, RingReport, SummaryReport, Updates};
 use ringside_lab::{Duration, Lab, Refusal, Scenario};
@@ -115,7 +116,7 @@ pub(crate) fn print_run_json(lab: &Lab, answers: &[Answer]) -> Result<()> {
         digest: lab.digest().to_string(),
         virtual_time_ms: lab.now().as_ms(),
         report: lab.summary().report(),
-        ring: lab.ring_report(),
+        ring: ring_report(lab),
         updates: Some(lab.updates()).filter(|updates| updates.ok > 0),
         measured: lab.measured(),
         slo: SloOutput {
@@ -162,7 +163,7 @@ pub(crate) fn print_run_table(lab: &Lab, recorder: &Recorder) -> Result<()> {
         return print_wrapped(&format!("{}\n\n{}", lab.scenario().title, answer_lines.join("\n")));
     }
     let report = lab.summary().report();
-    let ring = lab.ring_report();
+    let ring = ring_report(lab);
     let mut lines = vec![
         lab.scenario().title.clone(),
         String::new(),

@@ -1,6 +1,7 @@
 //! The checklist: each task is completed by its own actions, and by nothing else.
 
 use ringside_lab::checklist::{Task, actions};
+use ringside_lab::frame::can_be_informed;
 use ringside_lab::{BuiltIn, ClientId, Command, Duration, Focus, Lab, Operation, UserRequest};
 
 /// Opens a built-in scenario and runs it until the requests of the first story are over.
@@ -23,7 +24,7 @@ fn follow(lab: &mut Lab, task: Task, gap_ms: u64) -> usize {
             // As in the app, the user is one person at all nodes.
             let request = command.request().filter(|request| request.client == ClientId::USER);
             if let Some(UserRequest { operation: Operation::Put, key, client, .. }) = request
-                && lab.can_be_informed(key, client)
+                && can_be_informed(lab, key, client)
             {
                 lab.command(Command::Inform { key: key.to_owned(), through: None }).unwrap();
             }

@@ -1,5 +1,6 @@
 //! Commands: their form in files, their refusals, and their lines in the log.
 
+use ringside_lab::frame::log;
 use ringside_lab::{BUILT_IN, Command, Instant, Lab, NodeId, Scenario};
 use serde_json::{Value, json};
 
@@ -90,9 +91,9 @@ fn every_command_is_executed_by_the_user_and_by_a_schedule_and_is_logged() {
     for (index, command) in every_command().into_iter().enumerate() {
         let at = Instant::from_us(index as u64 * 100_000);
         manual.advance_to(at);
-        let before = manual.log(usize::MAX).len();
+        let before = log(&manual, usize::MAX).len();
         manual.command(read(&command)).unwrap_or_else(|error| panic!("{command}: {error}"));
-        assert!(manual.log(usize::MAX).len() > before, "the log has no line for {command}");
+        assert!(log(&manual, usize::MAX).len() > before, "the log has no line for {command}");
         events.push(json!({"at": format!("{}us", at.as_us()), "do": command}));
     }
     manual.advance_to(Instant::from_us(20_000_000));
@@ -117,7 +118,7 @@ fn the_log_describes_interventions() {
     for command in every_command() {
         lab.command(read(&command)).unwrap_or_else(|error| panic!("{command}: {error}"));
     }
-    let log = lab.log(usize::MAX);
+    let log = log(&lab, usize::MAX);
     for part in [
         "the store's settings are the defaults except gossip.on = true, gossip.period = 150ms, hints.on = true",
         "The client at A: write colour = blue, expires after 20s",
@@ -241,7 +242,7 @@ fn a_schedule_can_name_a_node_once_it_joins() {
     let up: Vec<bool> = lab.cluster().nodes().map(|node| node.up).collect();
     assert_eq!(up, [true, true, true, true, true, true, false]);
     assert!(
-        lab.log(usize::MAX)
+        log(&lab, usize::MAX)
             .iter()
             .all(|line| !line.text.contains("a scheduled command was refused"))
     );

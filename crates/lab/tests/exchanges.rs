@@ -3,6 +3,9 @@
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
+use ringside_lab::merkle;
+use ringside_lab::merkle::current_merkle_trees;
+use ringside_lab::merkle::exchanges;
 use ringside_lab::merkle::{ExchangeEnding, ExchangeFrame, Fate, TreeNode, TreesFrame};
 use ringside_lab::timeline::{Landmark, SearchForward, Timeline};
 use ringside_lab::{
@@ -92,7 +95,7 @@ proptest! {
             let ranges = shared(&lab, ends);
             let mut expected = Vec::new();
             for (index, &range) in ranges.iter().enumerate() {
-                let frame = lab.current_merkle_trees(ends, Some(index)).expect("both run");
+                let frame = current_merkle_trees(&lab, ends, Some(index)).expect("both run");
                 let trees = frame.trees.expect("a range was asked for");
                 check(&lab, ends, range, &trees)?;
                 let inside = |key: &Key| range.contains(key.position());
@@ -103,7 +106,7 @@ proptest! {
                 prop_assert_eq!(frame.ranges[index].roots_differ, Some(!names.is_empty()));
                 expected.extend(names);
             }
-            let Some(frame) = lab.current_merkle_trees(ends, None) else { continue };
+            let Some(frame) = current_merkle_trees(&lab, ends, None) else { continue };
             let mut found: Vec<String> = frame.differing_keys.into_iter().map(|differing| differing.key).collect();
             found.sort();
             expected.sort();
@@ -120,10 +123,10 @@ proptest! {
             let ahead = timeline.search_forward(Landmark::Exchange, 1_000_000);
             prop_assert!(matches!(ahead, SearchForward::Found { .. }), "exchanges begin every three seconds");
             let lab = timeline.lab();
-            let line = lab.exchanges().remove(0);
+            let line = exchanges(lab).remove(0);
             prop_assert_eq!((line.began_at, line.ended), (lab.now(), None));
             let ranges = shared(lab, line.ends);
-            let frame = lab.exchange(line.id, None).expect("it goes on");
+            let frame = merkle::exchange(lab, line.id, None).expect("it goes on");
             let inside = |key: &Key| ranges.iter().any(|range| range.contains(key.position()));
             let both = line.ends.map(|end| held(lab, end, inside).len() as u64);
             prop_assert_eq!((frame.bytes.key_count, frame.bytes.measured_at), (both[0].max(both[1]), lab.now()));
@@ -143,7 +146,7 @@ proptest! {
                 }
                 seen = written;
             }
-            let shown = copy.exchange(line.id, None).expect("it is kept").differing_keys;
+            let shown = merkle::exchange(&copy, line.id, None).expect("it is kept").differing_keys;
             let shown = shown.iter().map(|differing| {
                 let held = differing.held_when_compared.each_ref();
                 (differing.key.clone(), held.map(|versions| versions.iter().map(|version| version.dot.clone()).collect()))
@@ -178,7 +181,7 @@ fn check_exchange(
     ranges: &[Range],
     entries: &[Entry],
 ) -> Result<(), TestCaseError> {
-    let frame = lab.exchange(exchange, None).expect("it is kept");
+    let frame = merkle::exchange(lab, exchange, None).expect("it is kept");
     let mut compared = BTreeMap::new();
     let mut named = Vec::new();
     let mut leaves: BTreeMap<(Instant, NodeId), [u32; 2]> = BTreeMap::new();
@@ -207,8 +210,9 @@ fn check_exchange(
         }
     }
     for (index, range) in ranges.iter().enumerate() {
-        let trees =
-            lab.exchange(exchange, Some(index)).and_then(|frame| frame.trees).expect("a range");
+        let trees = merkle::exchange(lab, exchange, Some(index))
+            .and_then(|frame| frame.trees)
+            .expect("a range");
         let shown = trees.nodes.iter().map(|node| (node.number, node.hashes));
         let expected = compared.iter().filter(|((end, _), _)| *end == range.end);
         let expected: BTreeMap<u32, [u64; 2]> =
@@ -261,8 +265,8 @@ fn keys_that_differ_after_a_cut_without_hints_are_found_and_repaired() {
     lab.advance_to(ms(9_000));
     let mut repaired = 0;
     lab.advance_to(ms(25_000));
-    for line in lab.exchanges() {
-        let frame = lab.exchange(line.id, None).expect("it is listed");
+    for line in exchanges(&lab) {
+        let frame = merkle::exchange(&lab, line.id, None).expect("it is listed");
         assert!(frame.bytes.sent == line.bytes && line.ended.is_some());
         if line.differing_key_count == 0 {
             // If many keys differ and all are few and small, the hashes cost more than sending every key.
@@ -281,7 +285,7 @@ fn keys_that_differ_after_a_cut_without_hints_are_found_and_repaired() {
             .count();
     }
     assert!(repaired > 3, "C was cut off for six seconds");
-    let newest = lab.exchanges().remove(0);
+    let newest = exchanges(&lab).remove(0);
     assert_eq!(newest.ended.map(|(_, ending)| ending), Some(ExchangeEnding::Complete));
     assert_eq!(newest.differing_key_count, 0, "all replicas are equal at the end");
 }
@@ -290,17 +294,17 @@ fn keys_that_differ_after_a_cut_without_hints_are_found_and_repaired() {
 fn a_crash_of_its_initiator_breaks_an_exchange_off() {
     let mut timeline = Timeline::new(open(14, 4));
     timeline.search_forward(Landmark::Exchange, 1_000_000);
-    let line = timeline.lab().exchanges().remove(0);
+    let line = exchanges(timeline.lab()).remove(0);
     timeline.command(Command::Crash(line.ends[0])).expect("it runs");
-    let broken = timeline.lab().exchange(line.id, None).and_then(|frame| frame.summary);
+    let broken = merkle::exchange(timeline.lab(), line.id, None).and_then(|frame| frame.summary);
     assert_eq!(
         broken.and_then(|line| line.ended),
         Some((timeline.now(), ExchangeEnding::Interrupted))
     );
     let from_disk =
-        timeline.lab().current_merkle_trees(line.ends, None).expect("the disk is still there");
+        current_merkle_trees(timeline.lab(), line.ends, None).expect("the disk is still there");
     timeline.command(Command::Restart(line.ends[0])).expect("it is down");
-    let kept = timeline.lab().current_merkle_trees(line.ends, None).expect("both run");
+    let kept = current_merkle_trees(timeline.lab(), line.ends, None).expect("both run");
     assert_eq!(
         from_disk.trees, kept.trees,
         "a stopped node has the trees that it builds at its start"
@@ -311,10 +315,10 @@ fn a_crash_of_its_initiator_breaks_an_exchange_off() {
 fn a_message_lost_to_a_cut_is_reported_as_lost() {
     let mut timeline = Timeline::new(open(14, 4));
     timeline.search_forward(Landmark::Exchange, 1_000_000);
-    let line = timeline.lab().exchanges().remove(0);
+    let line = exchanges(timeline.lab()).remove(0);
     timeline.command(Command::Isolate(line.ends[1])).expect("it is there");
     timeline.advance_to(timeline.now() + Duration::from_ms(2_000));
-    let frame = timeline.lab().exchange(line.id, None).expect("it is kept");
+    let frame = merkle::exchange(timeline.lab(), line.id, None).expect("it is kept");
     let first = frame.messages[0];
     assert_eq!((first.from, first.to), (line.ends[0], line.ends[1]));
     assert!(matches!(first.fate, Fate::Lost(_, Loss::Cut)), "{first:?}");
@@ -343,7 +347,7 @@ fn an_exchange_that_found_a_key_is_kept_longer_than_those_that_found_none() {
     lab.advance_to(ms(2_000));
     lab.command(Command::Heal).expect("something is cut");
     lab.advance_to(ms(120_000));
-    let found: Vec<u32> = lab.exchanges().iter().map(|line| line.differing_key_count).collect();
+    let found: Vec<u32> = exchanges(&lab).iter().map(|line| line.differing_key_count).collect();
     assert!(found.len() > 24 && found.ends_with(&[1]), "{found:?}");
 }
 
@@ -351,12 +355,12 @@ fn an_exchange_that_found_a_key_is_kept_longer_than_those_that_found_none() {
 fn the_record_of_exchanges_is_bounded_and_follows_a_seek() {
     let mut timeline = Timeline::new(open(3, 2));
     timeline.advance_to(ms(10_000));
-    let then = timeline.lab().exchanges();
+    let then = exchanges(timeline.lab());
     timeline.advance_to(ms(120_000));
-    let lines = timeline.lab().exchanges();
+    let lines = exchanges(timeline.lab());
     assert!((24..=48).contains(&lines.len()), "{}", lines.len());
     assert!(lines.is_sorted_by(|a, b| a.began_at >= b.began_at));
     timeline.seek(ms(10_000));
-    assert_eq!(timeline.lab().exchanges(), then);
-    assert!(timeline.lab().exchange(RequestId(7), None).is_none());
+    assert_eq!(exchanges(timeline.lab()), then);
+    assert!(merkle::exchange(timeline.lab(), RequestId(7), None).is_none());
 }

@@ -1,5 +1,6 @@
 //! Explanations: each test runs commands on a real cluster, and the sentences must name the causes.
 
+use ringside_lab::explain;
 use ringside_lab::explain::Explanation;
 use ringside_lab::scenario::LatencyModel;
 use ringside_lab::{BuiltIn, Command, Duration, Instant, Lab, NodeId, RequestId};
@@ -39,7 +40,7 @@ fn get(lab: &mut Lab, through: NodeId) -> RequestId {
 
 /// Explains a request, and checks that the journal contains the evidence of every sentence.
 fn explain(lab: &Lab, request: RequestId) -> Explanation {
-    let explanation = lab.explain(request).expect("the journal reaches back to it");
+    let explanation = explain::explain(lab, request).expect("the journal reaches back to it");
     for number in explanation.sentences.iter().flat_map(|sentence| &sentence.entries) {
         assert!(lab.journal(*number..number + 1).next().is_some(), "entry {number}");
     }

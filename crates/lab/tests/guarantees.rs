@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use ringside_lab::guarantees;
+use ringside_lab::guarantees::guarantee_under;
 use ringside_lab::guarantees::{Exception, ReadGuarantee, Strength};
 use ringside_lab::{
     BuiltIn, Command, Duration, Focus, Instant, Lab, Level, NodeId, Operation, Placement, Regions,
@@ -33,7 +35,7 @@ impl Followed {
         let expected = match command {
             Command::Quorum { n, r, w } => ringside_lab::Quorum::new(n, r, w)
                 .ok()
-                .map(|quorum| self.lab.guarantee_under(quorum)),
+                .map(|quorum| guarantee_under(&self.lab, quorum)),
             _ => None,
         };
         self.reads.values_mut().for_each(|guarantee| *guarantee = None);
@@ -41,7 +43,7 @@ impl Followed {
             && let Some(Strength::Kept) = expected.as_ref().map(ReadGuarantee::strength)
         {
             assert_eq!(
-                self.lab.guarantee().strength(),
+                guarantees::guarantee(&self.lab).strength(),
                 Strength::Kept,
                 "{expected:?} was expected"
             );
@@ -62,7 +64,7 @@ impl Followed {
         for entry in new {
             match &entry.kind {
                 EntryKind::Invoked { request, operation: Operation::Get, .. } => {
-                    let guarantee = self.lab.guarantee();
+                    let guarantee = guarantees::guarantee(&self.lab);
                     self.kept += u64::from(guarantee.strength() == Strength::Kept);
                     self.reads.insert(*request, Some(guarantee));
                 }
@@ -229,14 +231,14 @@ fn writes_under_a_weaker_quorum_are_guaranteed_only_once_they_are_repaired() {
     let mut run = Followed::of(scenario(3, r#"{ "read_repair": "off" }"#));
     run.command(Command::Quorum { n: 3, r: 1, w: 1 });
     assert_eq!(
-        run.lab.guarantee().describe(),
+        guarantees::guarantee(&run.lab).describe(),
         "Read and write quorums may not overlap, so a read can be stale."
     );
     run.command(Command::Partition(vec![NodeId(0), NodeId(1)]));
     run.run(2_000);
     run.command(Command::Heal);
     run.command(Command::Quorum { n: 3, r: 2, w: 2 });
-    let guarantee = run.lab.guarantee();
+    let guarantee = guarantees::guarantee(&run.lab);
     let [Exception::UnderReplicated(keys)] = guarantee.exceptions[..] else {
         panic!("{guarantee:?}")
     };
@@ -246,7 +248,12 @@ fn writes_under_a_weaker_quorum_are_guaranteed_only_once_they_are_repaired() {
     assert_eq!(guarantee.strength_for_new_writes(), Strength::Kept);
     run.run(8_000);
     assert!(!run.broken.is_empty(), "reads were stale until then");
-    assert_eq!(run.lab.guarantee().strength(), Strength::Kept, "{:?}", run.lab.guarantee());
+    assert_eq!(
+        guarantees::guarantee(&run.lab).strength(),
+        Strength::Kept,
+        "{:?}",
+        guarantees::guarantee(&run.lab)
+    );
 }
 
 #[test]
@@ -258,7 +265,7 @@ fn the_guarantee_is_kept_while_a_node_joins() {
     run.run(1_000);
     run.command(Command::Join(NodeId(5)));
     run.run(1_500);
-    let guarantee = run.lab.guarantee();
+    let guarantee = guarantees::guarantee(&run.lab);
     assert!(guarantee.are_ranges_moving && guarantee.strength() == Strength::Kept, "{guarantee:?}");
     assert_eq!(guarantee.describe(), "Read and write quorums always share at least one replica.");
     assert_eq!(
@@ -275,13 +282,15 @@ fn a_sloppy_quorum_guarantees_nothing_as_soon_as_nodes_can_be_suspected() {
         format!(r#"{{ "quorum": {{ "sloppy": true }}, "gossip": {{ "on": {gossip} }} }}"#)
     };
     let lab = |gossip| Lab::open(scenario(1, &store(gossip))).expect("a run");
-    assert_eq!(lab(false).guarantee().strength(), Strength::Kept);
-    assert_eq!(lab(true).guarantee().exceptions, [Exception::Fallbacks(Vec::new())]);
+    assert_eq!(guarantees::guarantee(&lab(false)).strength(), Strength::Kept);
+    assert_eq!(guarantees::guarantee(&lab(true)).exceptions, [Exception::Fallbacks(Vec::new())]);
     let mut lab = lab(true);
     lab.advance_to(Instant::from_us(3_000_000));
     lab.command(Command::Crash(NodeId(2))).expect("a crash");
     lab.advance_to(Instant::from_us(9_000_000));
-    let [reason, ..] = &lab.guarantee().exceptions[..] else { panic!("it promises something") };
+    let [reason, ..] = &guarantees::guarantee(&lab).exceptions[..] else {
+        panic!("it promises something")
+    };
     assert_eq!(reason.describe(), "Sloppy quorum: fallbacks vote in place of C.");
 }
 
@@ -314,27 +323,30 @@ fn the_last_write_wins_only_by_clocks_that_are_right() {
     let mut scenario = scenario(1, r#"{ "versions": { "order": "last_write_wins" } }"#);
     scenario.workload.on = false;
     let mut lab = Lab::open(scenario).expect("a run");
-    assert_eq!(lab.guarantee().strength(), Strength::Kept);
+    assert_eq!(guarantees::guarantee(&lab).strength(), Strength::Kept);
     let clock = |skew: &str| {
         let json = format!(r#"{{ "clock": {{ "node": "C", "skew": "{skew}" }} }}"#);
         serde_json::from_str::<Command>(&json).expect("a command")
     };
     lab.command(clock("60s")).expect("a clock");
-    assert_eq!(lab.guarantee().exceptions, [Exception::WrongClocksWithTimestamps(vec![NodeId(2)])]);
+    assert_eq!(
+        guarantees::guarantee(&lab).exceptions,
+        [Exception::WrongClocksWithTimestamps(vec![NodeId(2)])]
+    );
     let answers = answers(&mut lab, &[("first", 2), ("second", 0), ("", 0)]);
     assert_eq!(answers, ["first"], "the second write was acknowledged, and is lost");
     lab.command(clock("0ms")).expect("a clock");
-    assert_eq!(lab.guarantee().strength(), Strength::Kept);
+    assert_eq!(guarantees::guarantee(&lab).strength(), Strength::Kept);
 }
 
 #[test]
 fn values_that_expire_need_clocks_that_are_right() {
     let scenario = BuiltIn::find("clocks").expect("built in").scenario().expect("a scenario");
     let mut lab = Lab::open(scenario).expect("a run");
-    assert_eq!(lab.guarantee().strength(), Strength::Kept, "no value expires yet");
+    assert_eq!(guarantees::guarantee(&lab).strength(), Strength::Kept, "no value expires yet");
     lab.advance_to(Instant::from_us(7_500_000));
     assert_eq!(
-        lab.guarantee().exceptions,
+        guarantees::guarantee(&lab).exceptions,
         [Exception::WrongClocksWithExpiry(vec![NodeId(2), NodeId(4)])]
     );
     let answers = answers(&mut lab, &[("", 2), ("", 0)]);
@@ -364,6 +376,6 @@ fn a_read_of_all_replicas_misses_neither_side_of_a_partition() {
         lab.advance_to(lab.now() + Duration::from_secs(1));
     }
     let strength =
-        |r, w| lab.guarantee_under(ringside_lab::Quorum::new(3, r, w).unwrap()).strength();
+        |r, w| guarantee_under(&lab, ringside_lab::Quorum::new(3, r, w).unwrap()).strength();
     assert_eq!([strength(3, 1), strength(2, 2)], [Strength::Kept, Strength::Broken]);
 }

@@ -3,6 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use proptest::prelude::*;
+use ringside_lab::hash_ring;
+use ringside_lab::hash_ring::hash_ring_data;
+use ringside_lab::hash_ring::last_member_change;
 use ringside_lab::hash_ring::{Agreement, HashRingData};
 use ringside_lab::settings::Order;
 use ringside_lab::{BuiltIn, Command, Duration, Focus, Instant, Lab, NodeId};
@@ -97,7 +100,7 @@ proptest! {
         let mut lab = open(SCENARIOS[which], seed);
         for stop in stops {
             lab.advance_to(lab.now() + Duration::from_ms(stop));
-            let frame = lab.hash_ring_data(usize::MAX);
+            let frame = hash_ring_data(&lab, usize::MAX);
             let expected = naive(&lab);
             prop_assert_eq!(&listed(&frame), &expected);
             prop_assert_eq!(frame.key_count, expected.len() as u64);
@@ -117,7 +120,7 @@ proptest! {
             // A node that is down already cannot crash, but its disk can be wiped.
             let _ = lab.command(Command::Crash(NodeId(node)));
             if lab.command(Command::Wipe(NodeId(node))).is_ok() {
-                prop_assert_eq!(&listed(&lab.hash_ring_data(usize::MAX)), &naive(&lab));
+                prop_assert_eq!(&listed(&hash_ring_data(&lab, usize::MAX)), &naive(&lab));
             }
         }
     }
@@ -130,11 +133,11 @@ proptest! {
     ) {
         let mut lab = open("hints", seed);
         lab.advance_to(ms(until));
-        let all = lab.hash_ring_data(usize::MAX);
-        let some = lab.hash_ring_data(most);
+        let all = hash_ring_data(&lab, usize::MAX);
+        let some = hash_ring_data(&lab, most);
         prop_assert_eq!(some.keys.len(), most.min(all.keys.len()));
         prop_assert_eq!((some.key_count, some.disagreeing_count), (all.key_count, all.disagreeing_count));
-        let worth = |point: &ringside_lab::hash_ring::KeyPoint| (point.agreement != Agreement::Full, point.request_count);
+        let worth = |point: &hash_ring::KeyPoint| (point.agreement != Agreement::Full, point.request_count);
         let least = some.keys.iter().map(worth).min();
         let left: Vec<_> = all.keys.iter().filter(|point| !some.keys.contains(point)).collect();
         prop_assert_eq!(left.len() + some.keys.len(), all.keys.len());
@@ -147,7 +150,7 @@ fn the_backlog_is_at_the_node_that_was_down_and_is_paid_by_its_repair() {
     let mut lab = open("hints", 3);
     lab.advance_to(ms(11_900));
     // B is down: no message is in flight to it, and hints wait for it.
-    let frame = lab.hash_ring_data(usize::MAX);
+    let frame = hash_ring_data(&lab, usize::MAX);
     let lacks = |frame: &HashRingData, node: u16| {
         frame.keys.iter().filter(|point| point.lacking.contains(&NodeId(node))).count() as u32
     };
@@ -157,7 +160,7 @@ fn the_backlog_is_at_the_node_that_was_down_and_is_paid_by_its_repair() {
     assert!(lacks(&frame, 1) >= backlog);
     assert!(frame.nodes.iter().all(|node| node.id == NodeId(1) || node.overdue == 0));
     lab.advance_to(ms(25_000));
-    let frame = lab.hash_ring_data(usize::MAX);
+    let frame = hash_ring_data(&lab, usize::MAX);
     assert!(frame.nodes.iter().all(|node| node.backlog == 0));
     assert_eq!(frame.disagreeing_count, 0);
 }
@@ -183,7 +186,7 @@ fn fetches_are_those_that_began_in_the_journal_and_have_not_ended() {
             }
         };
         while !lab.advance_with(ms(step * 100), u64::MAX, &mut take) {}
-        let frame = lab.hash_ring_data(0);
+        let frame = hash_ring_data(&lab, 0);
         let listed: Vec<(NodeId, NodeId)> =
             frame.fetches.iter().filter_map(|fetch| Some((fetch.to, fetch.from?))).collect();
         let mut expected: Vec<_> = running.iter().map(|((to, _), from)| (*to, *from)).collect();
@@ -208,7 +211,7 @@ fn fetches_are_those_that_began_in_the_journal_and_have_not_ended() {
         }
     }
     assert!(most > 0 && moved, "the run must include fetches");
-    assert!(lab.hash_ring_data(0).fetches.is_empty());
+    assert!(hash_ring_data(&lab, 0).fetches.is_empty());
 }
 
 #[test]
@@ -216,12 +219,13 @@ fn a_handover_lists_exactly_the_keys_that_get_another_owner() {
     for name in ["join-leave", "equal-partitions", "placed-tokens"] {
         let mut lab = open(name, 1);
         let before = lab.cluster().ring().clone();
-        assert_eq!(lab.last_member_change(), None);
+        assert_eq!(last_member_change(&lab), None);
         while lab.cluster().ring().nodes() == before.nodes() {
             assert!(lab.step(), "a node joins in {name}");
         }
         let after = lab.cluster().ring();
-        let handover = lab.handover(lab.last_member_change().expect("a node has joined"));
+        let handover =
+            hash_ring::handover(&lab, last_member_change(&lab).expect("a node has joined"));
         let nodes = before.nodes().len() as u64;
         let mut moved_by_modulo = 0;
         for number in 0..5_000 {

@@ -1,5 +1,6 @@
 //! One person who writes through several nodes: what her clients know, and how the key ends up.
 
+use ringside_lab::frame::client_reads;
 use ringside_lab::frame::{ClientReads, VersionFrame};
 use ringside_lab::{BuiltIn, ClientId, Command, Duration, Focus, Lab, NodeId};
 
@@ -43,7 +44,7 @@ fn writes_on_both_sides_of_a_partition_leave_two_siblings() {
     lab.command(Command::Partition(vec![there])).expect("two sides");
     put(&mut lab, "red", Some(here));
     run_for(&mut lab, 600);
-    let ClientReads { read, unread, .. } = lab.client_reads(KEY, ClientId::at(there));
+    let ClientReads { read, unread, .. } = client_reads(&lab, KEY, ClientId::at(there));
     assert_eq!((values(&read), values(&unread)), (vec![], vec!["red"]), "red has replaced blue");
     put(&mut lab, "green", Some(there));
     run_for(&mut lab, 600);
@@ -61,7 +62,7 @@ fn writes_on_both_sides_of_a_partition_leave_two_siblings() {
     assert_eq!(returned, ["green", "red"]);
 
     // The get is known at every node, so that a write through any of them replaces both.
-    let ClientReads { read, unread, .. } = lab.client_reads(KEY, ClientId::at(list[1]));
+    let ClientReads { read, unread, .. } = client_reads(&lab, KEY, ClientId::at(list[1]));
     assert_eq!((read.len(), unread.len()), (2, 0));
 
     // A link repeats what the clients knew.

@@ -2,6 +2,8 @@
 //! commands of a schedule.
 
 use proptest::prelude::*;
+use ringside_lab::explain::explain;
+use ringside_lab::frame::log;
 use ringside_lab::timeline::Timeline;
 use ringside_lab::{
     BUILT_IN, Command, Duration, Endpoint, Focus, InFlight, Instant, Lab, NodeId, Planned, Scenario,
@@ -55,7 +57,7 @@ fn plans_are_listed_executed_on_time_and_can_be_cancelled() {
     lab.advance_to(at_ms(3_000));
     assert_eq!(up(&lab), [true; 5]);
     assert!(planned(&lab).is_empty());
-    let log = lab.log(usize::MAX);
+    let log = log(&lab, usize::MAX);
     assert!(log.iter().any(|line| line.text == "no longer scheduled: crash B"), "{log:?}");
     let past = lab.command(plan(3_000, Command::Heal)).expect_err("not in the future").to_string();
     assert!(past.contains("the time is now 3.000000 s"), "{past}");
@@ -82,7 +84,7 @@ fn a_plan_that_is_impossible_when_due_is_logged_and_the_run_continues() {
     let mut lab = quiet();
     lab.command(plan(100, Command::Restart(NodeId(0)))).expect("ahead");
     lab.advance_to(at_ms(200));
-    let log = lab.log(usize::MAX);
+    let log = log(&lab, usize::MAX);
     assert!(log.iter().any(|line| line.text.contains("node A is already running")), "{log:?}");
 }
 
@@ -163,7 +165,7 @@ fn a_loss_is_explained_by_the_lossy_link() {
     let put = Command::Put { key: "colour".into(), value: "blue".into(), through, ttl: None };
     let request = lab.command(put).expect("asked").expect("a request");
     lab.advance_to(at_ms(3_000));
-    let explanation = format!("{:?}", lab.explain(request).expect("it is known"));
+    let explanation = format!("{:?}", explain(&lab, request).expect("it is known"));
     assert!(
         explanation.contains("its link has been losing 100.0% of messages since"),
         "{explanation}"

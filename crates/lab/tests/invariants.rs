@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use ringside_lab::guarantees::invariants;
 use ringside_lab::guarantees::{Finding, Invariant, InvariantStatus, Outcome, Violation};
 use ringside_lab::settings::Order;
 use ringside_lab::timeline::{Mark, MarkKind, Timeline};
@@ -44,7 +45,7 @@ pub(crate) fn compare_with_marks(lab: &Lab, marks: &[Mark], context: &str) {
         let mark = marks.iter().find(|mark| mark.kind == kind);
         mark.map(|mark| (mark.at, mark.entry_number, mark.request))
     };
-    let list = lab.invariants(None);
+    let list = invariants(lab, None);
     let stale = measured.staleness.stale;
     let sessions = &measured.sessions;
     let counted = [
@@ -74,7 +75,7 @@ pub(crate) fn compare_with_verdict(
     verdict: &Verdict,
     context: &str,
 ) -> Vec<InvariantStatus> {
-    let list = lab.invariants(Some(verdict));
+    let list = invariants(lab, Some(verdict));
     assert_eq!(list.len(), Invariant::ALL.len());
     let broken = |invariant| evidence(&list, invariant).is_some();
     assert_eq!(broken(Invariant::Linearizable), verdict.linearizable == Some(false), "{context}");
@@ -132,17 +133,17 @@ fn the_list_is_of_the_moment_shown() {
         let mut timeline = Timeline::new(lab);
         let key = if keys.iter().any(|candidate| candidate == key) { key } else { &keys[0] };
         let verdict = timeline.verdict(key);
-        let last = timeline.lab().invariants(verdict.as_ref());
+        let last = invariants(timeline.lab(), verdict.as_ref());
         for invariant in Invariant::ALL {
             let Some(first) = evidence(&last, invariant).cloned() else { continue };
             let context = format!("{name}: {invariant:?}: {first:?}");
             assert!(timeline.seek_entry(first.entry), "{context}");
             let verdict = timeline.verdict(key);
-            let then = timeline.lab().invariants(verdict.as_ref());
+            let then = invariants(timeline.lab(), verdict.as_ref());
             assert_eq!(evidence(&then, invariant), Some(&first), "{context}");
             timeline.step_back();
             let verdict = timeline.verdict(key);
-            let before = timeline.lab().invariants(verdict.as_ref());
+            let before = invariants(timeline.lab(), verdict.as_ref());
             let broken = before.iter().find(|status| status.invariant == invariant);
             let is_broken = broken.is_some_and(|status| status.outcome() == Outcome::Broken);
             assert!(!is_broken, "{context}: {before:#?}");
@@ -208,7 +209,7 @@ fn nothing_breaks_while_it_is_guaranteed() {
                 });
             }
             let verdict = (step % 20 == 18).then(|| lab.verdict("k1")).flatten();
-            let list = lab.invariants(verdict.as_ref());
+            let list = invariants(&lab, verdict.as_ref());
             for status in &list {
                 let index = status.invariant as usize;
                 if status.why_not_guaranteed.is_some() {
@@ -235,7 +236,7 @@ fn nothing_breaks_while_it_is_guaranteed() {
 fn a_guarantee_depends_on_the_present_settings_and_a_finding_on_the_whole_run() {
     let mut lab = Lab::open(scenario("pbs")).expect("a run");
     lab.advance_to(Instant::from_us(5_000_000));
-    let before = lab.invariants(None);
+    let before = invariants(&lab, None);
     let overlap = status(&before, Invariant::Overlap);
     assert_eq!(overlap.outcome(), Outcome::Broken);
     let reason = overlap.why_not_guaranteed.as_deref().expect("R and W are one");
@@ -247,7 +248,7 @@ fn a_guarantee_depends_on_the_present_settings_and_a_finding_on_the_whole_run() 
     let quorum = Quorum::new(3, 2, 3).expect("possible");
     lab.command(Command::Quorum { n: quorum.n(), r: quorum.r(), w: quorum.w() }).expect("possible");
     lab.advance_to(Instant::from_us(60_000_000));
-    let after = lab.invariants(None);
+    let after = invariants(&lab, None);
     assert_eq!(status(&after, Invariant::Overlap).why_not_guaranteed, None);
     assert_eq!(evidence(&after, Invariant::Overlap).cloned(), first, "the past stays as it was");
 }

@@ -1,6 +1,7 @@
 //! Stepping by messages of an operation and by operations, compared with the whole journal.
 
 use proptest::prelude::*;
+use ringside_lab::explain::explain;
 use ringside_lab::timeline::{Landmark, SearchBack, SearchForward, Timeline};
 use ringside_lab::{BuiltIn, Duration, Instant, Lab, MessageKind, RequestId};
 use ringside_sim::EntryKind;
@@ -180,7 +181,7 @@ fn a_stale_read_has_the_same_explanation_in_the_present_and_after_a_seek_back() 
     let forward = {
         let mut lab = Lab::open(timeline.lab().scenario().clone()).expect("it can be opened");
         lab.advance_to(ms(7_000));
-        lab.explain(request).expect("the journal reaches back")
+        explain(&lab, request).expect("the journal reaches back")
     };
     let back = timeline.explain(request).expect("the journal is rebuilt");
     assert_eq!(back.title, "this read was stale");

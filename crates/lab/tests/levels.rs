@@ -1,8 +1,13 @@
 //! Data centres, racks and consistency levels in scenarios, links, commands, frames and guarantees.
 
+use ringside_lab::frame::log;
 use ringside_lab::frame::{Frame, Vote};
+use ringside_lab::guarantees;
 use ringside_lab::guarantees::Strength;
+use ringside_lab::guarantees::centres_guarantee;
+use ringside_lab::guarantees::invariants;
 use ringside_lab::scenario::{read_json, set};
+use ringside_lab::staleness::model_parameters;
 use ringside_lab::twins::TwinSetting;
 use ringside_lab::{
     BuiltIn, Command, Duration, Focus, Instant, Lab, Level, Levels, NodeId, Quorum, Scenario, pbs,
@@ -99,7 +104,7 @@ fn a_frame_has_the_data_centres_and_the_levels_in_force() {
     assert_eq!(in_force(&frame), (local, Some(Level::EachQuorum), sizes(2, 4)));
     lab.command(Command::Quorum { n: 6, r: 3, w: 5 }).expect("possible");
     assert_eq!(in_force(&lab.frame(&Focus::default())), (None, None, sizes(3, 5)));
-    let log: Vec<String> = lab.log(usize::MAX).into_iter().map(|line| line.text).collect();
+    let log: Vec<String> = log(&lab, usize::MAX).into_iter().map(|line| line.text).collect();
     for line in [
         "the consistency levels are now: reads at LOCAL_QUORUM, writes at EACH_QUORUM",
         "the consistency levels are now: none",
@@ -169,7 +174,7 @@ fn levels_guarantee_what_their_sets_share() {
         (One, One, false, false, false),
     ] {
         lab.command(levels(read, write)).expect("possible");
-        let guarantee = lab.centres_guarantee().expect("there are data centres");
+        let guarantee = centres_guarantee(&lab).expect("there are data centres");
         let shared = (guarantee.shared_within > 0, guarantee.shared_between > 0);
         assert_eq!(
             (shared, guarantee.survives_loss),
@@ -177,10 +182,10 @@ fn levels_guarantee_what_their_sets_share() {
             "{read}, {write}"
         );
         let strength = if between { Strength::Kept } else { Strength::Absent };
-        assert_eq!(lab.guarantee().strength(), strength, "{read}, {write}");
+        assert_eq!(guarantees::guarantee(&lab).strength(), strength, "{read}, {write}");
     }
     lab.command(levels(LocalQuorum, LocalQuorum)).expect("possible");
-    let overlap = &lab.invariants(None)[1];
+    let overlap = &invariants(&lab, None)[1];
     assert_eq!(
         overlap.why_not_guaranteed.as_deref(),
         Some(
@@ -188,10 +193,14 @@ fn levels_guarantee_what_their_sets_share() {
              data centre until that write arrives."
         )
     );
-    let predicted = lab.model_parameters().expect("a model").wars.levels();
+    let predicted = model_parameters(&lab).expect("a model").wars.levels();
     assert_eq!(predicted.read.map(pbs::Level::name), Some("LOCAL_QUORUM"));
     lab.command(Command::Quorum { n: 6, r: 3, w: 4 }).expect("possible");
-    assert_eq!(lab.guarantee().strength(), Strength::Kept, "any three and any four of six");
+    assert_eq!(
+        guarantees::guarantee(&lab).strength(),
+        Strength::Kept,
+        "any three and any four of six"
+    );
     assert_eq!(lab.cluster().levels(), Levels::default());
 }
 

@@ -1,5 +1,7 @@
 //! Sequences of messages, compared with what the simulator carries.
 
+use ringside_lab::messages::related_operations;
+use ringside_lab::pace::is_under_way;
 use ringside_lab::timeline::Timeline;
 use ringside_lab::{
     Anomaly, BuiltIn, Contents, EntryKind, Focus, Instant, Lab, Operation, RequestId,
@@ -39,7 +41,7 @@ fn a_sequence_foresees_each_message_with_its_contents() {
             let digest = timeline.lab().digest();
             let foreseen = timeline.messages(&[request]);
             assert_eq!(timeline.lab().digest(), digest, "the run does not move");
-            while timeline.lab().is_under_way(request) {
+            while is_under_way(timeline.lab(), request) {
                 let flights = timeline.lab().cluster().in_flight_with_contents(None);
                 for (flight, contents, _) in
                     flights.filter(|(flight, ..)| flight.request == request)
@@ -78,7 +80,7 @@ fn a_stale_read_comes_with_the_write_that_it_missed() {
             break read;
         }
     };
-    let related = timeline.lab().related_operations(&read);
+    let related = related_operations(timeline.lab(), &read);
     let sequence = timeline.messages(&related);
     // If the read also returned siblings, their writes are shown too, before the write that it missed.
     let write = sequence

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use ringside_lab::Person;
+use ringside_lab::guarantees::invariants_of_all_keys;
 use ringside_lab::guarantees::{Finding, Invariant};
 use ringside_lab::model_checking::{
     Faults, Inquiry, Limits, ModelCheckResult, ModelSetup, OutcomeSearch, Question, Script,
@@ -63,7 +64,7 @@ fn moves(sizes: [u16; 3], fields: &[&str], faults: Faults, question: Question) -
 }
 
 fn broken(lab: &Lab) -> BTreeSet<Invariant> {
-    let all = lab.invariants_of_all_keys().into_iter();
+    let all = invariants_of_all_keys(lab).into_iter();
     all.filter(|status| matches!(status.finding, Finding::Broken(_)))
         .map(|status| status.invariant)
         .collect()
@@ -192,8 +193,7 @@ fn prove(all: impl Iterator<Item = [u16; 3]>, fields: &[&str]) -> Vec<String> {
         let mut lab = run(sizes, fields);
         let breakable = breakable(&ModelSetup::of_run(&lab).unwrap());
         lab.command(ringside_lab::Command::Get { key: "colour".into(), through: None }).unwrap();
-        for status in lab
-            .invariants_of_all_keys()
+        for status in invariants_of_all_keys(&lab)
             .into_iter()
             .filter(|status| status.invariant != Invariant::Agreement)
         {

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use ringside_lab::pbs::{Coordinator, Delay, Layout, Preset, ReadsTo};
 use ringside_lab::scenario::{read_json, set};
+use ringside_lab::staleness;
 use ringside_lab::staleness::ModelParameters;
 use ringside_lab::{BUILT_IN, Command, Instant, Lab, Scenario};
 use ringside_store::Key;
@@ -34,7 +35,7 @@ fn open(changes: &[(&str, &str)]) -> Lab {
 }
 
 fn model_parameters(changes: &[(&str, &str)]) -> ModelParameters {
-    open(changes).model_parameters().expect("it can be predicted")
+    staleness::model_parameters(&open(changes)).expect("it can be predicted")
 }
 
 #[test]
@@ -163,19 +164,19 @@ fn a_fault_is_a_caveat_while_it_lasts() {
     let command = |text: &str| serde_json::from_str::<Command>(text).expect("a command");
     for (begins, ends, expected) in cases {
         lab.command(command(begins)).expect("possible");
-        assert_eq!(only(&lab.model_parameters().expect("possible").caveats), expected);
+        assert_eq!(only(&staleness::model_parameters(&lab).expect("possible").caveats), expected);
         lab.command(command(ends)).expect("possible");
-        assert_eq!(lab.model_parameters().expect("possible").caveats, [""; 0]);
+        assert_eq!(staleness::model_parameters(&lab).expect("possible").caveats, [""; 0]);
     }
     lab.command(command(r#"{"settings": {"gossip": {"on": true}, "read_repair": "off"}}"#))
         .expect("on");
     lab.command(command(r#"{"put": {"key": "k", "value": "v"}}"#)).expect("possible");
     lab.advance_to(Instant::from_us(500_000));
     lab.command(command(r#"{"join": "F"}"#)).expect("possible");
-    let caveats = lab.model_parameters().expect("possible").caveats;
+    let caveats = staleness::model_parameters(&lab).expect("possible").caveats;
     assert_eq!(only(&caveats), "Ranges are moving to or from these nodes: F.");
     lab.advance_to(Instant::from_us(20_000_000));
-    assert_eq!(lab.model_parameters().expect("possible").caveats, [""; 0]);
+    assert_eq!(staleness::model_parameters(&lab).expect("possible").caveats, [""; 0]);
 }
 
 #[test]
@@ -223,7 +224,7 @@ fn the_regions_of_the_nodes_are_part_of_the_model() {
 fn an_impossible_prediction_returns_the_reason() {
     let lab = open(&[("cluster.nodes", "70"), ("cluster.n", "65")]);
     assert_eq!(
-        lab.model_parameters().unwrap_err().to_string(),
+        staleness::model_parameters(&lab).unwrap_err().to_string(),
         "n is 65, but must be from 1 to 64"
     );
 }

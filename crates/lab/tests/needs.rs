@@ -1,5 +1,6 @@
 //! Settings that need another setting: alone they change nothing, and the suggested fix gives them their effect.
 
+use ringside_lab::guarantees::centres_guarantee;
 use ringside_lab::guarantees::{DependentSetting, UnmetDependency, unmet_dependencies};
 use ringside_lab::{
     BuiltIn, Command, Duration, Instant, Lab, Level, NodeId, Quorum, Scenario, Settings,
@@ -37,7 +38,7 @@ fn answers(mut lab: Lab) -> (Vec<String>, u64) {
 }
 
 fn all_needs(lab: &Lab) -> Vec<UnmetDependency> {
-    unmet_dependencies(lab.cluster().settings(), lab.cluster().quorum(), lab.centres_guarantee())
+    unmet_dependencies(lab.cluster().settings(), lab.cluster().quorum(), centres_guarantee(lab))
 }
 
 fn need(lab: &Lab, of: DependentSetting) -> Option<UnmetDependency> {

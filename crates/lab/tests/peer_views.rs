@@ -1,6 +1,7 @@
 //! Membership views and phi traces, compared with a naive look at every pair of nodes after every step.
 
 use proptest::prelude::*;
+use ringside_lab::gossip;
 use ringside_lab::gossip::PhiTrace;
 use ringside_lab::gossip::{PeerView, PeerViewError};
 use ringside_lab::timeline::Timeline;
@@ -25,7 +26,7 @@ fn ms(ms: u64) -> Instant {
 
 /// Compares the peer views with the state of each pair of nodes.
 fn check(lab: &Lab) -> Result<(), TestCaseError> {
-    let peer_views = lab.peer_views();
+    let peer_views = gossip::peer_views(lab);
     let views: Vec<_> = lab.cluster().nodes().collect();
     prop_assert_eq!(peer_views.rows.len(), views.len());
     let mut all = 0;
@@ -118,7 +119,7 @@ proptest! {
             let node = lab.cluster().nodes().next().and_then(|view| view.node).expect("it runs");
             seen.push((lab.now(), node.phi(pair.1, lab.now())));
         }
-        let phi_trace = lab.phi_trace().expect("it is watched");
+        let phi_trace = gossip::phi_trace(&lab).expect("it is watched");
         let corners = phi_trace.corners(Instant::ZERO);
         for (now, phi) in seen {
             let shown = at(&corners, now).expect("the peer is always judged");
@@ -136,7 +137,7 @@ proptest! {
 }
 
 fn of(lab: &Lab, observer: u16, subject: u16) -> PeerView {
-    let peer_views = lab.peer_views();
+    let peer_views = gossip::peer_views(lab);
     peer_views.rows[usize::from(observer)].as_ref().expect("it runs")[usize::from(subject)]
 }
 
@@ -144,7 +145,7 @@ fn of(lab: &Lab, observer: u16, subject: u16) -> PeerView {
 fn a_crash_is_noticed_and_a_cut_looks_the_same() {
     let mut lab = open(1);
     lab.advance_to(ms(5_000));
-    assert_eq!(lab.peer_views().counted().1, 0);
+    assert_eq!(gossip::peer_views(&lab).counted().1, 0);
     lab.command(Command::Crash(NodeId(4))).expect("it runs");
     assert_eq!(of(&lab, 0, 4).error, Some(PeerViewError::TakenForUp), "no node knows yet");
     lab.command(Command::Partition(vec![NodeId(1)])).expect("it can be cut off");
@@ -152,7 +153,7 @@ fn a_crash_is_noticed_and_a_cut_looks_the_same() {
     assert_eq!((of(&lab, 0, 4).suspected, of(&lab, 0, 4).error), (true, None));
     assert_eq!(of(&lab, 0, 1).error, Some(PeerViewError::TakenForDown));
     assert_eq!(of(&lab, 1, 0).error, Some(PeerViewError::TakenForDown), "and the other way round");
-    assert_eq!(lab.peer_views().rows[4], None);
+    assert_eq!(gossip::peer_views(&lab).rows[4], None);
     lab.command(Command::Leave(NodeId(2))).expect("it can leave");
     assert_eq!(of(&lab, 0, 2).error, Some(PeerViewError::OldStanding));
     assert_eq!(of(&lab, 2, 2).standing, Some(Status::Leaving));
@@ -169,7 +170,7 @@ fn a_trace_that_begins_late_includes_the_past() {
         timeline.advance_to(ms(6_000));
     }
     late.watch_phi(pair);
-    let phi_trace = |timeline: &Timeline| timeline.lab().phi_trace().expect("it is watched");
+    let phi_trace = |timeline: &Timeline| gossip::phi_trace(timeline.lab()).expect("it is watched");
     assert_eq!(phi_trace(&early), phi_trace(&late));
     assert!(phi_trace(&late).beats.len() > 10);
     let digest = late.lab().digest();
@@ -179,7 +180,7 @@ fn a_trace_that_begins_late_includes_the_past() {
     late.seek(ms(6_000));
     assert_eq!((late.lab().digest(), early.lab().digest()), (digest, digest));
     late.watch_phi(None);
-    assert_eq!(late.lab().phi_trace(), None);
+    assert_eq!(gossip::phi_trace(late.lab()), None);
 }
 
 #[test]
@@ -192,12 +193,12 @@ fn with_a_fixed_timeout_the_line_is_the_time_of_silence() {
     lab.advance_to(ms(3_000));
     lab.command(Command::Crash(NodeId(1))).expect("it runs");
     lab.advance_to(ms(8_000));
-    let phi_trace = lab.phi_trace().expect("it is watched");
+    let phi_trace = gossip::phi_trace(&lab).expect("it is watched");
     let silent = of(&lab, 0, 1).age.expect("it is listened to");
     let latest = phi_trace.latest().expect("it is judged");
     assert!((latest - silent.as_ms()).abs() < 1e-9 && latest > 4_000.0);
     assert!((phi_trace.threshold() - 1_500.0).abs() < 1e-9);
     lab.command(Command::Crash(NodeId(0))).expect("it runs");
-    let phi_trace = lab.phi_trace().expect("it is watched");
+    let phi_trace = gossip::phi_trace(&lab).expect("it is watched");
     assert_eq!(phi_trace.latest(), None, "a stopped node judges no peer");
 }

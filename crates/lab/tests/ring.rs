@@ -1,6 +1,7 @@
 //! The main view: the opening, the replicas of the W and R quorums, and the operations on the timeline.
 
 use ringside_lab::pace::TimeConverter;
+use ringside_lab::ring;
 use ringside_lab::ring::{HolderFrame, Narration, RingFrame};
 use ringside_lab::scenario::Workload;
 use ringside_lab::story::opening::{self, Opening, OpeningCue};
@@ -19,7 +20,8 @@ fn built_in(name: &str) -> Lab {
 }
 
 fn ring_frame(lab: &Lab) -> RingFrame {
-    lab.ring_frame(
+    ring::ring_frame(
+        lab,
         &lab.frame(&Focus { key: Some(opening::KEY.to_owned()), operation: None }),
         Narration::WithoutRepairs,
     )
@@ -125,7 +127,7 @@ fn a_read_is_stale_exactly_when_it_shares_no_replica_with_the_write() {
             continue;
         };
         let run = lab.frame(&Focus { key: Some(key.name().to_owned()), operation: Some(*request) });
-        let frame = lab.ring_frame(&run, Narration::WithoutRepairs);
+        let frame = ring::ring_frame(&lab, &run, Narration::WithoutRepairs);
         let anomalies = run.operation.expect("it is selected").anomalies;
         let is_stale = anomalies.iter().any(|anomaly| matches!(anomaly, Anomaly::Stale { .. }));
         let answer = frame.answer.as_ref().expect("it is selected");

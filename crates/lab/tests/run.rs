@@ -1,6 +1,7 @@
 //! Runs: frames of operations, and links that repeat a run.
 
 use proptest::prelude::*;
+use ringside_lab::frame::log;
 use ringside_lab::frame::{OperationFrame, Vote};
 use ringside_lab::{
     BUILT_IN, BuiltIn, Command, CommandError, Focus, Instant, Lab, NodeId, Scenario,
@@ -134,10 +135,12 @@ fn the_log_is_in_order_and_describes_the_run() {
     let mut lab = Lab::open(partition()).expect("possible");
     lab.command(put("blue", Some(NodeId(0)))).expect("possible");
     lab.advance_to(Instant::from_us(10_000_000));
-    let log = lab.log(usize::MAX);
-    assert!(log.len() > 500);
-    assert!(log.windows(2).all(|pair| pair[0].number < pair[1].number && pair[0].at <= pair[1].at));
-    let any = |part: &str| log.iter().any(|line| line.text.contains(part));
+    let lines = log(&lab, usize::MAX);
+    assert!(lines.len() > 500);
+    assert!(
+        lines.windows(2).all(|pair| pair[0].number < pair[1].number && pair[0].at <= pair[1].at)
+    );
+    let any = |part: &str| lines.iter().any(|line| line.text.contains(part));
     for part in [
         "The client at A: write colour = blue",
         "the network was cut",
@@ -146,7 +149,7 @@ fn the_log_is_in_order_and_describes_the_run() {
     ] {
         assert!(any(part), "no line contains {part:?}");
     }
-    assert_eq!(lab.log(3), log[log.len() - 3..]);
+    assert_eq!(log(&lab, 3), lines[lines.len() - 3..]);
 }
 
 #[test]

@@ -2,6 +2,7 @@
 //! content of a file or a link.
 
 use proptest::prelude::*;
+use ringside_lab::frame::log;
 use ringside_lab::pbs::Preset;
 use ringside_lab::scenario::{Legs, read_json, set};
 use ringside_lab::slo::{Slo, Timescale};
@@ -258,7 +259,7 @@ fn an_impossible_command_of_a_schedule_is_logged_and_does_not_stop_the_run() {
         json!([{"at": "1s", "do": {"crash": "A"}}, {"at": "2s", "do": {"crash": "A"}}]);
     let mut lab = Lab::open(Scenario::from_value(scenario).expect("possible")).expect("possible");
     lab.advance_to(Instant::from_us(2_000_000));
-    let log = lab.log(usize::MAX);
+    let log = log(&lab, usize::MAX);
     assert!(log.iter().any(|line| line.text.contains("node A is already stopped")), "{log:?}");
 }
 
@@ -451,7 +452,7 @@ fn try_to_run(text: &str) {
     {
         lab.advance(Instant::from_us(200_000), 2_000);
         lab.frame(&Focus::default());
-        lab.log(50);
+        log(&lab, 50);
     }
 }
 

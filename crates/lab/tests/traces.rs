@@ -22,6 +22,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
+use ringside_lab::frame::log;
 use ringside_lab::scenario::set;
 use ringside_lab::{Duration, Endpoint, Entry, Instant, Lab, MessageKind, RequestId, Scenario};
 use ringside_sim::EntryKind;
@@ -137,7 +138,7 @@ impl Script {
         let until = Instant::ZERO + scenario.duration;
         let mut lab = Lab::open(scenario).expect("a possible scenario");
         lab.advance_to(until);
-        let mut log = lab.log(usize::MAX).into_iter().peekable();
+        let mut log = log(&lab, usize::MAX).into_iter().peekable();
         let mut keys = BTreeMap::new();
         let mut order = Vec::new();
         let mut lines: Vec<Line> = Vec::new();

@@ -1,5 +1,6 @@
 //! Frames of operations: the request and the vote of each replica, and the hints and repairs.
 
+use ringside_lab::frame::log;
 use ringside_lab::frame::{HintStage, OperationDeadline, OperationFrame, ReplicaRequest, Vote};
 use ringside_lab::scenario::LatencyModel;
 use ringside_lab::settings::{Holder, ReadRepair};
@@ -171,7 +172,7 @@ fn the_neighbours_of_a_workload_operation_come_from_all_clients() {
     let mut lab = Lab::open(scenario).expect("it can be opened");
     lab.advance_to(Instant::ZERO + Duration::from_ms(2_000));
     let mut begun: Vec<RequestId> =
-        lab.log(400).into_iter().filter_map(|line| line.request).collect();
+        log(&lab, 400).into_iter().filter_map(|line| line.request).collect();
     begun.dedup();
     let middle = operation(&lab, begun[begun.len() / 2]);
     let [before, after] = middle.neighbours;

@@ -1,6 +1,7 @@
 //! The advisor against the numbers of the PBS paper, and against a run of one of its rows.
 
 use ringside_lab::pbs::{Delay, Legs, Preset, ReadsTo};
+use ringside_lab::staleness::model_parameters;
 use ringside_lab::{CoordinatorChoice, Duration, Instant, Lab};
 use ringside_planning::advisor::{
     Advice, AdviceRow, Advisor, AdvisorSlo, Band, Deployment, Failure,
@@ -246,7 +247,7 @@ fn a_run_of_a_row_measures_what_the_row_predicts() {
         let end = Instant::ZERO + scenario.duration;
         let mut lab = Lab::open(scenario).expect("a run");
         assert_eq!(
-            lab.model_parameters().map(|parameters| parameters.wars.legs().clone()),
+            model_parameters(&lab).map(|parameters| parameters.wars.legs().clone()),
             Ok(Preset::LnkdDisk.legs())
         );
         lab.advance_to(end);
@@ -307,7 +308,7 @@ fn remote_replicas_and_measured_delays_have_a_run() {
         let advice = advisor.advice();
         let scenario = advisor.deployment().scenario(row(&advice, (n, 1, 1))).expect("a scenario");
         let lab = Lab::open(scenario).expect("a run");
-        let model = lab.model_parameters().expect("the model has it");
+        let model = model_parameters(&lab).expect("the model has it");
         let layouts = &model.wars.legs().layouts;
         assert_eq!(layouts.is_empty(), n == 1);
         for layout in layouts {

@@ -2,7 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use ringside_lab::explain::explain;
+use ringside_lab::frame::log;
 use ringside_lab::guarantees::InvariantStatus;
+use ringside_lab::guarantees::invariants_of_all_keys;
 use ringside_lab::twins::Twins;
 use ringside_lab::{BUILT_IN, Command, Duration, Focus, Instant, Lab, NodeId, Planned, Scenario};
 use ringside_language::{Language, choose, in_english};
@@ -69,13 +72,13 @@ fn the_language_changes_the_texts_of_a_run_and_not_the_run() {
         let lab = run(scenario.clone());
         assert_eq!(lab.digest(), in_english(|| run(scenario)).digest(), "{}", built_in.name);
         let frame = lab.frame(&Focus::default());
-        let mut texts: Vec<String> = lab.log(5_000).into_iter().map(|line| line.text).collect();
+        let mut texts: Vec<String> = log(&lab, 5_000).into_iter().map(|line| line.text).collect();
         texts.extend(frame.planned_commands.into_iter().map(|plan| plan.description));
-        texts.extend(lab.invariants_of_all_keys().iter().map(InvariantStatus::describe_finding));
+        texts.extend(invariants_of_all_keys(&lab).iter().map(InvariantStatus::describe_finding));
         if let Some(operation) = frame.operation {
             texts.extend(operation.outcome.map(|outcome| outcome.description));
             let explanation =
-                lab.explain(operation.request).map(|explanation| format!("{explanation:?}"));
+                explain(&lab, operation.request).map(|explanation| format!("{explanation:?}"));
             texts.extend(explanation);
         }
         left.extend(texts.into_iter().filter(|text| is_english(text)));
@@ -101,7 +104,7 @@ fn a_run_from_a_link_has_its_texts_in_the_same_language() {
     let mut lab = run(built_in.scenario().expect("a scenario"));
     let (mut again, moment) = Lab::open_link(&lab.link()).expect("its own link");
     again.advance_to(moment);
-    let texts = |lab: &Lab| lab.log(5_000).into_iter().map(|line| line.text).collect::<Vec<_>>();
+    let texts = |lab: &Lab| log(lab, 5_000).into_iter().map(|line| line.text).collect::<Vec<_>>();
     assert_eq!(texts(&again), texts(&lab));
 }
 

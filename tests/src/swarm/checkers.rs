@@ -9,6 +9,7 @@ use ringside_lab::checker::sessions::{self, Guarantee, GuaranteeVerdict};
 use ringside_lab::checker::{Datum, read, updates};
 use ringside_lab::export::Transcript;
 use ringside_lab::frame::Focus;
+use ringside_lab::guarantees::invariants_of_all_keys;
 use ringside_lab::guarantees::{Finding, Invariant, InvariantStatus};
 use ringside_lab::timeline::MarkKind;
 use ringside_lab::{Entry, Instant, Interest, Lab, RequestId};
@@ -56,7 +57,7 @@ impl Checkers {
     ///
     /// Returns a description of the first violation, which names the guarantee and the checkers that disagree.
     pub fn check(&self, lab: &mut Lab) -> Result<()> {
-        let invariants = lab.invariants_of_all_keys();
+        let invariants = invariants_of_all_keys(lab);
         self.check_agreement(lab, &invariants)?;
         self.check_front_ends(lab)?;
         check_guaranteed_invariants(lab, &invariants)
@@ -196,7 +197,7 @@ fn check_guaranteed_invariants(lab: &mut Lab, invariants: &[InvariantStatus]) ->
     for (moment, invariant) in moments {
         if unexcused.iter().any(|(broken, _)| *broken == invariant) {
             replay.advance_to(Instant::from_us(moment));
-            let statuses_at_moment = replay.invariants_of_all_keys();
+            let statuses_at_moment = invariants_of_all_keys(&replay);
             if statuses_at_moment
                 .iter()
                 .any(|status| status.invariant == invariant && status.why_not_guaranteed.is_some())

@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::{Context, Result, anyhow, bail, ensure};
 use ringside_lab::crdt::{DataType, State};
+use ringside_lab::guarantees::invariants;
 use ringside_lab::guarantees::{Finding, Invariant};
 use ringside_lab::scenario::DeclaredKey;
 use ringside_lab::{
@@ -222,8 +223,7 @@ impl Model {
             self.check_value(&key, &agreed_siblings)?;
             self.check_durability(&key, &agreed_siblings, plan)?;
         }
-        let agreement = lab
-            .invariants(None)
+        let agreement = invariants(lab, None)
             .into_iter()
             .find(|status| status.invariant == Invariant::Agreement);
         if let Some(Finding::Broken(evidence)) = agreement.map(|status| status.finding) {

@@ -47,32 +47,30 @@ pub struct Hint {
     pub values: Vec<String>,
 }
 
-impl Lab {
-    /// Returns the values that each node currently stores for a key.
-    pub fn holdings_of(&self, key: &str) -> KeyHoldings {
-        let key = self.key(key);
-        let members = self.members();
-        let replicas = self.cluster().preference_list(&key).to_vec();
-        let mut nodes = Vec::new();
-        let mut hints = Vec::new();
-        // A person in a typed example has a hidden coordinator node. It is not a member, but it can keep hints.
-        for view in self.cluster().nodes_and_people() {
-            for (replica, siblings, _) in view.disk.hints().of_key(&key) {
-                hints.push(Hint { holder: view.id, replica, values: values_of(siblings) });
-            }
-            if members.contains(&view.id) {
-                let siblings = view.disk.get(&key);
-                let values = match siblings {
-                    // On a replica, a counter that nobody has changed shows as 0 and not as nothing.
-                    None if replicas.contains(&view.id) => values_of_key(&key, &Siblings::new()),
-                    _ => siblings.map(values_of).unwrap_or_default(),
-                };
-                let is_deleted = siblings.is_some_and(|siblings| !siblings.is_live());
-                nodes.push(NodeHolding { node: view.id, is_up: view.up, values, is_deleted });
-            }
+/// Returns the values that each node currently stores for a key.
+pub fn holdings_of(lab: &Lab, key: &str) -> KeyHoldings {
+    let key = lab.key(key);
+    let members = lab.members();
+    let replicas = lab.cluster().preference_list(&key).to_vec();
+    let mut nodes = Vec::new();
+    let mut hints = Vec::new();
+    // A person in a typed example has a hidden coordinator node. It is not a member, but it can keep hints.
+    for view in lab.cluster().nodes_and_people() {
+        for (replica, siblings, _) in view.disk.hints().of_key(&key) {
+            hints.push(Hint { holder: view.id, replica, values: values_of(siblings) });
         }
-        KeyHoldings { data_type: key.data_type(), replicas, nodes, hints }
+        if members.contains(&view.id) {
+            let siblings = view.disk.get(&key);
+            let values = match siblings {
+                // On a replica, a counter that nobody has changed shows as 0 and not as nothing.
+                None if replicas.contains(&view.id) => values_of_key(&key, &Siblings::new()),
+                _ => siblings.map(values_of).unwrap_or_default(),
+            };
+            let is_deleted = siblings.is_some_and(|siblings| !siblings.is_live());
+            nodes.push(NodeHolding { node: view.id, is_up: view.up, values, is_deleted });
+        }
     }
+    KeyHoldings { data_type: key.data_type(), replicas, nodes, hints }
 }
 
 impl KeyHoldings {

@@ -21,6 +21,7 @@ mod record;
 mod recorder;
 mod update_reasons;
 
+pub use holdings::holdings_of;
 pub use holdings::{Hint, KeyHoldings, NodeHolding};
 pub use recorder::Recorder;
 

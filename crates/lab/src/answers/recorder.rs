@@ -17,6 +17,7 @@ use super::{
     Answer, AnswerSubject, RequestResult, Status, describe_values, reasons, update_reasons,
     values_of_key,
 };
+use crate::answers::holdings::holdings_of;
 use crate::lab::Lab;
 use crate::scenario::Command;
 
@@ -85,7 +86,7 @@ impl Recorder {
                 self.pending_shows.pop_front_if(|(at, ..)| *at <= stop_at)
             && let Command::Show(key) | Command::ShowClocks(key) = &command
         {
-            let holdings = lab.holdings_of(key);
+            let holdings = holdings_of(lab, key);
             // The remarks name the replicas, the nodes that are down, and the hints.
             let mut remarks = holdings.remarks(key);
             if matches!(command, Command::ShowClocks(_)) {

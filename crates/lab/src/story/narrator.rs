@@ -4,13 +4,15 @@
 //! assume the default pace, at which the user has neither sped the story up nor slowed it down.
 //!
 //! A *gap* is the virtual time between one step's operation and the next step's operation. The run fast-forwards over
-//! gaps. Elsewhere, `Lab::pace` chooses a speed that suits what the user is watching, which an `Attention` names.
+//! gaps. Elsewhere, `pace::pace` chooses a speed that suits what the user is watching, which an `Attention` names.
 
 use ringside_store::Instant;
 
 use super::View;
 use super::timing::{TimedStep, TimedStory};
 use crate::lab::Lab;
+use crate::story::pace::is_under_way;
+use crate::story::pace::pace;
 use crate::story::pace::{Attention, Stretch, TimeConverter};
 
 /// The real time that reading any caption takes, before its words are counted, in milliseconds.
@@ -111,7 +113,7 @@ impl Narrator {
                 return Cue::Run(Stretch::paused(now));
             }
             let attention = next_step.request.map_or(Attention::Messages, Attention::Operation);
-            return Cue::Run(lab.pace(attention).ending_by(next_step.caption_at));
+            return Cue::Run(pace(lab, attention).ending_by(next_step.caption_at));
         }
         // Before the gap begins, let the shown step's operation end and its caption be read.
         if self.gap_start.is_none()
@@ -142,16 +144,16 @@ fn reading_ms(caption: &str) -> f64 {
 /// Returns how to advance the run just after a step was shown. The run first plays the step's operation to its end,
 /// and then continues slowly or pauses until the caption has been read. Returns `None` once both are done.
 fn stretch_after_step(shown_step: &TimedStep, is_caption_read: bool, lab: &Lab) -> Option<Stretch> {
-    let running_request = shown_step.request.filter(|request| lab.is_under_way(*request));
+    let running_request = shown_step.request.filter(|request| is_under_way(lab, *request));
     match running_request {
-        Some(request) => Some(lab.pace(Attention::Operation(request))),
+        Some(request) => Some(pace(lab, Attention::Operation(request))),
         None if is_caption_read => None,
         // These views show charts, which need virtual time to keep passing.
         None if matches!(shown_step.view, Some(View::Staleness | View::OverTime | View::Slos)) => {
-            Some(lab.pace(Attention::Measurements))
+            Some(pace(lab, Attention::Measurements))
         }
         None => {
-            let stretch = lab.pace(Attention::Messages);
+            let stretch = pace(lab, Attention::Messages);
             // `stretch.is_skipping` is set if no message is moving. Pause in that case, instead of skipping ahead while the
             // user reads the caption.
             Some(if stretch.is_skipping { Stretch::paused(lab.now()) } else { stretch })

@@ -13,6 +13,7 @@ use crate::lab::Lab;
 use crate::scenario::{
     Cluster, Command, Event, LatencyModel, Network, Planned, Scenario, Workload,
 };
+use crate::story::pace::pace;
 
 /// The key that the clients write and read.
 pub const KEY: &str = "colour";
@@ -129,7 +130,7 @@ impl Opening {
         if now < self.last_operation_start {
             // Run until the planned operation begins. `Attention::Measurements` selects real-time speed.
             return OpeningCue::Run(
-                lab.pace(Attention::Measurements).ending_by(self.last_operation_start),
+                pace(lab, Attention::Measurements).ending_by(self.last_operation_start),
             );
         }
         // The opening's requests use the user's client, so `user_operations` lists them.
@@ -140,7 +141,7 @@ impl Opening {
             last_request.filter(|request| lab.cluster().deadline(*request).is_some())
         {
             self.idle_ms = 0.0;
-            return OpeningCue::Run(lab.pace(Attention::Secondary(running_request)));
+            return OpeningCue::Run(pace(lab, Attention::Secondary(running_request)));
         }
         match (self.stage, self.planned_count) {
             // The first write and the first read have both ended.

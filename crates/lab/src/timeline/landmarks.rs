@@ -10,6 +10,7 @@ use ringside_store::{Event, Instant, NodeId, RequestId};
 
 use super::{EntrySeek, Timeline};
 use crate::lab::{JOURNAL_CAPACITY, Lab};
+use crate::views::explain;
 use crate::views::explain::Explanation;
 
 /// A kind of journal entry that the user can jump to.
@@ -204,7 +205,7 @@ impl Timeline {
         SearchForward::NotYet
     }
 
-    /// Explains the outcome of an operation, as [`Lab::explain`] does. After a seek, the journal may be shorter than
+    /// Explains the outcome of an operation, as [`explain`] does. After a seek, the journal may be shorter than
     /// usual, so the earlier entries are first recovered by a replay. If the operation's answer made its key
     /// non-linearizable, the explanation ends by saying so.
     pub fn explain(&self, request: RequestId) -> Option<Explanation> {
@@ -215,7 +216,7 @@ impl Timeline {
             oldest_entry == 0 || entries_written - oldest_entry >= JOURNAL_CAPACITY;
         let replayed = (!has_full_journal).then(|| self.with_full_journal());
         let lab = replayed.as_ref().unwrap_or(&self.lab);
-        let mut explanation = lab.explain(request)?;
+        let mut explanation = explain::explain(lab, request)?;
         self.add_linearizability_note(&mut explanation, lab.checker.anomalies.for_request(request));
         Some(explanation)
     }

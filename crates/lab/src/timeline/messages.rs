@@ -5,6 +5,7 @@ use ringside_store::{Duration, RequestId};
 
 use super::Timeline;
 use crate::lab::Lab;
+use crate::story::pace;
 use crate::views::messages::{MessagesData, build};
 
 /// The maximum number of journal entries that a copy of the run writes while it looks for the end of the operations.
@@ -19,7 +20,8 @@ impl Timeline {
     pub fn messages(&mut self, requests: &[RequestId]) -> MessagesData {
         let mut entries: Vec<Vec<Entry>> =
             requests.iter().map(|request| self.lab().entries_of(*request)).collect();
-        let is_under_way = |lab: &Lab| requests.iter().any(|request| lab.is_under_way(*request));
+        let is_under_way =
+            |lab: &Lab| requests.iter().any(|request| pace::is_under_way(lab, *request));
         if is_under_way(self.lab()) {
             let mut ahead = self.snapshot();
             let stop = ahead.entries_written() + MAX_LOOKAHEAD_ENTRIES;

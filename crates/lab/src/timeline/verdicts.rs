@@ -8,6 +8,7 @@ use ringside_store::RequestId;
 use super::{Mark, MarkKind, Timeline};
 use crate::observers::Anomaly;
 use crate::views::explain::{Explanation, ExplanationSentence};
+use crate::views::frame::log::log_with_anomalies;
 use crate::views::frame::{Focus, Frame, LogLine};
 use crate::views::verdict::{Breach, Verdict};
 
@@ -36,10 +37,10 @@ impl Timeline {
         frame
     }
 
-    /// Returns the last `count` lines of the event log, as [`Lab::log`](crate::Lab::log) does, with what the
+    /// Returns the last `count` lines of the event log, as [`log`](crate::frame::log) does, with what the
     /// verdicts so far say of the operations.
     pub fn log(&self, count: usize) -> Vec<LogLine> {
-        self.lab.log_with_anomalies(count, |request| {
+        log_with_anomalies(&self.lab, count, |request| {
             self.breaches.contains_key(&request).then_some(Anomaly::NotLinearizable)
         })
     }

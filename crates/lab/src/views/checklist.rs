@@ -55,7 +55,7 @@ const VALUES: [&str; 8] = ["blue", "red", "green", "yellow", "orange", "violet",
 ///
 /// The actions assume that a write replaces the versions that the user has already read, even if the read had a
 /// different coordinator. To ensure this, the caller must issue [`Command::Inform`] before a write whenever
-/// [`Lab::can_be_informed`](crate::Lab::can_be_informed) is true.
+/// [`can_be_informed`](crate::frame::can_be_informed) is true.
 ///
 /// # Errors
 ///

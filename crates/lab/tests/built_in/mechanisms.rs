@@ -1,5 +1,8 @@
 //! Scenarios of single mechanisms, compared with the same run without the mechanism.
 
+use ringside_lab::frame::ring_report;
+use ringside_lab::merkle;
+use ringside_lab::merkle::exchange;
 use ringside_lab::{Duration, Instant, Operation};
 
 use super::observe::{run, run_until, run_with, scenario_with};
@@ -132,12 +135,12 @@ fn anti_entropy_repairs_keys_that_no_client_reads() {
 fn an_exchange_costs_less_than_a_tenth_of_copying_all_keys() {
     let mut lab = run_until(scenario_with("anti-entropy", &[]), at(9)).lab;
     lab.advance_to(at(13));
-    let exchanges = lab.exchanges().into_iter();
+    let exchanges = merkle::exchanges(&lab).into_iter();
     let found: Vec<_> = exchanges
         .filter(|line| {
             line.began_at > at(9) && line.differing_key_count > 0 && line.ended.is_some()
         })
-        .map(|line| lab.exchange(line.id, None).expect("it is kept").bytes)
+        .map(|line| exchange(&lab, line.id, None).expect("it is kept").bytes)
         .collect();
     assert!(found.len() >= 3, "{found:?}");
     for bytes in found {
@@ -178,14 +181,14 @@ fn no_operation_fails_and_no_read_is_stale_when_nodes_join_and_leave() {
     let run = run("join-leave");
     assert_eq!(run.failed(), 0);
     assert_eq!(run.stale_reads(), 0, "quorums overlap while ranges move");
-    let ring = run.lab.ring_report();
+    let ring = ring_report(&run.lab);
     assert_eq!((ring.nodes, ring.tokens), (5, 40), "F joined and B left");
 }
 
 #[test]
 fn equal_partitions_are_balanced_better_than_random_tokens() {
     let balance =
-        |changes: &[(&str, &str)]| run_with("equal-partitions", changes).lab.ring_report();
+        |changes: &[(&str, &str)]| ring_report(&run_with("equal-partitions", changes).lab);
     let equal = balance(&[]);
     let random = balance(&[("cluster.partitions", "null")]);
     assert_eq!((equal.nodes, random.nodes), (7, 7));

@@ -1,6 +1,7 @@
 //! Stale reads in the scenarios: the measured rates against the predictions of PBS.
 
 use ringside_lab::pbs::Prediction;
+use ringside_lab::staleness;
 
 use super::observe::run_with;
 
@@ -12,7 +13,7 @@ const ENOUGH: u64 = 30;
 fn compare_with_prediction(name: &str, changes: &[(&str, &str)]) -> f64 {
     let run = run_with(name, changes);
     assert_eq!(run.failed(), 0);
-    let model_parameters = run.lab.model_parameters().expect("it can be predicted");
+    let model_parameters = staleness::model_parameters(&run.lab).expect("it can be predicted");
     assert_eq!(model_parameters.caveats, [""; 0], "{name} meets the assumptions of the model");
     let curve = run.lab.curve();
     let mut times_ms: Vec<f64> =

@@ -1,5 +1,6 @@
 //! Reads the delays of the four legs from JSON, for a prediction without a run.
 
+use ringside_lab::staleness::model_parameters;
 use ringside_staleness::pbs;
 use ringside_staleness::pbs::{Delay, Preset};
 use serde_json::{Map, Value};
@@ -27,7 +28,7 @@ pub(super) fn read_delays(value: Value) -> Result<pbs::Legs, ScenarioError> {
         }
         Value::Object(fields) if fields.contains_key("network") => {
             let lab = Lab::open(Scenario::from_value(Value::Object(fields))?)?;
-            let parameters = lab.model_parameters();
+            let parameters = model_parameters(&lab);
             let parameters = parameters.map_err(|reason| ScenarioError::new("", reason))?;
             Ok(parameters.wars.legs().clone())
         }

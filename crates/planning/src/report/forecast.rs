@@ -1,5 +1,6 @@
 //! The prediction of a run in a report.
 
+use ringside_lab::staleness::model_parameters;
 use ringside_staleness::pbs::{Prediction, PredictionReport, Share, TimesError};
 
 use ringside_lab::Lab;
@@ -40,7 +41,7 @@ impl Forecast {
     ///
     /// The reason why the model can't have the run's parameters.
     pub(super) fn new(lab: &Lab, curve: &[CurvePoint]) -> Result<Self, ForecastError> {
-        let parameters = lab.model_parameters().map_err(ForecastError::Model)?;
+        let parameters = model_parameters(lab).map_err(ForecastError::Model)?;
         let curve_times = CURVE_EXPONENTS.map(|step| libm::pow(10.0, f64::from(step) / 16.0));
         let measured_times = curve.iter().map(|point| point.mean_ms);
         let times_ms: Vec<f64> =

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use ringside_lab::Lab;
+use ringside_lab::staleness;
 use ringside_staleness::pbs::{Prediction, Quantile};
 
 /// The number of trials between two calls of `stop`.
@@ -39,7 +40,7 @@ pub struct SweepFigures {
 impl SweepPrediction {
     /// Makes the prediction for a run's current settings. Returns `None` if `stop` returns `true`.
     pub(super) fn run(lab: &Lab, trials: u32, stop: &dyn Fn() -> bool) -> Option<Self> {
-        let model_parameters = match lab.model_parameters() {
+        let model_parameters = match staleness::model_parameters(lab) {
             Ok(model_parameters) => model_parameters,
             Err(error) => return Some(Self { figures: None, caveats: vec![error.to_string()] }),
         };

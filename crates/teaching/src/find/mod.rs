@@ -11,6 +11,7 @@ mod condition;
 
 use std::sync::Arc;
 
+use ringside_lab::frame::log;
 use ringside_store::{Duration, Instant, RequestId};
 use serde::{Deserialize, Serialize};
 
@@ -157,7 +158,7 @@ impl Query {
         };
         let mut lab = Lab::open(scenario)?;
         lab.advance_to(at);
-        let lines = lab.log(usize::MAX);
+        let lines = log(&lab, usize::MAX);
         // The caption is the latest log line about the event's request. If the event has no request, the caption is the
         // latest log line at the event's time.
         let is_about_event = |line: &&LogLine| match request {

@@ -7,6 +7,7 @@
 //! A *figure* is a quantity that is measured on the run, such as the share of stale reads. `Condition::Figure` requires
 //! a figure to be within bounds.
 
+use ringside_lab::guarantees::invariants;
 use ringside_sim::{Entry, EntryKind, Outcome};
 use ringside_store::{Duration, Instant, NodeId, RequestId, Response};
 
@@ -246,7 +247,7 @@ impl Trial {
     /// decide, the invariant counts as violated at the end of the trial.
     fn violation_time(&self, invariant: Invariant, key: &str) -> Option<Instant> {
         let verdict = self.lab.verdict(key)?;
-        let statuses = self.lab.invariants(Some(&verdict));
+        let statuses = invariants(&self.lab, Some(&verdict));
         match &statuses.iter().find(|status| status.invariant == invariant)?.finding {
             guarantees::Finding::Holds => None,
             guarantees::Finding::Broken(evidence) => Some(evidence.at),

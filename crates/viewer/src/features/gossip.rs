@@ -5,6 +5,7 @@
 use std::rc::Rc;
 
 use ringside_lab::format::list;
+use ringside_lab::gossip;
 use ringside_lab::gossip::{PeerView, PeerViews, PhiTrace};
 use ringside_lab::ring::Caption;
 use ringside_lab::{Duration, Endpoint, EntryKind, Lab, MessageKind, NodeId, Status};
@@ -236,7 +237,7 @@ impl Feature for Gossip {
             return;
         }
         let lab = session.lab();
-        let peer_views = lab.peer_views();
+        let peer_views = gossip::peer_views(lab);
         self.shown_subject = self.choose_subject(session, &peer_views, &snapshot.members);
         let Some(subject) = self.shown_subject else { return };
         // `rows[a][b]` is node a's view of node b. The row of a stopped node is `None`, so that node has no opinion.
@@ -253,7 +254,7 @@ impl Feature for Gossip {
             subject,
             opinions,
             recent_gossip: recent_gossip(lab),
-            phi_trace: lab.phi_trace(),
+            phi_trace: gossip::phi_trace(lab),
         };
         snapshot.view_caption = Some(caption(&frame));
         session.add_offers(snapshot, Vec::from_iter(offer(&frame, session.lab())));

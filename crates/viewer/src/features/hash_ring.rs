@@ -7,7 +7,11 @@ use std::rc::Rc;
 
 use ringside_lab::format::list;
 use ringside_lab::frame::{Frame, KeyFrame};
+use ringside_lab::hash_ring;
+use ringside_lab::hash_ring::hash_ring_data;
+use ringside_lab::hash_ring::last_member_change;
 use ringside_lab::hash_ring::{Handover, HashRingData, MemberChange};
+use ringside_lab::ring::join_progress;
 use ringside_lab::ring::{Caption, Join};
 use ringside_lab::scenario::Tokens;
 use ringside_lab::{NodeId, Token};
@@ -111,9 +115,9 @@ impl HashRing {
         self.cached_handover.take_if(|(cached_members, handover)| {
             cached_members != members || handover.change != change
         });
-        let (_, handover) = self
-            .cached_handover
-            .get_or_insert_with(|| (members.to_vec(), Rc::new(session.lab().handover(change))));
+        let (_, handover) = self.cached_handover.get_or_insert_with(|| {
+            (members.to_vec(), Rc::new(hash_ring::handover(session.lab(), change)))
+        });
         Some(handover.clone())
     }
 }
@@ -123,7 +127,7 @@ impl Feature for HashRing {
 
     fn handle(&mut self, session: &mut Session, message: HashRingMessage) {
         let HashRingMessage::ShowHandover(is_shown) = message;
-        self.handover_choice = session.lab().last_member_change().map(|change| (change, is_shown));
+        self.handover_choice = last_member_change(session.lab()).map(|change| (change, is_shown));
     }
 
     fn on_change(&mut self, _session: &mut Session, _change: Change) {
@@ -137,7 +141,7 @@ impl Feature for HashRing {
         let lab = session.lab();
         let key = snapshot.frame.key.as_ref();
         let ranges = ranges(lab.tokens());
-        let last_change = lab.last_member_change();
+        let last_change = last_member_change(lab);
         let handover =
             last_change.and_then(|change| self.handover_to_show(session, &snapshot.frame, change));
         let join_handover = handover.as_ref().filter(|handover| handover.change.joins);
@@ -153,11 +157,11 @@ impl Feature for HashRing {
         }
         let cluster = &lab.scenario().cluster;
         let ring_frame = HashRingFrame {
-            data: lab.hash_ring_data(MAX_KEYS),
+            data: hash_ring_data(lab, MAX_KEYS),
             walk: key.map(|key| walk(&ranges, key)).unwrap_or_default(),
             ranges,
             last_change,
-            join: join_handover.and_then(|handover| lab.join_progress(handover.change.node)),
+            join: join_handover.and_then(|handover| join_progress(lab, handover.change.node)),
             handover,
             token_by_node,
             ring_size: match &cluster.tokens {

@@ -5,8 +5,10 @@ use std::convert::Infallible;
 use std::rc::Rc;
 
 use ringside_lab::answers::KeyHoldings;
+use ringside_lab::answers::holdings_of;
 use ringside_lab::frame::OperationFrame;
 use ringside_lab::messages::MessagesData;
+use ringside_lab::messages::related_operations;
 use ringside_lab::ring::Caption;
 use ringside_lab::{Anomaly, Contents, NodeId, Operation, RequestId};
 use ringside_language::text;
@@ -68,7 +70,7 @@ impl Messages {
         };
         self.cached_sequence.take_if(|(cached_key, _)| *cached_key != cache_key);
         let (_, sequence) = self.cached_sequence.get_or_insert_with(|| {
-            let related = session.lab().related_operations(operation);
+            let related = related_operations(session.lab(), operation);
             (cache_key, Rc::new(session.run.timeline.messages(&related)))
         });
         sequence.clone()
@@ -92,7 +94,7 @@ impl Messages {
         let lab = session.lab();
         let operation =
             snapshot.frame.operation.as_ref().filter(|_| session.selection.operation.is_some());
-        let holdings = lab.holdings_of(&session.selection.key);
+        let holdings = holdings_of(lab, &session.selection.key);
         snapshot.view_frame = ViewFrame::Messages(Rc::new(MessagesFrame {
             sequence: sequence.clone(),
             selected_request: operation.map(|operation| operation.request),

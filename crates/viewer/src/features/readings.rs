@@ -5,6 +5,7 @@ use std::convert::Infallible;
 use std::rc::Rc;
 
 use ringside_lab::frame::LogLine;
+use ringside_lab::guarantees::invariants;
 use ringside_lab::slo::SloStatus;
 use ringside_lab::verdict::Verdict;
 use ringside_lab::{Instant, Lab};
@@ -182,7 +183,7 @@ impl Feature for Readings {
         }
         snapshot.slo_status = self.slo_status.clone();
         if session.layout.panel == Some(SidePanel::Guarantees) {
-            snapshot.guarantees = Some(Rc::new(lab.invariants(snapshot.verdict.latest())));
+            snapshot.guarantees = Some(Rc::new(invariants(lab, snapshot.verdict.latest())));
         }
     }
 }

@@ -7,6 +7,7 @@
 use std::rc::Rc;
 
 use ringside_lab::frame::Frame;
+use ringside_lab::ring::ring_frame;
 use ringside_lab::ring::{Caption, Narration, RingFrame};
 use ringside_lab::staleness::Measured;
 use ringside_lab::timeline::Timeline;
@@ -149,8 +150,8 @@ pub struct Twins {
     /// The comparison in progress. It is created when the view is open, and discarded when the user chooses a different
     /// run to compare with.
     comparison: Option<Comparison>,
-    twins_frame: Rc<TwinsFrame>,
-    /// The real time at which `twins_frame` was built, in milliseconds, or `None` if this comparison has no frame yet.
+    last_frame: Rc<TwinsFrame>,
+    /// The real time at which `last_frame` was built, in milliseconds, or `None` if this comparison has no frame yet.
     frame_built_ms: Option<f64>,
 }
 
@@ -221,7 +222,7 @@ impl Twins {
     fn build_frame(&self, session: &Session, comparison: &Comparison) -> TwinsFrame {
         let timeline = &session.run.timeline;
         let twins_frame = TwinsFrame {
-            number: self.twins_frame.number + 1,
+            number: self.last_frame.number + 1,
             compare_with: Some(comparison.compare_with),
             shown_setting: match comparison.compare_with {
                 CompareWith::Setting(setting) => setting.with_current_value(timeline.lab()),
@@ -238,7 +239,7 @@ impl Twins {
             let lab = timeline.lab();
             let cluster_frame = lab.frame(&session.selection.focus());
             RunSnapshot {
-                ring: lab.ring_frame(&cluster_frame, Narration::WithoutRepairs),
+                ring: ring_frame(lab, &cluster_frame, Narration::WithoutRepairs),
                 grouped_nodes: grouped_nodes(lab, &cluster_frame),
                 is_partitioned: !lab.sides().is_empty(),
                 frame: cluster_frame,
@@ -253,7 +254,7 @@ impl Twins {
                 run_snapshot_of(companion.timeline(), other_answered),
             ])
         } else {
-            self.twins_frame.runs.clone()
+            self.last_frame.runs.clone()
         };
         TwinsFrame {
             catch_up_progress: (!comparison.has_caught_up).then(|| companion.progress(timeline)),
@@ -305,8 +306,8 @@ impl Twins {
 
     fn forget_comparison(&mut self) {
         self.comparison = None;
-        self.twins_frame =
-            Rc::new(TwinsFrame { number: self.twins_frame.number + 1, ..TwinsFrame::default() });
+        self.last_frame =
+            Rc::new(TwinsFrame { number: self.last_frame.number + 1, ..TwinsFrame::default() });
         self.frame_built_ms = None;
     }
 }
@@ -375,11 +376,11 @@ impl Feature for Twins {
         let is_frame_due =
             self.frame_built_ms.is_none_or(|frame_ms| now_ms - frame_ms >= FRAME_INTERVAL_MS);
         if is_frame_due || session.playback.is_paused() {
-            self.twins_frame = Rc::new(self.build_frame(session, comparison));
+            self.last_frame = Rc::new(self.build_frame(session, comparison));
             self.frame_built_ms = Some(now_ms);
         }
-        snapshot.view_frame = ViewFrame::Twins(self.twins_frame.clone());
-        snapshot.view_caption = Some(caption(&self.twins_frame));
+        snapshot.view_frame = ViewFrame::Twins(self.last_frame.clone());
+        snapshot.view_caption = Some(caption(&self.last_frame));
         if !session.lab().workload().on {
             session.add_offers(snapshot, vec![Offer::StartTraffic]);
         }

@@ -1,5 +1,6 @@
 //! The picture of Gossip: one node, and whether each of the others suspects it.
 
+use ringside_lab::gossip::suspicion_level;
 use ringside_lab::{Lab, MessageKind, NodeId};
 use ringside_language::text;
 
@@ -46,7 +47,7 @@ pub(super) fn draw(frame: &GossipFrame, snapshot: &Snapshot, lab: &Lab, size: Si
         let (label, bar) = match opinion {
             _ if spot.node == frame.subject => (frame.true_state_label().to_owned(), None),
             Some(opinion) if members.len() < MANY_NODES || Some(opinion) != majority => {
-                (opinion.quote(frame.subject), lab.suspicion_level(spot.node, frame.subject))
+                (opinion.quote(frame.subject), suspicion_level(lab, spot.node, frame.subject))
             }
             _ => continue,
         };

@@ -8,9 +8,12 @@
 //! A *measurement* runs at full speed, without animation, to collect statistics. A *challenge* is the graded exercise
 //! of a lesson, and it has a time limit.
 
+use ringside_lab::pace;
+use ringside_lab::pace::next_change_before_rest;
 use ringside_lab::pace::{
     ExchangeWatcher, Follower, FollowerCue, Preview, SelectionMode, Stretch, Watcher,
 };
+use ringside_lab::ring::repair_task;
 use ringside_lab::scenario::Workload;
 use ringside_lab::{Command, Duration, Instant, RequestId};
 
@@ -214,7 +217,7 @@ impl Session {
         while has_time {
             // `next_change_before_rest` returns `None` once nothing more will happen to the key or the request.
             if self.pacing.stops_at_rest
-                && self.lab().next_change_before_rest(&key, request).is_none()
+                && next_change_before_rest(self.lab(), &key, request).is_none()
             {
                 return self.set_playback(Playback::Paused);
             }
@@ -267,10 +270,11 @@ impl Session {
             } else {
                 // The user has fixed the selection. Slow down only for the shown request, or else for a repair of the
                 // shown key.
-                let shown_request =
-                    self.shown_operation().filter(|request| self.lab().is_under_way(*request));
+                let shown_request = self
+                    .shown_operation()
+                    .filter(|request| pace::is_under_way(self.lab(), *request));
                 let key = self.selection.shown_key();
-                SelectionMode::ByUser(shown_request.or_else(|| self.lab().repair_task(key?)))
+                SelectionMode::ByUser(shown_request.or_else(|| repair_task(self.lab(), key?)))
             };
             match self.pacing.follower.cue(self.run.timeline.lab(), selection) {
                 FollowerCue::Play(stretch) => {
@@ -309,7 +313,7 @@ impl Session {
         let selected_at = self.pacing.selected_at.filter(|(at, _)| *at <= now);
         let is_too_soon = selected_at.is_some_and(|(_, at_ms)| now_ms - at_ms < MIN_SELECTED_MS);
         let is_under_way =
-            self.shown_operation().is_some_and(|request| self.lab().is_under_way(request));
+            self.shown_operation().is_some_and(|request| pace::is_under_way(self.lab(), request));
         if !self.selection_follows_run() || is_too_soon || is_under_way {
             return;
         }

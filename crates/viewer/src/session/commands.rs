@@ -5,7 +5,12 @@
 //! it allows only some commands, and it has a time limit. At the *automatic pace*, the app chooses the playback speed
 //! and skips idle time.
 
+use ringside_lab::frame::can_be_informed;
+use ringside_lab::frame::is_writing;
+use ringside_lab::frame::planned_request_numbers;
+use ringside_lab::ring::shown_messages;
 use ringside_lab::story::opening;
+use ringside_lab::versions::set_members;
 use ringside_lab::{
     ClientId, Command, CommandError, Duration, Instant, NodeId, Operation, Person, Planned,
     RequestId, UserRequest,
@@ -48,7 +53,7 @@ impl Session {
         RequestForm {
             key: self.selection.key.clone(),
             data_type: self.run.scenario.data_type(&self.selection.key),
-            members: self.lab().set_members(&self.selection.key),
+            members: set_members(self.lab(), &self.selection.key),
             value: self.form.value.text.clone(),
             person,
             through,
@@ -151,7 +156,7 @@ impl Session {
         if request_id.is_some() {
             self.select_own_operation();
             // Keep this request selected. Otherwise the caption would switch to the next scheduled request.
-            if !self.lab().planned_request_numbers().is_empty() {
+            if !planned_request_numbers(self.lab()).is_empty() {
                 self.selection.operation = request_id;
             }
         }
@@ -198,7 +203,7 @@ impl Session {
         // the user could restart a node and see a message arrive there that she never saw leave, such as a retried
         // hint.
         if self.is_fast_forwarding() {
-            let hidden_messages = self.lab().shown_messages(self.selection.shown_key(), None);
+            let hidden_messages = shown_messages(self.lab(), self.selection.shown_key(), None);
             let moving_messages = hidden_messages
                 .iter()
                 .filter(|message| message.contents.is_some() && message.flight.held.is_none());
@@ -279,7 +284,7 @@ impl Session {
             // Updates of a counter or a set are merged, so they may overlap.
             write_request_of(command).filter(|write| !write.operation.is_update())?;
         let command_index = self.lab().commands().len();
-        self.lab().is_writing(key, client).then(|| Cause::Write {
+        is_writing(self.lab(), key, client).then(|| Cause::Write {
             key: key.to_owned(),
             client,
             command_index,
@@ -352,7 +357,7 @@ impl Session {
             } else if let Some(UserRequest { client, key, .. }) = write_request_of(command)
             // `ClientId::OTHER` is Ben.
             && client != ClientId::OTHER
-            && self.lab().can_be_informed(key, client)
+            && can_be_informed(self.lab(), key, client)
             {
                 Command::Inform { key: key.to_owned(), through: client.node() }
             } else {

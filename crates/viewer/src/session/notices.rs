@@ -1,6 +1,7 @@
 //! Notices, and how long each one stays.
 
 use ringside_lab::format::{moment, shortened};
+use ringside_lab::frame::is_writing;
 use ringside_lab::{ClientId, Instant, Refusal};
 use ringside_language::text;
 
@@ -101,7 +102,7 @@ impl Session {
             Cause::Position(position) => *position == self.run.position(),
             Cause::Schedule(at) => self.lab().refusals().last().is_some_and(|last| last.at >= *at),
             Cause::Write { key, client, command_index: command } => {
-                *command < self.lab().commands().len() && self.lab().is_writing(key, *client)
+                *command < self.lab().commands().len() && is_writing(self.lab(), key, *client)
             }
             Cause::HealthyLinks => self.are_links_healthy(),
             Cause::NoKey => self.selection.key.is_empty(),

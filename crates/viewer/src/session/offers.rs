@@ -4,6 +4,7 @@
 //! only offer is the tour's next step.
 
 use ringside_lab::frame::Frame;
+use ringside_lab::pace::next_change_before_rest;
 use ringside_lab::ring::{AnswerFrame, RingFrame, Topic};
 use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::{Command, Operation, Person};
@@ -102,8 +103,7 @@ impl Session {
     /// acts.
     fn is_at_rest(&self, frame: &Frame) -> bool {
         let request = frame.operation.as_ref().map(|operation| operation.request);
-        self.lab()
-            .next_change_before_rest(self.selection.shown_key().unwrap_or_default(), request)
+        next_change_before_rest(self.lab(), self.selection.shown_key().unwrap_or_default(), request)
             .is_none()
     }
 
@@ -236,9 +236,7 @@ impl Session {
         let key = self.selection.shown_key().unwrap_or_default().to_owned();
         let request = self.selected_operation().map(|operation| operation.request);
         let limit = self.run.timeline.now() + MAX_SKIP;
-        while let Some(next_time) = self
-            .lab()
-            .next_change_before_rest(&key, request)
+        while let Some(next_time) = next_change_before_rest(self.lab(), &key, request)
             .filter(|next_time| *next_time <= limit)
         {
             self.run.timeline.advance_to(next_time);

@@ -1,5 +1,6 @@
 //! The opening: the scripted write and read of a first visit.
 
+use ringside_lab::frame::planned_request_numbers;
 use ringside_lab::story::opening::{
     Opening, OpeningCue, OpeningStage, PROPOSED_VALUES, SHOWN_FROM,
 };
@@ -78,7 +79,7 @@ impl Session {
     pub(super) fn cancel_opening_requests(&mut self) {
         let events = self.run.scenario.events.len() as u32;
         for number in
-            self.lab().planned_request_numbers().into_iter().filter(|number| *number >= events)
+            planned_request_numbers(self.lab()).into_iter().filter(|number| *number >= events)
         {
             let cancelled = self.run.timeline.command(Command::Cancel(number));
             assert!(cancelled.is_ok(), "the plan is still to come");

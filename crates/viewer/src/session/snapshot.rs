@@ -6,7 +6,12 @@
 use std::cmp::Reverse;
 use std::rc::Rc;
 
+use ringside_lab::frame;
 use ringside_lab::frame::Frame;
+use ringside_lab::hash_ring::holds_several_keys;
+use ringside_lab::hash_ring::overdue_keys;
+use ringside_lab::ring;
+use ringside_lab::ring::shown_messages;
 use ringside_lab::ring::{Narration, RingFrame, ShownMessage, Topic};
 use ringside_lab::timeline::MarkKind;
 use ringside_lab::{InFlight, Instant, Lab, Refusal, RequestId};
@@ -100,7 +105,7 @@ impl Session {
         let lab = self.lab();
         let client_reads = match self.selection.shown_key() {
             Some(key) if self.layout.panel == Some(SidePanel::Request) => {
-                Some(lab.client_reads(key, self.request_form().person.client()))
+                Some(frame::client_reads(lab, key, self.request_form().person.client()))
             }
             _ => None,
         };
@@ -109,8 +114,8 @@ impl Session {
             offers: self.offers(&frame, &ring),
             ring: Rc::new(ring),
             value_marks: self.last_shown.value_marks.clone(),
-            has_several_keys: lab.holds_several_keys(),
-            overdue_key_counts: lab.overdue_keys(),
+            has_several_keys: holds_several_keys(lab),
+            overdue_key_counts: overdue_keys(lab),
             members: lab.members(),
             grouped_nodes: grouped_nodes(lab, &frame),
             drawn_line: self.drawn_line(&sides),
@@ -154,7 +159,7 @@ impl Session {
     fn ring_frame(&self, frame: &Frame) -> RingFrame {
         let is_scripted = self.opening_stage().is_some();
         let narration = if is_scripted { Narration::WithoutRepairs } else { Narration::Everything };
-        let mut ring = self.lab().ring_frame(frame, narration);
+        let mut ring = ring::ring_frame(self.lab(), frame, narration);
         if ring.topic == Topic::UnnoticedFault && self.skips_idle_time() {
             let skip_text = if frame.cuts.is_empty() {
                 text!("Time skips ahead until the other nodes suspect the failed node.")
@@ -273,7 +278,7 @@ impl Session {
     /// Lists the messages to draw on the ring. While time runs too fast to follow them, only held messages are listed.
     pub(crate) fn messages_to_draw(&self) -> Vec<ShownMessage> {
         let mut messages =
-            self.lab().shown_messages(self.selection.shown_key(), self.last_shown.operation);
+            shown_messages(self.lab(), self.selection.shown_key(), self.last_shown.operation);
         if self.are_messages_too_fast()
             || self.is_fast_forwarding()
             || matches!(self.playback, Playback::Measuring(_))

@@ -1,5 +1,6 @@
 //! The switches of the mechanisms, "Add a node" and "Start traffic". Each turns on whatever it needs, by ordinary commands.
 
+use ringside_lab::ring::key_count;
 use ringside_lab::scenario::Workload;
 use ringside_lab::{Command, Duration, EntryKind, NodeId};
 
@@ -47,7 +48,7 @@ impl Session {
         self.process_due_events();
         let join = Command::Join(NodeId(self.lab().cluster().nodes().count() as u16));
         let has_gossip = self.lab().cluster().settings().gossip.on;
-        let lacks_keys = self.lab().key_count() < KEYS_FOR_A_JOIN / 2;
+        let lacks_keys = key_count(self.lab()) < KEYS_FOR_A_JOIN / 2;
         let other_sides = self.lab().sides().into_iter().skip(1);
         // A challenge counts every command, so the student gives only the one that she has asked for.
         let is_prepared = self.challenge.is_some() || (has_gossip && !lacks_keys);
@@ -58,7 +59,7 @@ impl Session {
         }
         if !is_prepared {
             if lacks_keys {
-                self.add_keys(KEYS_FOR_A_JOIN.saturating_sub(self.lab().key_count()));
+                self.add_keys(KEYS_FOR_A_JOIN.saturating_sub(key_count(self.lab())));
             }
             if let Err(error) = self.execute(join) {
                 return self.refuse(error.to_string());

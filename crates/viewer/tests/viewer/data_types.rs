@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use ringside_lab::guarantees::invariants_of_all_keys;
 use ringside_lab::guarantees::{Finding, Invariant};
 use ringside_lab::{Command, Instant, Lab, NodeId};
 use ringside_viewer::features::versions::{Cell, StatesFrame};
@@ -89,7 +90,7 @@ fn checkers_for_ordinary_values_say_that_they_do_not_apply() {
         ringside_lab::BuiltIn::find("counter-merges").expect("built in").scenario().expect("valid");
     let mut lab = Lab::open(scenario).expect("valid");
     lab.advance_to(Instant::from_us(16_000_000));
-    for status in lab.invariants_of_all_keys() {
+    for status in invariants_of_all_keys(&lab) {
         let is_unknown = matches!(&status.finding, Finding::Unknown(why) if why.contains("likes is a counter or a set"));
         assert_eq!(is_unknown, status.invariant.is_per_key(), "{status:?}");
         assert!(status.invariant != Invariant::Agreement || status.finding == Finding::Holds);

@@ -1,5 +1,6 @@
 //! The live demo: each test is one part of it, as a teacher clicks it after Reset, for three seeds.
 
+use ringside_lab::pace::next_change_before_rest;
 use ringside_lab::ring::{Topic, Votes};
 use ringside_lab::{Command, Contents, Endpoint, NodeId, Person};
 use ringside_viewer::features::navigation::RunMessage;
@@ -76,7 +77,7 @@ fn click(tab: &mut Tab, message: impl Into<Message>) -> Seen {
         }
         seen.payloads.dedup();
         let request = model.snapshot.frame.operation.as_ref().map(|operation| operation.request);
-        let is_at_rest = tab.viewer.lab().next_change_before_rest("colour", request).is_none();
+        let is_at_rest = next_change_before_rest(tab.viewer.lab(), "colour", request).is_none();
         resting_ms = if is_at_rest { resting_ms + LOOK_MS } else { 0 };
         tab.wait_ms(LOOK_MS);
         let real_ms: u32 = seen.captions.iter().map(|(_, real_ms)| real_ms).sum();

@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
+use ringside_lab::gossip::suspicion_level;
 use ringside_lab::twins::TwinSetting;
 use ringside_viewer::features::gossip::{GossipFrame, GossipViewMessage};
 use ringside_viewer::features::hash_ring::HashRingMessage;
-use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::features::twins::{CompareWith, TwinsFrame, TwinsMessage};
 use ringside_viewer::pictures::scene::{Paint, Shape};
 use ringside_viewer::state::layout::SidePanel;
@@ -119,7 +119,7 @@ fn gossip_leads_from_a_crash_to_a_suspicion_that_all_share() {
     assert_says(tab.caption(), "No node suspects C.");
     tab.take(Offer::Crash(C));
     assert_says(tab.caption(), "C is silent, and no node suspects it yet.");
-    let level = |tab: &Tab| tab.viewer.lab().suspicion_level(A, C).expect("A monitors C");
+    let level = |tab: &Tab| suspicion_level(tab.viewer.lab(), A, C).expect("A monitors C");
     tab.wait_ms(1_000);
     let early = level(&tab);
     tab.wait_until(|model| model.snapshot.offers == [Offer::Restart(C)]);

@@ -2,8 +2,11 @@
 
 use ringside_store::RequestId;
 
+use super::pace_for_messages;
+use super::watcher::next_event;
 use super::{REAL_TIME_US_PER_MS, Stretch};
 use crate::lab::Lab;
+use crate::views::merkle::repairing_exchange;
 
 /// The real time that a message of the followed exchange takes, in milliseconds.
 const LEVEL_MS: f64 = 1_000.0;
@@ -39,9 +42,9 @@ impl ExchangeWatcher {
     /// Returns the next stretch of the run. Call [`ExchangeWatcher::add_elapsed`] with the real time that the stretch took,
     /// and then ask again.
     pub fn stretch(&mut self, lab: &Lab) -> Stretch {
-        let until = lab.next_event();
+        let until = next_event(lab);
         if self.followed.is_none() || self.since_ms >= RESULT_MS {
-            self.followed = lab.repairing_exchange();
+            self.followed = repairing_exchange(lab);
             self.since_ms = 0.0;
         }
         let Some(exchange) = self.followed else {
@@ -49,7 +52,7 @@ impl ExchangeWatcher {
         };
         let own =
             lab.in_flight().filter(|flight| flight.request == exchange && flight.held.is_none());
-        match lab.pace_for_messages(own, |_| LEVEL_MS) {
+        match pace_for_messages(lab, own, |_| LEVEL_MS) {
             Some(stretch) => {
                 self.since_ms = 0.0;
                 stretch

@@ -8,6 +8,8 @@ use ringside_sorted::SortedMap;
 
 use ringside_store::{Duration, Instant, RequestId};
 
+use super::is_under_way;
+use super::pace;
 use super::preview::{Highlight, Preview};
 use super::{Attention, REAL_TIME_US_PER_MS, Stretch};
 use crate::lab::Lab;
@@ -123,9 +125,9 @@ impl Follower {
     pub fn cue(&mut self, lab: &Lab, selection_mode: SelectionMode) -> FollowerCue {
         let now = lab.now();
         if let SelectionMode::ByUser(Some(user_request)) = selection_mode
-            && lab.is_under_way(user_request)
+            && is_under_way(lab, user_request)
         {
-            return FollowerCue::Play(lab.pace(Attention::Operation(user_request)));
+            return FollowerCue::Play(pace(lab, Attention::Operation(user_request)));
         }
         let Some(highlight) = &self.highlight else {
             return match self.quiet_until.filter(|quiet_until| now < *quiet_until) {
@@ -150,20 +152,20 @@ impl Follower {
         // A highlight without a key is a background task, which is played at the faster, secondary speed.
         let is_main_operation =
             selection_mode == SelectionMode::ByFollower && highlight.key.is_some();
-        if let Some(request) = highlight.request.filter(|request| lab.is_under_way(*request)) {
+        if let Some(request) = highlight.request.filter(|request| is_under_way(lab, *request)) {
             self.result_shown_ms = 0.0;
             let attention = if is_main_operation {
                 Attention::Operation(request)
             } else {
                 Attention::Secondary(request)
             };
-            return FollowerCue::Play(lab.pace(attention));
+            return FollowerCue::Play(pace(lab, attention));
         }
         // Only a notable event has a `kind`.
         let result_ms =
             if highlight.kind.is_some() { NOTABLE_RESULT_MS } else { ORDINARY_RESULT_MS };
         if self.result_shown_ms < result_ms {
-            let stretch = lab.pace(Attention::Messages);
+            let stretch = pace(lab, Attention::Messages);
             // If no message is moving, the stretch would skip ahead. Pause instead, while the user reads the result.
             return FollowerCue::Play(if stretch.is_skipping {
                 Stretch::paused(now)

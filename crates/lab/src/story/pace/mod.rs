@@ -13,6 +13,7 @@ pub use exchanges::ExchangeWatcher;
 pub use follower::{Follower, FollowerCue, SelectionMode};
 pub use preview::{Highlight, Preview};
 pub use watcher::Watcher;
+pub use watcher::next_change_before_rest;
 
 use ringside_sim::{ClientId, Endpoint, InFlight};
 use ringside_sorted::sort_by;
@@ -118,125 +119,113 @@ impl TimeConverter {
     }
 }
 
-impl Lab {
-    /// Returns the current speed of the automatic pace, and the time until which that speed applies.
-    pub fn pace(&self, attention: Attention) -> Stretch {
-        match attention {
-            Attention::Measurements => {
-                let until = self.now() + Duration::from_ms(100);
-                Stretch { until, us_per_ms: REAL_TIME_US_PER_MS, is_skipping: false }
-            }
-            Attention::Messages => self.pace_of_any_messages(),
-            Attention::Operation(request) => {
-                let real_ms = |message: &InFlight| {
-                    let is_client = |endpoint| matches!(endpoint, Endpoint::Client(_));
-                    let involves_client = is_client(message.from) || is_client(message.to);
-                    if involves_client {
-                        FOLLOWED_CLIENT_FLIGHT_MS
-                    } else {
-                        FOLLOWED_NODE_FLIGHT_MS
-                    }
-                };
-                self.pace_of_request(request, real_ms)
-                    .unwrap_or_else(|| self.pace_of_any_messages())
-            }
-            Attention::Secondary(request) => self
-                .pace_of_request(request, |_| OTHER_FLIGHT_MS)
-                .unwrap_or_else(|| self.pace_of_any_messages()),
+/// Returns the current speed of the automatic pace, and the time until which that speed applies.
+pub fn pace(lab: &Lab, attention: Attention) -> Stretch {
+    match attention {
+        Attention::Measurements => {
+            let until = lab.now() + Duration::from_ms(100);
+            Stretch { until, us_per_ms: REAL_TIME_US_PER_MS, is_skipping: false }
         }
+        Attention::Messages => pace_of_any_messages(lab),
+        Attention::Operation(request) => {
+            let real_ms = |message: &InFlight| {
+                let is_client = |endpoint| matches!(endpoint, Endpoint::Client(_));
+                let involves_client = is_client(message.from) || is_client(message.to);
+                if involves_client { FOLLOWED_CLIENT_FLIGHT_MS } else { FOLLOWED_NODE_FLIGHT_MS }
+            };
+            pace_of_request(lab, request, real_ms).unwrap_or_else(|| pace_of_any_messages(lab))
+        }
+        Attention::Secondary(request) => pace_of_request(lab, request, |_| OTHER_FLIGHT_MS)
+            .unwrap_or_else(|| pace_of_any_messages(lab)),
     }
+}
 
-    /// Whether an operation or a background task is still waiting for answers, or has messages in flight.
-    pub fn is_under_way(&self, request: RequestId) -> bool {
-        self.run.cluster.deadline(request).is_some()
+/// Whether an operation or a background task is still waiting for answers, or has messages in flight.
+pub fn is_under_way(lab: &Lab, request: RequestId) -> bool {
+    lab.run.cluster.deadline(request).is_some()
             // A held message stays where it is until a command releases it, so the pace ignores held messages.
-            || self.in_flight().any(|message| message.request == request && message.held.is_none())
-    }
+            || lab.in_flight().any(|message| message.request == request && message.held.is_none())
+}
 
-    /// Returns the pace that shows the messages of an operation, or `None` if the operation is over. `real_ms` gives
-    /// the real time that a message's flight should take.
-    fn pace_of_request(
-        &self,
-        request: RequestId,
-        real_ms: impl Fn(&InFlight) -> f64,
-    ) -> Option<Stretch> {
-        let belongs_to_request =
-            |message: &InFlight| message.request == request && message.held.is_none();
-        if let Some(stretch) =
-            self.pace_for_messages(self.in_flight().filter(belongs_to_request), real_ms)
-        {
-            return Some(stretch);
-        }
-        // No message is in flight, so the operation is waiting for a node's work or for its timeout. Choose the speed
-        // at which the whole timeout takes `TIMEOUT_PLAYBACK_MS`.
-        let (_, deadline) = self.run.cluster.deadline(request)?;
-        let timeout = self.scenario().cluster.request_timeout;
-        let us_per_ms = timeout.as_us().max(1) as f64 / TIMEOUT_PLAYBACK_MS;
-        let until = self.next_event_time().map_or(deadline, |next| next.min(deadline));
-        let until = until.max(self.now() + Duration::from_us(1));
-        Some(Stretch { until, us_per_ms, is_skipping: false })
+/// Returns the pace that shows the messages of an operation, or `None` if the operation is over. `real_ms` gives
+/// the real time that a message's flight should take.
+fn pace_of_request(
+    lab: &Lab,
+    request: RequestId,
+    real_ms: impl Fn(&InFlight) -> f64,
+) -> Option<Stretch> {
+    let belongs_to_request =
+        |message: &InFlight| message.request == request && message.held.is_none();
+    if let Some(stretch) =
+        pace_for_messages(lab, lab.in_flight().filter(belongs_to_request), real_ms)
+    {
+        return Some(stretch);
     }
+    // No message is in flight, so the operation is waiting for a node's work or for its timeout. Choose the speed
+    // at which the whole timeout takes `TIMEOUT_PLAYBACK_MS`.
+    let (_, deadline) = lab.run.cluster.deadline(request)?;
+    let timeout = lab.scenario().cluster.request_timeout;
+    let us_per_ms = timeout.as_us().max(1) as f64 / TIMEOUT_PLAYBACK_MS;
+    let until = next_event_time(lab).map_or(deadline, |next| next.min(deadline));
+    let until = until.max(lab.now() + Duration::from_us(1));
+    Some(Stretch { until, us_per_ms, is_skipping: false })
+}
 
-    /// Returns the pace that shows any messages. Messages of clients' operations take priority over background
-    /// messages.
-    fn pace_of_any_messages(&self) -> Stretch {
-        let is_moving = |message: &InFlight| message.held.is_none();
-        let is_client_operation =
-            |message: &InFlight| !ClientId::of(message.request).is_background();
-        let operation_messages =
-            self.in_flight().filter(|message| is_moving(message) && is_client_operation(message));
-        self.pace_for_messages(operation_messages, |_| OTHER_FLIGHT_MS)
-            .or_else(|| {
-                self.pace_for_messages(self.in_flight().filter(is_moving), |_| OTHER_FLIGHT_MS)
-            })
-            .unwrap_or_else(|| self.pace_of_gap())
-    }
+/// Returns the pace that shows any messages. Messages of clients' operations take priority over background
+/// messages.
+fn pace_of_any_messages(lab: &Lab) -> Stretch {
+    let is_moving = |message: &InFlight| message.held.is_none();
+    let is_client_operation = |message: &InFlight| !ClientId::of(message.request).is_background();
+    let operation_messages =
+        lab.in_flight().filter(|message| is_moving(message) && is_client_operation(message));
+    pace_for_messages(lab, operation_messages, |_| OTHER_FLIGHT_MS)
+        .or_else(|| pace_for_messages(lab, lab.in_flight().filter(is_moving), |_| OTHER_FLIGHT_MS))
+        .unwrap_or_else(|| pace_of_gap(lab))
+}
 
-    /// Returns the pace that shows these messages until the first of them arrives, or `None` if there are no messages.
-    ///
-    /// Each message has an ideal speed, at which its flight takes `real_ms(message)`. The result is the median of these
-    /// speeds, lowered if necessary so that every flight takes at least `MIN_FLIGHT_MS`.
-    fn pace_for_messages(
-        &self,
-        messages: impl Iterator<Item = InFlight>,
-        real_ms: impl Fn(&InFlight) -> f64,
-    ) -> Option<Stretch> {
-        let now = self.now();
-        let mut speeds = Vec::new();
-        let mut max_speed = f64::INFINITY;
-        let mut until = None;
-        for message in messages {
-            let flight_us = message.arrives.since(message.sent).as_us().max(1) as f64;
-            speeds.push(flight_us / real_ms(&message));
-            max_speed = max_speed.min(flight_us / MIN_FLIGHT_MS);
-            until =
-                Some(until.map_or(message.arrives, |until: Instant| until.min(message.arrives)));
-        }
-        sort_by(&mut speeds, f64::total_cmp);
-        let median_speed = *speeds.get(speeds.len() / 2)?;
-        let until = until?.max(now + Duration::from_us(1));
-        Some(Stretch { until, us_per_ms: median_speed.min(max_speed), is_skipping: false })
+/// Returns the pace that shows these messages until the first of them arrives, or `None` if there are no messages.
+///
+/// Each message has an ideal speed, at which its flight takes `real_ms(message)`. The result is the median of these
+/// speeds, lowered if necessary so that every flight takes at least `MIN_FLIGHT_MS`.
+fn pace_for_messages(
+    lab: &Lab,
+    messages: impl Iterator<Item = InFlight>,
+    real_ms: impl Fn(&InFlight) -> f64,
+) -> Option<Stretch> {
+    let now = lab.now();
+    let mut speeds = Vec::new();
+    let mut max_speed = f64::INFINITY;
+    let mut until = None;
+    for message in messages {
+        let flight_us = message.arrives.since(message.sent).as_us().max(1) as f64;
+        speeds.push(flight_us / real_ms(&message));
+        max_speed = max_speed.min(flight_us / MIN_FLIGHT_MS);
+        until = Some(until.map_or(message.arrives, |until: Instant| until.min(message.arrives)));
     }
+    sort_by(&mut speeds, f64::total_cmp);
+    let median_speed = *speeds.get(speeds.len() / 2)?;
+    let until = until?.max(now + Duration::from_us(1));
+    Some(Stretch { until, us_per_ms: median_speed.min(max_speed), is_skipping: false })
+}
 
-    /// Returns the pace that skips a period without messages.
-    fn pace_of_gap(&self) -> Stretch {
-        let now = self.now();
-        let Some(next_event_time) =
-            self.next_event_time().filter(|next_event_time| *next_event_time > now)
-        else {
-            let until = now + Duration::from_ms(1);
-            return Stretch { until, us_per_ms: REAL_TIME_US_PER_MS, is_skipping: true };
-        };
-        let gap_us = next_event_time.since(now).as_us() as f64;
-        Stretch {
-            until: next_event_time,
-            us_per_ms: (gap_us / GAP_PLAYBACK_MS).max(REAL_TIME_US_PER_MS),
-            is_skipping: true,
-        }
+/// Returns the pace that skips a period without messages.
+fn pace_of_gap(lab: &Lab) -> Stretch {
+    let now = lab.now();
+    let Some(next_event_time) =
+        next_event_time(lab).filter(|next_event_time| *next_event_time > now)
+    else {
+        let until = now + Duration::from_ms(1);
+        return Stretch { until, us_per_ms: REAL_TIME_US_PER_MS, is_skipping: true };
+    };
+    let gap_us = next_event_time.since(now).as_us() as f64;
+    Stretch {
+        until: next_event_time,
+        us_per_ms: (gap_us / GAP_PLAYBACK_MS).max(REAL_TIME_US_PER_MS),
+        is_skipping: true,
     }
+}
 
-    /// Returns the time of the next event or command, or `None` if nothing is due.
-    fn next_event_time(&self) -> Option<Instant> {
-        self.run.cluster.next_due().into_iter().chain(self.run.next_command_time()).min()
-    }
+/// Returns the time of the next event or command, or `None` if nothing is due.
+fn next_event_time(lab: &Lab) -> Option<Instant> {
+    lab.run.cluster.next_due().into_iter().chain(lab.run.next_command_time()).min()
 }

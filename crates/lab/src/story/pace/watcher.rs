@@ -3,8 +3,14 @@
 use ringside_sim::Contents;
 use ringside_store::{Duration, Instant, RequestId, Status};
 
+use super::is_under_way;
+use super::next_event_time;
+use super::pace;
+use super::pace_for_messages;
 use super::{Attention, OTHER_FLIGHT_MS, REAL_TIME_US_PER_MS, Stretch};
 use crate::lab::Lab;
+use crate::views::ring::is_repair_expected;
+use crate::views::ring::repair_task;
 
 /// The real time in which a caption is read before time is skipped, in milliseconds.
 const READING_MS: f64 = 2_000.0;
@@ -44,8 +50,8 @@ impl Watcher {
     /// Returns the next stretch of the run. `request` is the operation that is shown. Call [`Watcher::add_elapsed`] with the
     /// real time that the stretch took, and then ask again.
     pub fn stretch(&mut self, lab: &Lab, key: &str, request: Option<RequestId>) -> Stretch {
-        let until = lab.next_event();
-        match lab.activity(key, request) {
+        let until = next_event(lab);
+        match activity(lab, key, request) {
             Activity::Messages(stretch) => {
                 self.since_ms = 0.0;
                 stretch.ending_by(until)
@@ -60,62 +66,55 @@ impl Watcher {
     }
 }
 
-impl Lab {
-    /// Returns the next moment at which the run can change, or `None` if all that concerns a key and a request is over.
-    pub fn next_change_before_rest(
-        &self,
-        key: &str,
-        request: Option<RequestId>,
-    ) -> Option<Instant> {
-        (!matches!(self.activity(key, request), Activity::Idle)).then(|| self.next_event())
-    }
+/// Returns the next moment at which the run can change, or `None` if all that concerns a key and a request is over.
+pub fn next_change_before_rest(
+    lab: &Lab,
+    key: &str,
+    request: Option<RequestId>,
+) -> Option<Instant> {
+    (!matches!(activity(lab, key, request), Activity::Idle)).then(|| next_event(lab))
+}
 
-    /// Returns the time of the next event, but at most a second ahead.
-    pub(super) fn next_event(&self) -> Instant {
-        let now = self.now();
-        let latest = now + Duration::from_secs(1);
-        self.next_event_time().unwrap_or(latest).clamp(now + Duration::from_us(1), latest)
-    }
+/// Returns the time of the next event, but at most a second ahead.
+pub(super) fn next_event(lab: &Lab) -> Instant {
+    let now = lab.now();
+    let latest = now + Duration::from_secs(1);
+    next_event_time(lab).unwrap_or(latest).clamp(now + Duration::from_us(1), latest)
+}
 
-    fn activity(&self, key: &str, request: Option<RequestId>) -> Activity {
-        if let Some(request) = request.filter(|request| self.is_under_way(*request)) {
-            return Activity::Messages(self.pace(Attention::Operation(request)));
-        }
-        if let Some(task) = self.repair_task(key) {
-            return Activity::Messages(self.pace(Attention::Secondary(task)));
-        }
-        let cluster = self.cluster();
-        let last_command = self.commands().last().map_or(Instant::ZERO, |(at, _)| *at);
-        if self.now().since(last_command) > PATIENCE {
-            return Activity::Idle;
-        }
-        if let Some(newcomer) =
-            cluster.nodes().find(|view| view.up && view.disk.status() == Status::Joining)
-        {
-            let parts =
-                cluster.in_flight_with_contents(None).filter_map(|(flight, contents, _)| {
-                    (matches!(contents, Contents::Keys(_)) && flight.held.is_none())
-                        .then_some(flight)
-                });
-            return match self.pace_for_messages(parts, |_| OTHER_FLIGHT_MS) {
-                Some(stretch) if newcomer.disk.live_keys() < WATCHED_KEYS => {
-                    Activity::Streaming(stretch)
-                }
-                _ => Activity::Waiting,
-            };
-        }
-        // A coordinator asks for hints when its time for the silent replicas is up.
-        let awaits_hint = cluster.settings().hints.on
-            && request.is_some_and(|request| {
-                cluster
-                    .nodes()
-                    .filter_map(|view| view.node)
-                    .any(|node| node.is_coordinating(request))
-            });
-        if awaits_hint || self.is_repair_expected(key) || self.is_fault_unnoticed() {
-            Activity::Waiting
-        } else {
-            Activity::Idle
-        }
+fn activity(lab: &Lab, key: &str, request: Option<RequestId>) -> Activity {
+    if let Some(request) = request.filter(|request| is_under_way(lab, *request)) {
+        return Activity::Messages(pace(lab, Attention::Operation(request)));
+    }
+    if let Some(task) = repair_task(lab, key) {
+        return Activity::Messages(pace(lab, Attention::Secondary(task)));
+    }
+    let cluster = lab.cluster();
+    let last_command = lab.commands().last().map_or(Instant::ZERO, |(at, _)| *at);
+    if lab.now().since(last_command) > PATIENCE {
+        return Activity::Idle;
+    }
+    if let Some(newcomer) =
+        cluster.nodes().find(|view| view.up && view.disk.status() == Status::Joining)
+    {
+        let parts = cluster.in_flight_with_contents(None).filter_map(|(flight, contents, _)| {
+            (matches!(contents, Contents::Keys(_)) && flight.held.is_none()).then_some(flight)
+        });
+        return match pace_for_messages(lab, parts, |_| OTHER_FLIGHT_MS) {
+            Some(stretch) if newcomer.disk.live_keys() < WATCHED_KEYS => {
+                Activity::Streaming(stretch)
+            }
+            _ => Activity::Waiting,
+        };
+    }
+    // A coordinator asks for hints when its time for the silent replicas is up.
+    let awaits_hint = cluster.settings().hints.on
+        && request.is_some_and(|request| {
+            cluster.nodes().filter_map(|view| view.node).any(|node| node.is_coordinating(request))
+        });
+    if awaits_hint || is_repair_expected(lab, key) || lab.is_fault_unnoticed() {
+        Activity::Waiting
+    } else {
+        Activity::Idle
     }
 }

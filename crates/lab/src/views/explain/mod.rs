@@ -48,41 +48,34 @@ pub struct ExplanationSentence {
     pub nodes: Vec<NodeId>,
 }
 
-impl Lab {
-    /// Explains the outcome of an operation, or why it has no outcome yet. Returns `None` if the journal no longer has
-    /// the operation's invocation.
-    pub fn explain(&self, request: RequestId) -> Option<Explanation> {
-        let evidence = OperationEvidence::new(self, request)?;
-        // The frame summarises the operation: its coordinator, the replicas that were asked, and their answers.
-        let frame = operation_frame(evidence.own_entries())?;
-        let mut explanation = Explanation { request, title: "", sentences: Vec::new() };
-        explanation.add_introduction(&evidence, &frame);
-        match evidence.returned_entry().map(|(entry, outcome)| (entry, outcome.clone())) {
-            Some((entry, Outcome::Answered(Response::Found { siblings, .. }))) => {
-                let anomalies = self.checker.anomalies.for_request(request);
-                explanation.explain_read(&evidence, &frame, entry, &siblings, anomalies);
-                // This call adds sentences only if the read missed versions that its client had already seen.
-                explanation.explain_backward_read(&evidence, anomalies, &siblings);
-            }
-            Some((entry, Outcome::Answered(Response::Stored { version }))) => {
-                explanation.explain_write(&evidence, &frame, entry, &version);
-                // The next two calls add sentences only if a concurrent write later overwrote this write, or if this
-                // write was lost.
-                explanation
-                    .explain_overwritten(self.checker.anomalies.for_request(request), &version);
-                explanation.explain_lost(
-                    self,
-                    self.checker.anomalies.for_request(request),
-                    &version,
-                );
-            }
-            Some((entry, outcome)) => {
-                explanation.explain_failure(&evidence, &frame, entry, &outcome);
-            }
-            None => explanation.explain_in_progress(&evidence, &frame),
+/// Explains the outcome of an operation, or why it has no outcome yet. Returns `None` if the journal no longer has
+/// the operation's invocation.
+pub fn explain(lab: &Lab, request: RequestId) -> Option<Explanation> {
+    let evidence = OperationEvidence::new(lab, request)?;
+    // The frame summarises the operation: its coordinator, the replicas that were asked, and their answers.
+    let frame = operation_frame(evidence.own_entries())?;
+    let mut explanation = Explanation { request, title: "", sentences: Vec::new() };
+    explanation.add_introduction(&evidence, &frame);
+    match evidence.returned_entry().map(|(entry, outcome)| (entry, outcome.clone())) {
+        Some((entry, Outcome::Answered(Response::Found { siblings, .. }))) => {
+            let anomalies = lab.checker.anomalies.for_request(request);
+            explanation.explain_read(&evidence, &frame, entry, &siblings, anomalies);
+            // This call adds sentences only if the read missed versions that its client had already seen.
+            explanation.explain_backward_read(&evidence, anomalies, &siblings);
         }
-        Some(explanation)
+        Some((entry, Outcome::Answered(Response::Stored { version }))) => {
+            explanation.explain_write(&evidence, &frame, entry, &version);
+            // The next two calls add sentences only if a concurrent write later overwrote this write, or if this
+            // write was lost.
+            explanation.explain_overwritten(lab.checker.anomalies.for_request(request), &version);
+            explanation.explain_lost(lab, lab.checker.anomalies.for_request(request), &version);
+        }
+        Some((entry, outcome)) => {
+            explanation.explain_failure(&evidence, &frame, entry, &outcome);
+        }
+        None => explanation.explain_in_progress(&evidence, &frame),
     }
+    Some(explanation)
 }
 
 impl Explanation {

@@ -16,6 +16,8 @@ use super::{
 use crate::lab::Lab;
 use crate::observers::metrics::RingReport;
 use crate::run::Due;
+use crate::views::guarantees::centres_guarantee;
+use crate::views::guarantees::guarantee;
 
 /// The number of positions on the ring: 2^64.
 pub(crate) const FULL_TURN: f64 = 18_446_744_073_709_551_616.0;
@@ -44,8 +46,8 @@ impl Lab {
             quorum,
             levels: cluster.levels(),
             placement: cluster.placement().cloned(),
-            centres_guarantee: self.centres_guarantee(),
-            read_guarantee: self.guarantee(),
+            centres_guarantee: centres_guarantee(self),
+            read_guarantee: guarantee(self),
             latency: self.run.latency.clone(),
             legs: self.run.legs.clone(),
             regions: cluster.channels().regions,
@@ -61,7 +63,7 @@ impl Lab {
             active_random_faults: cluster.chaos_faults(),
             settings: cluster.settings().clone(),
             balance: self.shares.balance,
-            nodes: cluster.nodes().map(|node| self.node_frame(&node)).collect(),
+            nodes: cluster.nodes().map(|node| node_frame(self, &node)).collect(),
             cuts: to_vec(cluster.cuts()),
             // A clogged link holds its messages until it is unclogged.
             clogs: to_vec(cluster.clogs()),
@@ -70,42 +72,14 @@ impl Lab {
                 .iter()
                 .map(|(link, impairment)| (*link, *impairment))
                 .collect(),
-            link_losses: self.link_losses(),
-            planned_commands: self.planned_command_frames(),
+            link_losses: link_losses(self),
+            planned_commands: planned_command_frames(self),
             planned_command_count: self.run.schedule.iter().len(),
-            key: focus.key.as_deref().filter(|key| !key.is_empty()).map(|key| self.key_frame(key)),
-            operation: self.build_operation_frame(focus.operation),
+            key: focus.key.as_deref().filter(|key| !key.is_empty()).map(|key| key_frame(self, key)),
+            operation: build_operation_frame(self, focus.operation),
             totals: self.checker.summary.totals(self.checker.metrics.stale_read_count()),
             mechanisms: self.checker.summary.mechanisms().clone(),
         }
-    }
-
-    /// Returns the size and the balance of the ring, for reports and tables.
-    pub fn ring_report(&self) -> RingReport {
-        let ring = self.run.cluster.ring();
-        RingReport {
-            nodes: ring.nodes().len() as u64,
-            tokens: ring.tokens().len() as u64,
-            balance: ring.load_balance_efficiency(self.run.cluster.quorum().n()),
-        }
-    }
-
-    /// Lists the network links for which the scenario sets a loss rate, each as `((sender, receiver), rate)`.
-    fn link_losses(&self) -> Vec<((NodeId, NodeId), f64)> {
-        let links = self.run.cluster.channels().links.iter();
-        links.filter_map(|(link, model)| model.loss.map(|loss| (*link, loss))).collect()
-    }
-
-    /// Returns the indices in `Scenario::events` of the events that have not been executed yet.
-    pub fn planned_event_indices(&self) -> Vec<u32> {
-        let event_count = self.run.scenario.events.len() as u32;
-        // The schedule numbers the scenario's events first. Higher numbers belong to commands that the user planned.
-        self.run
-            .schedule
-            .iter()
-            .map(|due| due.number)
-            .filter(|number| *number < event_count)
-            .collect()
     }
 
     /// Whether the run changes without the user: it has a workload, planned commands or random faults.
@@ -114,143 +88,163 @@ impl Lab {
             || self.run.schedule.next_at().is_some()
             || self.run.cluster.chaos() > 0.0
     }
+}
 
-    /// Returns the numbers that the schedule has given to the planned writes, reads and deletes.
-    pub fn planned_request_numbers(&self) -> Vec<u32> {
-        let requests = self.run.schedule.iter().filter(|due| due.command.request().is_some());
-        requests.map(|due| due.number).collect()
+/// Returns the size and the balance of the ring, for reports and tables.
+pub fn ring_report(lab: &Lab) -> RingReport {
+    let ring = lab.run.cluster.ring();
+    RingReport {
+        nodes: ring.nodes().len() as u64,
+        tokens: ring.tokens().len() as u64,
+        balance: ring.load_balance_efficiency(lab.run.cluster.quorum().n()),
     }
+}
 
-    fn planned_command_frames(&self) -> Vec<PlannedCommandFrame> {
-        let to_frame = |due: &Due| {
-            let Due { number, at, command } = due;
-            PlannedCommandFrame { number: *number, at: *at, description: command.describe() }
-        };
-        self.run.schedule.iter().take(MAX_PLANNED_COMMANDS).map(to_frame).collect()
-    }
+/// Lists the network links for which the scenario sets a loss rate, each as `((sender, receiver), rate)`.
+fn link_losses(lab: &Lab) -> Vec<((NodeId, NodeId), f64)> {
+    let links = lab.run.cluster.channels().links.iter();
+    links.filter_map(|(link, model)| model.loss.map(|loss| (*link, loss))).collect()
+}
 
-    fn node_frame(&self, view: &NodeView<'_>) -> NodeFrame {
-        let wall_us = view.clock.wall(self.now()).as_us().cast_signed();
-        // `view.node` is the running node. It is `None` while the node is down, so a node that is down suspects nobody.
-        let members = view.node.into_iter().flat_map(Node::members);
-        let suspected = members.filter(|member| {
-            let is_considered_up = view.node.is_some_and(|node| node.believes_up(member.node));
-            !member.status.is_gone() && !is_considered_up
-        });
-        let placement = self.run.cluster.placement();
-        let regions = self.run.cluster.channels().regions;
-        let region = || regions.map_or(0, |regions| regions.of(view.id));
-        NodeFrame {
-            id: view.id,
-            centre: placement.map_or_else(region, |placement| placement.centre(view.id)),
-            rack: placement.and_then(|placement| placement.rack(view.id)),
-            up: view.up,
-            key_count: view.disk.live_keys(),
-            coordinating: view.coordinating as u32,
-            wipe_count: view.disk.generation(),
-            paused: view.paused,
-            slow_by: view.slow_by,
-            queued_messages: view.waiting,
-            skew_us: wall_us.saturating_sub_unsigned(self.now().as_us()),
-            status: view.disk.status(),
-            suspects: suspected.map(|member| member.node).collect(),
-            hints: view.disk.hints().targets().collect(),
-            hint_bytes: view.disk.hints().bytes(),
-            tombstone_key_count: view.disk.tombstones(),
-            ranges_to_fetch: view.node.map_or(0, |node| node.fetching() as u32),
-        }
-    }
+/// Returns the indices in `Scenario::events` of the events that have not been executed yet.
+pub fn planned_event_indices(lab: &Lab) -> Vec<u32> {
+    let event_count = lab.run.scenario.events.len() as u32;
+    // The schedule numbers the scenario's events first. Higher numbers belong to commands that the user planned.
+    lab.run.schedule.iter().map(|due| due.number).filter(|number| *number < event_count).collect()
+}
 
-    fn key_frame(&self, key_name: &str) -> KeyFrame {
-        let key = self.key(key_name);
-        let preference_list = self.run.cluster.preference_list(&key);
-        let nodes: Vec<_> = self.run.cluster.nodes().collect();
-        let siblings_by_replica: Vec<Siblings> = preference_list
-            .iter()
-            .map(|node| nodes[node.index()].disk.get(&key).cloned().unwrap_or_default())
-            .collect();
-        let agreed = siblings_by_replica.windows(2).all(|pair| pair[0] == pair[1]);
-        let replicas = preference_list
-            .iter()
-            .zip(&siblings_by_replica)
-            .map(|(&node, siblings)| ReplicaFrame { node, versions: version_frames(siblings) });
-        KeyFrame {
-            key: key_name.to_owned(),
-            position: key.position() as f64 / FULL_TURN,
-            replicas: replicas.collect(),
-            agreed,
-        }
-    }
+/// Returns the numbers that the schedule has given to the planned writes, reads and deletes.
+pub fn planned_request_numbers(lab: &Lab) -> Vec<u32> {
+    let requests = lab.run.schedule.iter().filter(|due| due.command.request().is_some());
+    requests.map(|due| due.number).collect()
+}
 
-    /// Builds the frame of an operation, by default the user's last operation. Returns `None` if the operation's
-    /// journal entries are no longer kept.
-    fn build_operation_frame(&self, request: Option<RequestId>) -> Option<OperationFrame> {
-        let request = request.or_else(|| self.observers.user_operations.last())?;
-        // Prefer the entries in `user_operations`, which keeps the user's own operations for longer than the journal
-        // does.
-        let mut frame = if let Some(entries) = self.observers.user_operations.get(request) {
-            operation_frame(entries)
-        } else {
-            let entries = self.journal(0..u64::MAX);
-            operation_frame(entries.filter(|entry| entry.kind.request() == Some(request)))
-        }?;
-        frame.neighbours = self.neighbours(request);
-        frame.anomalies = self.checker.anomalies.for_request(request).to_vec();
-        frame.deadline = self.time_limit(request);
-        let key = self.key(&frame.key);
-        for hint in &mut frame.hints {
-            hint.stage = self.current_hint_stage(&key, hint);
-        }
-        Some(frame)
-    }
+fn planned_command_frames(lab: &Lab) -> Vec<PlannedCommandFrame> {
+    let to_frame = |due: &Due| {
+        let Due { number, at, command } = due;
+        PlannedCommandFrame { number: *number, at: *at, description: command.describe() }
+    };
+    lab.run.schedule.iter().take(MAX_PLANNED_COMMANDS).map(to_frame).collect()
+}
 
-    /// Returns the next time limit of an operation in progress: either the coordinator's timeout or the client's.
-    fn time_limit(&self, request: RequestId) -> Option<OperationDeadline> {
-        let (waiter, at) = self.run.cluster.deadline(request)?;
-        let timeout = match waiter {
-            Endpoint::Node(_) => self.run.scenario.cluster.request_timeout,
-            Endpoint::Client(_) => self.run.scenario.network.client_timeout,
-        };
-        Some(OperationDeadline { waiter, at, timeout })
+fn node_frame(lab: &Lab, view: &NodeView<'_>) -> NodeFrame {
+    let wall_us = view.clock.wall(lab.now()).as_us().cast_signed();
+    // `view.node` is the running node. It is `None` while the node is down, so a node that is down suspects nobody.
+    let members = view.node.into_iter().flat_map(Node::members);
+    let suspected = members.filter(|member| {
+        let is_considered_up = view.node.is_some_and(|node| node.believes_up(member.node));
+        !member.status.is_gone() && !is_considered_up
+    });
+    let placement = lab.run.cluster.placement();
+    let regions = lab.run.cluster.channels().regions;
+    let region = || regions.map_or(0, |regions| regions.of(view.id));
+    NodeFrame {
+        id: view.id,
+        centre: placement.map_or_else(region, |placement| placement.centre(view.id)),
+        rack: placement.and_then(|placement| placement.rack(view.id)),
+        up: view.up,
+        key_count: view.disk.live_keys(),
+        coordinating: view.coordinating as u32,
+        wipe_count: view.disk.generation(),
+        paused: view.paused,
+        slow_by: view.slow_by,
+        queued_messages: view.waiting,
+        skew_us: wall_us.saturating_sub_unsigned(lab.now().as_us()),
+        status: view.disk.status(),
+        suspects: suspected.map(|member| member.node).collect(),
+        hints: view.disk.hints().targets().collect(),
+        hint_bytes: view.disk.hints().bytes(),
+        tombstone_key_count: view.disk.tombstones(),
+        ranges_to_fetch: view.node.map_or(0, |node| node.fetching() as u32),
     }
+}
 
-    /// Returns the operations just before and just after `request`, to which the user can navigate. If the user sent
-    /// `request`, the operations of other clients are skipped.
-    fn neighbours(&self, request: RequestId) -> [Option<RequestId>; 2] {
-        if self.observers.user_operations.get(request).is_some() {
-            return self.observers.user_operations.neighbours(request);
-        }
-        let invoked_requests = || {
-            self.journal(0..u64::MAX).filter_map(|entry| match &entry.kind {
-                EntryKind::Invoked { request, .. } => Some(*request),
-                _ => None,
-            })
-        };
-        let after = invoked_requests().skip_while(|other| *other != request).nth(1);
-        let before = invoked_requests().rev().skip_while(|other| *other != request).nth(1);
-        [before, after]
+fn key_frame(lab: &Lab, key_name: &str) -> KeyFrame {
+    let key = lab.key(key_name);
+    let preference_list = lab.run.cluster.preference_list(&key);
+    let nodes: Vec<_> = lab.run.cluster.nodes().collect();
+    let siblings_by_replica: Vec<Siblings> = preference_list
+        .iter()
+        .map(|node| nodes[node.index()].disk.get(&key).cloned().unwrap_or_default())
+        .collect();
+    let agreed = siblings_by_replica.windows(2).all(|pair| pair[0] == pair[1]);
+    let replicas = preference_list
+        .iter()
+        .zip(&siblings_by_replica)
+        .map(|(&node, siblings)| ReplicaFrame { node, versions: version_frames(siblings) });
+    KeyFrame {
+        key: key_name.to_owned(),
+        position: key.position() as f64 / FULL_TURN,
+        replicas: replicas.collect(),
+        agreed,
     }
+}
 
-    /// Returns what has become of a hint. The write's own journal entries end when the hint is stored, so this checks
-    /// whether the hint has since been delivered or dropped.
-    fn current_hint_stage(&self, key: &Key, hint: &HintFrame) -> HintStage {
-        let HintStage::Kept(since) = hint.stage else { return hint.stage };
-        let view = self.run.cluster.nodes().find(|view| view.id == hint.holder);
-        let mut held_hints = view.iter().flat_map(|view| view.disk.hints().of_key(key));
-        if held_hints.any(|(target, ..)| target == hint.target) {
-            return hint.stage;
-        }
-        let later_entries = self.journal(0..u64::MAX).filter(|entry| entry.at >= since);
-        let handoff_entries = later_entries.filter(|entry| match &entry.kind {
-            EntryKind::Node {
-                node,
-                event: Event::HandedOff { key: event_key, target, hint: true, .. },
-            } => *node == hint.holder && event_key == key && *target == hint.target,
-            _ => false,
-        });
-        handoff_entries
-            .map(|entry| HintStage::HandedOff(entry.at))
-            .next()
-            .unwrap_or(HintStage::Dropped)
+/// Builds the frame of an operation, by default the user's last operation. Returns `None` if the operation's
+/// journal entries are no longer kept.
+fn build_operation_frame(lab: &Lab, request: Option<RequestId>) -> Option<OperationFrame> {
+    let request = request.or_else(|| lab.observers.user_operations.last())?;
+    // Prefer the entries in `user_operations`, which keeps the user's own operations for longer than the journal
+    // does.
+    let mut frame = if let Some(entries) = lab.observers.user_operations.get(request) {
+        operation_frame(entries)
+    } else {
+        let entries = lab.journal(0..u64::MAX);
+        operation_frame(entries.filter(|entry| entry.kind.request() == Some(request)))
+    }?;
+    frame.neighbours = neighbours(lab, request);
+    frame.anomalies = lab.checker.anomalies.for_request(request).to_vec();
+    frame.deadline = time_limit(lab, request);
+    let key = lab.key(&frame.key);
+    for hint in &mut frame.hints {
+        hint.stage = current_hint_stage(lab, &key, hint);
     }
+    Some(frame)
+}
+
+/// Returns the next time limit of an operation in progress: either the coordinator's timeout or the client's.
+fn time_limit(lab: &Lab, request: RequestId) -> Option<OperationDeadline> {
+    let (waiter, at) = lab.run.cluster.deadline(request)?;
+    let timeout = match waiter {
+        Endpoint::Node(_) => lab.run.scenario.cluster.request_timeout,
+        Endpoint::Client(_) => lab.run.scenario.network.client_timeout,
+    };
+    Some(OperationDeadline { waiter, at, timeout })
+}
+
+/// Returns the operations just before and just after `request`, to which the user can navigate. If the user sent
+/// `request`, the operations of other clients are skipped.
+fn neighbours(lab: &Lab, request: RequestId) -> [Option<RequestId>; 2] {
+    if lab.observers.user_operations.get(request).is_some() {
+        return lab.observers.user_operations.neighbours(request);
+    }
+    let invoked_requests = || {
+        lab.journal(0..u64::MAX).filter_map(|entry| match &entry.kind {
+            EntryKind::Invoked { request, .. } => Some(*request),
+            _ => None,
+        })
+    };
+    let after = invoked_requests().skip_while(|other| *other != request).nth(1);
+    let before = invoked_requests().rev().skip_while(|other| *other != request).nth(1);
+    [before, after]
+}
+
+/// Returns what has become of a hint. The write's own journal entries end when the hint is stored, so this checks
+/// whether the hint has since been delivered or dropped.
+fn current_hint_stage(lab: &Lab, key: &Key, hint: &HintFrame) -> HintStage {
+    let HintStage::Kept(since) = hint.stage else { return hint.stage };
+    let view = lab.run.cluster.nodes().find(|view| view.id == hint.holder);
+    let mut held_hints = view.iter().flat_map(|view| view.disk.hints().of_key(key));
+    if held_hints.any(|(target, ..)| target == hint.target) {
+        return hint.stage;
+    }
+    let later_entries = lab.journal(0..u64::MAX).filter(|entry| entry.at >= since);
+    let handoff_entries = later_entries.filter(|entry| match &entry.kind {
+        EntryKind::Node {
+            node,
+            event: Event::HandedOff { key: event_key, target, hint: true, .. },
+        } => *node == hint.holder && event_key == key && *target == hint.target,
+        _ => false,
+    });
+    handoff_entries.map(|entry| HintStage::HandedOff(entry.at)).next().unwrap_or(HintStage::Dropped)
 }

@@ -14,9 +14,15 @@ pub use crate::observers::{
 };
 pub(crate) use build::FULL_TURN;
 pub use build::Focus;
-pub use log::{LogLine, Tone};
+pub use build::planned_event_indices;
+pub use build::planned_request_numbers;
+pub use build::ring_report;
+pub use log::{LogLine, Tone, describe_entry, log};
 pub(crate) use operation::{operation_frame, version_frames};
 pub use reader::ClientReads;
+pub use reader::can_be_informed;
+pub use reader::client_reads;
+pub use reader::is_writing;
 
 use ringside_sim::{ClientId, CoordinatorChoice, Endpoint, LinkImpairment, Loss, Regions};
 use ringside_store::{

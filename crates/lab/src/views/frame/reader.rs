@@ -22,38 +22,36 @@ pub struct ClientReads {
     pub is_writing: bool,
 }
 
-impl Lab {
-    /// Returns what one of the user's clients knows of a key.
-    pub fn client_reads(&self, key: &str, client: ClientId) -> ClientReads {
-        let key = self.key(key);
-        let order = self.run.cluster.settings().versions.order;
-        let mut present = Siblings::new();
-        for view in self.run.cluster.nodes() {
-            let kept = view.disk.hints().of_key(&key).map(|(_, siblings, _)| siblings);
-            for siblings in view.disk.get(&key).into_iter().chain(kept) {
-                present.merge(siblings, order);
-            }
+/// Returns what one of the user's clients knows of a key.
+pub fn client_reads(lab: &Lab, key: &str, client: ClientId) -> ClientReads {
+    let key = lab.key(key);
+    let order = lab.run.cluster.settings().versions.order;
+    let mut present = Siblings::new();
+    for view in lab.run.cluster.nodes() {
+        let kept = view.disk.hints().of_key(&key).map(|(_, siblings, _)| siblings);
+        for siblings in view.disk.get(&key).into_iter().chain(kept) {
+            present.merge(siblings, order);
         }
-        let seen = self.run.cluster.informed_context(&key, client);
-        let is_read: Vec<bool> = present.iter().map(|version| seen.contains(version.dot)).collect();
-        let mut read = Vec::new();
-        let mut unread = Vec::new();
-        for (version, is_read) in version_frames(&present).into_iter().zip(is_read) {
-            if is_read { read.push(version) } else { unread.push(version) }
-        }
-        let is_writing = self.run.cluster.is_writing(&key, client);
-        ClientReads { client, read, unread, is_writing }
     }
+    let seen = lab.run.cluster.informed_context(&key, client);
+    let is_read: Vec<bool> = present.iter().map(|version| seen.contains(version.dot)).collect();
+    let mut read = Vec::new();
+    let mut unread = Vec::new();
+    for (version, is_read) in version_frames(&present).into_iter().zip(is_read) {
+        if is_read { read.push(version) } else { unread.push(version) }
+    }
+    let is_writing = lab.run.cluster.is_writing(&key, client);
+    ClientReads { client, read, unread, is_writing }
+}
 
-    /// Whether the last write of a key by one of the user's clients is still under way.
-    pub fn is_writing(&self, key: &str, client: ClientId) -> bool {
-        self.run.cluster.is_writing(&self.key(key), client)
-    }
+/// Whether the last write of a key by one of the user's clients is still under way.
+pub fn is_writing(lab: &Lab, key: &str, client: ClientId) -> bool {
+    lab.run.cluster.is_writing(&lab.key(key), client)
+}
 
-    /// Whether one of the user's clients could know more of a key than it has read itself.
-    pub fn can_be_informed(&self, key: &str, client: ClientId) -> bool {
-        let key = self.key(key);
-        let own = self.run.cluster.client_context(&key, client);
-        self.run.cluster.informed_context(&key, client) != own
-    }
+/// Whether one of the user's clients could know more of a key than it has read itself.
+pub fn can_be_informed(lab: &Lab, key: &str, client: ClientId) -> bool {
+    let key = lab.key(key);
+    let own = lab.run.cluster.client_context(&key, client);
+    lab.run.cluster.informed_context(&key, client) != own
 }

@@ -3,5 +3,8 @@
 mod peer_views;
 mod phi_trace;
 
+pub use peer_views::peer_views;
+pub use peer_views::suspicion_level;
 pub use peer_views::{PeerView, PeerViewError, PeerViews, TrueNodeState};
 pub use phi_trace::PhiTrace;
+pub use phi_trace::phi_trace;

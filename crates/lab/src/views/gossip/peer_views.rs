@@ -96,52 +96,50 @@ impl PeerViews {
     }
 }
 
-impl Lab {
-    /// Returns how near a node is to suspecting another, from 0 just after a heartbeat to 1 at the threshold of its
-    /// failure detector. Returns `None` if the observer is down or does not monitor the subject.
-    pub fn suspicion_level(&self, observer: NodeId, subject: NodeId) -> Option<f64> {
-        let stats = self.run.cluster.heartbeat_stats((observer, subject))?;
-        let share = match self.run.cluster.settings().gossip.detection {
-            Detection::PhiAccrual { threshold } => stats.phi(self.now()) / threshold,
-            Detection::Timeout { after } => self.now().since(stats.last).as_ms() / after.as_ms(),
-        };
-        Some(share.min(1.0))
-    }
+/// Returns how near a node is to suspecting another, from 0 just after a heartbeat to 1 at the threshold of its
+/// failure detector. Returns `None` if the observer is down or does not monitor the subject.
+pub fn suspicion_level(lab: &Lab, observer: NodeId, subject: NodeId) -> Option<f64> {
+    let stats = lab.run.cluster.heartbeat_stats((observer, subject))?;
+    let share = match lab.run.cluster.settings().gossip.detection {
+        Detection::PhiAccrual { threshold } => stats.phi(lab.now()) / threshold,
+        Detection::Timeout { after } => lab.now().since(stats.last).as_ms() / after.as_ms(),
+    };
+    Some(share.min(1.0))
+}
 
-    /// Returns each node's view of each node, with the true states.
-    pub fn peer_views(&self) -> PeerViews {
-        let now = self.now();
-        let gossip = self.run.cluster.settings().gossip;
-        let views: Vec<NodeView<'_>> = self.run.cluster.nodes().collect();
-        let mut latest: Vec<Option<Member>> = vec![None; views.len()];
-        for member in views.iter().filter_map(|view| view.node).flat_map(Node::members) {
-            if let Some(known) = latest.get_mut(member.node.index())
-                && known.is_none_or(|known| member.has_newer_status(&known))
-            {
-                *known = Some(*member);
-            }
+/// Returns each node's view of each node, with the true states.
+pub fn peer_views(lab: &Lab) -> PeerViews {
+    let now = lab.now();
+    let gossip = lab.run.cluster.settings().gossip;
+    let views: Vec<NodeView<'_>> = lab.run.cluster.nodes().collect();
+    let mut latest: Vec<Option<Member>> = vec![None; views.len()];
+    for member in views.iter().filter_map(|view| view.node).flat_map(Node::members) {
+        if let Some(known) = latest.get_mut(member.node.index())
+            && known.is_none_or(|known| member.has_newer_status(&known))
+        {
+            *known = Some(*member);
         }
-        let truth = |view: &NodeView<'_>| {
-            let node = view.id;
-            let own = view
-                .node
-                .and_then(|running_node| running_node.members().find(|member| member.node == node));
-            TrueNodeState {
-                node,
-                up: view.up,
-                paused: view.paused,
-                standing: latest[node.index()].map(|member| member.status),
-                life: own.map(|own| (own.incarnation, own.heartbeat)),
-            }
-        };
-        let truths: Vec<TrueNodeState> = views.iter().map(truth).collect();
-        let rows = views.iter().map(|view| view.node.map(|node| row(node, &truths, now)));
-        PeerViews {
-            is_gossip_on: gossip.on,
-            detection: gossip.detection,
-            rows: rows.collect(),
-            true_states: truths,
+    }
+    let truth = |view: &NodeView<'_>| {
+        let node = view.id;
+        let own = view
+            .node
+            .and_then(|running_node| running_node.members().find(|member| member.node == node));
+        TrueNodeState {
+            node,
+            up: view.up,
+            paused: view.paused,
+            standing: latest[node.index()].map(|member| member.status),
+            life: own.map(|own| (own.incarnation, own.heartbeat)),
         }
+    };
+    let truths: Vec<TrueNodeState> = views.iter().map(truth).collect();
+    let rows = views.iter().map(|view| view.node.map(|node| row(node, &truths, now)));
+    PeerViews {
+        is_gossip_on: gossip.on,
+        detection: gossip.detection,
+        rows: rows.collect(),
+        true_states: truths,
     }
 }
 

@@ -83,14 +83,6 @@ impl Lab {
         self.observers.phi.as_ref().map(PhiRecorder::pair)
     }
 
-    /// Returns the record up to now, or `None` if nothing is recorded.
-    pub fn phi_trace(&self) -> Option<PhiTrace> {
-        let recorder = self.observers.phi.as_ref()?;
-        let (observer, subject) = recorder.pair();
-        let detection = self.run.cluster.settings().gossip.detection;
-        Some(PhiTrace { observer, subject, detection, now: self.now(), beats: recorder.beats() })
-    }
-
     /// Adopts the record of another copy of this run at the same time, if the copy has recorded the same pair
     /// for longer.
     pub(crate) fn adopt_phi_trace(&mut self, other: Self) {
@@ -102,4 +94,12 @@ impl Lab {
             self.observers.phi = Some(longer);
         }
     }
+}
+
+/// Returns the record up to now, or `None` if nothing is recorded.
+pub fn phi_trace(lab: &Lab) -> Option<PhiTrace> {
+    let recorder = lab.observers.phi.as_ref()?;
+    let (observer, subject) = recorder.pair();
+    let detection = lab.run.cluster.settings().gossip.detection;
+    Some(PhiTrace { observer, subject, detection, now: lab.now(), beats: recorder.beats() })
 }

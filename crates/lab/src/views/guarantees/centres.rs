@@ -49,47 +49,45 @@ impl CentresGuarantee {
     }
 }
 
-impl Lab {
-    /// Returns the current guarantees across data centres, or `None` if there are no data centres.
-    pub fn centres_guarantee(&self) -> Option<CentresGuarantee> {
-        self.run.cluster.placement().map(|placement| self.guarantee_between_centres(placement))
-    }
+/// Returns the current guarantees across data centres, or `None` if there are no data centres.
+pub fn centres_guarantee(lab: &Lab) -> Option<CentresGuarantee> {
+    lab.run.cluster.placement().map(|placement| guarantee_between_centres(lab, placement))
+}
 
-    /// Returns, for each data centre, the answers that an operation needs if it is coordinated there.
-    pub(super) fn needed_by_centre(
-        &self,
-        placement: &Placement,
-        operation: Operation,
-    ) -> Vec<Needed> {
-        // The first nodes are in the data centres of their numbers.
-        let coordinators = (0..placement.replicas.len() as u16).map(NodeId);
-        coordinators.map(|node| self.run.cluster.needed(operation, node)).collect()
-    }
+/// Returns, for each data centre, the answers that an operation needs if it is coordinated there.
+pub(super) fn needed_by_centre(
+    lab: &Lab,
+    placement: &Placement,
+    operation: Operation,
+) -> Vec<Needed> {
+    // The first nodes are in the data centres of their numbers.
+    let coordinators = (0..placement.replicas.len() as u16).map(NodeId);
+    coordinators.map(|node| lab.run.cluster.needed(operation, node)).collect()
+}
 
-    pub(super) fn guarantee_between_centres(&self, placement: &Placement) -> CentresGuarantee {
-        let replicas = &placement.replicas[..];
-        let reads = self.needed_by_centre(placement, Operation::Get);
-        let writes = self.needed_by_centre(placement, Operation::Put);
-        let shared = |is_one: bool| {
-            let pairs = reads.iter().enumerate().flat_map(|(at, read)| {
-                let writes =
-                    writes.iter().enumerate().filter(move |(other, _)| (at == *other) == is_one);
-                writes.map(move |(_, write)| read.overlap(write, replicas))
-            });
-            pairs.min()
-        };
-        let shared_within = shared(true).unwrap_or(0);
-        // A write survives if it always shares a replica with the whole of the other data centres.
-        let survives = |lost: usize| {
-            let mut others = replicas.to_vec();
-            others[lost] = 0;
-            let others = Needed::of_centres(others);
-            writes.iter().all(|write| write.overlap(&others, replicas) > 0)
-        };
-        CentresGuarantee {
-            shared_within,
-            shared_between: shared(false).unwrap_or(shared_within),
-            survives_loss: (0..replicas.len()).all(survives),
-        }
+pub(super) fn guarantee_between_centres(lab: &Lab, placement: &Placement) -> CentresGuarantee {
+    let replicas = &placement.replicas[..];
+    let reads = needed_by_centre(lab, placement, Operation::Get);
+    let writes = needed_by_centre(lab, placement, Operation::Put);
+    let shared = |is_one: bool| {
+        let pairs = reads.iter().enumerate().flat_map(|(at, read)| {
+            let writes =
+                writes.iter().enumerate().filter(move |(other, _)| (at == *other) == is_one);
+            writes.map(move |(_, write)| read.overlap(write, replicas))
+        });
+        pairs.min()
+    };
+    let shared_within = shared(true).unwrap_or(0);
+    // A write survives if it always shares a replica with the whole of the other data centres.
+    let survives = |lost: usize| {
+        let mut others = replicas.to_vec();
+        others[lost] = 0;
+        let others = Needed::of_centres(others);
+        writes.iter().all(|write| write.overlap(&others, replicas) > 0)
+    };
+    CentresGuarantee {
+        shared_within,
+        shared_between: shared(false).unwrap_or(shared_within),
+        survives_loss: (0..replicas.len()).all(survives),
     }
 }

@@ -19,12 +19,21 @@ use ringside_language::{count, text};
 use ringside_store::{Duration, Levels, Needed, NodeId, Operation, Quorum};
 
 pub use centres::CentresGuarantee;
+pub use centres::centres_guarantee;
+pub use invariants::broken_invariant_count;
+pub use invariants::invariants;
+pub use invariants::invariants_from_verdicts;
+pub use invariants::invariants_of_all_keys;
 pub use invariants::{Finding, Invariant, InvariantStatus, Outcome, Violation};
 pub use needs::{DependentSetting, UnmetDependency, unmet_dependencies};
 pub use quorum_facts::{QuorumFacts, p_stale_at_once};
 
 use crate::format::{configured_duration, list};
 use crate::lab::Lab;
+use centres::guarantee_between_centres;
+use centres::needed_by_centre;
+use exceptions::are_ranges_moving;
+use exceptions::exceptions;
 
 /// The maximum number of nodes that a sentence lists by name.
 const MAX_LISTED: usize = 3;
@@ -202,51 +211,49 @@ impl ReadGuarantee {
     }
 }
 
-impl Lab {
-    /// Returns the guarantee for reads under the current N, R and W or consistency levels.
-    pub fn guarantee(&self) -> ReadGuarantee {
-        let quorum = self.run.cluster.quorum();
-        let has_levels = self.run.cluster.levels() != Levels::default();
-        // Without data centres there is no `placement`. A level is then just a number of answers, so R and W describe
-        // it fully.
-        let Some(placement) = self.run.cluster.placement().filter(|_| has_levels) else {
-            return ReadGuarantee { has_levels, ..self.guarantee_under(quorum) };
-        };
-        // With data centres, take the smallest overlap of a read and a write, wherever each is coordinated.
-        let overlap = self.guarantee_between_centres(placement).shared();
-        let read_needs = self.needed_by_centre(placement, Operation::Get);
-        ReadGuarantee { has_levels, ..self.guarantee_for_overlap(overlap, quorum, &read_needs) }
-    }
+/// Returns the guarantee for reads under the current N, R and W or consistency levels.
+pub fn guarantee(lab: &Lab) -> ReadGuarantee {
+    let quorum = lab.run.cluster.quorum();
+    let has_levels = lab.run.cluster.levels() != Levels::default();
+    // Without data centres there is no `placement`. A level is then just a number of answers, so R and W describe
+    // it fully.
+    let Some(placement) = lab.run.cluster.placement().filter(|_| has_levels) else {
+        return ReadGuarantee { has_levels, ..guarantee_under(lab, quorum) };
+    };
+    // With data centres, take the smallest overlap of a read and a write, wherever each is coordinated.
+    let overlap = guarantee_between_centres(lab, placement).shared();
+    let read_needs = needed_by_centre(lab, placement, Operation::Get);
+    ReadGuarantee { has_levels, ..guarantee_for_overlap(lab, overlap, quorum, &read_needs) }
+}
 
-    /// Returns the guarantee that reads would have if the run switched to `quorum` now, without consistency levels.
-    ///
-    /// If the quorums overlap, the call visits every key once, which takes a tenth of a millisecond for a few thousand
-    /// keys.
-    pub fn guarantee_under(&self, quorum: Quorum) -> ReadGuarantee {
-        // If the ring has fewer than N nodes, a key has fewer than N replicas, so the quorums overlap more.
-        let node_count = self.run.cluster.ring().nodes().len() as u16;
-        let overlap = quorum.overlap() + i32::from(quorum.n().saturating_sub(node_count));
-        self.guarantee_for_overlap(overlap, quorum, &[Needed::Any(quorum.r())])
-    }
+/// Returns the guarantee that reads would have if the run switched to `quorum` now, without consistency levels.
+///
+/// If the quorums overlap, the call visits every key once, which takes a tenth of a millisecond for a few thousand
+/// keys.
+pub fn guarantee_under(lab: &Lab, quorum: Quorum) -> ReadGuarantee {
+    // If the ring has fewer than N nodes, a key has fewer than N replicas, so the quorums overlap more.
+    let node_count = lab.run.cluster.ring().nodes().len() as u16;
+    let overlap = quorum.overlap() + i32::from(quorum.n().saturating_sub(node_count));
+    guarantee_for_overlap(lab, overlap, quorum, &[Needed::Any(quorum.r())])
+}
 
-    /// Builds the guarantee for quorums that share `overlap` replicas. `read_needs` says which answers a read needs.
-    /// That can depend on the data centre of the read's coordinator, so there may be several entries.
-    fn guarantee_for_overlap(
-        &self,
-        overlap: i32,
-        quorum: Quorum,
-        read_needs: &[Needed],
-    ) -> ReadGuarantee {
-        let exceptions = if overlap > 0 { self.exceptions(quorum, read_needs) } else { Vec::new() };
-        let settings = self.run.cluster.settings();
-        // Without gossip no node is ever suspected, so no fallback is used.
-        let is_sloppy = settings.quorum.sloppy && settings.gossip.on;
-        ReadGuarantee {
-            overlap,
-            exceptions,
-            are_ranges_moving: self.are_ranges_moving(),
-            has_levels: false,
-            is_sloppy,
-        }
+/// Builds the guarantee for quorums that share `overlap` replicas. `read_needs` says which answers a read needs.
+/// That can depend on the data centre of the read's coordinator, so there may be several entries.
+fn guarantee_for_overlap(
+    lab: &Lab,
+    overlap: i32,
+    quorum: Quorum,
+    read_needs: &[Needed],
+) -> ReadGuarantee {
+    let exceptions = if overlap > 0 { exceptions(lab, quorum, read_needs) } else { Vec::new() };
+    let settings = lab.run.cluster.settings();
+    // Without gossip no node is ever suspected, so no fallback is used.
+    let is_sloppy = settings.quorum.sloppy && settings.gossip.on;
+    ReadGuarantee {
+        overlap,
+        exceptions,
+        are_ranges_moving: are_ranges_moving(lab),
+        has_levels: false,
+        is_sloppy,
     }
 }

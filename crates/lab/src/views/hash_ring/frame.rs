@@ -80,92 +80,89 @@ pub struct FetchFrame {
     pub fetched_fraction: f64,
 }
 
-impl Lab {
-    /// Counts, for each node, the keys that have been in its backlog for longer than the request timeout. The result is
-    /// indexed by node ID.
-    pub fn overdue_keys(&self) -> Vec<u32> {
-        let mut overdue = vec![0; self.cluster().nodes().count()];
-        for status in self.checker.metrics.key_statuses() {
-            // `debtors` lists each replica that has this key in its backlog, with the time since which the replica has
-            // lacked an acknowledged write.
-            for (node, since_us) in status.debtors() {
-                overdue[node.index()] += u32::from(self.is_overdue(since_us));
-            }
-        }
-        overdue
-    }
-
-    /// Whether more than the request timeout has passed since the time `since_us`.
-    fn is_overdue(&self, since_us: u64) -> bool {
-        self.now().since(Instant::from_us(since_us)) > self.run.scenario.cluster.request_timeout
-    }
-
-    /// Whether the cluster stores more than one key.
-    pub fn holds_several_keys(&self) -> bool {
-        self.checker.metrics.key_statuses().filter(KeyStatus::is_held).nth(1).is_some()
-    }
-
-    /// Returns the data for the Hash ring view, with at most `max_keys` keys to draw.
-    ///
-    /// The call visits every key once, which takes a tenth of a millisecond for a few thousand keys.
-    pub fn hash_ring_data(&self, max_keys: usize) -> HashRingData {
-        let mut key_count = 0;
-        let mut disagreeing_count = 0;
-        // For each node, the size of its backlog and the number of overdue keys in that backlog.
-        let mut backlogs: SortedMap<NodeId, (u32, u32)> = SortedMap::new();
-        let mut candidates = Vec::new();
-        for status in self.checker.metrics.key_statuses() {
-            // `debtors` lists the replicas that have this key in their backlog.
-            for (node, since_us) in status.debtors() {
-                let backlog = backlogs.entry(node).or_default();
-                backlog.0 += 1;
-                backlog.1 += u32::from(self.is_overdue(since_us));
-            }
-            if !status.is_held() {
-                continue;
-            }
-            // `is_full` means full agreement: all replicas hold the same versions.
-            let is_agreed = status.is_full();
-            key_count += 1;
-            disagreeing_count += u64::from(!is_agreed);
-            // `asked` is the number of requests for the key.
-            candidates.push((is_agreed, Reverse(status.asked()), status.key().position(), status));
-        }
-        // Keys whose replicas disagree rank first, then the most requested keys. The ring position breaks ties.
-        let rank = |candidate: &(bool, Reverse<u32>, Position, KeyStatus<'_, RingsideStore>)| {
-            (candidate.0, candidate.1, candidate.2)
-        };
-        if max_keys < candidates.len() {
-            candidates.select_nth_unstable_by_key(max_keys, rank);
-            candidates.truncate(max_keys);
-        }
-        // Sort the remaining keys by ring position.
-        sort_by_key(&mut candidates, |candidate| candidate.2);
-        let hash_ring_node = |id: NodeId| {
-            let (backlog, overdue) = backlogs.get(&id).copied().unwrap_or_default();
-            let [primary_share, replica_share] = self.shares.of_node(id);
-            HashRingNode { id, primary_share, replica_share, backlog, overdue }
-        };
-        HashRingData {
-            keys: candidates.iter().map(|candidate| key_point(&candidate.3)).collect(),
-            key_count,
-            disagreeing_count,
-            nodes: self.run.cluster.nodes().map(|view| hash_ring_node(view.id)).collect(),
-            fetches: self.fetches(),
+/// Counts, for each node, the keys that have been in its backlog for longer than the request timeout. The result is
+/// indexed by node ID.
+pub fn overdue_keys(lab: &Lab) -> Vec<u32> {
+    let mut overdue = vec![0; lab.cluster().nodes().count()];
+    for status in lab.checker.metrics.key_statuses() {
+        // `debtors` lists each replica that has this key in its backlog, with the time since which the replica has
+        // lacked an acknowledged write.
+        for (node, since_us) in status.debtors() {
+            overdue[node.index()] += u32::from(is_overdue(lab, since_us));
         }
     }
+    overdue
+}
 
-    /// Lists the ranges that running nodes still have to fetch.
-    fn fetches(&self) -> Vec<FetchFrame> {
-        // A removed node keeps fetching until it learns of its removal, so its fetches are left out here.
-        let ring = self.run.cluster.ring();
-        let is_member_or_joining = |view: &NodeView<'_>| {
-            ring.nodes().contains(&view.id) || view.disk.status() == Status::Joining
-        };
-        let running =
-            self.run.cluster.nodes().filter(is_member_or_joining).filter_map(|view| view.node);
-        running.flat_map(|node| node.fetches().map(|fetch| fetch_frame(node, fetch))).collect()
+/// Whether more than the request timeout has passed since the time `since_us`.
+fn is_overdue(lab: &Lab, since_us: u64) -> bool {
+    lab.now().since(Instant::from_us(since_us)) > lab.run.scenario.cluster.request_timeout
+}
+
+/// Whether the cluster stores more than one key.
+pub fn holds_several_keys(lab: &Lab) -> bool {
+    lab.checker.metrics.key_statuses().filter(KeyStatus::is_held).nth(1).is_some()
+}
+
+/// Returns the data for the Hash ring view, with at most `max_keys` keys to draw.
+///
+/// The call visits every key once, which takes a tenth of a millisecond for a few thousand keys.
+pub fn hash_ring_data(lab: &Lab, max_keys: usize) -> HashRingData {
+    let mut key_count = 0;
+    let mut disagreeing_count = 0;
+    // For each node, the size of its backlog and the number of overdue keys in that backlog.
+    let mut backlogs: SortedMap<NodeId, (u32, u32)> = SortedMap::new();
+    let mut candidates = Vec::new();
+    for status in lab.checker.metrics.key_statuses() {
+        // `debtors` lists the replicas that have this key in their backlog.
+        for (node, since_us) in status.debtors() {
+            let backlog = backlogs.entry(node).or_default();
+            backlog.0 += 1;
+            backlog.1 += u32::from(is_overdue(lab, since_us));
+        }
+        if !status.is_held() {
+            continue;
+        }
+        // `is_full` means full agreement: all replicas hold the same versions.
+        let is_agreed = status.is_full();
+        key_count += 1;
+        disagreeing_count += u64::from(!is_agreed);
+        // `asked` is the number of requests for the key.
+        candidates.push((is_agreed, Reverse(status.asked()), status.key().position(), status));
     }
+    // Keys whose replicas disagree rank first, then the most requested keys. The ring position breaks ties.
+    let rank = |candidate: &(bool, Reverse<u32>, Position, KeyStatus<'_, RingsideStore>)| {
+        (candidate.0, candidate.1, candidate.2)
+    };
+    if max_keys < candidates.len() {
+        candidates.select_nth_unstable_by_key(max_keys, rank);
+        candidates.truncate(max_keys);
+    }
+    // Sort the remaining keys by ring position.
+    sort_by_key(&mut candidates, |candidate| candidate.2);
+    let hash_ring_node = |id: NodeId| {
+        let (backlog, overdue) = backlogs.get(&id).copied().unwrap_or_default();
+        let [primary_share, replica_share] = lab.shares.of_node(id);
+        HashRingNode { id, primary_share, replica_share, backlog, overdue }
+    };
+    HashRingData {
+        keys: candidates.iter().map(|candidate| key_point(&candidate.3)).collect(),
+        key_count,
+        disagreeing_count,
+        nodes: lab.run.cluster.nodes().map(|view| hash_ring_node(view.id)).collect(),
+        fetches: fetches(lab),
+    }
+}
+
+/// Lists the ranges that running nodes still have to fetch.
+fn fetches(lab: &Lab) -> Vec<FetchFrame> {
+    // A removed node keeps fetching until it learns of its removal, so its fetches are left out here.
+    let ring = lab.run.cluster.ring();
+    let is_member_or_joining = |view: &NodeView<'_>| {
+        ring.nodes().contains(&view.id) || view.disk.status() == Status::Joining
+    };
+    let running = lab.run.cluster.nodes().filter(is_member_or_joining).filter_map(|view| view.node);
+    running.flat_map(|node| node.fetches().map(|fetch| fetch_frame(node, fetch))).collect()
 }
 
 fn key_point(status: &KeyStatus<'_, RingsideStore>) -> KeyPoint {

@@ -50,34 +50,32 @@ impl Handover {
     }
 }
 
-impl Lab {
-    /// Returns the latest join, leave or removal, or `None` if there was none.
-    pub fn last_member_change(&self) -> Option<MemberChange> {
-        self.interventions().rev().find_map(|entry| {
-            let (node, joins) = match entry.kind {
-                EntryKind::Intervention(Intervention::Join(node)) => (node, true),
-                EntryKind::Intervention(
-                    Intervention::Leave(node) | Intervention::Remove { node, .. },
-                ) => (node, false),
-                _ => return None,
-            };
-            Some(MemberChange { node, joins, at: entry.at })
-        })
-    }
+/// Returns the latest join, leave or removal, or `None` if there was none.
+pub fn last_member_change(lab: &Lab) -> Option<MemberChange> {
+    lab.interventions().rev().find_map(|entry| {
+        let (node, joins) = match entry.kind {
+            EntryKind::Intervention(Intervention::Join(node)) => (node, true),
+            EntryKind::Intervention(
+                Intervention::Leave(node) | Intervention::Remove { node, .. },
+            ) => (node, false),
+            _ => return None,
+        };
+        Some(MemberChange { node, joins, at: entry.at })
+    })
+}
 
-    /// Compares the ring of the present members with the node of a change and without it.
-    pub fn handover(&self, change: MemberChange) -> Handover {
-        let cluster = self.cluster();
-        let mut others = cluster.ring().nodes().to_vec();
-        others.retain(|node| *node != change.node);
-        let without = cluster.partitioning().ring(others.iter().copied());
-        let with = cluster.partitioning().ring(others.iter().copied().chain([change.node]));
-        let transfers =
-            if change.joins { transfers(&without, &with) } else { transfers(&with, &without) };
-        // Of n (n + 1) consecutive hashes, only n have the same remainder by n and by n + 1.
-        let modulo_share = others.len() as f64 / (others.len() + 1) as f64;
-        Handover { change, transfers, modulo_share }
-    }
+/// Compares the ring of the present members with the node of a change and without it.
+pub fn handover(lab: &Lab, change: MemberChange) -> Handover {
+    let cluster = lab.cluster();
+    let mut others = cluster.ring().nodes().to_vec();
+    others.retain(|node| *node != change.node);
+    let without = cluster.partitioning().ring(others.iter().copied());
+    let with = cluster.partitioning().ring(others.iter().copied().chain([change.node]));
+    let transfers =
+        if change.joins { transfers(&without, &with) } else { transfers(&with, &without) };
+    // Of n (n + 1) consecutive hashes, only n have the same remainder by n and by n + 1.
+    let modulo_share = others.len() as f64 / (others.len() + 1) as f64;
+    Handover { change, transfers, modulo_share }
 }
 
 fn transfers(before: &Ring, after: &Ring) -> Vec<Transfer> {

@@ -3,5 +3,10 @@
 mod frame;
 mod handover;
 
+pub use frame::hash_ring_data;
+pub use frame::holds_several_keys;
+pub use frame::overdue_keys;
 pub use frame::{Agreement, FetchFrame, HashRingData, HashRingNode, KeyPoint};
+pub use handover::handover;
+pub use handover::last_member_change;
 pub use handover::{Handover, MemberChange, Transfer};

@@ -8,6 +8,8 @@ mod present;
 mod trees;
 
 pub use crate::observers::merkle::{ExchangeEnding, Fate};
+pub use present::current_merkle_trees;
+pub use present::repairing_exchange;
 pub use trees::{TreeNode, TreesFrame};
 
 use ringside_sim::{MessageKind, NodeView};
@@ -17,6 +19,8 @@ use ringside_store::{BucketSize, Instant, NodeId, PayloadSize, Range, RequestId}
 use crate::lab::Lab;
 use crate::observers::merkle::{ExchangeRecord, SentMessage};
 use crate::views::frame::{FULL_TURN, VersionFrame, version_frames};
+use present::held_at;
+use present::trees_at;
 
 /// A summary of an exchange, for a list.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -135,71 +139,69 @@ pub struct BytesFrame {
 /// The sizes of the buckets, indexed by end (0 or 1), then by range, then by leaf.
 type BucketSizesByEnd = [Vec<Vec<BucketSize>>; 2];
 
-impl Lab {
-    /// Lists the latest anti-entropy exchanges, newest first: the running exchanges, the last 24 that found a
-    /// difference, and the last 24 that found none.
-    pub fn exchanges(&self) -> Vec<ExchangeSummary> {
-        self.observers.exchanges.newest_first().into_iter().map(exchange_summary).collect()
-    }
+/// Lists the latest anti-entropy exchanges, newest first: the running exchanges, the last 24 that found a
+/// difference, and the last 24 that found none.
+pub fn exchanges(lab: &Lab) -> Vec<ExchangeSummary> {
+    lab.observers.exchanges.newest_first().into_iter().map(exchange_summary).collect()
+}
 
-    /// Returns an exchange with the trees of one of its ranges, or `None` if the exchange is no longer kept.
-    ///
-    /// `requested_range` is the index of the range. If it is `None` or out of bounds, the first range that differs is
-    /// selected, or else the range with the most keys.
-    pub fn exchange(
-        &self,
-        exchange: RequestId,
-        requested_range: Option<usize>,
-    ) -> Option<ExchangeFrame> {
-        let record = self.observers.exchanges.find(exchange)?;
-        let setup = &record.header;
-        // The bucket sizes are normally recorded when an exchange begins. If that was skipped because it was too
-        // expensive, measure them now.
-        let (bucket_sizes, measured_at) = match &setup.bucket_sizes {
-            Some(bucket_sizes) => (bucket_sizes.clone(), record.began_at),
-            None => (self.bucket_sizes(setup.ends, &setup.ranges, setup.depth), self.now()),
-        };
-        let keys = differing_keys(self, record);
-        let ranges = setup.ranges.iter().enumerate().map(|(index, range)| {
-            // `compared` maps the number of each compared tree node to its hashes at both ends. Number 1 is the root.
-            let roots_differ = record.compared(*range).get(&1).map(|[a, b]| a != b);
-            range_summary(*range, index, &bucket_sizes, roots_differ, &keys)
-        });
-        let ranges: Vec<RangeSummary> = ranges.collect();
-        let selected = select_range(&ranges, requested_range);
-        let trees = selected.map(|index| {
-            let compared = record.compared(setup.ranges[index]);
-            let selected_bucket_sizes = [&bucket_sizes[0][index][..], &bucket_sizes[1][index][..]];
-            let current_trees = self.trees_at(setup.ends, setup.ranges[index], setup.depth);
-            TreesFrame::new(
-                index,
-                setup.depth,
-                &compared,
-                selected_bucket_sizes,
-                [&current_trees[0], &current_trees[1]],
-            )
-        });
-        Some(ExchangeFrame {
-            summary: Some(exchange_summary(record)),
-            ends: setup.ends,
-            depth: setup.depth,
-            trees,
-            ranges,
-            messages: exchange_messages(record),
-            differing_keys: keys,
-            bytes: bytes_frame(record.bytes, &bucket_sizes, measured_at),
-            deferred_keys: record.deferred_key_count,
-        })
-    }
+/// Returns an exchange with the trees of one of its ranges, or `None` if the exchange is no longer kept.
+///
+/// `requested_range` is the index of the range. If it is `None` or out of bounds, the first range that differs is
+/// selected, or else the range with the most keys.
+pub fn exchange(
+    lab: &Lab,
+    exchange: RequestId,
+    requested_range: Option<usize>,
+) -> Option<ExchangeFrame> {
+    let record = lab.observers.exchanges.find(exchange)?;
+    let setup = &record.header;
+    // The bucket sizes are normally recorded when an exchange begins. If that was skipped because it was too
+    // expensive, measure them now.
+    let (bucket_sizes, measured_at) = match &setup.bucket_sizes {
+        Some(bucket_sizes) => (bucket_sizes.clone(), record.began_at),
+        None => (bucket_sizes(lab, setup.ends, &setup.ranges, setup.depth), lab.now()),
+    };
+    let keys = differing_keys(lab, record);
+    let ranges = setup.ranges.iter().enumerate().map(|(index, range)| {
+        // `compared` maps the number of each compared tree node to its hashes at both ends. Number 1 is the root.
+        let roots_differ = record.compared(*range).get(&1).map(|[a, b]| a != b);
+        range_summary(*range, index, &bucket_sizes, roots_differ, &keys)
+    });
+    let ranges: Vec<RangeSummary> = ranges.collect();
+    let selected = select_range(&ranges, requested_range);
+    let trees = selected.map(|index| {
+        let compared = record.compared(setup.ranges[index]);
+        let selected_bucket_sizes = [&bucket_sizes[0][index][..], &bucket_sizes[1][index][..]];
+        let current_trees = trees_at(lab, setup.ends, setup.ranges[index], setup.depth);
+        TreesFrame::new(
+            index,
+            setup.depth,
+            &compared,
+            selected_bucket_sizes,
+            [&current_trees[0], &current_trees[1]],
+        )
+    });
+    Some(ExchangeFrame {
+        summary: Some(exchange_summary(record)),
+        ends: setup.ends,
+        depth: setup.depth,
+        trees,
+        ranges,
+        messages: exchange_messages(record),
+        differing_keys: keys,
+        bytes: bytes_frame(record.bytes, &bucket_sizes, measured_at),
+        deferred_keys: record.deferred_key_count,
+    })
+}
 
-    /// Measures the current sizes of both ends' buckets in `ranges`.
-    fn bucket_sizes(&self, ends: [NodeId; 2], ranges: &[Range], depth: u8) -> BucketSizesByEnd {
-        let views: Vec<NodeView<'_>> = self.run.cluster.nodes().collect();
-        ends.map(|end| {
-            let disk = views[end.index()].disk;
-            ranges.iter().map(|range| disk.bucket_sizes(*range, depth)).collect()
-        })
-    }
+/// Measures the current sizes of both ends' buckets in `ranges`.
+fn bucket_sizes(lab: &Lab, ends: [NodeId; 2], ranges: &[Range], depth: u8) -> BucketSizesByEnd {
+    let views: Vec<NodeView<'_>> = lab.run.cluster.nodes().collect();
+    ends.map(|end| {
+        let disk = views[end.index()].disk;
+        ranges.iter().map(|range| disk.bucket_sizes(*range, depth)).collect()
+    })
 }
 
 fn exchange_summary(record: &ExchangeRecord) -> ExchangeSummary {
@@ -275,7 +277,7 @@ fn differing_keys(lab: &Lab, record: &ExchangeRecord) -> Vec<DifferingKeyFrame> 
             leaf: Tree::new(setup.ranges[range_index], setup.depth).leaf_at(position),
             at: differing_key.at,
             held_when_compared: held,
-            held_now: lab.held_at(setup.ends, &differing_key.key),
+            held_now: held_at(lab, setup.ends, &differing_key.key),
             deliveries: differing_key.transfers.clone(),
         })
     });

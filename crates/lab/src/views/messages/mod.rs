@@ -8,6 +8,7 @@ use ringside_store::{Instant, NodeId, RequestId};
 
 use crate::lab::Lab;
 use crate::views::frame::OperationFrame;
+pub use related::related_operations;
 
 /// Operations on one key with all their messages, including messages that have not been sent yet.
 ///

@@ -7,9 +7,15 @@ use ringside_sim::{ClientId, Entry, EntryKind, Intervention};
 use ringside_store::version::Siblings;
 use ringside_store::{Instant, NodeId};
 
+use super::changes::change_caption;
+use super::changes::has_caption;
+use super::changes::idle_caption;
 use super::holdings::ReplicaVersions;
 use super::join::Join;
+use super::join::join_progress;
 use super::repairs::Repair;
+use super::repairs::last_repair;
+use super::repairs::repairs_under_way;
 use crate::format::{client_text, first_few, list, shortened};
 use crate::lab::Lab;
 use crate::views::frame::{Frame, OperationFrame};
@@ -98,97 +104,89 @@ impl CaptionSubject<'_> {
     }
 }
 
-impl Lab {
-    /// Chooses the subject of the caption.
-    ///
-    /// The selected operation is the subject for as long as its client waits. After that, the subject is whichever
-    /// happened last: the end of the operation, a change to the cluster, or a repair of the key.
-    ///
-    /// There are two exceptions for repairs. A repair that the selected operation caused is described together with
-    /// that operation. A repair that another client's operation caused does not displace the selected operation.
-    pub(super) fn choose_subject<'run>(
-        &'run self,
-        replica_versions: &ReplicaVersions,
-        operation: Option<&'run OperationFrame>,
-        narration: Narration,
-    ) -> CaptionSubject<'run> {
-        let ended_at = match operation {
-            Some(in_progress @ OperationFrame { outcome: None, .. }) => {
-                return CaptionSubject::Operation(in_progress, None);
-            }
-            Some(OperationFrame { outcome: Some(outcome), .. }) => outcome.at,
-            None => Instant::ZERO,
-        };
-        let change = self.last_change(ended_at);
-        // A later change to the cluster displaces the operation.
-        let undisplaced_operation = operation.filter(|_| change.is_none());
-        let repair = if narration == Narration::Everything {
-            // `task` is the ID of the client request or of the background task that caused the repair.
-            let is_relevant = |repair: &Repair| match undisplaced_operation {
-                Some(operation) => {
-                    repair.task == operation.request || ClientId::of(repair.task).is_background()
-                }
-                None => true,
-            };
-            // A completed repair counts only if it came after the change. If there is no change, the repair must have
-            // come after the operation began.
-            let is_recent = |entry: &Entry| match (change, operation) {
-                (Some((change_entry, _)), _) => entry.number > change_entry.number,
-                (None, Some(operation)) => entry.at >= operation.invoked,
-                (None, None) => true,
-            };
-            let repair_under_way =
-                self.repairs_under_way(replica_versions, operation).into_iter().find(is_relevant);
-            repair_under_way
-                .or_else(|| self.last_repair(&replica_versions.key, &is_recent, &is_relevant))
-        } else {
-            None
-        };
-        match (undisplaced_operation, repair, change) {
-            (Some(operation), _, _)
-                if repair.is_none_or(|repair| repair.task == operation.request) =>
-            {
-                CaptionSubject::Operation(operation, repair)
-            }
-            (_, Some(repair), _) => CaptionSubject::Repair(repair),
-            (_, _, Some((_, Intervention::Join(node))))
-                if let Some(join) = self.join_progress(*node) =>
-            {
-                CaptionSubject::Join(join)
-            }
-            (_, _, Some((entry, change))) => CaptionSubject::Change(entry, change),
-            _ => CaptionSubject::Idle,
+/// Chooses the subject of the caption.
+///
+/// The selected operation is the subject for as long as its client waits. After that, the subject is whichever
+/// happened last: the end of the operation, a change to the cluster, or a repair of the key.
+///
+/// There are two exceptions for repairs. A repair that the selected operation caused is described together with
+/// that operation. A repair that another client's operation caused does not displace the selected operation.
+pub(super) fn choose_subject<'run>(
+    lab: &'run Lab,
+    replica_versions: &ReplicaVersions,
+    operation: Option<&'run OperationFrame>,
+    narration: Narration,
+) -> CaptionSubject<'run> {
+    let ended_at = match operation {
+        Some(in_progress @ OperationFrame { outcome: None, .. }) => {
+            return CaptionSubject::Operation(in_progress, None);
         }
-    }
-
-    /// Returns the latest change to the cluster that has a caption, unless that change happened before `since`.
-    fn last_change(&self, since: Instant) -> Option<(&Entry, &Intervention)> {
-        let mut entries = self.interventions().rev().take_while(|entry| entry.at >= since);
-        entries.find_map(|entry| match &entry.kind {
-            EntryKind::Intervention(change) if self.has_caption(entry, change) => {
-                Some((entry, change))
+        Some(OperationFrame { outcome: Some(outcome), .. }) => outcome.at,
+        None => Instant::ZERO,
+    };
+    let change = last_change(lab, ended_at);
+    // A later change to the cluster displaces the operation.
+    let undisplaced_operation = operation.filter(|_| change.is_none());
+    let repair = if narration == Narration::Everything {
+        // `task` is the ID of the client request or of the background task that caused the repair.
+        let is_relevant = |repair: &Repair| match undisplaced_operation {
+            Some(operation) => {
+                repair.task == operation.request || ClientId::of(repair.task).is_background()
             }
-            _ => None,
-        })
-    }
-
-    /// Returns the caption for any subject other than an operation.
-    pub(super) fn cluster_caption(
-        &self,
-        frame: &Frame,
-        replica_versions: &ReplicaVersions,
-        subject: &CaptionSubject<'_>,
-    ) -> Caption {
-        match subject {
-            CaptionSubject::Repair(repair) => repair.caption(self, &replica_versions.key),
-            CaptionSubject::Join(join) => join.caption(frame.settings.streaming.on),
-            CaptionSubject::Change(entry, change) => {
-                self.change_caption(frame, replica_versions, entry, change)
-            }
-            CaptionSubject::Idle | CaptionSubject::Operation(..) => {
-                self.idle_caption(replica_versions)
-            }
+            None => true,
+        };
+        // A completed repair counts only if it came after the change. If there is no change, the repair must have
+        // come after the operation began.
+        let is_recent = |entry: &Entry| match (change, operation) {
+            (Some((change_entry, _)), _) => entry.number > change_entry.number,
+            (None, Some(operation)) => entry.at >= operation.invoked,
+            (None, None) => true,
+        };
+        let repair_under_way =
+            repairs_under_way(lab, replica_versions, operation).into_iter().find(is_relevant);
+        repair_under_way
+            .or_else(|| last_repair(lab, &replica_versions.key, &is_recent, &is_relevant))
+    } else {
+        None
+    };
+    match (undisplaced_operation, repair, change) {
+        (Some(operation), _, _) if repair.is_none_or(|repair| repair.task == operation.request) => {
+            CaptionSubject::Operation(operation, repair)
         }
+        (_, Some(repair), _) => CaptionSubject::Repair(repair),
+        (_, _, Some((_, Intervention::Join(node))))
+            if let Some(join) = join_progress(lab, *node) =>
+        {
+            CaptionSubject::Join(join)
+        }
+        (_, _, Some((entry, change))) => CaptionSubject::Change(entry, change),
+        _ => CaptionSubject::Idle,
+    }
+}
+
+/// Returns the latest change to the cluster that has a caption, unless that change happened before `since`.
+fn last_change(lab: &Lab, since: Instant) -> Option<(&Entry, &Intervention)> {
+    let mut entries = lab.interventions().rev().take_while(|entry| entry.at >= since);
+    entries.find_map(|entry| match &entry.kind {
+        EntryKind::Intervention(change) if has_caption(lab, entry, change) => Some((entry, change)),
+        _ => None,
+    })
+}
+
+/// Returns the caption for any subject other than an operation.
+pub(super) fn cluster_caption(
+    lab: &Lab,
+    frame: &Frame,
+    replica_versions: &ReplicaVersions,
+    subject: &CaptionSubject<'_>,
+) -> Caption {
+    match subject {
+        CaptionSubject::Repair(repair) => repair.caption(lab, &replica_versions.key),
+        CaptionSubject::Join(join) => join.caption(frame.settings.streaming.on),
+        CaptionSubject::Change(entry, change) => {
+            change_caption(lab, frame, replica_versions, entry, change)
+        }
+        CaptionSubject::Idle | CaptionSubject::Operation(..) => idle_caption(lab, replica_versions),
     }
 }
 

@@ -14,199 +14,191 @@ use crate::format::Person;
 use crate::lab::Lab;
 use crate::views::frame::Frame;
 
-impl Lab {
-    /// Whether a change gets a caption of its own. `entry` is the change's journal entry.
-    pub(super) fn has_caption(&self, entry: &Entry, change: &Intervention) -> bool {
-        match change {
-            Intervention::Settings(settings) => self.settings_caption(entry, settings).is_some(),
-            Intervention::Quorum(_)
-            | Intervention::Crash(_)
-            | Intervention::Wipe(_)
-            | Intervention::Restart(_)
-            | Intervention::Cut(_)
-            | Intervention::Heal
-            | Intervention::Join(_) => true,
-            _ => false,
-        }
+/// Whether a change gets a caption of its own. `entry` is the change's journal entry.
+pub(super) fn has_caption(lab: &Lab, entry: &Entry, change: &Intervention) -> bool {
+    match change {
+        Intervention::Settings(settings) => settings_caption(lab, entry, settings).is_some(),
+        Intervention::Quorum(_)
+        | Intervention::Crash(_)
+        | Intervention::Wipe(_)
+        | Intervention::Restart(_)
+        | Intervention::Cut(_)
+        | Intervention::Heal
+        | Intervention::Join(_) => true,
+        _ => false,
     }
+}
 
-    /// Returns the caption for a change. `entry` is the change's journal entry.
-    pub(super) fn change_caption(
-        &self,
-        frame: &Frame,
-        replica_versions: &ReplicaVersions,
-        entry: &Entry,
-        change: &Intervention,
-    ) -> Caption {
-        let quorum_warning = || quorum_warning(frame, replica_versions);
-        match change {
-            Intervention::Quorum(_) => Caption::new(
-                text!(
-                    "A write waits for {w} of {n} replicas, and a read for {r}.",
-                    n = frame.quorum.n(),
-                    r = frame.quorum.r(),
-                    w = frame.quorum.w()
-                ),
-                quorum_warning()
-                    .unwrap_or_else(|| frame.read_guarantee.describe_simply().to_owned()),
-            ),
-            Intervention::Crash(node) => Caption::new(
-                text!("{node} is down. Its disk stays."),
-                quorum_warning()
-                    .or_else(|| self.describe_suspicion(*node))
-                    .unwrap_or_else(|| replica_versions.describe_agreement()),
-            ),
-            Intervention::Wipe(node) => Caption::new(
-                text!("{node} is down, and its disk is empty."),
-                quorum_warning().unwrap_or_else(|| replica_versions.describe_agreement()),
-            ),
-            Intervention::Restart(node) => {
-                Caption::new(text!("{node} is back."), replica_versions.describe_agreement())
-            }
-            Intervention::Cut(_) if !frame.cuts.is_empty() => {
-                self.partition_caption(replica_versions)
-            }
-            Intervention::Heal => {
-                Caption::new(text!("The network is healed."), replica_versions.describe_agreement())
-            }
-            Intervention::Settings(settings)
-                if let Some(caption) = self.settings_caption(entry, settings) =>
-            {
-                caption
-            }
-            _ => self.idle_caption(replica_versions),
-        }
-    }
-
-    /// Returns the caption for when nothing is happening: how many nodes replicate the key, and whether they agree.
-    pub(super) fn idle_caption(&self, replica_versions: &ReplicaVersions) -> Caption {
-        let node_count = self.members().len();
-        let key = shorten(replica_versions.key.name());
-        let headline = count!(
-            replica_versions.replicas.len() as u64,
-            "# of these {nodes} nodes keeps a replica of the key \u{201c}{key}\u{201d}.",
-            "# of these {nodes} nodes keep a replica of the key \u{201c}{key}\u{201d}.",
-            nodes = node_count
-        );
-        Caption::new(headline, replica_versions.describe_agreement())
-    }
-
-    /// Describes whether the other nodes suspect a crashed node. Returns `None` if gossip is off, because nodes then
-    /// suspect nobody.
-    fn describe_suspicion(&self, node: NodeId) -> Option<String> {
-        if !self.cluster().settings().gossip.on {
-            return None;
-        }
-        let mut others = self.cluster().nodes().filter_map(|view| view.node);
-        Some(if others.any(|other| other.believes_up(node)) {
-            text!("Not all nodes have noticed that yet.").to_owned()
-        } else {
-            text!("Its heartbeats have stopped, so the others suspect it.").to_owned()
-        })
-    }
-
-    /// Returns the caption for cut links. If the cuts split the cluster, the caption says how many replicas each side
-    /// has.
-    fn partition_caption(&self, replica_versions: &ReplicaVersions) -> Caption {
-        let sides = self.sides();
-        let [first_side, second_side, ..] = sides.as_slice() else {
-            return Caption::new(
-                text!("Some links are cut."),
-                replica_versions.describe_agreement(),
-            );
-        };
-        let count_replicas_on = |side: &[NodeId]| {
-            replica_versions.replicas.iter().filter(|(replica, _)| side.contains(replica)).count()
-        };
-        let replica_count = replica_versions.replicas.len();
-        // By default the user plays two people: Ann on the first side of a partition, and Ben on the second. A scenario
-        // that names its own people can put them on either side, so the caption then names nobody.
-        let headline = if self.scenario().names.people.is_empty() {
+/// Returns the caption for a change. `entry` is the change's journal entry.
+pub(super) fn change_caption(
+    lab: &Lab,
+    frame: &Frame,
+    replica_versions: &ReplicaVersions,
+    entry: &Entry,
+    change: &Intervention,
+) -> Caption {
+    let quorum_warning = || quorum_warning(frame, replica_versions);
+    match change {
+        Intervention::Quorum(_) => Caption::new(
             text!(
-                "A partition: Ann reaches {first} of {all} replicas, and Ben {second}.",
-                first = count_replicas_on(first_side),
-                second = count_replicas_on(second_side),
-                all = replica_count
-            )
-        } else {
-            text!(
-                "A partition: one side has {first} of {all} replicas, and another {second}.",
-                first = count_replicas_on(first_side),
-                second = count_replicas_on(second_side),
-                all = replica_count
-            )
-        };
-        let cluster = self.cluster();
-        // Whether a person has read all the newest versions of the key.
-        let has_read_newest = |person: Person| {
-            let seen = cluster.client_context(&replica_versions.key, person.client());
-            replica_versions.newest.iter().all(|version| seen.contains(version.dot))
-        };
-        // Below, `newest.is_live()` means that the key has a value and is not deleted.
-        let detail = if self.is_fault_unnoticed() {
-            text!("Not all nodes have noticed that yet.").to_owned()
-        } else if self.does_every_node_watch_all_others() {
-            text!("No heartbeat gets across, so the sides suspect each other.").to_owned()
-        } else if self.scenario().names.people.is_empty()
-            && replica_versions.newest.is_live()
-            && Person::ANN_AND_BEN.into_iter().all(has_read_newest)
+                "A write waits for {w} of {n} replicas, and a read for {r}.",
+                n = frame.quorum.n(),
+                r = frame.quorum.r(),
+                w = frame.quorum.w()
+            ),
+            quorum_warning().unwrap_or_else(|| frame.read_guarantee.describe_simply().to_owned()),
+        ),
+        Intervention::Crash(node) => Caption::new(
+            text!("{node} is down. Its disk stays."),
+            quorum_warning()
+                .or_else(|| describe_suspicion(lab, *node))
+                .unwrap_or_else(|| replica_versions.describe_agreement()),
+        ),
+        Intervention::Wipe(node) => Caption::new(
+            text!("{node} is down, and its disk is empty."),
+            quorum_warning().unwrap_or_else(|| replica_versions.describe_agreement()),
+        ),
+        Intervention::Restart(node) => {
+            Caption::new(text!("{node} is back."), replica_versions.describe_agreement())
+        }
+        Intervention::Cut(_) if !frame.cuts.is_empty() => partition_caption(lab, replica_versions),
+        Intervention::Heal => {
+            Caption::new(text!("The network is healed."), replica_versions.describe_agreement())
+        }
+        Intervention::Settings(settings)
+            if let Some(caption) = settings_caption(lab, entry, settings) =>
         {
-            text!("Both have read {value}.", value = list_sibling_values(&replica_versions.newest))
-        } else {
-            replica_versions.describe_agreement()
-        };
-        Caption::new(headline, detail)
+            caption
+        }
+        _ => idle_caption(lab, replica_versions),
     }
+}
 
-    /// Returns the caption for a settings change that switched the sloppy quorum, hinted handoff, anti-entropy or read
-    /// repair on or off. Returns `None` for any other settings change.
-    fn settings_caption(&self, entry: &Entry, settings: &Settings) -> Option<Caption> {
-        // The journal entry holds only the new settings. Compare them with the settings of the previous change. If
-        // there was no previous change, compare them with the scenario's initial settings.
-        let mut earlier_changes =
-            self.interventions().rev().skip_while(|other| other.number >= entry.number);
-        let previous = earlier_changes.find_map(|other| match &other.kind {
-            EntryKind::Intervention(Intervention::Settings(previous)) => Some(&**previous),
-            _ => None,
-        });
-        let previous = previous.unwrap_or(&self.scenario().store);
-        let has_read_repair = |settings: &Settings| settings.read_repair != ReadRepair::Off;
-        let (headline, detail) = if settings.quorum.sloppy != previous.quorum.sloppy {
-            if settings.quorum.sloppy {
-                (
-                    text!("The quorum is sloppy."),
-                    text!("A fallback node votes in place of a suspected replica."),
-                )
-            } else {
-                (text!("The quorum is strict."), text!("Only the replicas of a key can vote."))
-            }
-        } else if settings.hints.on != previous.hints.on {
-            if settings.hints.on {
-                (
-                    text!("Hinted handoff is on."),
-                    text!("If a replica misses a write, another node keeps it as a hint."),
-                )
-            } else {
-                (text!("Hinted handoff is off."), text!("No node delivers a write later."))
-            }
-        } else if settings.anti_entropy.on != previous.anti_entropy.on {
-            if settings.anti_entropy.on {
-                (
-                    text!("Anti-entropy is on."),
-                    text!("Replicas compare their Merkle trees in the background."),
-                )
-            } else {
-                (text!("Anti-entropy is off."), text!("Replicas do not compare their keys."))
-            }
-        } else if has_read_repair(settings) == has_read_repair(previous) {
-            return None;
-        } else if has_read_repair(settings) {
-            (text!("Read repair is on."), text!("A read updates the stale replicas that it finds."))
-        } else {
-            (text!("Read repair is off."), text!("A read leaves stale replicas as they are."))
-        };
-        Some(Caption::new(headline, detail))
+/// Returns the caption for when nothing is happening: how many nodes replicate the key, and whether they agree.
+pub(super) fn idle_caption(lab: &Lab, replica_versions: &ReplicaVersions) -> Caption {
+    let node_count = lab.members().len();
+    let key = shorten(replica_versions.key.name());
+    let headline = count!(
+        replica_versions.replicas.len() as u64,
+        "# of these {nodes} nodes keeps a replica of the key \u{201c}{key}\u{201d}.",
+        "# of these {nodes} nodes keep a replica of the key \u{201c}{key}\u{201d}.",
+        nodes = node_count
+    );
+    Caption::new(headline, replica_versions.describe_agreement())
+}
+
+/// Describes whether the other nodes suspect a crashed node. Returns `None` if gossip is off, because nodes then
+/// suspect nobody.
+fn describe_suspicion(lab: &Lab, node: NodeId) -> Option<String> {
+    if !lab.cluster().settings().gossip.on {
+        return None;
     }
+    let mut others = lab.cluster().nodes().filter_map(|view| view.node);
+    Some(if others.any(|other| other.believes_up(node)) {
+        text!("Not all nodes have noticed that yet.").to_owned()
+    } else {
+        text!("Its heartbeats have stopped, so the others suspect it.").to_owned()
+    })
+}
+
+/// Returns the caption for cut links. If the cuts split the cluster, the caption says how many replicas each side
+/// has.
+fn partition_caption(lab: &Lab, replica_versions: &ReplicaVersions) -> Caption {
+    let sides = lab.sides();
+    let [first_side, second_side, ..] = sides.as_slice() else {
+        return Caption::new(text!("Some links are cut."), replica_versions.describe_agreement());
+    };
+    let count_replicas_on = |side: &[NodeId]| {
+        replica_versions.replicas.iter().filter(|(replica, _)| side.contains(replica)).count()
+    };
+    let replica_count = replica_versions.replicas.len();
+    // By default the user plays two people: Ann on the first side of a partition, and Ben on the second. A scenario
+    // that names its own people can put them on either side, so the caption then names nobody.
+    let headline = if lab.scenario().names.people.is_empty() {
+        text!(
+            "A partition: Ann reaches {first} of {all} replicas, and Ben {second}.",
+            first = count_replicas_on(first_side),
+            second = count_replicas_on(second_side),
+            all = replica_count
+        )
+    } else {
+        text!(
+            "A partition: one side has {first} of {all} replicas, and another {second}.",
+            first = count_replicas_on(first_side),
+            second = count_replicas_on(second_side),
+            all = replica_count
+        )
+    };
+    let cluster = lab.cluster();
+    // Whether a person has read all the newest versions of the key.
+    let has_read_newest = |person: Person| {
+        let seen = cluster.client_context(&replica_versions.key, person.client());
+        replica_versions.newest.iter().all(|version| seen.contains(version.dot))
+    };
+    // Below, `newest.is_live()` means that the key has a value and is not deleted.
+    let detail = if lab.is_fault_unnoticed() {
+        text!("Not all nodes have noticed that yet.").to_owned()
+    } else if lab.does_every_node_watch_all_others() {
+        text!("No heartbeat gets across, so the sides suspect each other.").to_owned()
+    } else if lab.scenario().names.people.is_empty()
+        && replica_versions.newest.is_live()
+        && Person::ANN_AND_BEN.into_iter().all(has_read_newest)
+    {
+        text!("Both have read {value}.", value = list_sibling_values(&replica_versions.newest))
+    } else {
+        replica_versions.describe_agreement()
+    };
+    Caption::new(headline, detail)
+}
+
+/// Returns the caption for a settings change that switched the sloppy quorum, hinted handoff, anti-entropy or read
+/// repair on or off. Returns `None` for any other settings change.
+fn settings_caption(lab: &Lab, entry: &Entry, settings: &Settings) -> Option<Caption> {
+    // The journal entry holds only the new settings. Compare them with the settings of the previous change. If
+    // there was no previous change, compare them with the scenario's initial settings.
+    let mut earlier_changes =
+        lab.interventions().rev().skip_while(|other| other.number >= entry.number);
+    let previous = earlier_changes.find_map(|other| match &other.kind {
+        EntryKind::Intervention(Intervention::Settings(previous)) => Some(&**previous),
+        _ => None,
+    });
+    let previous = previous.unwrap_or(&lab.scenario().store);
+    let has_read_repair = |settings: &Settings| settings.read_repair != ReadRepair::Off;
+    let (headline, detail) = if settings.quorum.sloppy != previous.quorum.sloppy {
+        if settings.quorum.sloppy {
+            (
+                text!("The quorum is sloppy."),
+                text!("A fallback node votes in place of a suspected replica."),
+            )
+        } else {
+            (text!("The quorum is strict."), text!("Only the replicas of a key can vote."))
+        }
+    } else if settings.hints.on != previous.hints.on {
+        if settings.hints.on {
+            (
+                text!("Hinted handoff is on."),
+                text!("If a replica misses a write, another node keeps it as a hint."),
+            )
+        } else {
+            (text!("Hinted handoff is off."), text!("No node delivers a write later."))
+        }
+    } else if settings.anti_entropy.on != previous.anti_entropy.on {
+        if settings.anti_entropy.on {
+            (
+                text!("Anti-entropy is on."),
+                text!("Replicas compare their Merkle trees in the background."),
+            )
+        } else {
+            (text!("Anti-entropy is off."), text!("Replicas do not compare their keys."))
+        }
+    } else if has_read_repair(settings) == has_read_repair(previous) {
+        return None;
+    } else if has_read_repair(settings) {
+        (text!("Read repair is on."), text!("A read updates the stale replicas that it finds."))
+    } else {
+        (text!("Read repair is off."), text!("A read leaves stale replicas as they are."))
+    };
+    Some(Caption::new(headline, detail))
 }
 
 /// Returns a warning if too few replicas are up for a strict quorum.

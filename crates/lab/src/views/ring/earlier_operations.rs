@@ -50,86 +50,80 @@ impl EndedOperation<'_> {
     }
 }
 
-impl Lab {
-    pub(super) fn earlier_operations(
-        &self,
-        operation: &OperationFrame,
-        key: &Key,
-    ) -> EarlierOperations {
-        let earlier = self.ended_before(operation.invoked, key);
-        let mut history = EarlierOperations::default();
-        let last_write = earlier.iter().find(|ended| ended.acknowledged().is_some());
-        history.last_write = last_write.map(|write| (write.request, write.invoked));
-        let previous = earlier.iter().find(|ended| ClientId::of(ended.request) == operation.client);
-        if let Some(Outcome::Answered(Response::Found { siblings, .. })) =
-            previous.map(|ended| ended.outcome)
-        {
-            history.last_read = siblings.clone();
+pub(super) fn earlier_operations(
+    lab: &Lab,
+    operation: &OperationFrame,
+    key: &Key,
+) -> EarlierOperations {
+    let earlier = ended_before(lab, operation.invoked, key);
+    let mut history = EarlierOperations::default();
+    let last_write = earlier.iter().find(|ended| ended.acknowledged().is_some());
+    history.last_write = last_write.map(|write| (write.request, write.invoked));
+    let previous = earlier.iter().find(|ended| ClientId::of(ended.request) == operation.client);
+    if let Some(Outcome::Answered(Response::Found { siblings, .. })) =
+        previous.map(|ended| ended.outcome)
+    {
+        history.last_read = siblings.clone();
+    }
+    match outcome_of(lab, operation) {
+        Some(Outcome::Answered(Response::Found { siblings, .. })) => {
+            history.explain_read(siblings, &earlier, lab.cluster().settings().versions.order);
         }
-        match self.outcome_of(operation) {
-            Some(Outcome::Answered(Response::Found { siblings, .. })) => {
-                history.explain_read(siblings, &earlier, self.cluster().settings().versions.order);
+        Some(Outcome::Answered(Response::Stored { version })) => {
+            history.written_version = Some(version.clone());
+        }
+        _ => {}
+    }
+    history
+}
+
+fn outcome_of<'lab>(lab: &'lab Lab, operation: &OperationFrame) -> Option<&'lab Outcome> {
+    operation.outcome.as_ref()?;
+    lab.journal(0..u64::MAX).rev().find_map(|entry| match &entry.kind {
+        EntryKind::Returned { request, outcome } if *request == operation.request => Some(outcome),
+        _ => None,
+    })
+}
+
+/// Lists the latest operations on a key that had ended at a moment, the latest request first.
+fn ended_before<'lab>(lab: &'lab Lab, moment: Instant, key: &Key) -> Vec<EndedOperation<'lab>> {
+    let mut found = Vec::new();
+    // The journal is read backwards, so an operation's end comes before its key is known.
+    let mut unplaced: Vec<EndedOperation<'_>> = Vec::new();
+    for entry in lab.journal(0..u64::MAX).rev().skip_while(|entry| entry.at > moment) {
+        match &entry.kind {
+            EntryKind::Returned { request, outcome } => {
+                unplaced.push(EndedOperation {
+                    request: *request,
+                    outcome,
+                    invoked: entry.at,
+                    dot: None,
+                });
             }
-            Some(Outcome::Answered(Response::Stored { version })) => {
-                history.written_version = Some(version.clone());
+            EntryKind::Node { event: Event::Coordinating { request, dot, .. }, .. } => {
+                if let Some(ended) = unplaced.iter_mut().find(|ended| ended.request == *request) {
+                    ended.dot = ended.dot.or(*dot);
+                }
+            }
+            EntryKind::Invoked { request, key: its_key, .. } => {
+                let Some(index) = unplaced.iter().position(|ended| ended.request == *request)
+                else {
+                    continue;
+                };
+                let ended = EndedOperation { invoked: entry.at, ..unplaced.swap_remove(index) };
+                // Many reads in a row must not hide the last write.
+                if its_key == key && (found.len() < EXAMINED || ended.acknowledged().is_some()) {
+                    let is_last = found.len() >= EXAMINED;
+                    found.push(ended);
+                    if is_last {
+                        break;
+                    }
+                }
             }
             _ => {}
         }
-        history
     }
-
-    fn outcome_of(&self, operation: &OperationFrame) -> Option<&Outcome> {
-        operation.outcome.as_ref()?;
-        self.journal(0..u64::MAX).rev().find_map(|entry| match &entry.kind {
-            EntryKind::Returned { request, outcome } if *request == operation.request => {
-                Some(outcome)
-            }
-            _ => None,
-        })
-    }
-
-    /// Lists the latest operations on a key that had ended at a moment, the latest request first.
-    fn ended_before(&self, moment: Instant, key: &Key) -> Vec<EndedOperation<'_>> {
-        let mut found = Vec::new();
-        // The journal is read backwards, so an operation's end comes before its key is known.
-        let mut unplaced: Vec<EndedOperation<'_>> = Vec::new();
-        for entry in self.journal(0..u64::MAX).rev().skip_while(|entry| entry.at > moment) {
-            match &entry.kind {
-                EntryKind::Returned { request, outcome } => {
-                    unplaced.push(EndedOperation {
-                        request: *request,
-                        outcome,
-                        invoked: entry.at,
-                        dot: None,
-                    });
-                }
-                EntryKind::Node { event: Event::Coordinating { request, dot, .. }, .. } => {
-                    if let Some(ended) = unplaced.iter_mut().find(|ended| ended.request == *request)
-                    {
-                        ended.dot = ended.dot.or(*dot);
-                    }
-                }
-                EntryKind::Invoked { request, key: its_key, .. } => {
-                    let Some(index) = unplaced.iter().position(|ended| ended.request == *request)
-                    else {
-                        continue;
-                    };
-                    let ended = EndedOperation { invoked: entry.at, ..unplaced.swap_remove(index) };
-                    // Many reads in a row must not hide the last write.
-                    if its_key == key && (found.len() < EXAMINED || ended.acknowledged().is_some())
-                    {
-                        let is_last = found.len() >= EXAMINED;
-                        found.push(ended);
-                        if is_last {
-                            break;
-                        }
-                    }
-                }
-                _ => {}
-            }
-        }
-        found
-    }
+    found
 }
 
 impl EarlierOperations {

@@ -18,20 +18,18 @@ pub(super) struct ReplicaVersions {
     order: Order,
 }
 
-impl Lab {
-    pub(super) fn replica_versions(&self, key: &Key) -> ReplicaVersions {
-        let cluster = self.cluster();
-        let order = cluster.settings().versions.order;
-        let preferred = cluster.preference_list(key);
-        let mut replicas = Vec::new();
-        let mut newest = Siblings::new();
-        for view in cluster.nodes().filter(|view| preferred.contains(&view.id)) {
-            let held = view.disk.get(key).cloned().unwrap_or_default();
-            newest.merge(&held, order);
-            replicas.push((view.id, held));
-        }
-        ReplicaVersions { key: key.clone(), replicas, newest, order }
+pub(super) fn replica_versions(lab: &Lab, key: &Key) -> ReplicaVersions {
+    let cluster = lab.cluster();
+    let order = cluster.settings().versions.order;
+    let preferred = cluster.preference_list(key);
+    let mut replicas = Vec::new();
+    let mut newest = Siblings::new();
+    for view in cluster.nodes().filter(|view| preferred.contains(&view.id)) {
+        let held = view.disk.get(key).cloned().unwrap_or_default();
+        newest.merge(&held, order);
+        replicas.push((view.id, held));
     }
+    ReplicaVersions { key: key.clone(), replicas, newest, order }
 }
 
 impl ReplicaVersions {

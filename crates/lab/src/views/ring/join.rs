@@ -22,42 +22,35 @@ pub struct Join {
     pub is_complete: bool,
 }
 
-impl Lab {
-    /// Returns the number of keys that their replicas hold, deleted keys included.
-    pub fn key_count(&self) -> u64 {
-        self.held_keys().count() as u64
-    }
+/// Returns the number of keys that their replicas hold, deleted keys included.
+pub fn key_count(lab: &Lab) -> u64 {
+    held_keys(lab).count() as u64
+}
 
-    fn held_keys(&self) -> impl Iterator<Item = &Key> {
-        let statuses = self.checker.metrics.key_statuses();
-        statuses.filter(KeyStatus::is_held).map(|status| status.key())
-    }
+fn held_keys(lab: &Lab) -> impl Iterator<Item = &Key> {
+    let statuses = lab.checker.metrics.key_statuses();
+    statuses.filter(KeyStatus::is_held).map(|status| status.key())
+}
 
-    /// Returns the progress of a node that has begun to join, or `None` if it is down or is leaving again.
-    pub fn join_progress(&self, node: NodeId) -> Option<Join> {
-        let view = self.cluster().nodes().nth(node.index())?;
-        let status = view.disk.status();
-        if !matches!(status, Status::Joining | Status::Normal) {
-            return None;
-        }
-        let ring = view.node?.ring_after_transition();
-        let n = self.cluster().quorum().n();
-        let mut join = Join {
-            node,
-            keys: 0,
-            keys_to_fetch: 0,
-            arrived: 0,
-            is_complete: status == Status::Normal,
-        };
-        for key in self.held_keys() {
-            join.keys += 1;
-            if ring.preference_list(key.position(), n).contains(&node) {
-                join.keys_to_fetch += 1;
-                join.arrived += u64::from(view.disk.get(key).is_some());
-            }
-        }
-        Some(join)
+/// Returns the progress of a node that has begun to join, or `None` if it is down or is leaving again.
+pub fn join_progress(lab: &Lab, node: NodeId) -> Option<Join> {
+    let view = lab.cluster().nodes().nth(node.index())?;
+    let status = view.disk.status();
+    if !matches!(status, Status::Joining | Status::Normal) {
+        return None;
     }
+    let ring = view.node?.ring_after_transition();
+    let n = lab.cluster().quorum().n();
+    let mut join =
+        Join { node, keys: 0, keys_to_fetch: 0, arrived: 0, is_complete: status == Status::Normal };
+    for key in held_keys(lab) {
+        join.keys += 1;
+        if ring.preference_list(key.position(), n).contains(&node) {
+            join.keys_to_fetch += 1;
+            join.arrived += u64::from(view.disk.get(key).is_some());
+        }
+    }
+    Some(join)
 }
 
 impl Join {

@@ -4,6 +4,7 @@ use ringside_sim::{ClientId, Contents, InFlight};
 use ringside_sorted::sort_by;
 use ringside_store::RequestId;
 
+use super::repairs::repair_task;
 use crate::lab::Lab;
 
 /// The most messages that are shown with their contents, and the most that are shown without.
@@ -20,34 +21,32 @@ pub struct ShownMessage {
     pub part: f64,
 }
 
-impl Lab {
-    /// Lists by number the messages about a key or of an operation, those that repair the key or stream keys, those that
-    /// are held, and some of the background.
-    pub fn shown_messages(
-        &self,
-        key: Option<&str>,
-        operation: Option<RequestId>,
-    ) -> Vec<ShownMessage> {
-        let repair = key.and_then(|key| self.repair_task(key));
-        let key = key.map(|key| self.key(key));
-        let mut near = Vec::new();
-        let mut far = Vec::new();
-        for (flight, contents, about) in self.run.cluster.in_flight_with_contents(key.as_ref()) {
-            let is_near = [operation, repair].contains(&Some(flight.request))
-                || flight.held.is_some()
-                || matches!(contents, Contents::Keys(_))
-                || (about.is_some() && about == key.as_ref());
-            if is_near || ClientId::of(flight.request).is_background() {
-                let part = flight.progress(self.now());
-                let list = if is_near { &mut near } else { &mut far };
-                list.push(ShownMessage { flight, contents: is_near.then_some(contents), part });
-            }
+/// Lists by number the messages about a key or of an operation, those that repair the key or stream keys, those that
+/// are held, and some of the background.
+pub fn shown_messages(
+    lab: &Lab,
+    key: Option<&str>,
+    operation: Option<RequestId>,
+) -> Vec<ShownMessage> {
+    let repair = key.and_then(|key| repair_task(lab, key));
+    let key = key.map(|key| lab.key(key));
+    let mut near = Vec::new();
+    let mut far = Vec::new();
+    for (flight, contents, about) in lab.run.cluster.in_flight_with_contents(key.as_ref()) {
+        let is_near = [operation, repair].contains(&Some(flight.request))
+            || flight.held.is_some()
+            || matches!(contents, Contents::Keys(_))
+            || (about.is_some() && about == key.as_ref());
+        if is_near || ClientId::of(flight.request).is_background() {
+            let part = flight.progress(lab.now());
+            let list = if is_near { &mut near } else { &mut far };
+            list.push(ShownMessage { flight, contents: is_near.then_some(contents), part });
         }
-        for list in [&mut near, &mut far] {
-            sort_by(list, |one, other| one.flight.id.cmp(&other.flight.id));
-            list.truncate(SHOWN_MAX);
-        }
-        near.append(&mut far);
-        near
     }
+    for list in [&mut near, &mut far] {
+        sort_by(list, |one, other| one.flight.id.cmp(&other.flight.id));
+        list.truncate(SHOWN_MAX);
+    }
+    near.append(&mut far);
+    near
 }

@@ -16,7 +16,13 @@ mod requests;
 pub use answer::{AnswerFrame, Votes};
 pub use caption::{Caption, Narration, Topic};
 pub use join::Join;
+pub use join::join_progress;
+pub use join::key_count;
 pub use messages::ShownMessage;
+pub use messages::shown_messages;
+pub(crate) use repairs::can_arrive;
+pub use repairs::is_repair_expected;
+pub use repairs::repair_task;
 pub use repairs::{Repair, RepairKind};
 
 use ringside_language::text;
@@ -27,8 +33,12 @@ use super::frame::{Frame, KeyFrame, OperationFrame, VersionFrame, version_frames
 use super::guarantees::Strength;
 use crate::lab::Lab;
 use crate::observers::Anomaly;
+use caption::choose_subject;
+use caption::cluster_caption;
 use earlier_operations::EarlierOperations;
+use earlier_operations::earlier_operations;
 use holdings::ReplicaVersions;
+use holdings::replica_versions;
 use requests::OperationContext;
 
 /// The data for the Ring view: the replicas of the selected key, and their roles in the selected operation.
@@ -73,171 +83,162 @@ impl HolderFrame {
     }
 }
 
-impl Lab {
-    /// Returns the data for the Ring view of the key that `frame` has selected. `frame` must be a snapshot of the run's
-    /// current moment. `narration` says whether the caption may describe repairs.
-    pub fn ring_frame(&self, frame: &Frame, narration: Narration) -> RingFrame {
-        let Some(key) = &frame.key else {
-            let caption = Caption::new(text!("No key is selected."), "");
-            return RingFrame { is_forecast: true, caption, ..RingFrame::default() };
+/// Returns the data for the Ring view of the key that `frame` has selected. `frame` must be a snapshot of the run's
+/// current moment. `narration` says whether the caption may describe repairs.
+pub fn ring_frame(lab: &Lab, frame: &Frame, narration: Narration) -> RingFrame {
+    let Some(key) = &frame.key else {
+        let caption = Caption::new(text!("No key is selected."), "");
+        return RingFrame { is_forecast: true, caption, ..RingFrame::default() };
+    };
+    let replica_versions = replica_versions(lab, &lab.key(&key.key));
+    // The marks and the caption come from the journal, which keeps only the latest entries. So ignore the selected
+    // operation if some of its entries may have been dropped.
+    let oldest_entry = lab.journal(0..u64::MAX).next();
+    let operation = frame.operation.as_ref().filter(|operation| {
+        let is_in_journal =
+            oldest_entry.is_some_and(|oldest| oldest.number == 0 || oldest.at < operation.invoked);
+        is_in_journal && operation.key == key.key
+    });
+    // The subject is what the caption describes: the operation, a change to the cluster, or a repair.
+    let subject = choose_subject(lab, &replica_versions, operation, narration);
+
+    let mut holders = key_holders(lab, key);
+    let (answer, caption) = if let Some(operation) = subject.operation() {
+        // The earlier operations on the key help to explain the selected operation. For example, they include the
+        // write that a read missed.
+        let earlier_operations = earlier_operations(lab, operation, &replica_versions.key);
+        mark_operation(lab, operation, &earlier_operations, &mut holders);
+        let context = OperationContext {
+            operation,
+            earlier_operations: &earlier_operations,
+            holders: &holders,
         };
-        let replica_versions = self.replica_versions(&self.key(&key.key));
-        // The marks and the caption come from the journal, which keeps only the latest entries. So ignore the selected
-        // operation if some of its entries may have been dropped.
-        let oldest_entry = self.journal(0..u64::MAX).next();
-        let operation = frame.operation.as_ref().filter(|operation| {
-            let is_in_journal = oldest_entry
-                .is_some_and(|oldest| oldest.number == 0 || oldest.at < operation.invoked);
-            is_in_journal && operation.key == key.key
+        (Some(context.answer(lab)), context.caption(lab, subject.caused_repair().as_ref()))
+    } else {
+        mark_worst_case(frame, &replica_versions, &mut holders);
+        (None, cluster_caption(lab, frame, &replica_versions, &subject))
+    };
+    RingFrame {
+        holders,
+        is_forecast: answer.is_none(),
+        answer,
+        stale_replicas: replica_versions.stale(),
+        has_conflict: replica_versions.newest.len() > 1,
+        topic: subject.topic(lab),
+        caption,
+    }
+}
+
+/// Lists the replicas of a key, followed by the other nodes that keep a hint for the key.
+fn key_holders(lab: &Lab, key: &KeyFrame) -> Vec<HolderFrame> {
+    let store_key = lab.key(&key.key);
+    let mut replicas = Vec::new();
+    let mut fallbacks = Vec::new();
+    for node_view in lab.run.cluster.nodes() {
+        let new_holder = |versions, fallback_for| HolderFrame {
+            node: node_view.id,
+            versions,
+            fallback_for,
+            has_write: false,
+            is_read: false,
+        };
+        if let Some(replica) = key.replicas.iter().find(|replica| replica.node == node_view.id) {
+            replicas.push(new_holder(replica.versions.clone(), None));
+        } else if let Some((target, siblings, _)) = node_view.disk.hints().of_key(&store_key).next()
+        {
+            fallbacks.push(new_holder(version_frames(siblings), Some(target)));
+        }
+    }
+    replicas.append(&mut fallbacks);
+    replicas
+}
+
+/// Marks the worst case among the running replicas: W replicas have the write, R replicas answer the read, and the
+/// two groups overlap as little as possible.
+fn mark_worst_case(frame: &Frame, replica_versions: &ReplicaVersions, holders: &mut [HolderFrame]) {
+    // Consistency levels count answers per data centre, which R and W alone cannot express. So mark nothing.
+    if frame.read_guarantee.has_levels && frame.placement.is_some() {
+        return;
+    }
+    let stale = replica_versions.stale();
+    // Rank the running replicas, with the up-to-date replicas before the stale ones. The first W replicas are
+    // marked as having the write, and the last R as answering the read.
+    let (stale_indices, mut ranked_indices): (Vec<usize>, Vec<usize>) =
+        (0..replica_versions.replicas.len())
+            .partition(|index| stale.contains(&holders[*index].node));
+    let is_up = |index: &usize| frame.nodes[holders[*index].node.index()].up;
+    ranked_indices.retain(is_up);
+    let mut written_count = usize::from(frame.quorum.w());
+    if frame.read_guarantee.strength() == Strength::Broken {
+        // The quorums are large enough to overlap, but reads can still be stale, for example because W was raised
+        // after the last write. So mark only the up-to-date replicas as having the write.
+        written_count = written_count.min(ranked_indices.len());
+    }
+    ranked_indices.extend(stale_indices.into_iter().filter(is_up));
+    let running_count = ranked_indices.len();
+    for (rank, index) in ranked_indices.into_iter().enumerate() {
+        holders[index].has_write = rank < written_count;
+        holders[index].is_read = rank + usize::from(frame.quorum.r()) >= running_count;
+    }
+}
+
+/// Sets the marks for `operation`. For a write, this marks the nodes that have stored it. For a read, see
+/// `mark_read`.
+fn mark_operation(
+    lab: &Lab,
+    operation: &OperationFrame,
+    earlier_operations: &EarlierOperations,
+    holders: &mut [HolderFrame],
+) {
+    if operation.operation == Operation::Get {
+        return mark_read(lab, operation, earlier_operations, holders);
+    }
+    let nodes_with_write = nodes_that_stored(lab, operation.request, operation.invoked, lab.now());
+    for holder in holders {
+        holder.has_write =
+            nodes_with_write.contains(&holder.node) || has_counted_vote(operation, holder.node);
+    }
+}
+
+/// Marks the replicas that answered a read, and the replicas that had the latest write. If the read was stale, none
+/// of the answering replicas can have had that write, so no replica gets both marks.
+fn mark_read(
+    lab: &Lab,
+    read: &OperationFrame,
+    earlier_operations: &EarlierOperations,
+    holders: &mut [HolderFrame],
+) {
+    let nodes_with_write = match earlier_operations.last_write {
+        Some((write, invoked)) => nodes_that_stored(lab, write, invoked, read.invoked),
+        None => Vec::new(),
+    };
+    let is_stale = read.anomalies.iter().any(Anomaly::is_stale);
+    let returned_versions = read.outcome.as_ref().map_or(&[][..], |outcome| &outcome.versions);
+    for holder in holders {
+        holder.is_read = has_counted_vote(read, holder.node);
+        let counted_replica =
+            read.replicas.iter().find(|replica| replica.node == holder.node && holder.is_read);
+        let has_returned_version = counted_replica.is_some_and(|replica| {
+            replica.versions.iter().any(|version| returned_versions.contains(version))
         });
-        // The subject is what the caption describes: the operation, a change to the cluster, or a repair.
-        let subject = self.choose_subject(&replica_versions, operation, narration);
-
-        let mut holders = self.key_holders(key);
-        let (answer, caption) = if let Some(operation) = subject.operation() {
-            // The earlier operations on the key help to explain the selected operation. For example, they include the
-            // write that a read missed.
-            let earlier_operations = self.earlier_operations(operation, &replica_versions.key);
-            self.mark_operation(operation, &earlier_operations, &mut holders);
-            let context = OperationContext {
-                operation,
-                earlier_operations: &earlier_operations,
-                holders: &holders,
-            };
-            (Some(context.answer(self)), context.caption(self, subject.caused_repair().as_ref()))
-        } else {
-            Self::mark_worst_case(frame, &replica_versions, &mut holders);
-            (None, self.cluster_caption(frame, &replica_versions, &subject))
-        };
-        RingFrame {
-            holders,
-            is_forecast: answer.is_none(),
-            answer,
-            stale_replicas: replica_versions.stale(),
-            has_conflict: replica_versions.newest.len() > 1,
-            topic: subject.topic(self),
-            caption,
-        }
+        holder.has_write = !(is_stale && holder.is_read)
+            && (has_returned_version || nodes_with_write.contains(&holder.node));
     }
+}
 
-    /// Lists the replicas of a key, followed by the other nodes that keep a hint for the key.
-    fn key_holders(&self, key: &KeyFrame) -> Vec<HolderFrame> {
-        let store_key = self.key(&key.key);
-        let mut replicas = Vec::new();
-        let mut fallbacks = Vec::new();
-        for node_view in self.run.cluster.nodes() {
-            let new_holder = |versions, fallback_for| HolderFrame {
-                node: node_view.id,
-                versions,
-                fallback_for,
-                has_write: false,
-                is_read: false,
-            };
-            if let Some(replica) = key.replicas.iter().find(|replica| replica.node == node_view.id)
-            {
-                replicas.push(new_holder(replica.versions.clone(), None));
-            } else if let Some((target, siblings, _)) =
-                node_view.disk.hints().of_key(&store_key).next()
-            {
-                fallbacks.push(new_holder(version_frames(siblings), Some(target)));
+/// Lists the nodes that stored a write, or a hint for it, between `from` and `until`.
+fn nodes_that_stored(lab: &Lab, write: RequestId, from: Instant, until: Instant) -> Vec<NodeId> {
+    let entries = lab.journal(0..u64::MAX).rev().take_while(|entry| entry.at >= from);
+    let write_entries =
+        entries.filter(|entry| entry.at <= until && entry.kind.request() == Some(write));
+    write_entries
+        .filter_map(|entry| match &entry.kind {
+            EntryKind::Node { node, event: Event::Stored { .. } | Event::HintKept { .. } } => {
+                Some(*node)
             }
-        }
-        replicas.append(&mut fallbacks);
-        replicas
-    }
-
-    /// Marks the worst case among the running replicas: W replicas have the write, R replicas answer the read, and the
-    /// two groups overlap as little as possible.
-    fn mark_worst_case(
-        frame: &Frame,
-        replica_versions: &ReplicaVersions,
-        holders: &mut [HolderFrame],
-    ) {
-        // Consistency levels count answers per data centre, which R and W alone cannot express. So mark nothing.
-        if frame.read_guarantee.has_levels && frame.placement.is_some() {
-            return;
-        }
-        let stale = replica_versions.stale();
-        // Rank the running replicas, with the up-to-date replicas before the stale ones. The first W replicas are
-        // marked as having the write, and the last R as answering the read.
-        let (stale_indices, mut ranked_indices): (Vec<usize>, Vec<usize>) =
-            (0..replica_versions.replicas.len())
-                .partition(|index| stale.contains(&holders[*index].node));
-        let is_up = |index: &usize| frame.nodes[holders[*index].node.index()].up;
-        ranked_indices.retain(is_up);
-        let mut written_count = usize::from(frame.quorum.w());
-        if frame.read_guarantee.strength() == Strength::Broken {
-            // The quorums are large enough to overlap, but reads can still be stale, for example because W was raised
-            // after the last write. So mark only the up-to-date replicas as having the write.
-            written_count = written_count.min(ranked_indices.len());
-        }
-        ranked_indices.extend(stale_indices.into_iter().filter(is_up));
-        let running_count = ranked_indices.len();
-        for (rank, index) in ranked_indices.into_iter().enumerate() {
-            holders[index].has_write = rank < written_count;
-            holders[index].is_read = rank + usize::from(frame.quorum.r()) >= running_count;
-        }
-    }
-
-    /// Sets the marks for `operation`. For a write, this marks the nodes that have stored it. For a read, see
-    /// `mark_read`.
-    fn mark_operation(
-        &self,
-        operation: &OperationFrame,
-        earlier_operations: &EarlierOperations,
-        holders: &mut [HolderFrame],
-    ) {
-        if operation.operation == Operation::Get {
-            return self.mark_read(operation, earlier_operations, holders);
-        }
-        let nodes_with_write =
-            self.nodes_that_stored(operation.request, operation.invoked, self.now());
-        for holder in holders {
-            holder.has_write =
-                nodes_with_write.contains(&holder.node) || has_counted_vote(operation, holder.node);
-        }
-    }
-
-    /// Marks the replicas that answered a read, and the replicas that had the latest write. If the read was stale, none
-    /// of the answering replicas can have had that write, so no replica gets both marks.
-    fn mark_read(
-        &self,
-        read: &OperationFrame,
-        earlier_operations: &EarlierOperations,
-        holders: &mut [HolderFrame],
-    ) {
-        let nodes_with_write = match earlier_operations.last_write {
-            Some((write, invoked)) => self.nodes_that_stored(write, invoked, read.invoked),
-            None => Vec::new(),
-        };
-        let is_stale = read.anomalies.iter().any(Anomaly::is_stale);
-        let returned_versions = read.outcome.as_ref().map_or(&[][..], |outcome| &outcome.versions);
-        for holder in holders {
-            holder.is_read = has_counted_vote(read, holder.node);
-            let counted_replica =
-                read.replicas.iter().find(|replica| replica.node == holder.node && holder.is_read);
-            let has_returned_version = counted_replica.is_some_and(|replica| {
-                replica.versions.iter().any(|version| returned_versions.contains(version))
-            });
-            holder.has_write = !(is_stale && holder.is_read)
-                && (has_returned_version || nodes_with_write.contains(&holder.node));
-        }
-    }
-
-    /// Lists the nodes that stored a write, or a hint for it, between `from` and `until`.
-    fn nodes_that_stored(&self, write: RequestId, from: Instant, until: Instant) -> Vec<NodeId> {
-        let entries = self.journal(0..u64::MAX).rev().take_while(|entry| entry.at >= from);
-        let write_entries =
-            entries.filter(|entry| entry.at <= until && entry.kind.request() == Some(write));
-        write_entries
-            .filter_map(|entry| match &entry.kind {
-                EntryKind::Node { node, event: Event::Stored { .. } | Event::HintKept { .. } } => {
-                    Some(*node)
-                }
-                _ => None,
-            })
-            .collect()
-    }
+            _ => None,
+        })
+        .collect()
 }
 
 fn has_counted_vote(operation: &OperationFrame, node: NodeId) -> bool {

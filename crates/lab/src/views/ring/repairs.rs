@@ -10,6 +10,7 @@ use ringside_store::{Event, Key, NodeId, RequestId};
 
 use super::caption::{Caption, list_sibling_values};
 use super::holdings::ReplicaVersions;
+use super::holdings::replica_versions;
 use crate::lab::Lab;
 use crate::views::frame::OperationFrame;
 
@@ -56,161 +57,155 @@ impl RepairKind {
     }
 }
 
-impl Lab {
-    /// If a repair of `key` has a message in flight, returns the task of that repair.
-    pub fn repair_task(&self, key: &str) -> Option<RequestId> {
-        let repairs = self.repairs_under_way(&self.replica_versions(&self.key(key)), None);
-        Some(repairs.first()?.task)
-    }
+/// If a repair of `key` has a message in flight, returns the task of that repair.
+pub fn repair_task(lab: &Lab, key: &str) -> Option<RequestId> {
+    let repairs = repairs_under_way(lab, &replica_versions(lab, &lab.key(key)), None);
+    Some(repairs.first()?.task)
+}
 
-    /// Whether a stale replica of `key` will be repaired in the background, by a hint or by anti-entropy.
-    pub fn is_repair_expected(&self, key: &str) -> bool {
-        let cluster = self.cluster();
-        let replica_versions = self.replica_versions(&self.key(key));
-        let can_deliver_hint = || {
-            // In a typed example, each person has a hidden node that coordinates their requests and can keep hints too.
-            // `nodes_and_people` includes those hidden nodes.
-            cluster.nodes_and_people().any(|view| {
-                let mut hints = view.disk.hints().of_key(&replica_versions.key);
-                view.up && hints.any(|(target, ..)| self.can_arrive(view.id, target))
+/// Whether a stale replica of `key` will be repaired in the background, by a hint or by anti-entropy.
+pub fn is_repair_expected(lab: &Lab, key: &str) -> bool {
+    let cluster = lab.cluster();
+    let replica_versions = replica_versions(lab, &lab.key(key));
+    let can_deliver_hint = || {
+        // In a typed example, each person has a hidden node that coordinates their requests and can keep hints too.
+        // `nodes_and_people` includes those hidden nodes.
+        cluster.nodes_and_people().any(|view| {
+            let mut hints = view.disk.hints().of_key(&replica_versions.key);
+            view.up && hints.any(|(target, ..)| can_arrive(lab, view.id, target))
+        })
+    };
+    let can_run_anti_entropy = || {
+        replica_versions.stale().into_iter().any(|stale| {
+            replica_versions.replicas.iter().any(|(other, _)| {
+                replica_versions.lacks(stale, *other)
+                    && can_arrive(lab, *other, stale)
+                    && can_arrive(lab, stale, *other)
             })
+        })
+    };
+    let settings = cluster.settings();
+    // `holds_hints` is true if the cluster holds back all hints until the user asks for their delivery.
+    (settings.hints.on && !cluster.holds_hints() && can_deliver_hint())
+        || (settings.anti_entropy.on && can_run_anti_entropy())
+}
+
+/// Whether a message would arrive: its link is not cut, and its receiver is running.
+pub(crate) fn can_arrive(lab: &Lab, from: NodeId, to: NodeId) -> bool {
+    let cluster = lab.cluster();
+    let receiver = cluster.node(to);
+    receiver.is_some_and(|view| view.up && !view.paused) && !cluster.cuts().contains(&(from, to))
+}
+
+/// Lists the repairs of a key that have messages in flight, sorted by task.
+///
+/// If `selected_operation` is a read, its coordinator may itself be a stale replica. In that case, an answer that
+/// brings the coordinator a new value also counts as a read repair.
+pub(super) fn repairs_under_way(
+    lab: &Lab,
+    replica_versions: &ReplicaVersions,
+    selected_operation: Option<&OperationFrame>,
+) -> Vec<Repair> {
+    let cluster = lab.cluster();
+    let has_read_repair = cluster.settings().read_repair != ReadRepair::Off;
+    let mut repairs = Vec::new();
+    for (flight, contents, key) in cluster.in_flight_with_contents(Some(&replica_versions.key)) {
+        // Skip messages to or from clients, and messages that are held back.
+        let InFlight {
+            from: Endpoint::Node(from),
+            to: Endpoint::Node(to),
+            request: task,
+            held: None,
+            ..
+        } = flight
+        else {
+            continue;
         };
-        let can_run_anti_entropy = || {
-            replica_versions.stale().into_iter().any(|stale| {
-                replica_versions.replicas.iter().any(|(other, _)| {
-                    replica_versions.lacks(stale, *other)
-                        && self.can_arrive(*other, stale)
-                        && self.can_arrive(stale, *other)
-                })
-            })
+        let is_about_key = key == Some(&replica_versions.key);
+        // `lacks(a, b)` means that replica `a` lacks a version that replica `b` has.
+        let kind = match flight.kind {
+            MessageKind::Repair if is_about_key => RepairKind::ReadRepairSent,
+            MessageKind::ReadAnswer
+                if has_read_repair
+                    && selected_operation.is_some_and(|read| read.request == task)
+                    && replica_versions.lacks(to, from)
+                    && replica_versions.carries_new_value(to, &contents) =>
+            {
+                RepairKind::ReadRepairSent
+            }
+            MessageKind::Hint if is_about_key => RepairKind::HintSent,
+            // A `HandOff` message can also move a key to a new owner, which is not a repair. So check that the
+            // sender really has a hint.
+            MessageKind::HandOff
+                if is_about_key && keeps_hint(lab, from, to, &replica_versions.key) =>
+            {
+                RepairKind::HandoffSent
+            }
+            MessageKind::TreeVersions if is_about_key && replica_versions.lacks(to, from) => {
+                RepairKind::VersionsSent
+            }
+            MessageKind::TreeHashes | MessageKind::TreeKeys | MessageKind::TreeVersions
+                if replica_versions.lacks(to, from) || replica_versions.lacks(from, to) =>
+            {
+                RepairKind::TreesCompared
+            }
+            _ => continue,
         };
-        let settings = cluster.settings();
-        // `holds_hints` is true if the cluster holds back all hints until the user asks for their delivery.
-        (settings.hints.on && !cluster.holds_hints() && can_deliver_hint())
-            || (settings.anti_entropy.on && can_run_anti_entropy())
-    }
-
-    /// Whether a message would arrive: its link is not cut, and its receiver is running.
-    pub(crate) fn can_arrive(&self, from: NodeId, to: NodeId) -> bool {
-        let cluster = self.cluster();
-        let receiver = cluster.node(to);
-        receiver.is_some_and(|view| view.up && !view.paused)
-            && !cluster.cuts().contains(&(from, to))
-    }
-
-    /// Lists the repairs of a key that have messages in flight, sorted by task.
-    ///
-    /// If `selected_operation` is a read, its coordinator may itself be a stale replica. In that case, an answer that
-    /// brings the coordinator a new value also counts as a read repair.
-    pub(super) fn repairs_under_way(
-        &self,
-        replica_versions: &ReplicaVersions,
-        selected_operation: Option<&OperationFrame>,
-    ) -> Vec<Repair> {
-        let cluster = self.cluster();
-        let has_read_repair = cluster.settings().read_repair != ReadRepair::Off;
-        let mut repairs = Vec::new();
-        for (flight, contents, key) in cluster.in_flight_with_contents(Some(&replica_versions.key))
-        {
-            // Skip messages to or from clients, and messages that are held back.
-            let InFlight {
-                from: Endpoint::Node(from),
-                to: Endpoint::Node(to),
-                request: task,
-                held: None,
-                ..
-            } = flight
-            else {
-                continue;
-            };
-            let is_about_key = key == Some(&replica_versions.key);
-            // `lacks(a, b)` means that replica `a` lacks a version that replica `b` has.
-            let kind = match flight.kind {
-                MessageKind::Repair if is_about_key => RepairKind::ReadRepairSent,
-                MessageKind::ReadAnswer
-                    if has_read_repair
-                        && selected_operation.is_some_and(|read| read.request == task)
-                        && replica_versions.lacks(to, from)
-                        && replica_versions.carries_new_value(to, &contents) =>
-                {
-                    RepairKind::ReadRepairSent
-                }
-                MessageKind::Hint if is_about_key => RepairKind::HintSent,
-                // A `HandOff` message can also move a key to a new owner, which is not a repair. So check that the
-                // sender really has a hint.
-                MessageKind::HandOff
-                    if is_about_key && self.keeps_hint(from, to, &replica_versions.key) =>
-                {
-                    RepairKind::HandoffSent
-                }
-                MessageKind::TreeVersions if is_about_key && replica_versions.lacks(to, from) => {
-                    RepairKind::VersionsSent
-                }
-                MessageKind::TreeHashes | MessageKind::TreeKeys | MessageKind::TreeVersions
-                    if replica_versions.lacks(to, from) || replica_versions.lacks(from, to) =>
-                {
-                    RepairKind::TreesCompared
-                }
-                _ => continue,
-            };
-            if self.can_arrive(from, to) {
-                repairs.push(Repair { kind, task, from, to });
-            }
+        if can_arrive(lab, from, to) {
+            repairs.push(Repair { kind, task, from, to });
         }
-        sort_by_key(&mut repairs, |repair| (repair.task, repair.to, repair.from));
-        repairs
     }
+    sort_by_key(&mut repairs, |repair| (repair.task, repair.to, repair.from));
+    repairs
+}
 
-    /// Whether `holder` currently keeps a hint of `key` for the replica `target`.
-    fn keeps_hint(&self, holder: NodeId, target: NodeId, key: &Key) -> bool {
-        let holder_view = self.cluster().node(holder);
-        holder_view.is_some_and(|view| view.disk.hints().of_key(key).any(|(to, ..)| to == target))
-    }
+/// Whether `holder` currently keeps a hint of `key` for the replica `target`.
+fn keeps_hint(lab: &Lab, holder: NodeId, target: NodeId, key: &Key) -> bool {
+    let holder_view = lab.cluster().node(holder);
+    holder_view.is_some_and(|view| view.disk.hints().of_key(key).any(|(to, ..)| to == target))
+}
 
-    /// Returns the latest completed step in a repair of `key`, among the steps that `is_relevant` accepts. The search
-    /// goes backwards through the journal, and stops at the first entry that `is_recent` rejects.
-    pub(super) fn last_repair(
-        &self,
-        key: &Key,
-        is_recent: &dyn Fn(&Entry) -> bool,
-        is_relevant: &dyn Fn(&Repair) -> bool,
-    ) -> Option<Repair> {
-        for entry in self.journal(0..u64::MAX).rev().take_while(|entry| is_recent(entry)) {
-            let EntryKind::Node { node, event } = &entry.kind else { continue };
-            let (kind, from, to) = match event {
-                Event::Repaired { key: event_key, changed: true, .. } if event_key == key => {
-                    (RepairKind::ReadRepaired, *node, *node)
-                }
-                Event::HintKept { key: event_key, target, .. }
-                    if event_key == key && self.keeps_hint(*node, *target, key) =>
-                {
-                    (RepairKind::HintKept, *node, *target)
-                }
-                // The replica has stored the hint, so the handoff counts as done. The same event occurs when a key
-                // moves to a new owner, so check that the sender has a hint. This check works because the sender keeps
-                // its hint until the acknowledgement arrives.
-                Event::AcceptedHandoff { key: event_key, from, .. }
-                    if event_key == key && self.keeps_hint(*from, *node, key) =>
-                {
-                    (RepairKind::HandedOff, *from, *node)
-                }
-                Event::HandedOff { key: event_key, target, hint: true, .. } if event_key == key => {
-                    (RepairKind::HandedOff, *node, *target)
-                }
-                Event::Exchanged { key: event_key, peer, changed: true, .. }
-                    if event_key == key =>
-                {
-                    (RepairKind::Reconciled, *peer, *node)
-                }
-                _ => continue,
-            };
-            let repair = Repair { kind, task: event.request()?, from, to };
-            if is_relevant(&repair) {
-                return Some(repair);
+/// Returns the latest completed step in a repair of `key`, among the steps that `is_relevant` accepts. The search
+/// goes backwards through the journal, and stops at the first entry that `is_recent` rejects.
+pub(super) fn last_repair(
+    lab: &Lab,
+    key: &Key,
+    is_recent: &dyn Fn(&Entry) -> bool,
+    is_relevant: &dyn Fn(&Repair) -> bool,
+) -> Option<Repair> {
+    for entry in lab.journal(0..u64::MAX).rev().take_while(|entry| is_recent(entry)) {
+        let EntryKind::Node { node, event } = &entry.kind else { continue };
+        let (kind, from, to) = match event {
+            Event::Repaired { key: event_key, changed: true, .. } if event_key == key => {
+                (RepairKind::ReadRepaired, *node, *node)
             }
+            Event::HintKept { key: event_key, target, .. }
+                if event_key == key && keeps_hint(lab, *node, *target, key) =>
+            {
+                (RepairKind::HintKept, *node, *target)
+            }
+            // The replica has stored the hint, so the handoff counts as done. The same event occurs when a key
+            // moves to a new owner, so check that the sender has a hint. This check works because the sender keeps
+            // its hint until the acknowledgement arrives.
+            Event::AcceptedHandoff { key: event_key, from, .. }
+                if event_key == key && keeps_hint(lab, *from, *node, key) =>
+            {
+                (RepairKind::HandedOff, *from, *node)
+            }
+            Event::HandedOff { key: event_key, target, hint: true, .. } if event_key == key => {
+                (RepairKind::HandedOff, *node, *target)
+            }
+            Event::Exchanged { key: event_key, peer, changed: true, .. } if event_key == key => {
+                (RepairKind::Reconciled, *peer, *node)
+            }
+            _ => continue,
+        };
+        let repair = Repair { kind, task: event.request()?, from, to };
+        if is_relevant(&repair) {
+            return Some(repair);
         }
-        None
     }
+    None
 }
 
 impl ReplicaVersions {

@@ -30,56 +30,54 @@ pub struct PartitionSpan {
     pub until: Option<Instant>,
 }
 
-impl Lab {
-    /// Lists the changes after a moment, oldest first.
-    pub fn changes_since(&self, since: Instant) -> Vec<(Instant, ClusterChange<'_>)> {
-        let first = &self.scenario().cluster;
-        let mut quorum = Quorum::new(first.n, first.r, first.w).unwrap_or(self.cluster().quorum());
-        let mut settings = &self.scenario().store;
-        let mut changes = Vec::new();
-        for (at, intervention) in self.interventions().filter_map(timed) {
-            let change = match intervention {
-                Intervention::Quorum(new) | Intervention::Levels { quorum: new, .. } => {
-                    ClusterChange::Quorum(std::mem::replace(&mut quorum, *new), *new)
-                }
-                Intervention::Settings(new) => {
-                    ClusterChange::Settings(std::mem::replace(&mut settings, new), new)
-                }
-                Intervention::Crash(node) | Intervention::Wipe(node) => ClusterChange::Down(*node),
-                Intervention::Restart(node) => ClusterChange::Back(*node),
-                Intervention::Join(node) => ClusterChange::Join(*node),
-                _ => continue,
-            };
-            if at > since {
-                changes.push((at, change));
+/// Lists the changes after a moment, oldest first.
+pub fn changes_since(lab: &Lab, since: Instant) -> Vec<(Instant, ClusterChange<'_>)> {
+    let first = &lab.scenario().cluster;
+    let mut quorum = Quorum::new(first.n, first.r, first.w).unwrap_or(lab.cluster().quorum());
+    let mut settings = &lab.scenario().store;
+    let mut changes = Vec::new();
+    for (at, intervention) in lab.interventions().filter_map(timed) {
+        let change = match intervention {
+            Intervention::Quorum(new) | Intervention::Levels { quorum: new, .. } => {
+                ClusterChange::Quorum(std::mem::replace(&mut quorum, *new), *new)
             }
+            Intervention::Settings(new) => {
+                ClusterChange::Settings(std::mem::replace(&mut settings, new), new)
+            }
+            Intervention::Crash(node) | Intervention::Wipe(node) => ClusterChange::Down(*node),
+            Intervention::Restart(node) => ClusterChange::Back(*node),
+            Intervention::Join(node) => ClusterChange::Join(*node),
+            _ => continue,
+        };
+        if at > since {
+            changes.push((at, change));
         }
-        changes
     }
+    changes
+}
 
-    /// Lists the partitions that have lasted beyond a moment, oldest first.
-    pub fn partitions_since(&self, since: Instant) -> Vec<PartitionSpan> {
-        let mut blocked = SortedSet::default();
-        let mut began = None;
-        let mut spans = Vec::new();
-        for (at, intervention) in self.interventions().filter_map(timed) {
-            match intervention {
-                Intervention::Cut(links) => blocked.extend(links.iter().copied()),
-                Intervention::Mend(links) => blocked.retain(|link| !links.contains(link)),
-                Intervention::Heal => blocked = SortedSet::default(),
-                _ => continue,
-            }
-            if !blocked.is_empty() {
-                began.get_or_insert(at);
-            } else if let Some(from) = began.take()
-                && at > since
-            {
-                spans.push(PartitionSpan { from, until: Some(at) });
-            }
+/// Lists the partitions that have lasted beyond a moment, oldest first.
+pub fn partitions_since(lab: &Lab, since: Instant) -> Vec<PartitionSpan> {
+    let mut blocked = SortedSet::default();
+    let mut began = None;
+    let mut spans = Vec::new();
+    for (at, intervention) in lab.interventions().filter_map(timed) {
+        match intervention {
+            Intervention::Cut(links) => blocked.extend(links.iter().copied()),
+            Intervention::Mend(links) => blocked.retain(|link| !links.contains(link)),
+            Intervention::Heal => blocked = SortedSet::default(),
+            _ => continue,
         }
-        spans.extend(began.map(|from| PartitionSpan { from, until: None }));
-        spans
+        if !blocked.is_empty() {
+            began.get_or_insert(at);
+        } else if let Some(from) = began.take()
+            && at > since
+        {
+            spans.push(PartitionSpan { from, until: Some(at) });
+        }
     }
+    spans.extend(began.map(|from| PartitionSpan { from, until: None }));
+    spans
 }
 
 const fn timed(entry: &Entry) -> Option<(Instant, &Intervention)> {

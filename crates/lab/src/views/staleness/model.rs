@@ -45,214 +45,207 @@ pub struct ModelParameters {
 #[error("{}", .0.reason())]
 pub struct ModelError(WarsError);
 
-impl Lab {
-    /// Returns the parameters of the PBS model for the run's present settings.
-    ///
-    /// The model predicts whether a read sees a write after a given time. That time is measured at the coordinators:
-    /// from the moment when the write's coordinator has its quorum to the moment when the read's coordinator begins.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the model cannot represent the run's parameters.
-    pub fn model_parameters(&self) -> Result<ModelParameters, ModelError> {
-        let wars = self.model(self.run.cluster.quorum())?;
-        let mut caveats = network_caveats(self.run.cluster.channels());
-        caveats.extend(self.client_caveats(&wars));
-        caveats.extend(store_caveats(self.run.cluster.settings()));
-        caveats.extend(self.fault_caveats());
-        Ok(ModelParameters { wars, caveats })
-    }
+/// Returns the parameters of the PBS model for the run's present settings.
+///
+/// The model predicts whether a read sees a write after a given time. That time is measured at the coordinators:
+/// from the moment when the write's coordinator has its quorum to the moment when the read's coordinator begins.
+///
+/// # Errors
+///
+/// Fails if the model cannot represent the run's parameters.
+pub fn model_parameters(lab: &Lab) -> Result<ModelParameters, ModelError> {
+    let wars = model(lab, lab.run.cluster.quorum())?;
+    let mut caveats = network_caveats(lab.run.cluster.channels());
+    caveats.extend(client_caveats(lab, &wars));
+    caveats.extend(store_caveats(lab.run.cluster.settings()));
+    caveats.extend(fault_caveats(lab));
+    Ok(ModelParameters { wars, caveats })
+}
 
-    /// Returns the PBS model of the run for the given N, R and W, with the current choice of coordinators, consistency
-    /// levels and delays.
-    ///
-    /// # Errors
-    ///
-    /// The same as for [`Lab::model_parameters`].
-    pub fn model(&self, quorum: Quorum) -> Result<Wars, ModelError> {
-        let levels = self.run.cluster.levels();
-        // The model has its own type for consistency levels, with the same names, so convert a level through its name.
-        let to_model_level =
-            |level: Option<Level>| level.and_then(|level| level.name().parse().ok());
-        let reads_to = match self.run.cluster.settings().quorum.ask {
-            Ask::All => ReadsTo::All,
-            Ask::Quorum => ReadsTo::Quorum,
-        };
-        let node_count = self.run.cluster.ring().nodes().len() as u16;
-        let coordinator = match self.run.cluster.coordinator() {
-            // `Apart` means a coordinator that is not a replica, which is possible only with more than N nodes.
-            CoordinatorChoice::Apart if node_count > quorum.n() => Coordinator::Apart,
-            CoordinatorChoice::Replica | CoordinatorChoice::Fastest | CoordinatorChoice::Apart => {
-                Coordinator::Replica
-            }
-            CoordinatorChoice::Any | CoordinatorChoice::Fixed => {
-                Coordinator::Any { nodes: node_count }
-            }
-        };
-        let wars = Wars::new(quorum.n(), quorum.r(), quorum.w(), reads_to, self.model_legs());
-        let wars = wars.map_err(ModelError)?.with_coordinator(coordinator);
-        Ok(wars.with_levels(to_model_level(levels.read), to_model_level(levels.write)))
-    }
-
-    /// Returns the delays of the four legs, with the layouts of the keys if regions affect the prediction.
-    pub(crate) fn model_legs(&self) -> Legs {
-        let channels = self.run.cluster.channels();
-        let delay_of =
-            |leg: &Option<Latency>| Delay::from(leg.as_ref().unwrap_or(&channels.latency));
-        let ringside_sim::Legs { w, a, r, s } = &channels.legs;
-        let levels = self.run.cluster.levels();
-        let is_quorum_per_region =
-            [levels.read, levels.write].into_iter().flatten().any(Level::needs_centres);
-        // Regions matter only if a consistency level counts answers by region, or if messages between regions have an
-        // extra delay (`regions.apart`).
-        let are_relevant = |regions: &Regions| {
-            regions.count > 1 && (is_quorum_per_region || regions.apart > Duration::ZERO)
-        };
-        let regions = channels.regions.filter(are_relevant);
-        let remote_ms = regions.map_or(0.0, |regions| regions.apart.as_ms());
-        let layouts = regions.map_or_else(Vec::new, |regions| self.layouts(regions));
-        Legs { w: delay_of(w), a: delay_of(a), r: delay_of(r), s: delay_of(s), remote_ms, layouts }
-    }
-
-    /// Lists the distinct layouts of the keys, each with a weight that says how common it is.
-    ///
-    /// Only the first nodes of a layout can be replicas, so the order of the remaining nodes does not matter. The
-    /// remaining nodes are sorted by region, so that layouts which differ only in the order of those nodes merge into
-    /// one.
-    fn layouts(&self, regions: Regions) -> Vec<Layout> {
-        let ordered_count = usize::from(self.run.cluster.quorum().n()).max(MIN_ORDERED_NODES);
-        let mut weights: SortedMap<Vec<u16>, f64> = SortedMap::new();
-        for (weight, nodes) in self.weighted_preference_lists() {
-            let mut node_regions: Vec<u16> = nodes.iter().map(|&node| regions.of(node)).collect();
-            if let Some(remaining_regions) = node_regions.get_mut(ordered_count..) {
-                ringside_sorted::sort_few(remaining_regions);
-            }
-            *weights.entry(node_regions).or_default() += weight;
+/// Returns the PBS model of the run for the given N, R and W, with the current choice of coordinators, consistency
+/// levels and delays.
+///
+/// # Errors
+///
+/// The same as for [`model_parameters`].
+pub fn model(lab: &Lab, quorum: Quorum) -> Result<Wars, ModelError> {
+    let levels = lab.run.cluster.levels();
+    // The model has its own type for consistency levels, with the same names, so convert a level through its name.
+    let to_model_level = |level: Option<Level>| level.and_then(|level| level.name().parse().ok());
+    let reads_to = match lab.run.cluster.settings().quorum.ask {
+        Ask::All => ReadsTo::All,
+        Ask::Quorum => ReadsTo::Quorum,
+    };
+    let node_count = lab.run.cluster.ring().nodes().len() as u16;
+    let coordinator = match lab.run.cluster.coordinator() {
+        // `Apart` means a coordinator that is not a replica, which is possible only with more than N nodes.
+        CoordinatorChoice::Apart if node_count > quorum.n() => Coordinator::Apart,
+        CoordinatorChoice::Replica | CoordinatorChoice::Fastest | CoordinatorChoice::Apart => {
+            Coordinator::Replica
         }
-        let weights = weights.into_iter().filter(|(_, weight)| *weight > 0.0);
-        weights.map(|(node_regions, weight)| Layout { weight, regions: node_regions }).collect()
-    }
+        CoordinatorChoice::Any | CoordinatorChoice::Fixed => Coordinator::Any { nodes: node_count },
+    };
+    let wars = Wars::new(quorum.n(), quorum.r(), quorum.w(), reads_to, model_legs(lab));
+    let wars = wars.map_err(ModelError)?.with_coordinator(coordinator);
+    Ok(wars.with_levels(to_model_level(levels.read), to_model_level(levels.write)))
+}
 
-    /// Returns weighted preference lists. Each list has all nodes, in ring order from some position on the ring.
-    ///
-    /// If the workload has few keys, there is one list for each key, weighted by the key's popularity. Otherwise there
-    /// is one list for each arc of the ring, weighted by the arc's length.
-    fn weighted_preference_lists(&self) -> Vec<(f64, PreferenceList)> {
-        let ring = self.run.cluster.ring();
-        let workload = &self.run.workload;
-        let node_count = ring.nodes().len() as u16;
-        if workload.on && workload.keys <= MAX_WEIGHTED_KEYS {
-            let preference_list = |key_index| {
-                ring.preference_list(SimWorkload::key(key_index).position(), node_count)
-            };
-            return key_shares(workload).into_iter().zip((0..).map(preference_list)).collect();
+/// Returns the delays of the four legs, with the layouts of the keys if regions affect the prediction.
+pub(crate) fn model_legs(lab: &Lab) -> Legs {
+    let channels = lab.run.cluster.channels();
+    let delay_of = |leg: &Option<Latency>| Delay::from(leg.as_ref().unwrap_or(&channels.latency));
+    let ringside_sim::Legs { w, a, r, s } = &channels.legs;
+    let levels = lab.run.cluster.levels();
+    let is_quorum_per_region =
+        [levels.read, levels.write].into_iter().flatten().any(Level::needs_centres);
+    // Regions matter only if a consistency level counts answers by region, or if messages between regions have an
+    // extra delay (`regions.apart`).
+    let are_relevant = |regions: &Regions| {
+        regions.count > 1 && (is_quorum_per_region || regions.apart > Duration::ZERO)
+    };
+    let regions = channels.regions.filter(are_relevant);
+    let remote_ms = regions.map_or(0.0, |regions| regions.apart.as_ms());
+    let layouts = regions.map_or_else(Vec::new, |regions| layouts(lab, regions));
+    Legs { w: delay_of(w), a: delay_of(a), r: delay_of(r), s: delay_of(s), remote_ms, layouts }
+}
+
+/// Lists the distinct layouts of the keys, each with a weight that says how common it is.
+///
+/// Only the first nodes of a layout can be replicas, so the order of the remaining nodes does not matter. The
+/// remaining nodes are sorted by region, so that layouts which differ only in the order of those nodes merge into
+/// one.
+fn layouts(lab: &Lab, regions: Regions) -> Vec<Layout> {
+    let ordered_count = usize::from(lab.run.cluster.quorum().n()).max(MIN_ORDERED_NODES);
+    let mut weights: SortedMap<Vec<u16>, f64> = SortedMap::new();
+    for (weight, nodes) in weighted_preference_lists(lab) {
+        let mut node_regions: Vec<u16> = nodes.iter().map(|&node| regions.of(node)).collect();
+        if let Some(remaining_regions) = node_regions.get_mut(ordered_count..) {
+            ringside_sorted::sort_few(remaining_regions);
         }
-        let length = |range: Range| range.end.wrapping_sub(range.start) as f64;
-        ring.arcs(node_count)
-            .into_iter()
-            .map(|(range, preference_list)| (length(range), preference_list))
-            .collect()
+        *weights.entry(node_regions).or_default() += weight;
     }
+    let weights = weights.into_iter().filter(|(_, weight)| *weight > 0.0);
+    weights.map(|(node_regions, weight)| Layout { weight, regions: node_regions }).collect()
+}
 
-    /// Returns the caveats for client behaviour that the model ignores.
-    fn client_caveats(&self, wars: &Wars) -> Vec<String> {
-        let coordinator_caveat = match self.run.cluster.coordinator() {
-            CoordinatorChoice::Replica | CoordinatorChoice::Any | CoordinatorChoice::Apart => None,
-            CoordinatorChoice::Fixed => Some(text!(
-                "Each client always uses the same node, but the model picks a random node for each \
+/// Returns weighted preference lists. Each list has all nodes, in ring order from some position on the ring.
+///
+/// If the workload has few keys, there is one list for each key, weighted by the key's popularity. Otherwise there
+/// is one list for each arc of the ring, weighted by the arc's length.
+fn weighted_preference_lists(lab: &Lab) -> Vec<(f64, PreferenceList)> {
+    let ring = lab.run.cluster.ring();
+    let workload = &lab.run.workload;
+    let node_count = ring.nodes().len() as u16;
+    if workload.on && workload.keys <= MAX_WEIGHTED_KEYS {
+        let preference_list =
+            |key_index| ring.preference_list(SimWorkload::key(key_index).position(), node_count);
+        return key_shares(workload).into_iter().zip((0..).map(preference_list)).collect();
+    }
+    let length = |range: Range| range.end.wrapping_sub(range.start) as f64;
+    ring.arcs(node_count)
+        .into_iter()
+        .map(|(range, preference_list)| (length(range), preference_list))
+        .collect()
+}
+
+/// Returns the caveats for client behaviour that the model ignores.
+fn client_caveats(lab: &Lab, wars: &Wars) -> Vec<String> {
+    let coordinator_caveat = match lab.run.cluster.coordinator() {
+        CoordinatorChoice::Replica | CoordinatorChoice::Any | CoordinatorChoice::Apart => None,
+        CoordinatorChoice::Fixed => Some(text!(
+            "Each client always uses the same node, but the model picks a random node for each \
                  operation."
-            )),
-            CoordinatorChoice::Fastest => Some(text!(
-                "Clients use the fastest replica, but the model picks a random replica for each \
+        )),
+        CoordinatorChoice::Fastest => Some(text!(
+            "Clients use the fastest replica, but the model picks a random replica for each \
                  operation."
-            )),
-        };
-        let mut caveats: Vec<String> = coordinator_caveat.map(str::to_owned).into_iter().collect();
-        let workload = &self.run.workload;
-        let legs = wars.legs();
-        // `remote_ms` is the extra one-way delay between regions.
-        let write_ms = legs.w.mean_ms() + legs.a.mean_ms() + 2.0 * legs.remote_ms;
-        let busiest_key_share = key_shares(workload).first().copied().unwrap_or(1.0);
-        let writes_per_second = workload.rate * (1.0 - workload.read_share) * busiest_key_share;
-        if workload.on && writes_per_second * write_ms * MIN_WRITE_GAP_FACTOR > 1e3 {
-            caveats.push(text!(
-                "The busiest key is written about every {gap:.0} ms, so writes overlap. The model \
+        )),
+    };
+    let mut caveats: Vec<String> = coordinator_caveat.map(str::to_owned).into_iter().collect();
+    let workload = &lab.run.workload;
+    let legs = wars.legs();
+    // `remote_ms` is the extra one-way delay between regions.
+    let write_ms = legs.w.mean_ms() + legs.a.mean_ms() + 2.0 * legs.remote_ms;
+    let busiest_key_share = key_shares(workload).first().copied().unwrap_or(1.0);
+    let writes_per_second = workload.rate * (1.0 - workload.read_share) * busiest_key_share;
+    if workload.on && writes_per_second * write_ms * MIN_WRITE_GAP_FACTOR > 1e3 {
+        caveats.push(text!(
+            "The busiest key is written about every {gap:.0} ms, so writes overlap. The model \
                  assumes a single write.",
-                gap = 1e3 / writes_per_second
-            ));
-        }
-        let timeout = self.run.scenario.cluster.request_timeout;
-        let timeout_chance = round_trip_chance_above(legs, timeout);
-        if timeout_chance > TIMEOUT_SHARE_THRESHOLD {
-            caveats.push(text!(
-                "About one round trip in {trips:.0} takes longer than the coordinator\u{2019}s \
+            gap = 1e3 / writes_per_second
+        ));
+    }
+    let timeout = lab.run.scenario.cluster.request_timeout;
+    let timeout_chance = round_trip_chance_above(legs, timeout);
+    if timeout_chance > TIMEOUT_SHARE_THRESHOLD {
+        caveats.push(text!(
+            "About one round trip in {trips:.0} takes longer than the coordinator\u{2019}s \
                  timeout of {timeout}.",
-                trips = 1.0 / timeout_chance
-            ));
-        }
-        caveats
+            trips = 1.0 / timeout_chance
+        ));
     }
+    caveats
+}
 
-    /// Returns a caveat for each kind of fault that is active now.
-    fn fault_caveats(&self) -> Vec<String> {
-        let cluster = &self.run.cluster;
-        let mut caveats = Vec::new();
-        let mut add_caveat = |nodes: Vec<NodeId>, describe: fn(String) -> String| {
-            if !nodes.is_empty() {
-                caveats.push(describe(joined(&nodes)));
-            }
-        };
-        let nodes_where = |predicate: &dyn Fn(&NodeView<'_>) -> bool| {
-            cluster.nodes().filter(|view| predicate(view)).map(|view| view.id).collect::<Vec<_>>()
-        };
-        let is_member = |view: &NodeView<'_>| !view.disk.status().is_gone();
-        add_caveat(nodes_where(&|view| is_member(view) && !view.up), |nodes| {
-            text!("Nodes are down: {nodes}.")
+/// Returns a caveat for each kind of fault that is active now.
+fn fault_caveats(lab: &Lab) -> Vec<String> {
+    let cluster = &lab.run.cluster;
+    let mut caveats = Vec::new();
+    let mut add_caveat = |nodes: Vec<NodeId>, describe: fn(String) -> String| {
+        if !nodes.is_empty() {
+            caveats.push(describe(joined(&nodes)));
+        }
+    };
+    let nodes_where = |predicate: &dyn Fn(&NodeView<'_>) -> bool| {
+        cluster.nodes().filter(|view| predicate(view)).map(|view| view.id).collect::<Vec<_>>()
+    };
+    let is_member = |view: &NodeView<'_>| !view.disk.status().is_gone();
+    add_caveat(nodes_where(&|view| is_member(view) && !view.up), |nodes| {
+        text!("Nodes are down: {nodes}.")
+    });
+    add_caveat(nodes_where(&|view| view.paused), |nodes| text!("Nodes are paused: {nodes}."));
+    add_caveat(nodes_where(&|view| view.slow_by > Duration::ZERO), |nodes| {
+        text!("Nodes are slow: {nodes}.")
+    });
+    let is_moving_ranges = |view: &NodeView<'_>| {
+        let is_fetching = view.node.is_some_and(|node: &Node| node.fetching() > 0);
+        is_member(view) && (view.disk.status() != Status::Normal || is_fetching)
+    };
+    add_caveat(nodes_where(&is_moving_ranges), |nodes| {
+        text!("Ranges are moving to or from these nodes: {nodes}.")
+    });
+    let has_wrong_clock =
+        |view: &NodeView<'_>| view.clock.skew_us != 0 || view.clock.drift_ppm != 0;
+    if cluster.settings().versions.order == Order::LastWriteWins {
+        add_caveat(nodes_where(&has_wrong_clock), |nodes| {
+            text!("Last write wins, and these nodes\u{2019} wall clocks are wrong: {nodes}.")
         });
-        add_caveat(nodes_where(&|view| view.paused), |nodes| text!("Nodes are paused: {nodes}."));
-        add_caveat(nodes_where(&|view| view.slow_by > Duration::ZERO), |nodes| {
-            text!("Nodes are slow: {nodes}.")
-        });
-        let is_moving_ranges = |view: &NodeView<'_>| {
-            let is_fetching = view.node.is_some_and(|node: &Node| node.fetching() > 0);
-            is_member(view) && (view.disk.status() != Status::Normal || is_fetching)
-        };
-        add_caveat(nodes_where(&is_moving_ranges), |nodes| {
-            text!("Ranges are moving to or from these nodes: {nodes}.")
-        });
-        let has_wrong_clock =
-            |view: &NodeView<'_>| view.clock.skew_us != 0 || view.clock.drift_ppm != 0;
-        if cluster.settings().versions.order == Order::LastWriteWins {
-            add_caveat(nodes_where(&has_wrong_clock), |nodes| {
-                text!("Last write wins, and these nodes\u{2019} wall clocks are wrong: {nodes}.")
-            });
-        }
-        // A clogged link holds its messages back until it is unclogged.
-        let blocked_link_count = cluster.cuts().len() + cluster.clogs().len();
-        if blocked_link_count > 0 {
-            caveats.push(count!(
-                blocked_link_count as u64,
-                "# link is cut or clogged.",
-                "# links are cut or clogged."
-            ));
-        }
-        let impaired_link_count = cluster.impairments().len();
-        if impaired_link_count > 0 {
-            caveats.push(count!(
-                impaired_link_count as u64,
-                "# link is slow or lossy.",
-                "# links are slow or lossy."
-            ));
-        }
-        if cluster.service().time.is_some() {
-            let queue_caveat = text!("Nodes need time for each message, so messages queue.");
-            caveats.push(queue_caveat.to_owned());
-        }
-        if cluster.chaos() > 0.0 {
-            caveats.push(text!("Chaos causes random faults.").to_owned());
-        }
-        caveats
     }
+    // A clogged link holds its messages back until it is unclogged.
+    let blocked_link_count = cluster.cuts().len() + cluster.clogs().len();
+    if blocked_link_count > 0 {
+        caveats.push(count!(
+            blocked_link_count as u64,
+            "# link is cut or clogged.",
+            "# links are cut or clogged."
+        ));
+    }
+    let impaired_link_count = cluster.impairments().len();
+    if impaired_link_count > 0 {
+        caveats.push(count!(
+            impaired_link_count as u64,
+            "# link is slow or lossy.",
+            "# links are slow or lossy."
+        ));
+    }
+    if cluster.service().time.is_some() {
+        let queue_caveat = text!("Nodes need time for each message, so messages queue.");
+        caveats.push(queue_caveat.to_owned());
+    }
+    if cluster.chaos() > 0.0 {
+        caveats.push(text!("Chaos causes random faults.").to_owned());
+    }
+    caveats
 }
 
 /// Returns the caveats for network behaviour that the model ignores.

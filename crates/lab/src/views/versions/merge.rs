@@ -85,68 +85,64 @@ impl States {
     }
 }
 
-impl Lab {
-    /// Lists the members of a set on the first node that holds it. Any other key has none.
-    pub fn set_members(&self, key: &str) -> Vec<String> {
-        let key = self.key(key);
-        match self.cluster().nodes().find_map(|view| view.disk.get(&key)).and_then(Siblings::state)
-        {
-            Some(set @ State::Set(_)) => set.values(),
-            _ => Vec::new(),
-        }
+/// Lists the members of a set on the first node that holds it. Any other key has none.
+pub fn set_members(lab: &Lab, key: &str) -> Vec<String> {
+    let key = lab.key(key);
+    match lab.cluster().nodes().find_map(|view| view.disk.get(&key)).and_then(Siblings::state) {
+        Some(set @ State::Set(_)) => set.values(),
+        _ => Vec::new(),
     }
+}
 
-    /// Returns the states of a counter or a set, or `None` if the key is neither.
-    pub fn crdt_states(&self, key: &str) -> Option<Merge> {
-        let key = self.key(key);
-        let data_type = key.data_type()?;
-        let mut inputs = States::default();
-        for view in self.cluster().nodes() {
-            let hints = view.disk.hints().of_key(&key).map(|(_, siblings, _)| siblings);
-            for version in
-                view.disk.get(&key).into_iter().chain(hints).filter_map(Siblings::with_state)
-            {
-                inputs.add(version, view.id);
-            }
+/// Returns the states of a counter or a set, or `None` if the key is neither.
+pub fn crdt_states(lab: &Lab, key: &str) -> Option<Merge> {
+    let key = lab.key(key);
+    let data_type = key.data_type()?;
+    let mut inputs = States::default();
+    for view in lab.cluster().nodes() {
+        let hints = view.disk.hints().of_key(&key).map(|(_, siblings, _)| siblings);
+        for version in view.disk.get(&key).into_iter().chain(hints).filter_map(Siblings::with_state)
+        {
+            inputs.add(version, view.id);
         }
-        let merged = inputs.merged();
-        let describe = |siblings: &Siblings, nodes: &[NodeId]| HeldState {
-            state: siblings.state().cloned().unwrap_or_else(|| State::new(data_type)),
-            clock: siblings.clock(),
-            nodes: nodes.to_vec(),
-        };
-        let holders = inputs.0.iter().find(|(version, _)| Some(version) == merged.with_state());
-        let result = describe(&merged, holders.map_or(&[], |(_, nodes)| nodes));
-        let mut earlier = States::default();
-        let mut recent_adds = SortedSet::new();
-        for event in self.observers.lineages.history_of(&key).1 {
-            let VersionEvent::Held(node, held) = &event.kind else { continue };
-            if let Some(State::Set(set)) = held.state() {
-                set.adds().iter().for_each(|add| _ = recent_adds.insert(add.clone()));
-            }
-            if let Some(version) =
-                held.with_state().filter(|version| result.clock.dominates(version.past.vector()))
-            {
-                earlier.add_latest(version, *node);
-            }
-        }
-        let mut relation = Relation::WillMerge;
-        if inputs.0.len() < 2 {
-            inputs = earlier;
-            let is_merge = inputs.0.len() > 1 && inputs.merged() == merged;
-            relation = if is_merge { Relation::Merged } else { Relation::Updated };
-        }
-        let inputs =
-            inputs.0.into_iter().map(|(version, nodes)| describe(&Siblings::of(version), &nodes));
-        let truth = self.checker.metrics.true_values.of(&key).cloned().unwrap_or_default();
-        Some(Merge {
-            key: key.name().to_owned(),
-            data_type,
-            inputs: inputs.collect(),
-            result,
-            relation,
-            recent_adds,
-            truth,
-        })
     }
+    let merged = inputs.merged();
+    let describe = |siblings: &Siblings, nodes: &[NodeId]| HeldState {
+        state: siblings.state().cloned().unwrap_or_else(|| State::new(data_type)),
+        clock: siblings.clock(),
+        nodes: nodes.to_vec(),
+    };
+    let holders = inputs.0.iter().find(|(version, _)| Some(version) == merged.with_state());
+    let result = describe(&merged, holders.map_or(&[], |(_, nodes)| nodes));
+    let mut earlier = States::default();
+    let mut recent_adds = SortedSet::new();
+    for event in lab.observers.lineages.history_of(&key).1 {
+        let VersionEvent::Held(node, held) = &event.kind else { continue };
+        if let Some(State::Set(set)) = held.state() {
+            set.adds().iter().for_each(|add| _ = recent_adds.insert(add.clone()));
+        }
+        if let Some(version) =
+            held.with_state().filter(|version| result.clock.dominates(version.past.vector()))
+        {
+            earlier.add_latest(version, *node);
+        }
+    }
+    let mut relation = Relation::WillMerge;
+    if inputs.0.len() < 2 {
+        inputs = earlier;
+        let is_merge = inputs.0.len() > 1 && inputs.merged() == merged;
+        relation = if is_merge { Relation::Merged } else { Relation::Updated };
+    }
+    let inputs =
+        inputs.0.into_iter().map(|(version, nodes)| describe(&Siblings::of(version), &nodes));
+    let truth = lab.checker.metrics.true_values.of(&key).cloned().unwrap_or_default();
+    Some(Merge {
+        key: key.name().to_owned(),
+        data_type,
+        inputs: inputs.collect(),
+        result,
+        relation,
+        recent_adds,
+        truth,
+    })
 }

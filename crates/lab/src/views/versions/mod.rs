@@ -10,6 +10,8 @@ mod last_write_wins;
 mod merge;
 
 pub use last_write_wins::{Dropped, LastWriteWinsReport};
+pub use merge::crdt_states;
+pub use merge::set_members;
 pub use merge::{HeldState, Merge, Relation};
 
 pub use crate::observers::metrics::TrueValue;
@@ -52,7 +54,7 @@ pub struct Lineage {
     /// The stored versions from which no other stored version descends. There are several after concurrent writes, even
     /// if the store's merge rule keeps only one.
     pub heads: Vec<usize>,
-    /// The client's context for the key, as text. The client is the one that was passed to [`Lab::lineage`].
+    /// The client's context for the key, as text. The client is the one that was passed to [`lineage`].
     pub seen_context: String,
     /// The current versions that the client has not seen. The client's next write would not replace them.
     pub unseen_versions: Vec<usize>,
@@ -177,22 +179,20 @@ impl std::fmt::Display for ClockEntry {
     }
 }
 
-impl Lab {
-    /// Returns the lineage of a key. [`Lineage::seen_context`] and [`Lineage::unseen_versions`] are based on what
-    /// `client` has seen.
-    pub fn lineage(&self, key: &str, client: ClientId) -> Lineage {
-        collect::lineage(self, &self.key(key), client)
-    }
+/// Returns the lineage of a key. [`Lineage::seen_context`] and [`Lineage::unseen_versions`] are based on what
+/// `client` has seen.
+pub fn lineage(lab: &Lab, key: &str, client: ClientId) -> Lineage {
+    collect::lineage(lab, &lab.key(key), client)
+}
 
-    /// Returns the writes among `dots` that `client` has not seen, so that its next write would not replace them.
-    ///
-    /// The user has one client at each node, and [`Command::Inform`](crate::Command::Inform) shares contexts among
-    /// these clients. So if `client` belongs to the user, a write also counts as seen if that command would add the
-    /// write to the context of `client`.
-    pub fn unseen(&self, key: &str, client: ClientId, dots: &[Dot]) -> Vec<Dot> {
-        let seen = self.run.cluster.informed_context(&self.key(key), client);
-        dots.iter().copied().filter(|dot| !seen.contains(*dot)).collect()
-    }
+/// Returns the writes among `dots` that `client` has not seen, so that its next write would not replace them.
+///
+/// The user has one client at each node, and [`Command::Inform`](crate::Command::Inform) shares contexts among
+/// these clients. So if `client` belongs to the user, a write also counts as seen if that command would add the
+/// write to the context of `client`.
+pub fn unseen(lab: &Lab, key: &str, client: ClientId, dots: &[Dot]) -> Vec<Dot> {
+    let seen = lab.run.cluster.informed_context(&lab.key(key), client);
+    dots.iter().copied().filter(|dot| !seen.contains(*dot)).collect()
 }
 
 /// Splits a context into one clock entry per actor.

@@ -8,6 +8,7 @@ mod form;
 
 use std::rc::Rc;
 
+use ringside_lab::staleness::model_parameters;
 use ringside_lab::timeline::Timeline;
 use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Lab, Quorum, Scenario};
@@ -102,7 +103,7 @@ impl Advisor {
             // The legs are the delay distributions of four kinds of message: a write (W), its acknowledgement (A), a
             // read (R) and its answer (S). The field `wars` below is named after these letters.
             LatencySource::Preset(preset) => Edit::UseLatencies(source, preset.legs()),
-            LatencySource::Network => match session.lab().model_parameters() {
+            LatencySource::Network => match model_parameters(session.lab()) {
                 Ok(model) => Edit::UseLatencies(source, model.wars.legs().clone()),
                 Err(error) => return session.refuse(error.to_string()),
             },

@@ -366,7 +366,7 @@ impl Feature for Editor {
             // The remaining messages are ignored while the editor is closed.
             _ if session.example.is_none() => {}
             ExampleMessage::LoadStarter(starter_index) => {
-                self.load_starter_or_draft(session, starter_index)
+                self.load_starter_or_draft(session, starter_index);
             }
             ExampleMessage::Edit(text, line) => self.edit(session, &text, line),
             // While the text has an error, its line numbers may not match the run, so the cursor is not followed.

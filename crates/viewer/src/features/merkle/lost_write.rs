@@ -1,5 +1,8 @@
 //! A lost write among many keys, which gives anti-entropy something to find. It is made by ordinary commands.
 
+use ringside_lab::hash_ring::hash_ring_data;
+use ringside_lab::pace::is_under_way;
+use ringside_lab::ring::key_count;
 use ringside_lab::{
     Command, Duration, Endpoint, Focus, Lab, MessageKind, NodeId, Person, RequestId,
 };
@@ -15,7 +18,7 @@ const CANDIDATES: usize = 400;
 const PATIENCE: Duration = Duration::from_ms(2_000);
 
 pub(super) fn lacks_keys(lab: &Lab) -> bool {
-    lab.key_count() < KEYS / 2
+    key_count(lab) < KEYS / 2
 }
 
 pub(super) fn lose_write(session: &mut Session) {
@@ -62,7 +65,7 @@ pub(super) fn lose_write(session: &mut Session) {
 
 /// Returns a key of the range that has the most keys, whose tree shows best what is skipped.
 fn key_in_fullest_range(lab: &Lab) -> Option<String> {
-    let keys = lab.hash_ring_data(CANDIDATES).keys;
+    let keys = hash_ring_data(lab, CANDIDATES).keys;
     let range = |position: f64| lab.cluster().ring().arc_of((position * u64::MAX as f64) as u64);
     let fullest = keys
         .chunk_by(|one, next| range(one.position) == range(next.position))
@@ -73,7 +76,7 @@ fn key_in_fullest_range(lab: &Lab) -> Option<String> {
 /// Runs until a write is over, and drops its message to one replica.
 fn drop_on_way(session: &mut Session, write: RequestId, replica: NodeId) {
     let latest = session.lab().now() + PATIENCE;
-    while session.lab().is_under_way(write) && session.lab().now() < latest {
+    while is_under_way(session.lab(), write) && session.lab().now() < latest {
         let to_replica = session.lab().in_flight().find(|flight| {
             flight.request == write
                 && flight.kind == MessageKind::Write

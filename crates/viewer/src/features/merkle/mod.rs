@@ -10,7 +10,12 @@ mod lost_write;
 use std::rc::Rc;
 
 use ringside_lab::frame::KeyFrame;
+use ringside_lab::merkle;
+use ringside_lab::merkle::current_merkle_trees;
+use ringside_lab::merkle::exchanges;
+use ringside_lab::merkle::repairing_exchange;
 use ringside_lab::merkle::{ExchangeFrame, ExchangeSummary, RangeSummary, TreeNode};
+use ringside_lab::pace::is_under_way;
 use ringside_lab::story::Trigger;
 use ringside_lab::timeline::Landmark;
 use ringside_lab::{ClientId, Duration, Instant, Lab, RequestId};
@@ -130,7 +135,7 @@ impl Merkle {
         };
         let exchange = picked_exchanges
             .find(is_recent)
-            .or_else(|| lab.repairing_exchange())
+            .or_else(|| repairing_exchange(lab))
             .or_else(last_repair);
         let frame_for_range = |range_index| match exchange {
             Some(exchange) => exchange_trees(lab, exchange, range_index),
@@ -233,7 +238,7 @@ impl Feature for Merkle {
             session.layout.view == ViewKind::Merkle && session.speed.is_automatic;
         let is_over = session
             .followed_exchange()
-            .is_some_and(|exchange| !session.lab().is_under_way(exchange));
+            .is_some_and(|exchange| !is_under_way(session.lab(), exchange));
         if is_over && !is_open_at_automatic_speed && session.is_playing() {
             session.unfollow_exchange();
         }
@@ -243,7 +248,7 @@ impl Feature for Merkle {
         if session.layout.view != ViewKind::Merkle {
             return;
         }
-        let recent_exchanges = session.lab().exchanges();
+        let recent_exchanges = exchanges(session.lab());
         let key = snapshot.frame.key.as_ref();
         let settings = snapshot.frame.settings.anti_entropy;
         let shown_frame = self.choose_trees(session, key, &recent_exchanges);
@@ -293,10 +298,9 @@ fn exchange_trees(
     exchange: RequestId,
     range_index: Option<usize>,
 ) -> Option<ExchangeFrame> {
-    let mut exchange_frame = lab.exchange(exchange, range_index)?;
+    let mut exchange_frame = merkle::exchange(lab, exchange, range_index)?;
     if exchange_frame.trees.as_ref().is_none_or(|trees| trees.nodes.is_empty()) {
-        exchange_frame.trees = lab
-            .current_merkle_trees(exchange_frame.ends, range_index)
+        exchange_frame.trees = current_merkle_trees(lab, exchange_frame.ends, range_index)
             .and_then(|current| current.trees);
         if let Some(trees) = &mut exchange_frame.trees {
             trees.nodes.truncate(1);
@@ -320,7 +324,7 @@ fn current_trees(
         let cluster = lab.cluster();
         *cluster.ring().preference_list(0, cluster.quorum().n()).first_chunk()?
     };
-    lab.current_merkle_trees(replica_pair, range_index)
+    current_merkle_trees(lab, replica_pair, range_index)
 }
 
 /// Lists the actions that the caption suggests. It suggests none while an exchange is running or about to repair a
@@ -331,7 +335,7 @@ fn offers(frame: &MerkleFrame, lab: &Lab) -> Vec<Offer> {
     let lose_write =
         if lost_write::lacks_keys(lab) { Offer::AddKeysAndLoseWrite } else { Offer::LoseWrite };
     match &exchange_frame.summary {
-        Some(summary) if lab.is_under_way(summary.id) => Vec::new(),
+        Some(summary) if is_under_way(lab, summary.id) => Vec::new(),
         _ if !lab.cluster().cuts().is_empty() => vec![Offer::Heal],
         None if frame.do_roots_differ() && is_on => Vec::new(),
         None if frame.do_roots_differ() => {

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use ringside_lab::frame::planned_event_indices;
 use ringside_lab::story::StepSearch;
 use ringside_lab::{Command, Scenario};
 use ringside_language::{count, text};
@@ -107,7 +108,7 @@ impl Session {
             return;
         }
         let mut cancelled = 0_u64;
-        for number in self.lab().planned_event_indices() {
+        for number in planned_event_indices(self.lab()) {
             cancelled += u64::from(self.execute(Command::Cancel(number)).is_ok());
         }
         if cancelled > 0 {

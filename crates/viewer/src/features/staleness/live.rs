@@ -10,6 +10,8 @@ use ringside_lab::axis::{Scale, Unit};
 use ringside_lab::format::{indicator_name, indicator_value};
 use ringside_lab::ring::Caption;
 use ringside_lab::slo::{Indicator, Severity, SloStatus, Standing, TargetStatus};
+use ringside_lab::staleness::changes_since;
+use ringside_lab::staleness::partitions_since;
 use ringside_lab::staleness::{ClusterChange, Window};
 use ringside_lab::{Instant, Lab, Levels, Quorum};
 use ringside_language::text;
@@ -163,7 +165,7 @@ fn per_second_values(
 fn build_chart(lab: &Lab, strips: Vec<Strip>) -> Strips {
     let now = lab.now();
     let chart_start = first_shown_instant(now);
-    let partitions = lab.partitions_since(chart_start).into_iter().map(|span| TimeSpan {
+    let partitions = partitions_since(lab, chart_start).into_iter().map(|span| TimeSpan {
         from_ms: ms(span.from.max(chart_start)),
         to_ms: ms(span.until.unwrap_or(now)),
     });
@@ -178,7 +180,7 @@ fn build_chart(lab: &Lab, strips: Vec<Strip>) -> Strips {
 /// Lists a mark for each change to the cluster since `chart_start`. Unless consistency levels are set, the list begins with a
 /// mark for the initial R and W.
 fn marks(lab: &Lab, chart_start: Instant) -> Vec<Mark> {
-    let changes = lab.changes_since(chart_start);
+    let changes = changes_since(lab, chart_start);
     let initial_quorum = changes.iter().find_map(|(_, change)| match change {
         ClusterChange::Quorum(old_quorum, _) => Some(*old_quorum),
         _ => None,

@@ -11,9 +11,12 @@ use std::convert::Infallible;
 use std::rc::Rc;
 
 use ringside_lab::frame::Frame;
+use ringside_lab::guarantees;
+use ringside_lab::guarantees::guarantee_under;
 use ringside_lab::guarantees::{ReadGuarantee, Strength};
 use ringside_lab::ring::Caption;
 use ringside_lab::slo::SloStatus;
+use ringside_lab::staleness;
 use ringside_lab::staleness::{
     CurvePoint, Measured, ModelError, ModelParameters, QuorumFigures, Timescale, Window,
 };
@@ -218,10 +221,10 @@ impl Feature for Staleness {
 fn take_readings(lab: &Lab, timescale: Timescale) -> ReadingDetails {
     let current_quorum = lab.cluster().quorum();
     // Consistency levels, such as `LOCAL_QUORUM`, can override R and W. The levels apply only to the row of the current
-    // N, R and W, so that row uses `Lab::guarantee`. The other rows use `Lab::guarantee_under`, which ignores levels.
+    // N, R and W, so that row uses `guarantee`. The other rows use `guarantee_under`, which ignores levels.
     let guarantees = quorums_to_compare(current_quorum).into_iter().map(|quorum| {
         let is_current = quorum == current_quorum;
-        (quorum, if is_current { lab.guarantee() } else { lab.guarantee_under(quorum) })
+        (quorum, if is_current { guarantees::guarantee(lab) } else { guarantee_under(lab, quorum) })
     });
     ReadingDetails {
         slo_status: lab.slo_status(timescale),
@@ -231,7 +234,7 @@ fn take_readings(lab: &Lab, timescale: Timescale) -> ReadingDetails {
         by_quorum: lab.by_quorum(),
         by_quorum_since: lab.by_quorum_since(),
         guarantees: guarantees.collect(),
-        model_parameters: lab.model_parameters(),
+        model_parameters: staleness::model_parameters(lab),
     }
 }
 

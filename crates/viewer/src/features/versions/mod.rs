@@ -13,7 +13,9 @@ mod states;
 use std::rc::Rc;
 
 use ringside_lab::ring::Caption;
+use ringside_lab::versions;
 use ringside_lab::versions::Lineage;
+use ringside_lab::versions::unseen;
 use ringside_lab::{ClientId, Command, Dot, NodeId, Operation, Person, RequestId};
 
 pub use frame::{VersionsFrame, value_name};
@@ -67,7 +69,7 @@ enum MergeStage {
 impl Merge {
     /// Lists the siblings that Ann has not seen, and that her write would therefore not replace.
     fn unseen_siblings(&self, session: &Session) -> Vec<Dot> {
-        session.lab().unseen(&self.key, ClientId::USER, &self.siblings)
+        unseen(session.lab(), &self.key, ClientId::USER, &self.siblings)
     }
 
     /// Sends the write if Ann has seen all siblings, and otherwise sends a read. Returns `None` if the request is
@@ -206,7 +208,7 @@ impl Feature for Versions {
         }
         // A counter or a set has states instead of siblings, and gets its own picture.
         if let Some(crdt_states) =
-            session.lab().crdt_states(session.selection.shown_key().unwrap_or_default())
+            versions::crdt_states(session.lab(), session.selection.shown_key().unwrap_or_default())
         {
             return states::show(session, snapshot, &crdt_states);
         }
@@ -315,5 +317,9 @@ fn request_command(
 
 /// Returns the versions of the selected key. The result is empty if no key is selected.
 fn lineage(session: &Session) -> Lineage {
-    session.lab().lineage(session.selection.shown_key().unwrap_or_default(), ClientId::USER)
+    versions::lineage(
+        session.lab(),
+        session.selection.shown_key().unwrap_or_default(),
+        ClientId::USER,
+    )
 }

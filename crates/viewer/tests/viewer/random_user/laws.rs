@@ -1,5 +1,6 @@
 //! The laws that hold after each step of a visit. They compare the view with the run, not with the viewer's own state.
 
+use ringside_lab::frame;
 use ringside_lab::{Command, Focus, Instant, Lab, Operation, Person};
 use ringside_viewer::state::notice::NoticeTone;
 use ringside_viewer::{Message, Part, Timer, ViewFrame, ViewModel};
@@ -99,7 +100,7 @@ impl Laws {
         let is_writing = || {
             let requests = lab.commands().iter().filter_map(|(_, command)| command.request());
             let mut writes = requests.filter(|request| request.operation != Operation::Get);
-            writes.any(|write| lab.is_writing(write.key, write.client))
+            writes.any(|write| frame::is_writing(lab, write.key, write.client))
         };
         let causes: [(&str, &dyn Fn() -> bool); 10] = [
             ("The last write is still on its way", &is_writing),

@@ -54,82 +54,80 @@ pub enum Tone {
     Command,
 }
 
-impl Lab {
-    /// Returns the last `count` lines of the event log, oldest first.
-    pub fn log(&self, count: usize) -> Vec<LogLine> {
-        self.log_with_anomalies(count, |_| None)
-    }
+/// Returns the last `count` lines of the event log, oldest first.
+pub fn log(lab: &Lab, count: usize) -> Vec<LogLine> {
+    log_with_anomalies(lab, count, |_| None)
+}
 
-    /// Like [`Lab::log`], but `extra_anomaly` can supply an anomaly that the run's own checker does not know of, such
-    /// as a violation of linearizability. `extra_anomaly` is not called for a read that is already known to be stale.
-    pub(crate) fn log_with_anomalies(
-        &self,
-        count: usize,
-        extra_anomaly: impl Fn(RequestId) -> Option<Anomaly>,
-    ) -> Vec<LogLine> {
-        let entries = self.journal(0..u64::MAX).rev();
-        let lines = entries.filter_map(|entry| self.line_with_anomalies(entry, &extra_anomaly));
-        let mut lines: Vec<LogLine> = lines.take(count).collect();
-        lines.reverse();
-        lines
-    }
+/// Like [`log`], but `extra_anomaly` can supply an anomaly that the run's own checker does not know of, such
+/// as a violation of linearizability. `extra_anomaly` is not called for a read that is already known to be stale.
+pub(crate) fn log_with_anomalies(
+    lab: &Lab,
+    count: usize,
+    extra_anomaly: impl Fn(RequestId) -> Option<Anomaly>,
+) -> Vec<LogLine> {
+    let entries = lab.journal(0..u64::MAX).rev();
+    let lines = entries.filter_map(|entry| line_with_anomalies(lab, entry, &extra_anomaly));
+    let mut lines: Vec<LogLine> = lines.take(count).collect();
+    lines.reverse();
+    lines
+}
 
-    /// Returns the log line for an entry. The line for an operation's end also names the operation's anomalies.
-    fn line_with_anomalies(
-        &self,
-        entry: &Entry,
-        extra_anomaly: &impl Fn(RequestId) -> Option<Anomaly>,
-    ) -> Option<LogLine> {
-        let mut line = entry_line(entry)?;
-        if let EntryKind::Intervention(intervention) = &entry.kind {
-            // An intervention is a command or a fault. The journal describes scheduled and refused commands in English,
-            // so translate that part of the line.
-            line.text = self.run.journal_translations.translate(intervention, line.text);
-        }
-        let EntryKind::Returned { request, outcome } = &entry.kind else { return Some(line) };
-        // If a read returned siblings, its line already lists them. The `Conflict` anomaly is then left out of the text
-        // below, and only sets the tone.
-        let has_siblings = matches!(
-            outcome,
-            Outcome::Answered(Response::Found { siblings, .. }) if siblings.values().count() > 1
-        );
-        let mut anomalies = self.checker.anomalies.for_request(*request).to_vec();
-        if !anomalies.iter().any(Anomaly::is_stale) {
-            anomalies.extend(extra_anomaly(*request));
-        }
-        if anomalies.is_empty() {
-            return Some(line);
-        }
-        anomalies.retain(|anomaly| !(has_siblings && matches!(anomaly, Anomaly::Conflict { .. })));
-        let mut text = line.text;
-        if !anomalies.is_empty() {
-            text = format!("{text}; {}", describe_anomalies(&anomalies));
-        }
-        Some(LogLine { tone: Tone::Anomaly, text, ..line })
+/// Returns the log line for an entry. The line for an operation's end also names the operation's anomalies.
+fn line_with_anomalies(
+    lab: &Lab,
+    entry: &Entry,
+    extra_anomaly: &impl Fn(RequestId) -> Option<Anomaly>,
+) -> Option<LogLine> {
+    let mut line = entry_line(entry)?;
+    if let EntryKind::Intervention(intervention) = &entry.kind {
+        // An intervention is a command or a fault. The journal describes scheduled and refused commands in English,
+        // so translate that part of the line.
+        line.text = lab.run.journal_translations.translate(intervention, line.text);
     }
+    let EntryKind::Returned { request, outcome } = &entry.kind else { return Some(line) };
+    // If a read returned siblings, its line already lists them. The `Conflict` anomaly is then left out of the text
+    // below, and only sets the tone.
+    let has_siblings = matches!(
+        outcome,
+        Outcome::Answered(Response::Found { siblings, .. }) if siblings.values().count() > 1
+    );
+    let mut anomalies = lab.checker.anomalies.for_request(*request).to_vec();
+    if !anomalies.iter().any(Anomaly::is_stale) {
+        anomalies.extend(extra_anomaly(*request));
+    }
+    if anomalies.is_empty() {
+        return Some(line);
+    }
+    anomalies.retain(|anomaly| !(has_siblings && matches!(anomaly, Anomaly::Conflict { .. })));
+    let mut text = line.text;
+    if !anomalies.is_empty() {
+        text = format!("{text}; {}", describe_anomalies(&anomalies));
+    }
+    Some(LogLine { tone: Tone::Anomaly, text, ..line })
+}
 
-    /// Describes a journal entry, even an entry that the event log omits. Returns `None` if the journal no longer has
-    /// the entry.
-    pub fn describe_entry(&self, number: u64) -> Option<String> {
-        let entry = self.journal(number..number + 1).next()?;
-        Some(match &entry.kind {
-            EntryKind::Sent { message, .. } => {
-                let [kind, from, to] = message_names(message);
-                text!("{kind} from {from} to {to} is sent")
-            }
-            EntryKind::Delivered { message } => {
-                let [kind, from, to] = message_names(message);
-                text!("{kind} from {from} to {to} arrives")
-            }
-            EntryKind::Queued { message, .. } => {
-                let [kind, from, to] = message_names(message);
-                text!("{kind} from {from} to {to} is queued")
-            }
-            EntryKind::Node { node, .. } => entry_line(entry)
-                .map_or_else(|| text!("{node} takes a step that is not logged"), |line| line.text),
-            _ => self.line_with_anomalies(entry, &|_| None)?.text,
-        })
-    }
+/// Describes a journal entry, even an entry that the event log omits. Returns `None` if the journal no longer has
+/// the entry.
+pub fn describe_entry(lab: &Lab, number: u64) -> Option<String> {
+    let entry = lab.journal(number..number + 1).next()?;
+    Some(match &entry.kind {
+        EntryKind::Sent { message, .. } => {
+            let [kind, from, to] = message_names(message);
+            text!("{kind} from {from} to {to} is sent")
+        }
+        EntryKind::Delivered { message } => {
+            let [kind, from, to] = message_names(message);
+            text!("{kind} from {from} to {to} arrives")
+        }
+        EntryKind::Queued { message, .. } => {
+            let [kind, from, to] = message_names(message);
+            text!("{kind} from {from} to {to} is queued")
+        }
+        EntryKind::Node { node, .. } => entry_line(entry)
+            .map_or_else(|| text!("{node} takes a step that is not logged"), |line| line.text),
+        _ => line_with_anomalies(lab, entry, &|_| None)?.text,
+    })
 }
 
 /// Returns the log line for an entry, or `None` if another line implies the entry. For example, a message's arrival

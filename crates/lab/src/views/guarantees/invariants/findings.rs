@@ -10,71 +10,58 @@ use crate::lab::Lab;
 use crate::observers::{Anomaly, FirstAnomaly};
 use crate::views::verdict::{Breach, Verdict};
 
-impl Lab {
-    /// Returns whether an invariant has held so far. `verdict` is the verdict on the selected key.
-    pub(super) fn finding(&self, invariant: Invariant, verdict: Option<&Verdict>) -> Finding {
-        let measured = |is: fn(Anomaly) -> bool| {
-            self.checker.anomalies.find_first(is).copied().map(Violation::from)
-        };
-        let broken = |evidence: Option<Violation>| evidence.map_or(Finding::Holds, Finding::Broken);
-        match invariant {
-            Invariant::Durable => {
-                broken(measured(|anomaly| matches!(anomaly, Anomaly::Lost { .. })))
-            }
-            Invariant::Overlap => {
-                broken(measured(|anomaly| matches!(anomaly, Anomaly::Stale { .. })))
-            }
-            Invariant::Agreement => self.agreement(verdict.map(|verdict| verdict.key.as_str())),
-            Invariant::ReadYourWrites => {
-                broken(measured(|anomaly| anomaly == Anomaly::MissedOwnWrite))
-            }
-            Invariant::MonotonicReads => {
-                broken(measured(|anomaly| anomaly == Anomaly::BackwardRead))
-            }
-            of_key => verdict.map_or_else(
-                || Finding::Unknown(text!("no key is selected").to_owned()),
-                |verdict| finding_from_verdict(of_key, verdict),
-            ),
-        }
+/// Returns whether an invariant has held so far. `verdict` is the verdict on the selected key.
+pub(super) fn finding(lab: &Lab, invariant: Invariant, verdict: Option<&Verdict>) -> Finding {
+    let measured = |is: fn(Anomaly) -> bool| {
+        lab.checker.anomalies.find_first(is).copied().map(Violation::from)
+    };
+    let broken = |evidence: Option<Violation>| evidence.map_or(Finding::Holds, Finding::Broken);
+    match invariant {
+        Invariant::Durable => broken(measured(|anomaly| matches!(anomaly, Anomaly::Lost { .. }))),
+        Invariant::Overlap => broken(measured(|anomaly| matches!(anomaly, Anomaly::Stale { .. }))),
+        Invariant::Agreement => agreement(lab, verdict.map(|verdict| verdict.key.as_str())),
+        Invariant::ReadYourWrites => broken(measured(|anomaly| anomaly == Anomaly::MissedOwnWrite)),
+        Invariant::MonotonicReads => broken(measured(|anomaly| anomaly == Anomaly::BackwardRead)),
+        of_key => verdict.map_or_else(
+            || Finding::Unknown(text!("no key is selected").to_owned()),
+            |verdict| finding_from_verdict(of_key, verdict),
+        ),
     }
+}
 
-    fn agreement(&self, selected: Option<&str>) -> Finding {
-        let differing = self.checker.metrics.key_statuses().filter(|status| {
-            // All replicas may agree and still lack a write that only a fallback holds.
-            !status.is_full() || status.debtors().next().is_some()
-        });
-        let mut names = differing.map(|status| status.key().name());
-        let Some(first) = names.next() else {
-            return self.false_value().map_or(Finding::Holds, Finding::Broken);
-        };
-        let mut keys = 1;
-        let mut key = first;
-        for name in names {
-            keys += 1;
-            key = if Some(name) == selected { name } else { key };
-        }
-        Finding::Differs { key_count: keys, key: key.to_owned() }
+fn agreement(lab: &Lab, selected: Option<&str>) -> Finding {
+    let differing = lab.checker.metrics.key_statuses().filter(|status| {
+        // All replicas may agree and still lack a write that only a fallback holds.
+        !status.is_full() || status.debtors().next().is_some()
+    });
+    let mut names = differing.map(|status| status.key().name());
+    let Some(first) = names.next() else {
+        return false_value(lab).map_or(Finding::Holds, Finding::Broken);
+    };
+    let mut keys = 1;
+    let mut key = first;
+    for name in names {
+        keys += 1;
+        key = if Some(name) == selected { name } else { key };
     }
+    Finding::Differs { key_count: keys, key: key.to_owned() }
+}
 
-    /// Returns the evidence that the replicas of a counter or a set agree on a state which its updates do not explain. After
-    /// a lost write that is to be expected.
-    fn false_value(&self) -> Option<Violation> {
-        if self
-            .checker
-            .anomalies
-            .find_first(|anomaly| matches!(anomaly, Anomaly::Lost { .. }))
-            .is_some()
-        {
-            return None;
-        }
-        let cluster = self.cluster();
-        let mut keys = self.checker.metrics.key_statuses().map(|status| status.key());
-        keys.find_map(|key| {
-            let truth = self.checker.metrics.true_values.of(key)?;
+/// Returns the evidence that the replicas of a counter or a set agree on a state which its updates do not explain. After
+/// a lost write that is to be expected.
+fn false_value(lab: &Lab) -> Option<Violation> {
+    if lab.checker.anomalies.find_first(|anomaly| matches!(anomaly, Anomaly::Lost { .. })).is_some()
+    {
+        return None;
+    }
+    let cluster = lab.cluster();
+    let mut keys = lab.checker.metrics.key_statuses().map(|status| status.key());
+    keys.find_map(|key| {
+            let truth = lab.checker.metrics.true_values.of(key)?;
             let replica = *cluster.preference_list(key).first()?;
             let state = cluster.nodes().find(|view| view.id == replica)?.disk.get(key)?.state()?;
             (!truth.admits(state)).then(|| Violation {
-                at: self.now(),
+                at: lab.now(),
                 entry: cluster.journal().written().saturating_sub(1),
                 request: None,
                 key: Some(key.name().to_owned()),
@@ -84,7 +71,6 @@ impl Lab {
                 ),
             })
         })
-    }
 }
 
 /// Returns the finding on a per-key invariant, from the verdict on that key.

@@ -12,9 +12,12 @@ use ringside_store::{Instant, RequestId};
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
+use super::guarantee;
 use crate::format::{client_text, moment};
 use crate::lab::Lab;
 use crate::views::verdict::Verdict;
+use findings::finding;
+use reasons::why_not_guaranteed;
 
 /// A property of a run that a configuration can guarantee.
 #[derive(
@@ -223,59 +226,55 @@ impl InvariantStatus {
     }
 }
 
-impl Lab {
-    /// Lists the current status of each invariant, in the order of [`Invariant::ALL`]. `verdict` is the result of
-    /// checking one key's operations. The per-key invariants are taken from `verdict`, and are left out if it is
-    /// `None`.
-    ///
-    /// The call visits every key once, which takes a few tenths of a millisecond for a few thousand keys.
-    pub fn invariants(&self, verdict: Option<&Verdict>) -> Vec<InvariantStatus> {
-        let read_guarantee = self.guarantee();
-        let listed = Invariant::ALL
-            .into_iter()
-            .filter(|invariant| verdict.is_some() || !invariant.is_per_key());
-        let status_of = |invariant| InvariantStatus {
-            invariant,
-            why_not_guaranteed: self.why_not_guaranteed(invariant, &read_guarantee),
-            finding: self.finding(invariant, verdict),
-        };
-        listed.map(status_of).collect()
-    }
+/// Lists the current status of each invariant, in the order of [`Invariant::ALL`]. `verdict` is the result of
+/// checking one key's operations. The per-key invariants are taken from `verdict`, and are left out if it is
+/// `None`.
+///
+/// The call visits every key once, which takes a few tenths of a millisecond for a few thousand keys.
+pub fn invariants(lab: &Lab, verdict: Option<&Verdict>) -> Vec<InvariantStatus> {
+    let read_guarantee = guarantee(lab);
+    let listed =
+        Invariant::ALL.into_iter().filter(|invariant| verdict.is_some() || !invariant.is_per_key());
+    let status_of = |invariant| InvariantStatus {
+        invariant,
+        why_not_guaranteed: why_not_guaranteed(lab, invariant, &read_guarantee),
+        finding: finding(lab, invariant, verdict),
+    };
+    listed.map(status_of).collect()
+}
 
-    /// Counts the invariants that [`Lab::invariants`] would list as broken. Counting is cheaper than listing, because
-    /// it visits no keys.
-    pub fn broken_invariant_count(&self, verdict: Option<&Verdict>) -> usize {
-        let listed = Invariant::ALL
-            .into_iter()
-            .filter(|invariant| verdict.is_some() || !invariant.is_per_key());
-        // Replicas that disagree give `Finding::Differs`, never `Finding::Broken`, so skip that expensive check.
-        let breakable = listed.filter(|invariant| *invariant != Invariant::Agreement);
-        breakable
-            .filter(|invariant| matches!(self.finding(*invariant, verdict), Finding::Broken(_)))
-            .count()
-    }
+/// Counts the invariants that [`invariants`] would list as broken. Counting is cheaper than listing, because
+/// it visits no keys.
+pub fn broken_invariant_count(lab: &Lab, verdict: Option<&Verdict>) -> usize {
+    let listed =
+        Invariant::ALL.into_iter().filter(|invariant| verdict.is_some() || !invariant.is_per_key());
+    // Replicas that disagree give `Finding::Differs`, never `Finding::Broken`, so skip that expensive check.
+    let breakable = listed.filter(|invariant| *invariant != Invariant::Agreement);
+    breakable
+        .filter(|invariant| matches!(finding(lab, *invariant, verdict), Finding::Broken(_)))
+        .count()
+}
 
-    /// Like [`Lab::invariants`], but checks the operations of every key. An invariant is broken if any key has broken
-    /// it.
-    ///
-    /// The cost grows with the total number of operations.
-    pub fn invariants_of_all_keys(&self) -> Vec<InvariantStatus> {
-        self.invariants_from_verdicts(&self.verdicts())
-    }
+/// Like [`invariants`], but checks the operations of every key. An invariant is broken if any key has broken
+/// it.
+///
+/// The cost grows with the total number of operations.
+pub fn invariants_of_all_keys(lab: &Lab) -> Vec<InvariantStatus> {
+    invariants_from_verdicts(lab, &lab.verdicts())
+}
 
-    /// Like [`Lab::invariants_of_all_keys`], for a caller that already has the verdicts on all keys.
-    pub fn invariants_from_verdicts(&self, verdicts: &[Verdict]) -> Vec<InvariantStatus> {
-        let Some((first, others)) = verdicts.split_first() else { return self.invariants(None) };
-        let mut statuses = self.invariants(Some(first));
-        for status in &mut statuses {
-            // The finding on `Agreement` already covers all keys and is expensive, so it is not computed again.
-            for verdict in others.iter().filter(|_| status.invariant != Invariant::Agreement) {
-                let finding = std::mem::replace(&mut status.finding, Finding::Holds);
-                status.finding = finding.combine(self.finding(status.invariant, Some(verdict)));
-            }
+/// Like [`invariants_of_all_keys`], for a caller that already has the verdicts on all keys.
+pub fn invariants_from_verdicts(lab: &Lab, verdicts: &[Verdict]) -> Vec<InvariantStatus> {
+    let Some((first, others)) = verdicts.split_first() else { return invariants(lab, None) };
+    let mut statuses = invariants(lab, Some(first));
+    for status in &mut statuses {
+        // The finding on `Agreement` already covers all keys and is expensive, so it is not computed again.
+        for verdict in others.iter().filter(|_| status.invariant != Invariant::Agreement) {
+            let so_far = std::mem::replace(&mut status.finding, Finding::Holds);
+            status.finding = so_far.combine(finding(lab, status.invariant, Some(verdict)));
         }
-        statuses
     }
+    statuses
 }
 
 impl Finding {

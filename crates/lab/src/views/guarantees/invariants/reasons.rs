@@ -11,277 +11,265 @@ use ringside_store::{Needed, Operation, Quorum};
 
 use super::Invariant;
 use crate::lab::Lab;
+use crate::views::guarantees::centres::centres_guarantee;
+use crate::views::guarantees::centres::needed_by_centre;
+use crate::views::guarantees::exceptions::nodes_with_wrong_clocks;
 use crate::views::guarantees::{Exception, ReadGuarantee, Strength};
 
-impl Lab {
-    /// Returns the reason why an invariant is not guaranteed now, or `None` if it is guaranteed. `guarantee` says
-    /// whether reads are currently guaranteed to see the last write.
-    pub(super) fn why_not_guaranteed(
-        &self,
-        invariant: Invariant,
-        guarantee: &ReadGuarantee,
-    ) -> Option<String> {
-        match invariant {
-            Invariant::Durable => self.why_writes_can_be_lost(guarantee),
-            Invariant::Overlap | Invariant::ReadYourWrites => {
-                self.why_reads_can_be_stale(guarantee)
-            }
-            Invariant::Agreement => {
-                let is_anti_entropy_off = !self.run.cluster.settings().anti_entropy.on;
-                is_anti_entropy_off.then(|| {
-                    text!("Anti-entropy is off, so only reads and hints repair a replica.")
-                        .to_owned()
-                })
-            }
-            Invariant::MonotonicReads => self
-                .why_reads_can_be_stale(guarantee)
-                .or_else(|| self.why_reads_are_not_monotonic()),
-            Invariant::MonotonicWrites | Invariant::WritesFollowReads => {
-                // In register mode, a write is ordered after the versions that its coordinator read first. If that read
-                // can be stale, the write can be ordered too early.
-                let is_register = self.run.cluster.settings().quorum.register;
-                let stale_reason =
-                    || self.why_reads_can_be_stale(guarantee).filter(|_| is_register);
-                let context_reason = self
-                    .why_contexts_are_incomplete()
-                    .or_else(|| self.why_own_writes_can_be_missed());
-                context_reason.or_else(|| self.why_timestamps_can_misorder()).or_else(stale_reason)
-            }
-            Invariant::Siblings => {
-                self.why_false_siblings_can_occur().or_else(|| self.why_own_writes_can_be_missed())
-            }
-            Invariant::Linearizable => {
-                let settings = self.run.cluster.settings();
-                let not_a_register = || {
-                    text!(
-                        "The key is not a register, so clients can see concurrent operations in \
+/// Returns the reason why an invariant is not guaranteed now, or `None` if it is guaranteed. `guarantee` says
+/// whether reads are currently guaranteed to see the last write.
+pub(super) fn why_not_guaranteed(
+    lab: &Lab,
+    invariant: Invariant,
+    guarantee: &ReadGuarantee,
+) -> Option<String> {
+    match invariant {
+        Invariant::Durable => why_writes_can_be_lost(lab, guarantee),
+        Invariant::Overlap | Invariant::ReadYourWrites => why_reads_can_be_stale(lab, guarantee),
+        Invariant::Agreement => {
+            let is_anti_entropy_off = !lab.run.cluster.settings().anti_entropy.on;
+            is_anti_entropy_off.then(|| {
+                text!("Anti-entropy is off, so only reads and hints repair a replica.").to_owned()
+            })
+        }
+        Invariant::MonotonicReads => {
+            why_reads_can_be_stale(lab, guarantee).or_else(|| why_reads_are_not_monotonic(lab))
+        }
+        Invariant::MonotonicWrites | Invariant::WritesFollowReads => {
+            // In register mode, a write is ordered after the versions that its coordinator read first. If that read
+            // can be stale, the write can be ordered too early.
+            let is_register = lab.run.cluster.settings().quorum.register;
+            let stale_reason = || why_reads_can_be_stale(lab, guarantee).filter(|_| is_register);
+            let context_reason =
+                why_contexts_are_incomplete(lab).or_else(|| why_own_writes_can_be_missed(lab));
+            context_reason.or_else(|| why_timestamps_can_misorder(lab)).or_else(stale_reason)
+        }
+        Invariant::Siblings => {
+            why_false_siblings_can_occur(lab).or_else(|| why_own_writes_can_be_missed(lab))
+        }
+        Invariant::Linearizable => {
+            let settings = lab.run.cluster.settings();
+            let not_a_register = || {
+                text!(
+                    "The key is not a register, so clients can see concurrent operations in \
                          different orders."
-                    )
-                    .to_owned()
-                };
-                let register_reason = (!settings.quorum.register).then(not_a_register);
-                register_reason
-                    .or_else(|| self.why_not_guaranteed(Invariant::MonotonicReads, guarantee))
-            }
-        }
-    }
-
-    /// Returns the reason why an acknowledged write can be lost.
-    fn why_writes_can_be_lost(&self, guarantee: &ReadGuarantee) -> Option<String> {
-        let settings = self.run.cluster.settings();
-        let quorum = self.run.cluster.quorum();
-        if settings.versions.order == Order::LastWriteWins && !settings.quorum.register {
-            let reason = text!(
-                "Last write wins drops one of two concurrent writes, although both were \
-                 acknowledged."
-            );
-            return Some(reason.to_owned());
-        }
-        // With plain version vectors, as opposed to dotted ones, all siblings of a key share one vector.
-        if settings.versions.order == Order::Plain && !settings.quorum.register {
-            let reason = text!(
-                "Plain vectors have one clock for all siblings, so a write can replace a version \
-                 that its writer had not seen."
-            );
-            return Some(reason.to_owned());
-        }
-        // Truncated clocks forget which versions a writer had seen, so the store can misorder versions.
-        if settings.versions.truncation.is_some() {
-            return self.why_contexts_are_incomplete();
-        }
-        // In register mode, a write reads first. If that read misses the previous write, both writes build on the same
-        // version, and the register keeps only one of them. So stale reads can lose writes.
-        if settings.quorum.register
-            && let Some(reason) = self.why_reads_can_be_stale(guarantee)
-        {
-            return Some(reason);
-        }
-        if settings.quorum.sloppy && settings.gossip.on {
-            let reason = text!(
-                "The quorum is sloppy: a write that only fallback nodes have is lost if their hints \
-                 are lost."
-            );
-            return Some(reason.to_owned());
-        }
-        // `grace` is the time after which tombstones are dropped. With W < N, a replica can miss a delete. Once the
-        // tombstones are gone, that replica can bring the deleted value back.
-        if let Some(grace) = settings.deletes.grace
-            && quorum.w() < quorum.n()
-        {
-            return Some(Exception::TombstonesDropped(grace).describe());
-        }
-        let lost_disk_count = self.count_lost_disks();
-        let min_replicas = u64::from(self.min_w());
-        (lost_disk_count >= min_replicas).then(|| {
-            let lost = count!(lost_disk_count, "# disk was lost", "# disks were lost");
-            let replicas_clause = count!(
-                min_replicas,
-                "an acknowledged write may be on only # replica",
-                "an acknowledged write may be on only # replicas"
-            );
-            text!("{lost}, and {sure}.", sure = replicas_clause)
-        })
-    }
-
-    /// Counts the disks that have been lost so far, including the disks of removed nodes.
-    fn count_lost_disks(&self) -> u64 {
-        let losses = self.observers.interventions.iter().filter(|entry| {
-            matches!(
-                entry.kind,
-                EntryKind::Intervention(Intervention::Wipe(_) | Intervention::Remove { .. })
-            )
-        });
-        losses.count() as u64
-    }
-
-    /// Returns the smallest W that any write could have used so far: the initial W, any later W, or a W that a single
-    /// request chose for itself.
-    fn min_w(&self) -> u16 {
-        let later_w_values =
-            self.observers.interventions.iter().filter_map(|entry| match &entry.kind {
-                EntryKind::Intervention(
-                    Intervention::Quorum(quorum) | Intervention::Levels { quorum, .. },
-                ) => Some(quorum.w()),
-                _ => None,
-            });
-        let initial_w = self.run.scenario.cluster.quorum_in_force().map(Quorum::w).ok();
-        later_w_values
-            .chain(initial_w)
-            .chain([self.run.cluster.quorum().w(), self.run.min_request_w])
-            .min()
-            .unwrap_or(1)
-    }
-
-    /// Returns the reason why a read can miss the last write.
-    fn why_reads_can_be_stale(&self, guarantee: &ReadGuarantee) -> Option<String> {
-        match guarantee.strength() {
-            // The quorums overlap, and no exception applies.
-            Strength::Kept => None,
-            // The quorums overlap, but an exception applies, such as a sloppy quorum.
-            Strength::Broken => guarantee.reason(),
-            // The quorums are too small to always overlap.
-            Strength::Absent => {
-                if let Some(centres) = self.centres_guarantee().filter(|_| guarantee.has_levels) {
-                    return Some(centres.reads().to_owned());
-                }
-                let quorum = self.run.cluster.quorum();
-                let n = quorum.n();
-                let sum = quorum.r() + quorum.w();
-                Some(text!(
-                    "R + W is {sum}, which is not above N = {n}, so a read can miss the last write."
-                ))
-            }
-        }
-    }
-
-    /// Returns the reason why one read can return a write and a later read can miss that write.
-    fn why_reads_are_not_monotonic(&self) -> Option<String> {
-        let settings = self.run.cluster.settings();
-        let quorum = self.run.cluster.quorum();
-        // Some request has overridden the cluster's R with a smaller value.
-        if self.run.min_request_r < quorum.r() {
-            return Some(Exception::PerRequestQuorums.describe());
-        }
-        let reads_all_replicas = |quorum: Quorum| quorum.r() == quorum.n();
-        // With blocking read repair, a read replies only after updating the replicas that it asked. The next read is
-        // sure to ask one of those replicas only if every two read quorums overlap.
-        let has_blocking_repair =
-            settings.read_repair == ReadRepair::Blocking && self.reads_overlap(quorum);
-        let reason = if !settings.quorum.register
-            && !has_blocking_repair
-            && !reads_all_replicas(quorum)
-        {
-            text!(
-                "One read can see a write that is still in progress, and the next read can miss it."
-            )
-        } else if self.has_moved_keys() {
-            text!(
-                "Keys have moved to other nodes. A new replica can miss a write that was in \
-                 progress during the move, even after a read has seen it."
-            )
-        } else {
-            // Whatever W is, a failed delete can reach only some replicas, and a read can still see that delete. If
-            // tombstones are dropped after a grace period, a later read can then return the deleted value again.
-            return settings
-                .deletes
-                .grace
-                .map(|grace| Exception::TombstonesDropped(grace).describe());
-        };
-        Some(reason.to_owned())
-    }
-
-    /// Whether nodes have joined or left so far.
-    fn has_moved_keys(&self) -> bool {
-        self.observers.interventions.iter().any(|entry| {
-            matches!(
-                entry.kind,
-                EntryKind::Intervention(
-                    Intervention::Join(_) | Intervention::Leave(_) | Intervention::Remove { .. }
                 )
+                .to_owned()
+            };
+            let register_reason = (!settings.quorum.register).then(not_a_register);
+            register_reason
+                .or_else(|| why_not_guaranteed(lab, Invariant::MonotonicReads, guarantee))
+        }
+    }
+}
+
+/// Returns the reason why an acknowledged write can be lost.
+fn why_writes_can_be_lost(lab: &Lab, guarantee: &ReadGuarantee) -> Option<String> {
+    let settings = lab.run.cluster.settings();
+    let quorum = lab.run.cluster.quorum();
+    if settings.versions.order == Order::LastWriteWins && !settings.quorum.register {
+        let reason = text!(
+            "Last write wins drops one of two concurrent writes, although both were \
+                 acknowledged."
+        );
+        return Some(reason.to_owned());
+    }
+    // With plain version vectors, as opposed to dotted ones, all siblings of a key share one vector.
+    if settings.versions.order == Order::Plain && !settings.quorum.register {
+        let reason = text!(
+            "Plain vectors have one clock for all siblings, so a write can replace a version \
+                 that its writer had not seen."
+        );
+        return Some(reason.to_owned());
+    }
+    // Truncated clocks forget which versions a writer had seen, so the store can misorder versions.
+    if settings.versions.truncation.is_some() {
+        return why_contexts_are_incomplete(lab);
+    }
+    // In register mode, a write reads first. If that read misses the previous write, both writes build on the same
+    // version, and the register keeps only one of them. So stale reads can lose writes.
+    if settings.quorum.register
+        && let Some(reason) = why_reads_can_be_stale(lab, guarantee)
+    {
+        return Some(reason);
+    }
+    if settings.quorum.sloppy && settings.gossip.on {
+        let reason = text!(
+            "The quorum is sloppy: a write that only fallback nodes have is lost if their hints \
+                 are lost."
+        );
+        return Some(reason.to_owned());
+    }
+    // `grace` is the time after which tombstones are dropped. With W < N, a replica can miss a delete. Once the
+    // tombstones are gone, that replica can bring the deleted value back.
+    if let Some(grace) = settings.deletes.grace
+        && quorum.w() < quorum.n()
+    {
+        return Some(Exception::TombstonesDropped(grace).describe());
+    }
+    let lost_disk_count = count_lost_disks(lab);
+    let min_replicas = u64::from(min_w(lab));
+    (lost_disk_count >= min_replicas).then(|| {
+        let lost = count!(lost_disk_count, "# disk was lost", "# disks were lost");
+        let replicas_clause = count!(
+            min_replicas,
+            "an acknowledged write may be on only # replica",
+            "an acknowledged write may be on only # replicas"
+        );
+        text!("{lost}, and {sure}.", sure = replicas_clause)
+    })
+}
+
+/// Counts the disks that have been lost so far, including the disks of removed nodes.
+fn count_lost_disks(lab: &Lab) -> u64 {
+    let losses = lab.observers.interventions.iter().filter(|entry| {
+        matches!(
+            entry.kind,
+            EntryKind::Intervention(Intervention::Wipe(_) | Intervention::Remove { .. })
+        )
+    });
+    losses.count() as u64
+}
+
+/// Returns the smallest W that any write could have used so far: the initial W, any later W, or a W that a single
+/// request chose for itself.
+fn min_w(lab: &Lab) -> u16 {
+    let later_w_values = lab.observers.interventions.iter().filter_map(|entry| match &entry.kind {
+        EntryKind::Intervention(
+            Intervention::Quorum(quorum) | Intervention::Levels { quorum, .. },
+        ) => Some(quorum.w()),
+        _ => None,
+    });
+    let initial_w = lab.run.scenario.cluster.quorum_in_force().map(Quorum::w).ok();
+    later_w_values
+        .chain(initial_w)
+        .chain([lab.run.cluster.quorum().w(), lab.run.min_request_w])
+        .min()
+        .unwrap_or(1)
+}
+
+/// Returns the reason why a read can miss the last write.
+fn why_reads_can_be_stale(lab: &Lab, guarantee: &ReadGuarantee) -> Option<String> {
+    match guarantee.strength() {
+        // The quorums overlap, and no exception applies.
+        Strength::Kept => None,
+        // The quorums overlap, but an exception applies, such as a sloppy quorum.
+        Strength::Broken => guarantee.reason(),
+        // The quorums are too small to always overlap.
+        Strength::Absent => {
+            if let Some(centres) = centres_guarantee(lab).filter(|_| guarantee.has_levels) {
+                return Some(centres.reads().to_owned());
+            }
+            let quorum = lab.run.cluster.quorum();
+            let n = quorum.n();
+            let sum = quorum.r() + quorum.w();
+            Some(text!(
+                "R + W is {sum}, which is not above N = {n}, so a read can miss the last write."
+            ))
+        }
+    }
+}
+
+/// Returns the reason why one read can return a write and a later read can miss that write.
+fn why_reads_are_not_monotonic(lab: &Lab) -> Option<String> {
+    let settings = lab.run.cluster.settings();
+    let quorum = lab.run.cluster.quorum();
+    // Some request has overridden the cluster's R with a smaller value.
+    if lab.run.min_request_r < quorum.r() {
+        return Some(Exception::PerRequestQuorums.describe());
+    }
+    let reads_all_replicas = |quorum: Quorum| quorum.r() == quorum.n();
+    // With blocking read repair, a read replies only after updating the replicas that it asked. The next read is
+    // sure to ask one of those replicas only if every two read quorums overlap.
+    let has_blocking_repair =
+        settings.read_repair == ReadRepair::Blocking && reads_overlap(lab, quorum);
+    let reason = if !settings.quorum.register && !has_blocking_repair && !reads_all_replicas(quorum)
+    {
+        text!("One read can see a write that is still in progress, and the next read can miss it.")
+    } else if has_moved_keys(lab) {
+        text!(
+            "Keys have moved to other nodes. A new replica can miss a write that was in \
+                 progress during the move, even after a read has seen it."
+        )
+    } else {
+        // Whatever W is, a failed delete can reach only some replicas, and a read can still see that delete. If
+        // tombstones are dropped after a grace period, a later read can then return the deleted value again.
+        return settings.deletes.grace.map(|grace| Exception::TombstonesDropped(grace).describe());
+    };
+    Some(reason.to_owned())
+}
+
+/// Whether nodes have joined or left so far.
+fn has_moved_keys(lab: &Lab) -> bool {
+    lab.observers.interventions.iter().any(|entry| {
+        matches!(
+            entry.kind,
+            EntryKind::Intervention(
+                Intervention::Join(_) | Intervention::Leave(_) | Intervention::Remove { .. }
             )
-        })
-    }
+        )
+    })
+}
 
-    /// Whether every two read quorums share a replica.
-    fn reads_overlap(&self, quorum: Quorum) -> bool {
-        // A placement assigns replicas to data centres. Without a placement, a read quorum is any R replicas.
-        let Some(placement) = self.run.cluster.placement() else {
-            return 2 * quorum.r() > quorum.n();
-        };
-        // The answers that a read needs depend on its coordinator's data centre, so compare every pair of data centres.
-        let needed_per_centre = self.needed_by_centre(placement, Operation::Get);
-        let overlaps_all = |needed: &Needed| {
-            needed_per_centre.iter().all(|other| needed.overlap(other, &placement.replicas) > 0)
-        };
-        needed_per_centre.iter().all(overlaps_all)
-    }
+/// Whether every two read quorums share a replica.
+fn reads_overlap(lab: &Lab, quorum: Quorum) -> bool {
+    // A placement assigns replicas to data centres. Without a placement, a read quorum is any R replicas.
+    let Some(placement) = lab.run.cluster.placement() else {
+        return 2 * quorum.r() > quorum.n();
+    };
+    // The answers that a read needs depend on its coordinator's data centre, so compare every pair of data centres.
+    let needed_per_centre = needed_by_centre(lab, placement, Operation::Get);
+    let overlaps_all = |needed: &Needed| {
+        needed_per_centre.iter().all(|other| needed.overlap(other, &placement.replicas) > 0)
+    };
+    needed_per_centre.iter().all(overlaps_all)
+}
 
-    /// Returns the reason why a client can write without having seen its own previous write.
-    fn why_own_writes_can_be_missed(&self) -> Option<String> {
-        let has_read_modify_writes = self.run.workload.on && self.run.workload.modify_share > 0.0;
-        has_read_modify_writes.then(|| {
+/// Returns the reason why a client can write without having seen its own previous write.
+fn why_own_writes_can_be_missed(lab: &Lab) -> Option<String> {
+    let has_read_modify_writes = lab.run.workload.on && lab.run.workload.modify_share > 0.0;
+    has_read_modify_writes.then(|| {
             text!(
                 "A workload client runs several read-modify-writes at once, so it can overwrite its own \
                  write with an older value."
             )
             .to_owned()
         })
-    }
+}
 
-    /// Returns the reason why a write's context can be incomplete. The context records which versions the writer had
-    /// seen.
-    fn why_contexts_are_incomplete(&self) -> Option<String> {
-        if let Some(truncation) = self.run.cluster.settings().versions.truncation {
-            return Some(count!(
-                truncation.entries,
-                "Clocks are truncated to # entry, so the store forgets what a writer had seen.",
-                "Clocks are truncated to # entries, so the store forgets what a writer had seen."
-            ));
-        }
-        let has_blind_writes = self.run.workload.on && self.run.workload.blind > 0.0;
-        has_blind_writes.then(|| {
-            text!("Some of the workload\u{2019}s writes do not say what their writer had seen.")
-                .to_owned()
-        })
+/// Returns the reason why a write's context can be incomplete. The context records which versions the writer had
+/// seen.
+fn why_contexts_are_incomplete(lab: &Lab) -> Option<String> {
+    if let Some(truncation) = lab.run.cluster.settings().versions.truncation {
+        return Some(count!(
+            truncation.entries,
+            "Clocks are truncated to # entry, so the store forgets what a writer had seen.",
+            "Clocks are truncated to # entries, so the store forgets what a writer had seen."
+        ));
     }
+    let has_blind_writes = lab.run.workload.on && lab.run.workload.blind > 0.0;
+    has_blind_writes.then(|| {
+        text!("Some of the workload\u{2019}s writes do not say what their writer had seen.")
+            .to_owned()
+    })
+}
 
-    /// Returns the reason why timestamps can put writes in the wrong order.
-    fn why_timestamps_can_misorder(&self) -> Option<String> {
-        let skewed_nodes = self.nodes_with_wrong_clocks();
-        let is_last_write_wins = self.run.cluster.settings().versions.order == Order::LastWriteWins;
-        (is_last_write_wins && !skewed_nodes.is_empty())
-            .then(|| Exception::WrongClocksWithTimestamps(skewed_nodes).describe())
-    }
+/// Returns the reason why timestamps can put writes in the wrong order.
+fn why_timestamps_can_misorder(lab: &Lab) -> Option<String> {
+    let skewed_nodes = nodes_with_wrong_clocks(lab);
+    let is_last_write_wins = lab.run.cluster.settings().versions.order == Order::LastWriteWins;
+    (is_last_write_wins && !skewed_nodes.is_empty())
+        .then(|| Exception::WrongClocksWithTimestamps(skewed_nodes).describe())
+}
 
-    /// Returns the reason why a version can become a sibling of a version that its writer had seen.
-    fn why_false_siblings_can_occur(&self) -> Option<String> {
-        if self.run.cluster.settings().versions.order == Order::Plain {
-            let reason = text!(
-                "Plain vectors have one clock for all siblings, so a write can become a sibling of \
+/// Returns the reason why a version can become a sibling of a version that its writer had seen.
+fn why_false_siblings_can_occur(lab: &Lab) -> Option<String> {
+    if lab.run.cluster.settings().versions.order == Order::Plain {
+        let reason = text!(
+            "Plain vectors have one clock for all siblings, so a write can become a sibling of \
                  a version that its writer had seen."
-            );
-            return Some(reason.to_owned());
-        }
-        self.why_contexts_are_incomplete()
+        );
+        return Some(reason.to_owned());
     }
+    why_contexts_are_incomplete(lab)
 }
