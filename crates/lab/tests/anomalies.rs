@@ -104,7 +104,7 @@ fn a_stale_read_says_so_on_the_operation_in_the_log_and_as_a_mark() {
         assert_eq!(end(&timeline, write).tone, Tone::Success);
     }
     assert_eq!(
-        timeline.explain(read).expect("the journal reaches back").title,
+        timeline.explain(read).expect("the journal reaches back").heading,
         "this read was stale"
     );
     // Before its end nothing is known of it.
@@ -124,9 +124,9 @@ fn an_acknowledged_write_that_was_dropped_is_a_lost_update() {
     let line = end(&timeline, request);
     assert!(line.tone == Tone::Anomaly && line.text.contains("; lost: acknowledged"), "{line:?}");
     let explained = timeline.explain(request).expect("the journal reaches back");
-    assert_eq!(explained.title, "this write was acknowledged, and then lost");
+    assert_eq!(explained.heading, "this write was acknowledged, and then lost");
     assert!(
-        explained.sentences.iter().any(|sentence| sentence.text.contains("timestamp")),
+        explained.reasons.iter().any(|sentence| sentence.text.contains("timestamp")),
         "{explained:#?}"
     );
     // The mark leads to the moment from which the loss is known.
@@ -162,7 +162,7 @@ fn the_answer_that_breaks_a_history_has_a_mark_whenever_the_key_is_checked() {
     assert!(end(&late, breach.request).text.contains("; not linearizable"));
     let explained = late.explain(breach.request).expect("the journal reaches back");
     assert!(
-        explained.sentences.iter().any(|sentence| sentence.text == witness.why),
+        explained.details.iter().any(|sentence| sentence.text == witness.why),
         "{explained:#?}"
     );
 

@@ -41,7 +41,7 @@ fn get(lab: &mut Lab, through: NodeId) -> RequestId {
 /// Explains a request, and checks that the journal contains the evidence of every sentence.
 fn explain(lab: &Lab, request: RequestId) -> Explanation {
     let explanation = explain::explain(lab, request).expect("the journal reaches back to it");
-    for number in explanation.sentences.iter().flat_map(|sentence| &sentence.entries) {
+    for number in explanation.reasons.iter().flat_map(|sentence| &sentence.entries) {
         assert!(lab.journal(*number..number + 1).next().is_some(), "entry {number}");
     }
     explanation
@@ -50,9 +50,9 @@ fn explain(lab: &Lab, request: RequestId) -> Explanation {
 /// Asserts that the sentences contain these parts in this order.
 fn assert_sentences(explanation: &Explanation, title: &str, parts: &[&str]) {
     let text: Vec<&str> =
-        explanation.sentences.iter().map(|sentence| sentence.text.as_str()).collect();
+        explanation.reasons.iter().map(|sentence| sentence.text.as_str()).collect();
     let text = text.join("\n");
-    assert_eq!(explanation.title, title, "{text}");
+    assert_eq!(explanation.heading, title, "{text}");
     let mut rest = text.as_str();
     for part in parts {
         let position = rest.find(part).unwrap_or_else(|| panic!("no {part:?} in:\n{text}"));
@@ -165,7 +165,7 @@ fn siblings_are_explained_by_the_cut_between_their_writers() {
         "C did not have bread (A1): the message with it was lost, because the link from A to C was cut at 1.000 s.",
     ];
     let explanation = explain(&lab, read);
-    let title = explanation.title;
+    let title = &explanation.heading;
     assert_sentences(&explanation, title, &parts);
 }
 
@@ -181,7 +181,7 @@ fn siblings_at_one_node_are_explained_by_a_writer_that_had_not_read() {
     let explanation = explain(&lab, read);
     let parts =
         ["B had held bread (A1) since 0.011 s, but the writer of milk (B1) had not read it there."];
-    let title = explanation.title;
+    let title = &explanation.heading;
     assert_sentences(&explanation, title, &parts);
 }
 

@@ -76,9 +76,9 @@ impl Timeline {
             return;
         };
         if !anomalies.iter().any(Anomaly::is_stale) {
-            explanation.title = text!("this answer is not linearizable");
+            text!("this answer is not linearizable").clone_into(&mut explanation.heading);
         }
-        explanation.sentences.push(ExplanationSentence {
+        explanation.details.push(ExplanationSentence {
             text: why.clone(),
             entries: vec![breach.entry],
             times: vec![breach.at],

@@ -226,8 +226,7 @@ fn a_stale_read_in_a_partition_is_explained_by_the_link_that_was_cut() {
         .as_ref()
         .and_then(|why| why.explanation.clone().ok())
         .expect("an explanation");
-    let text: String =
-        explanation.sentences.iter().map(|sentence| sentence.text.as_str()).collect();
+    let text: String = explanation.reasons.iter().map(|sentence| sentence.text.as_str()).collect();
     assert_says(&text, "from C to A");
     assert_says(&text, "cut");
     tab.open_panel(SidePanel::Log);

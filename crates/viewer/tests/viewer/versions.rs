@@ -87,7 +87,7 @@ fn the_mark_of_a_conflict_leads_to_its_read_and_its_explanation() {
     assert_eq!(tab.operation().request, read);
     tab.send(Message::Explain(read));
     let why = tab.model().time.explanation.clone().expect("the read is explained");
-    let sentences = why.explanation.iter().flat_map(|explanation| &explanation.sentences);
+    let sentences = why.explanation.iter().flat_map(|explanation| &explanation.reasons);
     let text: String = sentences.map(|sentence| sentence.text.as_str()).collect();
     assert_says(text, "no writer had read the other");
 }

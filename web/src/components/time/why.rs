@@ -41,10 +41,10 @@ fn explanation(runtime: &Runtime, why: &Why, explained: &Explanation) -> Html {
     html! {
         <>
             <p class="why-title">
-                <span class="why-asked">{ &why.asked }</span>{ ": " }<b>{ explained.title }</b>
+                <span class="why-asked">{ &why.asked }</span>{ ": " }<b>{ &explained.heading }</b>
             </p>
             <ol class="why-sentences">
-                { for explained.sentences.iter().map(|sentence| html! {
+                { for explained.reasons.iter().chain(&explained.details).map(|sentence| html! {
                     <li>{ cause(runtime, sentence) }</li>
                 }) }
             </ol>

@@ -52,7 +52,7 @@ impl Explanation {
             _ => None,
         });
         let Some(number) = by else { return };
-        self.title = text!("this update was acknowledged, and then lost");
+        text!("this update was acknowledged, and then lost").clone_into(&mut self.heading);
         let text = text!(
             "Client {number} had read the same version, and replaced it without having seen {name}. A key has only one version here, so one of the two updates is lost.",
             name = version_name(version)
@@ -67,7 +67,7 @@ impl Explanation {
             _ => None,
         });
         let Some(at) = lost else { return };
-        self.title = text!("this write was acknowledged, and then lost");
+        text!("this write was acknowledged, and then lost").clone_into(&mut self.heading);
         let mut text = text!(
             "By {at}, all replicas agreed on other versions. None had {name} or a newer version.",
             at = moment(at),

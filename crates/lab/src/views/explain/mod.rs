@@ -29,10 +29,12 @@ use ringside_sorted::sort_by_key;
 pub struct Explanation {
     /// The operation that is explained.
     pub request: RequestId,
-    /// The outcome in a few words: `this read was stale`.
-    pub title: &'static str,
+    /// The heading above the reasons.
+    pub heading: String,
     /// The causes, the earliest first.
-    pub sentences: Vec<ExplanationSentence>,
+    pub reasons: Vec<ExplanationSentence>,
+    /// The checker's proof.
+    pub details: Vec<ExplanationSentence>,
 }
 
 /// One cause of an outcome, with its evidence.
@@ -54,7 +56,8 @@ pub fn explain(lab: &Lab, request: RequestId) -> Option<Explanation> {
     let evidence = OperationEvidence::new(lab, request)?;
     // The frame summarises the operation: its coordinator, the replicas that were asked, and their answers.
     let frame = operation_frame(evidence.own_entries())?;
-    let mut explanation = Explanation { request, title: "", sentences: Vec::new() };
+    let mut explanation =
+        Explanation { request, heading: String::new(), reasons: Vec::new(), details: Vec::new() };
     explanation.add_introduction(&evidence, &frame);
     match evidence.returned_entry().map(|(entry, outcome)| (entry, outcome.clone())) {
         Some((entry, Outcome::Answered(Response::Found { siblings, .. }))) => {
@@ -83,7 +86,7 @@ impl Explanation {
     fn add_sentence(&mut self, text: String, entries: &[&Entry], nodes: &[NodeId]) {
         let times = entries.iter().map(|entry| entry.at).collect();
         let entries = entries.iter().map(|entry| entry.number).collect();
-        self.sentences.push(ExplanationSentence { text, entries, times, nodes: nodes.to_vec() });
+        self.reasons.push(ExplanationSentence { text, entries, times, nodes: nodes.to_vec() });
     }
 
     /// Adds the first sentence, which names the request, its coordinator and the replicas that were asked.
@@ -152,7 +155,7 @@ impl Explanation {
             ago = measured_duration(evidence.invoked_entry().at.since(ack_entry.at))
         );
         if is_stale {
-            self.title = STALE_TITLE.text();
+            STALE_TITLE.text().clone_into(&mut self.heading);
             self.add_sentence(
                 text!("It missed {write}.", write = write_description),
                 &[ack_entry],
@@ -170,7 +173,7 @@ impl Explanation {
                 self.add_sentence(text, &entries, &[node]);
             }
         } else {
-            self.title = text!("this read was fresh");
+            text!("this read was fresh").clone_into(&mut self.heading);
             let text = describe_fresh_result(returned_versions, latest_write, &write_description);
             self.add_sentence(text, &[ack_entry], &[]);
         }
@@ -182,10 +185,10 @@ impl Explanation {
     /// Adds the explanation for a read when the journal has no earlier acknowledged write of the key.
     fn explain_no_earlier_write(&mut self, is_stale: bool) {
         let text = if is_stale {
-            self.title = STALE_TITLE.text();
+            STALE_TITLE.text().clone_into(&mut self.heading);
             text!("It missed acknowledged writes that are older than the journal.")
         } else {
-            self.title = text!("there was no write to miss");
+            text!("there was no write to miss").clone_into(&mut self.heading);
             text!(
                 "The journal has no write to this key that was acknowledged before this read began."
             )
@@ -231,7 +234,7 @@ impl Explanation {
         returned_entry: &Entry,
         version: &Version,
     ) {
-        self.title = text!("this write was acknowledged");
+        text!("this write was acknowledged").clone_into(&mut self.heading);
         let voters: Vec<NodeId> = frame.counted_votes.iter().map(|vote| vote.node).collect();
         let text = text!(
             "When the client got its reply at {at}, {nodes} had acknowledged it: {lit} of {asked} replicas.",
@@ -265,11 +268,12 @@ impl Explanation {
         returned_entry: &Entry,
         outcome: &Outcome,
     ) {
-        self.title = match outcome {
+        let heading = match outcome {
             Outcome::Silence => text!("no answer came in time"),
             Outcome::Refused => text!("no node accepted the request"),
             Outcome::Answered(_) => text!("this operation did not reach its quorum"),
         };
+        heading.clone_into(&mut self.heading);
         let description = frame.outcome.as_ref().map_or("", |outcome| outcome.description.as_str());
         self.add_sentence(
             text!("At {at}: {words}.", at = moment(returned_entry.at), words = description),
@@ -280,7 +284,7 @@ impl Explanation {
     }
 
     fn explain_in_progress(&mut self, evidence: &OperationEvidence<'_>, frame: &OperationFrame) {
-        self.title = text!("this operation is still in progress");
+        text!("this operation is still in progress").clone_into(&mut self.heading);
         self.explain_missing_votes(evidence, frame);
     }
 
