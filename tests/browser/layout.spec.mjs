@@ -1,6 +1,7 @@
 // The layout: what is on one screen together, what stays in its place, and what is large enough to read.
 import { expect, settle, test } from './clock.mjs';
 import { legibilityFaults } from './legibility.mjs';
+import { coveredParts, openFirstQuestion, tabPlaces } from './placement.mjs';
 import { Ringside, VIEWS, show } from './ringside.mjs';
 
 /** Returns the box of an element on the screen. */
@@ -177,3 +178,47 @@ for (const [words, width, height, share] of [
     expect(covered / height).toBeLessThan(share);
   });
 }
+
+test.describe('on a phone', () => {
+  test.use({ viewport: { width: 390, height: 844 }, hasTouch: true });
+
+  test('the first screen and every view fit above the timeline, and the tabs stay in one place', async ({ page }) => {
+    await page.goto('./');
+    await expect(page.getByRole('main')).toBeVisible({ timeout: 30_000 });
+    const places = await tabPlaces(page);
+    expect(await coveredParts(page)).toEqual([]);
+    const ringside = new Ringside(page);
+    for (const name of VIEWS) {
+      await ringside.look(name);
+      expect(await coveredParts(page), name).toEqual([]);
+      expect(await tabPlaces(page), name).toEqual(places);
+    }
+  });
+
+  for (const lesson of ['crdts', 'merkle']) {
+    test(`the first question of ${lesson} covers nothing, and its button is above the timeline`, async ({ page }) => {
+      await openFirstQuestion(page, lesson);
+      const places = await tabPlaces(page);
+      expect(await coveredParts(page)).toEqual([]);
+      await page.getByRole('button', { name: 'Show the choices' }).tap();
+      await page.getByRole('radio').last().tap();
+      expect(await coveredParts(page)).toEqual([]);
+      expect(await tabPlaces(page)).toEqual(places);
+
+      // A browser's own bars leave less room, so that the document scrolls.
+      await page.setViewportSize({ width: 390, height: 664 });
+      await page.evaluate(() => scrollTo(0, document.body.scrollHeight));
+      expect(await coveredParts(page)).toEqual([]);
+    });
+  }
+});
+
+test('on a laptop, the tabs stay in one place for every view', async ({ page }) => {
+  await page.setViewportSize({ width: 1366, height: 768 });
+  const ringside = await Ringside.open(page);
+  const places = await tabPlaces(page);
+  for (const name of VIEWS) {
+    await ringside.look(name);
+    expect(await tabPlaces(page), name).toEqual(places);
+  }
+});

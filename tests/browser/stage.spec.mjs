@@ -1,6 +1,7 @@
 // Stage mode: large letters, the ring and Write on one screen, one key in and out, and a presenter's remote.
 import { violations } from './axe.mjs';
 import { expect, runUntilText, settle, test } from './clock.mjs';
+import { VIEW_KEYS, coveredParts, openFirstQuestion, tabPlaces } from './placement.mjs';
 import { Ringside, openRun, show } from './ringside.mjs';
 
 /** The least size of a letter, in pixels. */
@@ -121,3 +122,67 @@ test('letters are as large in the views to which stories lead', async ({ page })
     });
   }
 });
+
+/** Counts the rows in which the tabs and "More" stand. */
+const tabRows = (page) =>
+  page
+    .locator('.view-bar [role=tab], .view-bar > button')
+    .evaluateAll((tabs) => new Set(tabs.map((tab) => tab.offsetTop)).size);
+
+const STALE_READ = `nodes A B C
+R=1 W=1
+price = 10
+Alice writes price = 12, lost to B C
+Bob reads price from C ?
+Bob reads price from A
+show price`;
+
+for (const viewport of [{ width: 1366, height: 768 }, { width: 1280, height: 720 }]) {
+  test.describe(`at ${viewport.width} by ${viewport.height}`, () => {
+    test.use({ viewport, reducedMotion: 'reduce' });
+
+    for (const language of ['en', 'de']) {
+      test(`the tabs form one row that stays in its place, and nothing is covered (${language})`, async ({ page }) => {
+        await page.goto(`./#?scenario=partition&lang=${language}`);
+        await expect(page.getByRole('main')).toBeVisible({ timeout: 30_000 });
+        await page.keyboard.press('l');
+        const places = await tabPlaces(page);
+        for (const key of VIEW_KEYS) {
+          await page.keyboard.press(key);
+          expect(await coveredParts(page), key).toEqual([]);
+          expect(await tabPlaces(page), key).toEqual(places);
+          expect(await tabRows(page), key).toBe(1);
+        }
+      });
+    }
+
+    for (const lesson of ['crdts', 'merkle']) {
+      test(`the first question of ${lesson} covers nothing`, async ({ page }) => {
+        await openFirstQuestion(page, lesson);
+        await page.keyboard.press('l');
+        await page.getByRole('button', { name: 'Show the choices' }).click();
+        await expect(page.getByRole('radio').first()).toBeVisible();
+        expect(await coveredParts(page)).toEqual([]);
+        expect(await tabRows(page)).toBe(1);
+      });
+    }
+
+    test('in Present, no caption changes the size of the picture, and no answer is cut short', async ({ page }) => {
+      await page.goto('./#?example=0');
+      await page.getByRole('textbox', { name: 'The text of the example' }).fill(STALE_READ, { timeout: 30_000 });
+      const ringside = new Ringside(page);
+      await ringside.click('Present');
+      await ringside.viewIsComplete();
+      const pane = await page.getByRole('tabpanel').boundingBox();
+      for (const caption of ['Alice writes', 'What is the answer?', 'The read is stale', 'price: 12', 'C: 10']) {
+        await page.keyboard.press('PageDown');
+        await expect(ringside.sentence).toContainText(caption);
+        expect(await coveredParts(page), caption).toEqual([]);
+        expect(await page.getByRole('tabpanel').boundingBox(), caption).toEqual(pane);
+        expect(await tabRows(page), caption).toBe(1);
+      }
+      const answer = page.getByRole('list', { name: 'Lines and answers' }).getByText('A: 12; B: 10; C: 10');
+      expect(await answer.evaluate((text) => text.scrollWidth - text.clientWidth)).toBe(0);
+    });
+  });
+}
