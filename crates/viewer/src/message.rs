@@ -26,7 +26,7 @@ use crate::pictures::Point;
 use crate::pictures::kinds::Family;
 use crate::state::disclosures::Disclosure;
 use crate::state::key_settings::KeySettings;
-use crate::state::layout::{Dialog, LogTab, SidePanel, StalenessChart};
+use crate::state::layout::{Dialog, SidePanel, StalenessChart};
 use crate::state::mechanism::Mechanism;
 use crate::state::notice::Notice;
 use crate::state::offer::Offer;
@@ -54,6 +54,8 @@ pub enum Message {
     DrawPartition(Vec<NodeId>, [Point; 2]),
     /// Executes a command after a delay, or immediately if the delay is `None`.
     ScheduleCommand(Command, Option<Duration>),
+    /// Lets a held message continue, but with a delay.
+    DeliverLate(MessageId, Duration),
     /// Switches a mechanism of the store on or off. Switching it on also switches on its prerequisites.
     SwitchMechanism(Mechanism, bool),
     /// Adds a node to the cluster. If necessary, the viewer first switches gossip on and adds keys, so that the join
@@ -209,13 +211,15 @@ pub enum SelectionMessage {
     SelectOwnOperation,
     /// Sets whether the selection automatically moves to the run's latest operations.
     SetFollowing(bool),
-    /// Selects a message in flight, and shows it in the log panel.
-    SelectMessage(MessageId),
+    /// Holds a message in flight and opens its menu, or closes that menu if it is open.
+    ToggleMessageMenu(MessageId),
+    /// Closes the menu of a node or a message.
+    CloseMenu,
     /// Selects or deselects a node.
     ToggleNode(NodeId),
     /// Selects one node and opens its menu.
     OpenNodeMenu(NodeId),
-    /// Deselects all nodes.
+    /// Deselects all nodes, and closes the open menu.
     ClearNodes,
     /// Highlights these nodes, because a sentence of an explanation refers to them.
     Highlight(Vec<NodeId>),
@@ -230,8 +234,6 @@ pub enum LayoutMessage {
     ShowPanel(Option<SidePanel>),
     /// Opens a dialog, or closes the dialog for `None`.
     ShowDialog(Option<Dialog>),
-    /// Shows one of the two lists of the log panel.
-    ShowTab(LogTab),
     /// Shows or hides the advisor in the Compare view.
     ShowAdvisor(bool),
     /// Opens or closes a collapsible section.

@@ -11,7 +11,7 @@ use ringside_lab::guarantees::InvariantStatus;
 use ringside_lab::ring::{Caption, RingFrame};
 use ringside_lab::slo::SloStatus;
 use ringside_lab::story::opening::OpeningStage;
-use ringside_lab::{Command, InFlight, NodeId, Scenario};
+use ringside_lab::{Command, NodeId, Scenario};
 
 use crate::Part;
 use crate::features::advisor::AdvisorState;
@@ -181,10 +181,6 @@ pub struct Snapshot {
     pub stale_and_total_reads: (u64, u64),
     /// The reads of the selected key by the person chosen in the request form, while that form is open.
     pub client_reads: Option<ClientReads>,
-    /// The messages that the user can act on: the held messages and, while paused, the next messages to arrive.
-    pub actionable_messages: Vec<InFlight>,
-    /// The number of messages that are in flight or held.
-    pub in_flight_count: usize,
     /// Whether the run keeps up with the chosen speed.
     pub pace: Pace,
     /// The idle time that playback is skipping, or has skipped a moment ago, if the speed is set to automatic.

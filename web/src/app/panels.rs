@@ -64,8 +64,7 @@ pub(super) fn log(_: &Runtime, model: &ViewModel) -> Html {
     let frame = &model.snapshot.frame;
     html! {
         <>
-            <Lists snapshot={model.snapshot.clone()} tab={model.layout.log_tab} picked={model.selection.message}
-                playing={model.playing} />
+            <Lists snapshot={model.snapshot.clone()} />
             <Counters totals={frame.totals.clone()} digest={frame.digest.clone()} />
         </>
     }

@@ -112,10 +112,7 @@ impl Session {
         mut command: Command,
     ) -> Result<Option<RequestId>, Notice> {
         self.process_due_events();
-        // A command closes the menu of a node, and deselects the node.
-        if self.selection.node_menu.is_some() {
-            self.selection.clear_nodes();
-        }
+        self.selection.close_menu();
         let restarts_challenge =
             self.is_challenge_over() && matches!(command, Command::Quorum { .. });
         if let Some(refusal) = self.refusal_notice(&command, restarts_challenge) {
@@ -233,9 +230,11 @@ impl Session {
         );
         let stays_paused = (is_setting && self.challenge.is_some())
             || (self.is_lesson_shown() && command.request().is_none());
+        // The ring shows at once that a message is held or dropped, so these commands need no time.
+        let needs_time = !matches!(command, Command::Hold(_) | Command::Drop(_));
         // The opening pauses at the answer of its first read. Any command resumes it from there.
         self.is_opening_at_first_answer()
-            || (self.speed.is_automatic && !stays_paused && !is_about_one_message(command))
+            || (self.speed.is_automatic && !stays_paused && needs_time)
     }
 
     /// Returns why an embedded run or a challenge does not allow a command, or `None` if it is allowed.
@@ -374,20 +373,16 @@ fn write_request_of(command: &Command) -> Option<UserRequest<'_>> {
     command.request().filter(|request| request.operation != Operation::Get)
 }
 
-/// Whether a command acts on one message in flight. Such a command does not start time.
-const fn is_about_one_message(command: &Command) -> bool {
+/// Whether the opening continues after a command. It continues after a change of N, R or W, so that its next reads show
+/// the effect, and after a command about one message.
+pub(super) const fn continues_opening(command: &Command) -> bool {
     matches!(
         command,
-        Command::Hold(_)
+        Command::Quorum { .. }
+            | Command::Hold(_)
             | Command::Release(_)
             | Command::Drop(_)
             | Command::Duplicate(_)
             | Command::Delay { .. }
     )
-}
-
-/// Whether the opening continues after a command. It continues after a change of N, R or W, so that its next reads show
-/// the effect, and after a command about one message.
-pub(super) const fn continues_opening(command: &Command) -> bool {
-    matches!(command, Command::Quorum { .. }) || is_about_one_message(command)
 }

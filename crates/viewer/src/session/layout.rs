@@ -20,7 +20,6 @@ impl Session {
             LayoutMessage::ShowView(view) => self.show_view(view),
             LayoutMessage::ShowPanel(panel) => self.show_panel(panel),
             LayoutMessage::ShowDialog(dialog) => self.layout.dialog = dialog,
-            LayoutMessage::ShowTab(tab) => self.layout.log_tab = tab,
             LayoutMessage::ShowAdvisor(is_open) => self.layout.is_advisor_open = is_open,
             LayoutMessage::ToggleDisclosure(disclosure) => self.toggle_disclosure(disclosure),
             LayoutMessage::ToggleFamily(family) => {
@@ -87,7 +86,7 @@ impl Session {
             self.toggle_disclosure(Disclosure::Mechanisms);
         }
         self.layout.panel = panel;
-        self.selection.node_menu = None;
+        self.selection.menu = None;
     }
 
     fn toggle_disclosure(&mut self, disclosure: Disclosure) {

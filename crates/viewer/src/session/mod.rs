@@ -8,6 +8,7 @@ mod automatic_pace;
 mod branches;
 mod commands;
 mod fixed_speed;
+mod held_messages;
 mod layout;
 mod notices;
 mod offers;
@@ -197,6 +198,7 @@ impl Session {
             Message::RequestAcrossPartition(verb) => self.send_request_as_ben(verb),
             Message::DrawPartition(side, line) => self.draw_partition(side, line),
             Message::SwitchMechanism(mechanism, on) => self.switch_mechanism(mechanism, on),
+            Message::DeliverLate(message, delay) => self.deliver_late(message, delay),
             Message::AddNode => self.add_node(),
             Message::TakeOffer(offer) => self.take_offer(offer),
             Message::Undo => self.undo(),

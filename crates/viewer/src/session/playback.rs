@@ -103,8 +103,6 @@ impl Session {
             _ => self.set_playback(Playback::playing_if(plays)),
         }
         if plays {
-            // The selected message moves on or arrives.
-            self.selection.message = None;
             self.time.jump = None;
             if let Some(story) = &mut self.story {
                 story.narrator.resume();

@@ -8,7 +8,7 @@ use ringside_language::text;
 
 use super::Session;
 use crate::SelectionMessage;
-use crate::state::layout::{LogTab, SidePanel};
+use crate::state::selection::MenuSubject;
 
 impl Session {
     pub(super) fn handle_selection(&mut self, message: SelectionMessage) {
@@ -29,15 +29,12 @@ impl Session {
             }
             SelectionMessage::SelectOwnOperation => self.select_own_operation(),
             SelectionMessage::SetFollowing(follows) => self.set_following(follows),
-            SelectionMessage::SelectMessage(message) => {
-                self.selection.message = Some(message);
-                self.layout.log_tab = LogTab::InFlight;
-                self.show_panel(Some(SidePanel::Log));
-            }
+            SelectionMessage::ToggleMessageMenu(message) => self.toggle_message_menu(message),
+            SelectionMessage::CloseMenu => self.selection.close_menu(),
             SelectionMessage::ToggleNode(node) => self.selection.toggle_node(node),
             SelectionMessage::OpenNodeMenu(node) => {
                 self.selection.nodes = Rc::new(vec![node]);
-                self.selection.node_menu = Some(node);
+                self.selection.menu = Some(MenuSubject::Node(node));
             }
             SelectionMessage::ClearNodes => self.selection.clear_nodes(),
             SelectionMessage::Highlight(nodes) => self.selection.highlighted = Rc::new(nodes),

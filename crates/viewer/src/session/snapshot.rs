@@ -3,7 +3,6 @@
 //! "Mark" has two uses here. A *value mark* (`ValueMarks`) is the colour and shape with which a value is drawn. A
 //! *timeline mark* is a notable event of the run, such as a stale read or an alert.
 
-use std::cmp::Reverse;
 use std::rc::Rc;
 
 use ringside_lab::frame;
@@ -14,7 +13,7 @@ use ringside_lab::ring;
 use ringside_lab::ring::shown_messages;
 use ringside_lab::ring::{Narration, RingFrame, ShownMessage, Topic};
 use ringside_lab::timeline::MarkKind;
-use ringside_lab::{InFlight, Instant, Lab, Refusal, RequestId};
+use ringside_lab::{Instant, Lab, Refusal, RequestId};
 use ringside_language::text;
 
 use super::sides::grouped_nodes;
@@ -25,9 +24,6 @@ use crate::state::layout::SidePanel;
 use crate::state::storage::StorageKey;
 use crate::state::timeline_position::{MarkCounts, TimelinePosition};
 use crate::{Snapshot, ViewFrame, ViewModel};
-
-/// The maximum number of messages in flight that a snapshot lists.
-const MAX_LISTED_MESSAGES: usize = 12;
 
 /// Data kept from the last snapshot, so that the next snapshot can reuse the parts that have not changed.
 #[derive(Debug, Default)]
@@ -75,6 +71,7 @@ impl Session {
     ///
     /// - records the finished tasks in the checklist of things to try;
     /// - reports a scheduled command that was refused;
+    /// - closes the menu of a message that has moved on;
     /// - updates whether messages are too fast to draw.
     pub(crate) fn observe_run(&mut self) {
         let lab = self.run.timeline.lab();
@@ -90,6 +87,7 @@ impl Session {
             self.report_schedule_refusal(refusal);
         }
         self.last_shown.refusal = refusal;
+        self.close_outdated_menu();
         self.update_is_too_fast();
     }
 
@@ -125,8 +123,6 @@ impl Session {
             opening,
             stale_and_total_reads: lab.current_quorum_read_counts(),
             client_reads,
-            actionable_messages: self.listed_messages(),
-            in_flight_count: lab.in_flight().count(),
             pace: self.pacing.fixed.pace(),
             skipped_time: self.pacing.automatic.skipped(lab.now()),
             position,
@@ -256,23 +252,6 @@ impl Session {
             runs: self.run.branches.names(),
             shown_run: self.run.branches.shown(),
         }
-    }
-
-    /// Lists the messages that the user can act on: the held messages and, while paused, the next messages to arrive.
-    /// The selected message comes first.
-    fn listed_messages(&self) -> Vec<InFlight> {
-        let rank = |flight: &InFlight| {
-            let is_selected = Some(flight.id) == self.selection.message;
-            (Reverse(is_selected), Reverse(flight.held.is_some()), flight.arrives, flight.id)
-        };
-        let is_playing = self.is_playing();
-        let mut listed: Vec<InFlight> = Vec::with_capacity(MAX_LISTED_MESSAGES + 1);
-        for flight in self.lab().in_flight().filter(|flight| !is_playing || flight.held.is_some()) {
-            let index = listed.partition_point(|other| rank(other) < rank(&flight));
-            listed.insert(index, flight);
-            listed.truncate(MAX_LISTED_MESSAGES);
-        }
-        listed
     }
 
     /// Lists the messages to draw on the ring. While time runs too fast to follow them, only held messages are listed.

@@ -25,8 +25,6 @@ pub struct Layout {
     pub panel: Option<SidePanel>,
     /// The open dialog, if any.
     pub dialog: Option<Dialog>,
-    /// The list that the log panel shows.
-    pub log_tab: LogTab,
     /// The collapsible sections that are open.
     pub disclosures: Disclosures,
     /// The message families that are hidden. A family is a group of related messages, such as gossip or read repair.
@@ -61,7 +59,6 @@ impl Layout {
             chosen_view: view,
             panel: disclosures.is_open(Disclosure::Mechanisms).then_some(SidePanel::Mechanisms),
             dialog: None,
-            log_tab: LogTab::Log,
             disclosures,
             hidden_families: FamilySet::default(),
             timescale: Timescale::default(),
@@ -134,15 +131,6 @@ pub enum Dialog {
     Find,
     /// The list of keyboard shortcuts.
     Help,
-}
-
-/// One of the two lists of the log panel.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum LogTab {
-    /// The event log.
-    Log,
-    /// The messages in flight.
-    InFlight,
 }
 
 /// The contents of the panel beside the picture.

@@ -1,4 +1,4 @@
-//! What the user has selected: a key, an operation, nodes and a message.
+//! What the user has selected: a key, an operation, nodes, and the subject of the open menu.
 
 use std::rc::Rc;
 
@@ -6,6 +6,15 @@ use ringside_lab::{Focus, MessageId, NodeId, RequestId};
 
 /// The key that is selected at first.
 pub(crate) const DEFAULT_KEY: &str = "colour";
+
+/// The node or message on the ring whose menu is open.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum MenuSubject {
+    /// A node, which is then also the only selected node.
+    Node(NodeId),
+    /// A held message.
+    Message(MessageId),
+}
 
 /// What is selected.
 #[derive(Clone, Debug)]
@@ -20,12 +29,10 @@ pub struct Selection {
     pub(crate) dismissed: Option<RequestId>,
     /// The nodes that the fault buttons act on, in order.
     pub nodes: Rc<Vec<NodeId>>,
-    /// The node whose menu is open. It is also the only selected node.
-    pub node_menu: Option<NodeId>,
+    /// The subject of the open menu, if any.
+    pub menu: Option<MenuSubject>,
     /// The nodes that a caption or an explanation names.
     pub highlighted: Rc<Vec<NodeId>>,
-    /// The selected message in flight.
-    pub message: Option<MessageId>,
     /// Whether the view follows the run, which it does until the user selects something.
     pub(crate) is_following: bool,
     /// The key of the operation that the view has followed the run to.
@@ -40,9 +47,8 @@ impl Default for Selection {
             operation: None,
             dismissed: None,
             nodes: Rc::default(),
-            node_menu: None,
+            menu: None,
             highlighted: Rc::default(),
-            message: None,
             is_following: true,
             followed_key: None,
         }
@@ -99,9 +105,17 @@ impl Selection {
         }
     }
 
+    /// Closes the open menu. If the menu belongs to a node, this also deselects the node.
+    pub(crate) fn close_menu(&mut self) {
+        if let Some(MenuSubject::Node(_)) = self.menu.take() {
+            self.nodes = Rc::default();
+        }
+    }
+
+    /// Deselects all nodes, and closes the open menu.
     pub(crate) fn clear_nodes(&mut self) {
         self.nodes = Rc::default();
-        self.node_menu = None;
+        self.menu = None;
     }
 
     /// Forgets what belongs to the previous run. Selected nodes stay if the new cluster has them.
@@ -110,8 +124,7 @@ impl Selection {
         self.dismissed = None;
         self.previous_key = None;
         self.followed_key = None;
-        self.message = None;
-        self.node_menu = None;
+        self.menu = None;
         self.highlighted = Rc::default();
         Rc::make_mut(&mut self.nodes).retain(|node| node.index() < node_count);
     }

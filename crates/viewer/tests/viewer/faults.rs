@@ -12,7 +12,7 @@ fn with_write_in_flight() -> (Tab, [InFlight; 2]) {
     tab.send(Message::RequestThrough(Verb::Put, C));
     loop {
         tab.step();
-        let mut writes = tab.model().snapshot.actionable_messages.clone();
+        let mut writes: Vec<InFlight> = tab.viewer.lab().in_flight().collect();
         writes.retain(|flight| flight.kind == MessageKind::Write);
         if let Ok(writes) = writes.try_into() {
             return (tab, writes);
@@ -42,7 +42,7 @@ fn a_command_closes_the_menu_of_its_node() {
     let mut tab = Tab::quiet();
     tab.send(SelectionMessage::OpenNodeMenu(B));
     tab.send(Command::Crash(B));
-    assert!(tab.model().selection.node_menu.is_none() && tab.model().selection.nodes.is_empty());
+    assert!(tab.model().selection.menu.is_none() && tab.model().selection.nodes.is_empty());
 }
 
 #[test]
@@ -73,7 +73,7 @@ fn a_delayed_message_is_overtaken() {
     tab.send(Command::Delay { message: late.id, by: Duration::from_secs(1) });
     assert_says(tab.log(), "takes 1s longer");
     assert_says(tab.outcome().description, "ok: 2 of 3");
-    assert!(tab.model().snapshot.actionable_messages.iter().any(|flight| flight.id == late.id));
+    assert!(tab.viewer.lab().in_flight().any(|flight| flight.id == late.id));
 }
 
 #[test]

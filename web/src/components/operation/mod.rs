@@ -1,12 +1,10 @@
-//! The panels about the selected key and operation: outcome, votes, replicas, log, messages and counters.
+//! The panels about the selected key and operation: outcome, votes, replicas, log and counters.
 
 mod counters;
 mod event_log;
 mod in_progress;
 mod lists;
 mod log_row;
-mod message_actions;
-mod messages;
 mod panel;
 mod replicas;
 mod side_effects;

@@ -5,6 +5,7 @@ use ringside_lab::format::shortened;
 use ringside_lab::ring::{AnswerFrame, Votes};
 use ringside_language::text;
 use ringside_viewer::format;
+use ringside_viewer::pictures::Point;
 use yew::prelude::*;
 
 use super::drawing::{label, mark, path, value_marks};
@@ -23,6 +24,12 @@ const LEAST_SCALE: f64 = 0.7;
 pub(super) fn seat_of(arrangement: &Arrangement, answer: &AnswerFrame) -> usize {
     let own = usize::from(answer.person == Some(Person::SECOND)).min(arrangement.seats.len() - 1);
     answer.near.map_or(own, |node| arrangement.seat_of(node))
+}
+
+/// Returns the centre of the note beside the client that gets an answer, or `None` if the answer has no note.
+pub(super) fn note_position(arrangement: &Arrangement, answer: &AnswerFrame) -> Option<Point> {
+    let has_note = !answer.missed.is_empty() || answer.parent.is_some();
+    if has_note { arrangement.seats[seat_of(arrangement, answer)].note } else { None }
 }
 
 /// Renders the person on a seat. If there is only one seat, `next` is the person on it while nobody has an answer.

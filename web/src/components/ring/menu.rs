@@ -1,43 +1,70 @@
-//! The menu of a node.
+//! The menus of a node and of a held message.
 
-use ringside_lab::Command;
 use ringside_lab::frame::NodeFrame;
+use ringside_lab::{Command, Duration, InFlight, MessageKind};
 use ringside_language::text;
 use ringside_viewer::pictures::Point;
+use ringside_viewer::pictures::ring::overlay_style;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::request_form::{RequestForm, Verb};
-use ringside_viewer::{LayoutMessage, Message, SelectionMessage};
+use ringside_viewer::{LayoutMessage, Message, SelectionMessage, format};
 use yew::prelude::*;
 
 use crate::components::widgets::use_focus_inside;
-use crate::runtime::use_runtime;
-use ringside_viewer::pictures::ring::overlay_style;
+use crate::runtime::{Runtime, use_runtime};
 
-/// The node, and its place.
+/// The delay that the menu adds to a message. Other messages overtake the delayed message, but with the default
+/// timeout its request still succeeds.
+const DELAY: Duration = Duration::from_ms(100);
+
+/// The props of `RingMenu`.
 #[derive(PartialEq, Properties)]
-pub(super) struct NodeMenuProps {
-    pub(super) node: NodeFrame,
-    /// A description of the node's full state.
-    pub(super) name: String,
-    pub(super) position: Point,
-    /// The request that can be sent through it.
-    pub(super) form: RequestForm,
+struct RingMenuProps {
+    /// The number of the node or the message. The menu takes the focus whenever this number changes.
+    subject: u64,
+    /// The class that lays out the menu.
+    class: &'static str,
+    /// The name of the menu for screen readers.
+    name: String,
+    /// The centre of the node or the message.
+    position: Point,
+    /// The entries.
+    children: Html,
 }
 
-/// The menu of actions on a node. It opens with the crash action under the pointer.
+/// A menu at a point of the ring. It holds the focus while it is open, and Escape closes it.
 #[component]
-pub(super) fn NodeMenu(NodeMenuProps { node, name, position, form }: &NodeMenuProps) -> Html {
+fn RingMenu(RingMenuProps { subject, class, name, position, children }: &RingMenuProps) -> Html {
     let runtime = use_runtime();
-    let id = node.id;
     let (menu, onkeydown) =
-        use_focus_inside(id.0.into(), runtime.send_callback(SelectionMessage::ClearNodes));
-    let entry = |(label, message): (&'static str, Option<Message>)| {
-        html! {
-            <button type="button" disabled={message.is_none()} onclick={message.map(|message| runtime.send_callback(message))}>
-                { label }
-            </button>
-        }
-    };
+        use_focus_inside(*subject, runtime.send_callback(SelectionMessage::CloseMenu));
+    html! {
+        <div ref={menu} class={classes!("menu", "ring-menu", *class, (position.y > 0.0).then_some("is-low"))} tabindex="-1"
+            style={overlay_style(*position, 0.0)} role="group" aria-label={name.clone()} {onkeydown}>
+            { children.clone() }
+        </div>
+    }
+}
+
+/// Renders an entry of a menu. An entry without a message is disabled.
+fn entry(runtime: &Runtime, label: &'static str, message: Option<Message>) -> Html {
+    html! {
+        <button type="button" disabled={message.is_none()} onclick={message.map(|message| runtime.send_callback(message))}>
+            { label }
+        </button>
+    }
+}
+
+/// Renders the menu of a node, which opens with the crash action under the pointer. `description` tells the node's full
+/// state, and `form` is the request that can be sent through the node.
+pub(super) fn node_menu(
+    runtime: &Runtime,
+    node: &NodeFrame,
+    description: String,
+    position: Point,
+    form: &RequestForm,
+) -> Html {
+    let id = node.id;
     let request = |verb| (!form.key.is_empty()).then_some(Message::RequestThrough(verb, id));
     let entries = [
         if node.up {
@@ -54,15 +81,42 @@ pub(super) fn NodeMenu(NodeMenuProps { node, name, position, form }: &NodeMenuPr
         (text!("Wipe"), Some(Command::Wipe(id).into())),
         (text!("Write here"), request(Verb::Put)),
         (text!("Read here"), request(Verb::Get)),
+        (
+            text!("Links, clock, leave \u{2026}"),
+            Some(LayoutMessage::ShowPanel(Some(SidePanel::Faults)).into()),
+        ),
     ];
     html! {
-        <div ref={menu} class={classes!("menu", "node-menu", (position.y > 0.0).then_some("is-upward"))} tabindex="-1"
-            style={overlay_style(*position, 0.0)} role="group" aria-label={text!("Node {node}", node = id)} {onkeydown}>
-            { for entries.map(entry) }
-            <button type="button" onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(SidePanel::Faults)))}>
-                { text!("Links, clock, leave \u{2026}") }
-            </button>
-            <small>{ name }</small>
-        </div>
+        <RingMenu subject={u64::from(id.0)} class="node-menu" name={text!("Node {node}", node = id)} {position}>
+            { for entries.map(|(label, message)| entry(runtime, label, message)) }
+            <small>{ description }</small>
+        </RingMenu>
     }
+}
+
+/// Renders the menu of a held message, which opens beside the message.
+pub(super) fn message_menu(runtime: &Runtime, flight: &InFlight, position: Point) -> Html {
+    let id = flight.id;
+    // The channel between a client and the store never duplicates a message.
+    let can_duplicate = !matches!(flight.kind, MessageKind::Request | MessageKind::Reply);
+    let name = held_message_name(flight);
+    html! {
+        <RingMenu subject={id.0} class="message-menu" name={name.clone()} {position}>
+            { entry(runtime, text!("Deliver"), Some(Command::Release(id).into())) }
+            { entry(runtime, text!("Drop"), Some(Command::Drop(id).into())) }
+            { entry(runtime, text!("Duplicate"), can_duplicate.then_some(Command::Duplicate(id).into())) }
+            { entry(runtime, text!("Delay 100 ms"), Some(Message::DeliverLate(id, DELAY))) }
+            <small aria-hidden="true">{ name }</small>
+        </RingMenu>
+    }
+}
+
+/// Names a held message by its sender, its receiver and its kind.
+pub(super) fn held_message_name(flight: &InFlight) -> String {
+    text!(
+        "Held message from {from} to {to}: {kind}",
+        from = format::endpoint_name(flight.from),
+        to = format::endpoint_name(flight.to),
+        kind = format::kind_name(flight.kind)
+    )
 }

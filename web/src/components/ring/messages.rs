@@ -6,70 +6,93 @@ use std::rc::Rc;
 use ringside_lab::ring::ShownMessage;
 use ringside_lab::{Command, Contents};
 use ringside_language::{count, text};
+use ringside_viewer::pictures::Point;
+use ringside_viewer::pictures::ring::{Arrangement, PlacedMessage, overlay_style};
+use ringside_viewer::state::selection::MenuSubject;
 use ringside_viewer::{SelectionMessage, Viewer, format};
+use web_sys::Element;
 use yew::prelude::*;
 
 use super::drawing::{path, view_box};
+use super::menu::{held_message_name, message_menu};
 use crate::components::widgets::{Picture, icon, value_mark};
 use crate::runtime::{Painter, Runtime, use_runtime};
-use ringside_viewer::pictures::ring::{Arrangement, overlay_style};
 
-/// The places of the nodes.
+/// The radius of a message, in the SVG units of the picture.
+const RADIUS: f64 = 13.0;
+
+/// The props of `FlyingMessages`.
 #[derive(PartialEq, Properties)]
 pub(crate) struct FlyingMessagesProps {
+    /// The positions of the nodes and the clients.
     pub(crate) arrangement: Rc<Arrangement>,
-    /// Whether time runs. Only in a pause does Tab lead from message to message.
+    /// Whether time runs. Only in a pause does Tab lead to the messages that are not held.
     pub(crate) playing: bool,
+    /// The centre of the note beside a client, if a note is shown. Held messages keep clear of the note.
+    #[prop_or_default]
+    pub(crate) note: Option<Point>,
 }
 
-/// Each message on its way, with what it carries. A press holds it, and another one lets it go.
+/// The messages of one frame, and the subject of the open menu.
+#[derive(Clone, Default, PartialEq)]
+struct MessagesFrame {
+    messages: Vec<ShownMessage>,
+    menu: Option<MenuSubject>,
+}
+
+/// Each message on its way, with what it carries. A click holds a message and opens its menu.
 #[component]
 pub(crate) fn FlyingMessages(
-    FlyingMessagesProps { arrangement, playing }: &FlyingMessagesProps,
+    FlyingMessagesProps { arrangement, playing, note }: &FlyingMessagesProps,
 ) -> Html {
     let runtime = use_runtime();
-    let messages = use_state(Vec::<ShownMessage>::new);
-    use_effect_with((runtime.clone(), messages.setter()), |(runtime, setter)| {
+    let frame = use_state(MessagesFrame::default);
+    use_effect_with((runtime.clone(), frame.setter()), |(runtime, setter)| {
         let painter: Rc<dyn Painter> =
             Rc::new(Mover { shown: RefCell::default(), setter: setter.clone() });
         runtime.add_painter(&painter);
         move || drop(painter)
     });
-    let placed = || {
-        messages.iter().filter_map(|shown| {
-            Some((shown, arrangement.message_path(shown.flight.from, shown.flight.to)?))
-        })
+    let messages = arrangement.place_messages(&frame.messages, *note);
+    let has_menu = |placed: &PlacedMessage<'_>| {
+        frame.menu == Some(MenuSubject::Message(placed.message.flight.id))
     };
-    let wires = placed().filter(|(shown, _)| shown.contents.is_some()).map(|(_, way)| way.path());
+    let with_contents = messages.iter().filter(|placed| placed.message.contents.is_some());
+    let wires: String = with_contents.map(|placed| placed.path.path()).collect();
     html! {
         <>
-            <svg class="ring-wires" viewBox={view_box()} aria-hidden="true">{ path("wire", wires.collect()) }</svg>
-            <div>{ for placed().map(|(shown, way)| message(&runtime, shown, overlay_style(way.at(shown.part), 13.0), *playing)) }</div>
+            <svg class="ring-wires" viewBox={view_box()} aria-hidden="true">{ path("wire", wires) }</svg>
+            <div>{ for messages.iter().map(|placed| message(&runtime, placed, *playing, has_menu(placed))) }</div>
+            if let Some(placed) = messages.iter().find(|placed| has_menu(placed)) {
+                { message_menu(&runtime, &placed.message.flight, placed.position) }
+            }
         </>
     }
 }
 
 /// Renders the messages again in each frame in which one has moved.
 struct Mover {
-    shown: RefCell<Vec<ShownMessage>>,
-    setter: UseStateSetter<Vec<ShownMessage>>,
+    shown: RefCell<MessagesFrame>,
+    setter: UseStateSetter<MessagesFrame>,
 }
 
 impl Painter for Mover {
     fn paint(&self, viewer: &Viewer) {
-        let messages = viewer.moving_messages();
-        if *self.shown.borrow() != messages {
-            self.shown.replace(messages.clone());
-            self.setter.set(messages);
+        let menu = viewer.model().selection.menu;
+        let frame = MessagesFrame { messages: viewer.moving_messages(), menu };
+        if *self.shown.borrow() != frame {
+            self.shown.replace(frame.clone());
+            self.setter.set(frame);
         }
     }
 }
 
-fn message(runtime: &Runtime, message: &ShownMessage, style: String, playing: bool) -> Html {
-    let flight = message.flight;
+fn message(runtime: &Runtime, placed: &PlacedMessage<'_>, playing: bool, has_menu: bool) -> Html {
+    let flight = placed.message.flight;
     let id = flight.id;
     let is_held = flight.held.is_some();
-    let Some(contents) = &message.contents else {
+    let style = overlay_style(placed.position, RADIUS);
+    let Some(contents) = &placed.message.contents else {
         return html! { <i key={id.0} class="over background-message" {style} /> };
     };
     let face = match contents {
@@ -85,24 +108,31 @@ fn message(runtime: &Runtime, message: &ShownMessage, style: String, playing: bo
         Contents::Failure => html! { <span>{ icon(Picture::Close) }</span> },
         Contents::NoValue | Contents::Other => html! { <span /> },
     };
-    let [from, to] = [flight.from, flight.to].map(format::endpoint_name);
-    let name = text!(
-        "Hold the message from {from} to {to}: {kind}",
-        kind = format::kind_name(flight.kind)
-    );
-    let toggle: Callback<()> = runtime.callback(move |runtime| {
-        runtime.send(if is_held { Command::Release(id) } else { Command::Hold(id) });
-    });
-    // By the end of a click it may have moved on, so the pointer acts at once and a click only stands for a key.
-    let onclick = toggle.filter_reform(|event: MouseEvent| (event.detail() == 0).then_some(()));
-    html! {
-        <div key={id.0} class="over message" {style}>
-            <button type="button" aria-label={name.clone()} title={name} aria-pressed={is_held.to_string()}
-                tabindex={(playing && !is_held).then_some("-1")} onpointerdown={toggle.reform(|_| ())}
-                onclick={move |event| _ = onclick.emit(event)}>{ face }</button>
-            if is_held {
-                <button type="button" class="link" onclick={runtime.send_callback(SelectionMessage::SelectMessage(id))}>{ text!("held \u{2026}") }</button>
+    let name = if is_held {
+        held_message_name(&flight)
+    } else {
+        text!(
+            "Hold the message from {from} to {to}: {kind}",
+            from = format::endpoint_name(flight.from),
+            to = format::endpoint_name(flight.to),
+            kind = format::kind_name(flight.kind)
+        )
+    };
+    // The message could move on before the click ends, so it is held as soon as the pointer goes down. Capturing the
+    // pointer keeps the click on this button if the held message steps aside.
+    let onpointerdown = {
+        let runtime = runtime.clone();
+        move |event: PointerEvent| {
+            if !is_held && let Some(button) = event.target_dyn_into::<Element>() {
+                let _ = button.set_pointer_capture(event.pointer_id());
+                runtime.send(Command::Hold(id));
             }
-        </div>
+        }
+    };
+    html! {
+        <button key={id.0} type="button" class={classes!("over", "message", is_held.then_some("is-held"))} {style}
+            aria-label={name.clone()} title={name} aria-expanded={has_menu.to_string()}
+            tabindex={(playing && !is_held).then_some("-1")} {onpointerdown}
+            onclick={runtime.send_callback(SelectionMessage::ToggleMessageMenu(id))}>{ face }</button>
     }
 }

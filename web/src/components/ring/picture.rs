@@ -10,13 +10,14 @@ use ringside_viewer::pictures::Point;
 use ringside_viewer::pictures::cuts::Cuts;
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::state::selection::MenuSubject;
 use ringside_viewer::{LayoutMessage, Message, SelectionMessage, ViewModel, format};
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::client::seat_of;
+use super::client::{note_position, seat_of};
 use super::drawing::{RingDrawing, path, view_box};
-use super::menu::NodeMenu;
+use super::menu::node_menu;
 use super::messages::FlyingMessages;
 use super::node_look::{appearance, describe_node};
 use crate::runtime::{Runtime, use_runtime};
@@ -79,19 +80,22 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
     // A *seat* is the circle in which a client is drawn. A button over the seat explains the answer shown in it.
     let explainable_answer =
         answer.map(|answer| (answer.request, arrangement.seats[seat_of(&arrangement, answer)]));
-    let menu_anchor = model
-        .selection
-        .node_menu
-        .and_then(|id| Some((frame.nodes.get(id.index())?, arrangement.spot(id)?.centre)));
-    let may_show_drag_tip =
+    let answer_note =
+        snapshot.ring.answer.as_ref().and_then(|answer| note_position(&arrangement, answer));
+    let may_show_hint =
         model.embedding.is_none() && model.story.is_none() && model.lesson.is_none();
     html! {
         <section class="ring" aria-label={text!("The ring")}>
             if !is_read_only {
                 <Background arrangement={arrangement.clone()} />
             }
-            if may_show_drag_tip && frame.cuts.is_empty() && link_labels.is_empty() {
-                <small class="ring-hint">{ text!("Drag a line across the ring to partition it.") }</small>
+            if may_show_hint && link_labels.is_empty() {
+                <small class="ring-hint">
+                    <span>{ text!("Click a message to hold it.") }</span>{ " " }
+                    if frame.cuts.is_empty() {
+                        <span>{ text!("Drag a line to partition the ring.") }</span>
+                    }
+                </small>
             }
             <div class="ring-box">
                 <RingDrawing arrangement={arrangement.clone()} ring={snapshot.ring.clone()} {nodes} {partition_text} {blocked_links} {link_labels}
@@ -102,13 +106,19 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
                         aria-label={text!("Explain the answer")} title={text!("Why?")}
                         onclick={runtime.send_callback(Message::Explain(request))} />
                 }
-                <FlyingMessages arrangement={arrangement.clone()} playing={model.playing} />
+                <FlyingMessages arrangement={arrangement.clone()} playing={model.playing} note={answer_note} />
             </div>
-            if let Some((node, position)) = menu_anchor {
-                <NodeMenu node={node.clone()} name={describe_node(snapshot, node)} {position} form={model.form.clone()} />
-            }
+            { open_node_menu(runtime, model, &arrangement) }
         </section>
     }
+}
+
+/// Renders the menu of a node, or returns `None` if no such menu is open.
+fn open_node_menu(runtime: &Runtime, model: &ViewModel, arrangement: &Arrangement) -> Option<Html> {
+    let MenuSubject::Node(id) = model.selection.menu? else { return None };
+    let node = model.snapshot.frame.nodes.get(id.index())?;
+    let description = describe_node(&model.snapshot, node);
+    Some(node_menu(runtime, node, description, arrangement.spot(id)?.centre, &model.form))
 }
 
 /// Names the sides of a partition in a sentence, or returns `None` if there is no partition.
@@ -169,7 +179,7 @@ struct BackgroundProps {
     arrangement: Rc<Arrangement>,
 }
 
-/// The background of the picture. Dragging a line across it partitions the network, and clicking it closes a node's menu.
+/// The background of the picture. Dragging a line across it partitions the network, and clicking it closes the open menu.
 #[component]
 fn Background(BackgroundProps { arrangement }: &BackgroundProps) -> Html {
     let runtime = use_runtime();

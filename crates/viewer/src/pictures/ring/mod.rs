@@ -10,6 +10,7 @@
 //! Lengths are in the units of the picture's SVG, with the origin in the middle. Angles are fractions of a full turn.
 
 mod boundary;
+mod messages;
 mod seats;
 
 use std::f64::consts::PI;
@@ -18,6 +19,7 @@ use crate::pictures::Point;
 use ringside_lab::{Endpoint, NodeId};
 
 use boundary::Boundary;
+pub use messages::{HELD_RADIUS, NOTE_REACH, PlacedMessage};
 pub use seats::Seat;
 
 /// The width of the picture.

@@ -82,8 +82,10 @@ impl Action {
             Self::ClickWhy => {
                 snapshot.ring.answer.as_ref().map(|answer| Message::Explain(answer.request))
             }
-            Self::HoldMessage(index) => pick(*index, &snapshot.actionable_messages)
-                .map(|flight| Command::Hold(flight.id).into()),
+            Self::HoldMessage(index) => {
+                let shown = pick(*index, &tab.viewer.moving_messages());
+                shown.map(|shown| SelectionMessage::ToggleMessageMenu(shown.flight.id).into())
+            }
             other => return other.perform_in_browser(tab),
         };
         if let Some(message) = message {
