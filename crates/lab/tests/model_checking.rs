@@ -272,7 +272,7 @@ fn a_run_that_is_found_after_the_limit_is_not_called_the_shortest() {
             .finish()
             .describe()
     };
-    assert_eq!(describe_result(300_000), "The shortest such run takes 9 messages.");
+    assert_eq!(describe_result(300_000), "The shortest such run takes 9 steps.");
     assert_eq!(describe_result(12_000), "One such run takes 9 steps; there may be a shorter one.");
     assert!(describe_result(500).starts_with("Not decided"));
 }

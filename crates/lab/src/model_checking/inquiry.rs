@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 use super::{
     ModelCheckError, ModelSetup, OutcomeSearch, Question, Replay, Scope, Script, SearchProgress,
 };
+use crate::format::Person;
 use crate::lab::Lab;
 use crate::run::{LinkError, url_fragment};
 use crate::scenario::Scenario;
@@ -60,12 +61,12 @@ pub struct ShortestRun {
     pub key: String,
     /// The operation that shows the anomaly, or `None` if that operation is not known.
     pub request: Option<RequestId>,
+    /// The value that Ann writes and Ben reads before the first step, or `None` if the key is new.
+    pub initial_value: Option<String>,
     /// Sentences that describe the run's starting state. Empty for the default starting state.
     pub start_description: Vec<String>,
     /// The time of each step, with a sentence that describes the step.
     pub steps: Vec<(Instant, String)>,
-    /// Whether any step is a fault, such as a crash or a lost message.
-    pub has_faults: bool,
     /// Whether it is certain that no run from any starting state shows the anomaly in fewer steps. This is `false` if
     /// the search reached a limit before it could tell.
     pub is_shortest: bool,
@@ -194,7 +195,7 @@ impl Inquiry {
         };
         let mut lab = Lab::open(scenario)?;
         lab.advance_to(at);
-        let Replay { start_description, steps, has_faults, .. } = replay;
+        let Replay { start_description, steps, .. } = replay;
         let is_shortest = self.search.is_shortest(steps.len() as u32);
         let key = self.script().key.clone();
         Ok(ShortestRun {
@@ -202,9 +203,9 @@ impl Inquiry {
             at,
             key,
             request,
+            initial_value: self.script().initial_value.map(str::to_owned),
             start_description,
             steps,
-            has_faults,
             is_shortest,
         })
     }
@@ -237,19 +238,11 @@ impl ModelCheckResult {
                     moves = step_count
                 )
             }
-            Self::Possible { step_count, run, .. } if run.has_faults => {
+            Self::Possible { step_count, .. } => {
                 count!(
                     *step_count,
                     "The shortest such run takes # step.",
                     "The shortest such run takes # steps."
-                )
-            }
-            // No step is a fault, so the sentence counts the steps as messages.
-            Self::Possible { step_count, .. } => {
-                count!(
-                    *step_count,
-                    "The shortest such run takes # message.",
-                    "The shortest such run takes # messages."
                 )
             }
             Self::Undecided { state_count, step_count: 0 } => {
@@ -261,8 +254,8 @@ impl ModelCheckResult {
             }
             Self::Undecided { state_count, step_count } => count!(
                 *state_count,
-                "Not decided: # state checked, covering all runs of up to {moves} messages.",
-                "Not decided: # states checked, covering all runs of up to {moves} messages.",
+                "Not decided: # state checked, covering all runs of up to {moves} steps.",
+                "Not decided: # states checked, covering all runs of up to {moves} steps.",
                 moves = step_count
             ),
             Self::Unsupported(reason) => text!("Not decided. {reason}"),
@@ -275,6 +268,18 @@ impl ShortestRun {
     /// anomaly.
     pub fn url_fragment(&self) -> String {
         url_fragment(&self.link, Some(&self.key), self.request)
+    }
+
+    /// Returns the story's first caption: what has happened before the first step, and then `first_step`.
+    fn first_caption(&self, first_step: &str) -> String {
+        let [writer, reader] = Person::ANN_AND_BEN.map(Person::name);
+        let mut sentences = Vec::new();
+        if let Some(value) = &self.initial_value {
+            sentences.push(text!("{writer} has written {value}, and {reader} has read it."));
+        }
+        sentences.extend_from_slice(&self.start_description);
+        sentences.push(first_step.to_owned());
+        sentences.join(" ")
     }
 
     /// Returns the run's scenario with a story, which is a sequence of captions that the app shows as the run plays.
@@ -299,8 +304,10 @@ impl ShortestRun {
             .collect();
         story_steps
             .push(Step { stop: true, ..story_step(self.at, format!("{}.", question.describe())) });
-        story_steps[0].caption =
-            [&self.start_description[..], &[story_steps[0].caption.clone()]].concat().join(" ");
+        story_steps[0].caption = self.first_caption(&story_steps[0].caption);
+        // The first held messages are in the picture when the second step begins.
+        let holding = text!("Messages between nodes are held until a step delivers them.");
+        story_steps[1].caption = format!("{} {holding}", story_steps[1].caption);
         // A story's `rules` are its conclusions: a sentence or two for the reader to remember.
         let conclusion = if self.is_shortest {
             text!("No run of these operations shows this in fewer steps.")

@@ -25,8 +25,6 @@ pub struct Replay {
     pub(super) start_description: Vec<String>,
     /// The time and the description of each step.
     pub steps: Vec<(Instant, String)>,
-    /// Whether any step is a fault.
-    pub(super) has_faults: bool,
     /// The time that every message takes, if it is not held.
     message_delay: Duration,
     /// The progress of each operation of the script:
@@ -56,7 +54,6 @@ impl Replay {
             lab: lab.clone(),
             start_description: start.description.clone(),
             steps: Vec::new(),
-            has_faults: false,
             message_delay: start.message_delay(),
             operations: vec![None; script.operations.len()],
             messages: Vec::new(),
@@ -92,7 +89,6 @@ impl Replay {
             })
         };
         self.steps.push((self.lab.now(), text::describe_step(script, step, has_held_write)));
-        self.has_faults |= !matches!(step, RunStep::Begin { .. } | RunStep::Deliver(_));
         // Each arm gives the time until the step has had its effect, in units of half a message delay. Messages are
         // held halfway, so a released message needs one unit to arrive. A new request or a duplicate needs two.
         let half_delays = match step {
