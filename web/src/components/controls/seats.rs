@@ -27,15 +27,18 @@ pub(super) fn seats(ring: &RingFrame) -> Html {
     let sentence = if ring.is_forecast {
         text!("At worst, R: {read}. W: {written}. In both: {shared}.")
     } else {
-        text!("R: {read}. W: {written}. In both: {shared}.")
+        text!("Answered the read: {read}. Has the write: {written}. In both: {shared}.")
     };
-    let row = |letter: &'static str, class: &'static str, has: fn(&HolderFrame) -> bool| {
+    // A write reaches more than W replicas, so only the rows of the forecast are named after the quorum sizes.
+    let [read_label, written_label] =
+        if ring.is_forecast { ["R", "W"] } else { [text!("read" in "a copy"), text!("written")] };
+    let row = |label: &'static str, class: &'static str, has: fn(&HolderFrame) -> bool| {
         let seat = |holder: &HolderFrame| {
             html! {
                 <i class={classes!(has(holder).then_some(class), holder.fallback_for.map(|_| "is-fallback"))} />
             }
         };
-        html! { <div><b>{ letter }</b>{ for holders.iter().map(seat) }</div> }
+        html! { <div><b>{ label }</b>{ for holders.iter().map(seat) }</div> }
     };
     html! {
         <div class={classes!("seats", ring.is_forecast.then_some("is-forecast"))} role="img"
@@ -43,8 +46,8 @@ pub(super) fn seats(ring: &RingFrame) -> Html {
             if holders.len() <= MAX_NAMED_REPLICAS {
                 <div><b />{ for holders.iter().map(|holder| html! { <span>{ holder.node.to_string() }</span> }) }</div>
             }
-            { row("R", "is-read", |holder| holder.is_read) }
-            { row("W", "is-written", |holder| holder.has_write) }
+            { row(read_label, "is-read", |holder| holder.is_read) }
+            { row(written_label, "is-written", |holder| holder.has_write) }
         </div>
     }
 }

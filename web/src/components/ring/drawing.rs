@@ -21,6 +21,8 @@ use ringside_viewer::pictures::ring::{Arrangement, HEIGHT, HOLDER_RADIUS, Spot, 
 
 /// The maximum number of characters of a value that fit inside a node's disc.
 const MAX_VALUE_LENGTH: usize = 7;
+/// The maximum number of characters of a value in a note.
+const MAX_NOTE_LENGTH: usize = 14;
 /// The notes "written" and "read" are shown only if the key has at most this many holders.
 const MAX_ANNOTATED_HOLDERS: usize = 5;
 /// Nodes that do not hold the key are labelled with their name only if the ring has at most this many nodes.
@@ -176,25 +178,26 @@ fn node_group(
     }
 }
 
-/// Renders the values that a holder has. For a long value only the mark is drawn here, and `notes` puts the text below
-/// the node's name.
+/// Renders the values that a holder has. If their text is too long for the disc, only the marks are drawn here, and
+/// `notes` puts the text below the node's name.
 fn held_values(holder: &HolderFrame) -> Html {
-    match long_value(holder) {
-        Some(value) => {
-            html! { <g><g key={value} class="held">{ mark(Some(value), 0.0, 0.0, 36.0) }</g></g> }
-        }
-        None => value_marks(
-            &holder.versions.iter().map(|version| version.value.clone()).collect::<Vec<_>>(),
-            -10.0,
-            MAX_VALUE_LENGTH,
-        ),
+    let values = values_of(holder);
+    match outside_text(&values) {
+        Some(text) => html! { <g><g key={text} class="held">{ marks(&values, 0.0) }</g></g> },
+        None => value_marks(&values, -10.0, MAX_VALUE_LENGTH),
     }
 }
 
-/// Returns the node's value if it has exactly one, and that value is too long for the disc.
-fn long_value(holder: &HolderFrame) -> Option<&str> {
-    let [only_version] = holder.versions.as_slice() else { return None };
-    only_version.value.as_deref().filter(|value| value.chars().count() > MAX_VALUE_LENGTH)
+/// Lists the values of a holder. A value of `None` is a tombstone.
+fn values_of(holder: &HolderFrame) -> Vec<Option<String>> {
+    holder.versions.iter().map(|version| version.value.clone()).collect()
+}
+
+/// Returns the text for a holder's values if that text does not fit inside the disc.
+fn outside_text(values: &[Option<String>]) -> Option<String> {
+    let is_long = |value: &String| value.chars().count() > MAX_VALUE_LENGTH;
+    let is_outside = values.len() > 1 || values.iter().flatten().any(is_long);
+    is_outside.then(|| describe_values(values, MAX_NOTE_LENGTH))
 }
 
 /// Lists the notes to show below a node's name.
@@ -209,7 +212,7 @@ fn notes(
         notes.extend(is_coordinator.then(|| text!("forwards it").to_owned()));
         return notes;
     };
-    notes.extend(long_value(holder).map(|value| shortened(&format::client_text(value), 14)));
+    notes.extend(outside_text(&values_of(holder)));
     if props.ring.holders.len() <= MAX_ANNOTATED_HOLDERS && !props.ring.is_forecast {
         notes.extend(holder.has_write.then(|| text!("written").to_owned()));
         notes.extend(holder.is_read.then(|| text!("read" in "a copy").to_owned()));
@@ -257,16 +260,31 @@ fn wrap_note(note: &str, max_length: usize) -> Vec<String> {
     }
 }
 
-/// Renders the marks of up to three values side by side at height `y`, followed by a plus sign if there are more
-/// values. A text below the marks gives the number of values. If there is only one value, the text is that
-/// value, shortened to `max_length` characters. A value of `None` is a tombstone.
-pub(super) fn value_marks(values: &[Option<String>], y: f64, max_length: usize) -> Html {
-    let label_text = match values {
-        [] => return label("soft", 0.0, y + 10.0, text!("nothing").to_owned()),
+/// Returns the only value, shortened to `max_length` characters, or else the number of values.
+fn describe_values(values: &[Option<String>], max_length: usize) -> String {
+    match values {
         [None] => text!("deleted").to_owned(),
         [Some(value)] => shortened(&format::client_text(value), max_length),
         several => text!("{number} values", number = several.len()),
-    };
+    }
+}
+
+/// Renders the marks of values at height `y`, and below them a text of at most `max_length` characters. A value of
+/// `None` is a tombstone.
+pub(super) fn value_marks(values: &[Option<String>], y: f64, max_length: usize) -> Html {
+    if values.is_empty() {
+        return label("soft", 0.0, y + 10.0, text!("nothing").to_owned());
+    }
+    let text = describe_values(values, max_length);
+    let class = if text.chars().count() > MAX_VALUE_LENGTH { "long" } else { "word" };
+    html! {
+        // The `key` attribute makes Yew create a new element for a new value, which restarts the arrival animation.
+        <g><g key={text.clone()} class="held">{ marks(values, y) }{ label(class, 0.0, y + 29.0, text) }</g></g>
+    }
+}
+
+/// Renders the marks of up to three values side by side at height `y`, followed by a plus sign if there are more values.
+fn marks(values: &[Option<String>], y: f64) -> Html {
     let slot_count = values.len().min(4) as f64;
     let size = match values.len() {
         1 => 30.0,
@@ -277,14 +295,12 @@ pub(super) fn value_marks(values: &[Option<String>], y: f64, max_length: usize) 
     let placed_mark =
         |(value, index): (&Option<String>, u8)| mark(value.as_deref(), x(index), y, size);
     html! {
-        // The `key` attribute makes Yew create a new element for a new value, which restarts the arrival animation.
-        <g><g key={label_text.clone()} class="held">
+        <>
             { for values.iter().zip(0..3).map(placed_mark) }
             if values.len() > 3 {
                 { label("word", x(3), y + 6.0, "+".to_owned()) }
             }
-            { label(if label_text.chars().count() > MAX_VALUE_LENGTH { "long" } else { "word" }, 0.0, y + 29.0, label_text) }
-        </g></g>
+        </>
     }
 }
 

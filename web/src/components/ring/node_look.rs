@@ -38,7 +38,7 @@ pub(super) fn appearance(
             Some(count!(u64::from(*held), "# hint for {target}", "# hints for {target}"))
         }
         _ if let Some(person) = side => Some(text!("with {who}", who = person.name())),
-        _ if behind > 0 => Some(text!("{keys} stale", keys = behind)),
+        _ if behind > 0 => Some(count!(behind, "# stale key", "# stale keys")),
         _ if frame.cuts.is_empty() && !suspected_by(frame, node.id).is_empty() => {
             Some(text!("suspected").to_owned())
         }
