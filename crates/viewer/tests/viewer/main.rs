@@ -10,6 +10,7 @@ mod faults;
 mod files;
 mod first_visit;
 mod harness;
+mod held_messages;
 mod lesson_pictures;
 mod lessons;
 mod loading;
