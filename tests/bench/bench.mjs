@@ -28,8 +28,8 @@ const VIEWPORT = { width: 1366, height: 768 };
 /** Scenes: an address, or the nodes and a load whose mean messages in flight are rate x messages x delay. */
 const SCENES = [
   { name: 'the scenario `healthy`', address: '#?scenario=healthy', limits: { 4: 40 } },
-  { name: '10 nodes', nodes: 10, rate: 480, limits: { 1: 5, 4: 12 } },
-  { name: '100 nodes', nodes: 100, rate: 3_200, limits: { 1: 12 } },
+  { name: '10 nodes, with about 300 messages in flight', nodes: 10, rate: 480, limits: { 1: 5, 4: 12 } },
+  { name: '100 nodes, with about 2,000 messages in flight', nodes: 100, rate: 3_200, limits: { 1: 12 } },
   // Two seconds of this run are some 15,000 events.
   { name: 'the zoomable diagram, 2 s of 10 nodes', nodes: 10, rate: 480, wider: 4, limits: { 1: 12 } },
 ];
@@ -120,7 +120,7 @@ async function traceFrames(browser, page) {
   return { rate: (work.length / TRACED) * 1e3, p50: quantile(work, 0.5), p95: quantile(work, 0.95) };
 }
 
-/** Measures the frames of a scene, and the messages in flight. */
+/** Measures the frames of a scene. */
 async function frames(browser, base, scene, throttle) {
   const { page } = await open(browser, base, scene.address ?? crowded(scene), { throttle });
   if (scene.wider) {
@@ -129,10 +129,8 @@ async function frames(browser, base, scene, throttle) {
     for (let step = 0; step < scene.wider; step += 1) await button(page, 'Wider window').click();
   }
   const work = await traceFrames(browser, page);
-  await show(page, 'Log');
-  const flying = await page.getByRole('tab', { name: /^In flight \d+/ }).innerText();
   await page.context().close();
-  return { scene: scene.name, throttle, flying: Number(flying.match(/\d+/)[0]), ...work, limit: scene.limits[throttle] };
+  return { scene: scene.name, throttle, ...work, limit: scene.limits[throttle] };
 }
 
 /** Measures the frames of a view. */

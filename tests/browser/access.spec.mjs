@@ -31,8 +31,6 @@ async function* screens(ringside) {
     await show(page, name);
     yield name;
   }
-  await page.getByRole('tab', { name: /In flight/ }).click();
-  yield 'In flight';
   await show(page, 'Nodes and links');
   await ringside.click('More faults');
   yield 'More faults';
@@ -274,12 +272,10 @@ test('forced colours leave every state distinguishable', async ({ page }) => {
   await expect(ringside.ring).toContainText('down');
   await expect(ringside.ring).toHaveAccessibleName(/partitioned/);
 
-  // The selected tab differs from the others, in the views and in the lists.
+  // The selected tab differs from the others.
   const style = (locator, name) => locator.evaluate((element, name) => getComputedStyle(element)[name], name);
   const tab = (name) => page.getByRole('tab', { name });
   expect(await style(tab('Ring'), 'borderBottomWidth')).not.toBe(await style(tab('Messages'), 'borderBottomWidth'));
-  await show(page, 'Log');
-  expect(await style(tab('Event log'), 'borderBottomColor')).not.toBe(await style(tab(/In flight/), 'borderBottomColor'));
 
   // Tracks and bars are painted: the browser would drop a background that is a gradient.
   await show(page, 'Workload');

@@ -75,21 +75,31 @@ test('a preset sets the mix of the workload, and another mix is no longer that p
   await expect(preset).toHaveValue('own');
 });
 
-test('a message can be held, released and dropped', async ({ page }) => {
+test('a message can be held, dropped and delivered by keyboard', async ({ page }) => {
   const ringside = await Ringside.open(page);
   await ringside.ask('Write', { value: 'blue' });
-  for (let step = 0; step < 12; step += 1) {
-    await show(page, 'Log');
-    await page.getByRole('tab', { name: /In flight/ }).click();
-    if ((await page.getByRole('button', { name: /^Hold write/ }).count()) === 2) break;
-    await ringside.click('Step');
-  }
-  await page.getByRole('button', { name: /^Hold write/ }).first().click();
-  await page.getByRole('button', { name: /^Drop write/ }).last().click();
-  await expect(page.getByRole('button', { name: /^Release write/ })).toHaveCount(1);
+  await ringside.pause();
+  const moving = page.getByRole('button', { name: /^Hold the message .*: write$/ });
+  const held = page.getByRole('button', { name: /^Held message .*: write$/ });
+  const menu = page.getByRole('group', { name: /^Held message/ });
+  for (let step = 0; step < 12 && (await moving.count()) < 2; step += 1) await ringside.click('Step');
+
+  await moving.first().press('Enter');
+  await expect(menu).toBeFocused();
+  await expect(menu.getByRole('button')).toHaveText(['Deliver', 'Drop', 'Duplicate', 'Delay 100 ms']);
+  await page.keyboard.press('Escape');
+  await expect(held).toBeFocused();
+
+  await moving.press('Enter');
+  await expect(menu).toBeFocused();
+  for (const key of ['Tab', 'Tab', 'Enter']) await page.keyboard.press(key);
+  await expect(held).toHaveCount(1);
   expect(await ringside.outcome()).toBeUndefined();
-  await page.getByRole('button', { name: /^Release write/ }).click();
-  await expect(page.getByRole('button', { name: /^Hold write/ })).toHaveCount(1);
+
+  await held.press('Enter');
+  await expect(menu).toBeFocused();
+  for (const key of ['Tab', 'Enter']) await page.keyboard.press(key);
+  await expect(moving).toHaveCount(1);
   expect((await ringside.stepToTheEnd()).words).toContain('ok: 2 of 3');
 });
 

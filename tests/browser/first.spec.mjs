@@ -33,7 +33,7 @@ test('a student sees a stale value without a click, prevents it, and goes throug
   await runUntilVisible(ringside.button('Play'), SLOWLY);
   await expect(ringside.sentence).toHaveText(said);
   await expect(ringside.ring).toContainText(/it readblue.*missedyellow/);
-  await expect(seats(page)).toHaveAccessibleName('R: E. W: A, C. In both: none.');
+  await expect(seats(page)).toHaveAccessibleName('Answered the read: E. Has the write: A, C. In both: none.');
   await expect(page).toHaveTitle('A write, then an immediate read · Ringside');
 
   await ringside.click('R 1 → 2');
@@ -115,10 +115,14 @@ test('a line partitions the ring, a second click crashes a node, and a click hol
   const ringside = await atFirstAnswer(page);
   const write = page.getByRole('button', { name: 'Hold the message from A to E: write' });
   await write.click();
-  await expect(write).toHaveAttribute('aria-pressed', 'true');
+  const menu = page.getByRole('group', { name: 'Held message from A to E: write' });
+  await expect(menu).toBeFocused();
+  await expect(ringside.button('Why?')).toBeVisible();
+  expect(await violations(page)).toEqual([]);
+  await menu.getByRole('button', { name: 'Deliver' }).click();
   await ringside.pause();
-  await write.first().press('Enter');
-  await expect(write.first()).toHaveAttribute('aria-pressed', 'false');
+  await expect(menu).toBeHidden();
+  await expect(write).toBeVisible();
 
   await settle(page);
   const node = await ringside.node('B').boundingBox();

@@ -3,23 +3,8 @@ import { expectNoViolations } from './axe.mjs';
 import { expect, test } from './clock.mjs';
 import { Ringside, openRun, show } from './ringside.mjs';
 
-const log = (ringside) => ringside.page.getByRole('tab', { name: 'Event log' });
-
-/** Writes a value and steps until a write is in flight; returns the page object and the name of the first write. */
-async function withWrite(page) {
-  const ringside = await Ringside.open(page);
-  await ringside.ask('Write', { value: 'blue' });
-  await show(page, 'Log');
-  await page.getByRole('tab', { name: /In flight/ }).click();
-  const holds = page.getByRole('button', { name: /^Hold write/ });
-  for (let step = 0; step < 12 && (await holds.count()) < 2; step += 1) await ringside.click('Step');
-  const name = (await holds.first().getAttribute('aria-label')).slice('Hold '.length);
-  return { ringside, name };
-}
-
 async function logSays(ringside, words) {
   await show(ringside.page, 'Log');
-  await log(ringside).click();
   await expect(ringside.log).toContainText(words);
 }
 
@@ -153,8 +138,7 @@ test.describe('the scenario editor', () => {
 });
 
 test('axe finds nothing in the faults and the editor', async ({ page }) => {
-  const { ringside, name } = await withWrite(page);
-  await ringside.click(`More for ${name}`);
+  const ringside = await Ringside.open(page);
   await ringside.choose('A', 'B');
   const link = await moreFaults(ringside);
   await slide(link.getByRole('slider', { name: 'Loses' }), 12);

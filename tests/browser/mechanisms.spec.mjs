@@ -135,13 +135,9 @@ test('with gossip on, its messages are shown', async ({ page }) => {
   const ringside = await Ringside.open(page);
   await ringside.showMechanisms();
   await ringside.switch('Gossip').click();
-  await show(page, 'Log');
-  await page.getByRole('tab', { name: /In flight/ }).click();
-  const flights = page.getByRole('tabpanel', { name: /In flight/ });
-  for (let step = 0; step < 40 && !(await flights.innerText()).includes('gossip'); step += 1) {
-    await ringside.click('Step');
-  }
-  await expect(flights).toContainText(/gossip\s*[A-E] → [A-E]/);
+  const dots = page.locator('.background-message');
+  for (let step = 0; step < 40 && (await dots.count()) === 0; step += 1) await ringside.click('Step');
+  await expect(dots.first()).toBeVisible();
   await ringside.look('Messages');
   await ringside.click('Details');
   const family = ringside.button('gossip');

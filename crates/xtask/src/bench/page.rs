@@ -61,9 +61,8 @@ fn table(report: &Value, [first, all]: [u64; 2]) -> String {
     for frame in report["frames"].as_array().into_iter().flatten() {
         rows.push([
             format!(
-                "work per frame: {}, with {} messages in flight (CPU throttled {}x)",
+                "work per frame: {} (CPU throttled {}x)",
                 frame["scene"].as_str().unwrap_or_default(),
-                frame["flying"],
                 frame["throttle"]
             ),
             frame_work(frame),
@@ -166,7 +165,7 @@ mod tests {
     fn the_table_has_one_row_per_aim() {
         let report = serde_json::json!({
             "first": { "visits": 7, "p50": 1230.0 },
-            "frames": [{ "scene": "10 nodes", "throttle": 4, "flying": 301, "rate": 58.2, "p50": 3.0, "p95": 5.25, "limit": 16 }],
+            "frames": [{ "scene": "10 nodes", "throttle": 4, "rate": 58.2, "p50": 3.0, "p95": 5.25, "limit": 16 }],
             "ten": { "took_s": 61.0, "long_tasks": 0, "longest_ms": 0.0, "seeks": 60, "seek_p50": 20.0, "seek_p90": 44.4 },
             "views": [{ "view": "Twins", "throttle": 4, "aim": "25 ms", "rate": 60.0, "p50": 2.0, "p95": 9.0,
                 "beside": { "rate": 30.0, "p50": 8.0, "p95": 40.0 } }],
@@ -180,7 +179,7 @@ mod tests {
             "{table}"
         );
         assert!(
-            lines[2].contains("301 messages in flight (CPU throttled 4x)")
+            lines[2].contains("10 nodes (CPU throttled 4x)")
                 && lines[2].contains("5.2 ms (3.0), 58 frames a second | 16 ms"),
             "{table}"
         );
