@@ -108,7 +108,9 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
                 }
                 <FlyingMessages arrangement={arrangement.clone()} playing={model.playing} note={answer_note} />
             </div>
-            { open_node_menu(runtime, model, &arrangement) }
+            if let Some(menu) = open_node_menu(runtime, model, &arrangement) {
+                { menu }
+            }
         </section>
     }
 }
