@@ -206,13 +206,17 @@ fn the_slo_status_and_the_alert_marks_change_at_the_same_time() {
         seen += all.len();
         timeline.seek(Instant::ZERO);
         for mark in &all {
-            assert_eq!(timeline.next_mark(Some(MarkKind::Alert)), Some(mark), "{name}");
+            assert_eq!(timeline.next_mark(|kind| kind == MarkKind::Alert), Some(mark), "{name}");
             timeline.seek(mark.at);
             assert!(alerts(&timeline).contains(&mark.at));
         }
-        assert_eq!(timeline.next_mark(Some(MarkKind::Alert)), None);
+        assert_eq!(timeline.next_mark(|kind| kind == MarkKind::Alert), None);
         for mark in all.iter().rev().skip(1) {
-            assert_eq!(timeline.previous_mark(Some(MarkKind::Alert)), Some(mark), "{name}");
+            assert_eq!(
+                timeline.previous_mark(|kind| kind == MarkKind::Alert),
+                Some(mark),
+                "{name}"
+            );
             timeline.seek(mark.at);
         }
     }
@@ -244,7 +248,7 @@ fn an_alert_has_its_mark_in_time_where_no_client_does_anything() {
     assert!(marks(&timeline, MarkKind::Fault).last().is_some_and(|mark| mark.at > alert.at));
     assert!(timeline.marks().is_sorted_by_key(|mark| (mark.at, mark.entry_number)));
     timeline.seek(Instant::from_us(alert.at.as_us() - 1));
-    assert_eq!(timeline.next_mark(Some(MarkKind::Alert)), Some(&alert));
+    assert_eq!(timeline.next_mark(|kind| kind == MarkKind::Alert), Some(&alert));
 }
 
 #[test]

@@ -120,14 +120,14 @@ fn marks_are_found_once_in_both_directions() {
     assert!(times.len() >= 6 && all.is_sorted_by_key(|mark| mark.entry_number));
     timeline.seek(ms(0));
     let mut forward = Vec::new();
-    while let Some(&mark) = timeline.next_mark(Some(MarkKind::Fault)) {
+    while let Some(&mark) = timeline.next_mark(|kind| kind == MarkKind::Fault) {
         assert!(timeline.seek_entry(mark.entry_number));
         assert_eq!(timeline.now(), mark.at);
         forward.push(mark.at);
     }
     assert_eq!(forward, times);
     let mut backward = vec![timeline.now()];
-    while let Some(&mark) = timeline.previous_mark(Some(MarkKind::Fault)) {
+    while let Some(&mark) = timeline.previous_mark(|kind| kind == MarkKind::Fault) {
         assert!(timeline.seek_entry(mark.entry_number));
         backward.push(mark.at);
     }

@@ -6,7 +6,7 @@
 
 use ringside_lab::guarantees::{Invariant, Violation};
 use ringside_lab::staleness::Timescale;
-use ringside_lab::timeline::{Column, Mark, MarkKind};
+use ringside_lab::timeline::{Column, Mark};
 use ringside_lab::{Command, Duration, Instant, MessageId, NodeId, Person, RequestId};
 
 use crate::features::advisor::AdvisorMessage;
@@ -33,7 +33,6 @@ use crate::state::offer::Offer;
 use crate::state::request_form::Verb;
 use crate::state::speed::SpeedChoice;
 use crate::state::theme::Theme;
-use crate::state::time::Stride;
 use crate::state::view::ViewKind;
 use crate::workers::WorkerKind;
 use crate::{FeatureMessage, Part, Timer};
@@ -73,7 +72,7 @@ pub enum Message {
     Notify(Notice),
     /// Removes the notice.
     DismissNotice,
-    /// Stops time and explains the outcome of an operation, or its state so far.
+    /// Stops time, and opens the Messages view on an operation, with the card "Why?" beside it.
     Explain(RequestId),
     /// Changes the request form.
     Form(FormMessage),
@@ -207,10 +206,6 @@ pub enum SelectionMessage {
     SetKey(String),
     /// Selects an operation and its key.
     SelectOperation(RequestId),
-    /// Selects the user's own last operation.
-    SelectOwnOperation,
-    /// Sets whether the selection automatically moves to the run's latest operations.
-    SetFollowing(bool),
     /// Holds a message in flight and opens its menu, or closes that menu if it is open.
     ToggleMessageMenu(MessageId),
     /// Closes the menu of a node or a message.
@@ -221,8 +216,6 @@ pub enum SelectionMessage {
     OpenNodeMenu(NodeId),
     /// Deselects all nodes, and closes the open menu.
     ClearNodes,
-    /// Highlights these nodes, because a sentence of an explanation refers to them.
-    Highlight(Vec<NodeId>),
 }
 
 /// A change to the open view, panel or dialog, or to a preference.
@@ -261,45 +254,27 @@ pub enum TimeMessage {
     Play(bool),
     /// Sets the speed, and stores it for the next visit.
     SetSpeed(SpeedChoice),
-    /// Steps forward by one `Stride`: an event, a message or an operation.
-    StepForward(Stride),
-    /// Steps back by one `Stride`.
-    StepBack(Stride),
-    /// Seeks to this moment while the user drags the scrubber, the slider that moves through time.
-    Scrub(Instant),
-    /// Ends the drag, and shows a summary of how the cluster has changed since the drag began.
-    ReleaseScrubber,
-    /// Seeks to the start of the run.
-    ToStart,
+    /// Steps forward by one event.
+    StepForward,
+    /// Steps back by one event.
+    StepBack,
+    /// Seeks to this moment, or to the furthest moment that the run has reached if that is earlier.
+    ToMoment(Instant),
     /// Seeks to the furthest moment that the run has reached.
     ToEnd,
-    /// Seeks to the next mark of the chosen kind.
-    ToNextMark,
-    /// Seeks to the previous mark of the chosen kind.
-    ToPreviousMark,
     /// Seeks to a mark and selects its operation.
     ToMark(Mark),
-    /// Seeks to just after the journal entry with this number and time.
-    ToEntry(u64, Instant),
     /// Seeks to a column of the timeline, and selects the column's operation. A column stands for one or more
-    /// consecutive events. `None` seeks to the start.
-    ToColumn(Option<Column>),
+    /// consecutive events.
+    ToColumn(Column),
     /// Seeks to a moment and selects an operation there.
     ToOperation(Instant, RequestId),
     /// Seeks to the event that broke an invariant, and explains the violation.
     ToEvidence(Invariant, Violation),
-    /// Seeks to a mark and explains its operation there.
-    ExplainAt(Mark),
     /// Shows the branch with this index, at the moment at which the user left it.
     SwitchBranch(usize),
     /// Runs as fast as possible to collect measurements: to the end of the open challenge, or else for a thousand reads.
     RunToMeasure,
-    /// Chooses the kind of mark that `ToNextMark` and `ToPreviousMark` seek to. `None` means any kind.
-    SetMarkKind(Option<MarkKind>),
-    /// Chooses the unit in which the time controls step.
-    SetStride(Stride),
-    /// Closes the summary of what changed in the last jump in time.
-    DismissJumpSummary,
 }
 
 /// An event of the browser.
@@ -330,7 +305,7 @@ pub enum Shortcut {
         forward: bool,
     },
     /// The forward or back key of a presenter's remote. The key moves through the open lesson, story, example or tour.
-    /// If none of these is open, the key steps by the chosen `Stride`. As an exception, the forward key performs the
+    /// If none of these is open, the key steps by one event. As an exception, the forward key performs the
     /// caption's offered action instead of stepping, if the caption offers one.
     RemoteKey {
         /// Whether the direction is forward.

@@ -11,11 +11,13 @@ use ringside_lab::guarantees::InvariantStatus;
 use ringside_lab::ring::{Caption, RingFrame};
 use ringside_lab::slo::SloStatus;
 use ringside_lab::story::opening::OpeningStage;
-use ringside_lab::{Command, NodeId, Scenario};
+use ringside_lab::timeline::Mark;
+use ringside_lab::{Command, Instant, NodeId, Scenario};
 
 use crate::Part;
 use crate::features::advisor::AdvisorState;
 use crate::features::example::{ExampleFrame, HistoryFrame};
+use crate::features::explanations::Why;
 use crate::features::find::FindState;
 use crate::features::gossip::GossipFrame;
 use crate::features::hash_ring::HashRingFrame;
@@ -45,7 +47,6 @@ use crate::state::selection::Selection;
 use crate::state::slide::Slide;
 use crate::state::speed::SpeedChoice;
 use crate::state::story::StoryState;
-use crate::state::time::{Seeking, TimeState};
 use crate::state::timeline_position::TimelinePosition;
 use crate::state::tour::TourPosition;
 
@@ -62,10 +63,10 @@ pub struct ViewModel {
     pub playing: bool,
     /// The chosen speed.
     pub speed: SpeedChoice,
-    /// The progress of the seek, while there is one.
-    pub seeking: Option<Seeking>,
-    /// The state of the time controls.
-    pub time: TimeState,
+    /// The moment that a seek is passing through, while a seek is under way.
+    pub seeking: Option<Instant>,
+    /// The mark that the user has just jumped to, if any.
+    pub reached_mark: Option<Mark>,
     /// The selected key, operation and nodes.
     pub selection: Selection,
     /// Whether the selection automatically moves to the run's latest operations, or `None` while a story controls the
@@ -196,6 +197,8 @@ pub struct Snapshot {
     pub slo_status: Rc<SloStatus>,
     /// The checkers' verdict on the selected key.
     pub verdict: KeyVerdict,
+    /// The explanation of the selected operation, while the card "Why?" is open.
+    pub why: Option<Rc<Why>>,
     /// Each guarantee with its status in this run, while the Guarantees panel is open.
     pub guarantees: Option<Rc<Vec<InvariantStatus>>>,
     /// The detailed measurements of staleness.

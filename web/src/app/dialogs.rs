@@ -19,7 +19,7 @@ pub(super) fn overlays(_: &Runtime, model: &ViewModel) -> Html {
             <Explainer snapshot={snapshot.clone()} />
             <DropTarget />
             <StepAnnouncer lines={snapshot.log.clone()} now={snapshot.frame.now} playing={model.playing}
-                jumped={model.time.jump.is_some()} />
+                jumped={model.reached_mark.is_some()} />
         </>
     }
 }

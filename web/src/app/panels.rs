@@ -4,7 +4,7 @@ use ringside_lab::guarantees::Strength;
 use ringside_lab::model_checking::Question;
 use ringside_viewer::ViewModel;
 use ringside_viewer::state::disclosures::Disclosure;
-use ringside_viewer::state::layout::{DisplayMode, SidePanel};
+use ringside_viewer::state::layout::DisplayMode;
 use yew::prelude::*;
 
 use crate::components::checklist::ChecklistPanel;
@@ -14,11 +14,10 @@ use crate::components::controls::{
 use crate::components::invariants::InvariantsPanel;
 use crate::components::lessons::lesson_panel;
 use crate::components::model_checking::Proof;
-use crate::components::operation::{Counters, Lists, OperationPanel, ReplicasPanel};
+use crate::components::operation::{Counters, Lists};
 use crate::components::shell::RunPanel;
-use crate::components::staleness::{SloPanel, VerdictPanel};
-use crate::components::time::{MarkJumps, TimeBar, Transport, WhyPanel};
-use crate::components::widgets::Panel;
+use crate::components::staleness::SloPanel;
+use crate::components::why::WhyCard;
 use crate::runtime::Runtime;
 
 pub(super) fn request(_: &Runtime, model: &ViewModel) -> Html {
@@ -29,28 +28,15 @@ pub(super) fn request(_: &Runtime, model: &ViewModel) -> Html {
     }
 }
 
-pub(super) fn operation(_: &Runtime, model: &ViewModel) -> Html {
-    let frame = &model.snapshot.frame;
-    html! {
-        <>
-            if let Some(why) = &model.time.explanation {
-                <WhyPanel why={why.clone()} />
-            }
-            <OperationPanel operation={frame.operation.clone()} now={frame.now} playing={model.playing}
-                is_explicitly_selected={model.selection.operation.is_some()} is_following={model.follows_latest} />
-            <ReplicasPanel key_frame={frame.key.clone()} form={model.form.clone()} />
-        </>
-    }
+pub(super) fn why(_: &Runtime, model: &ViewModel) -> Html {
+    html! { <WhyCard snapshot={model.snapshot.clone()} /> }
 }
 
 pub(super) fn guarantees(_: &Runtime, model: &ViewModel) -> Html {
     let snapshot = &model.snapshot;
     html! {
-        <>
-            <InvariantsPanel list={snapshot.guarantees.clone()} selected={model.selection.key.clone()}
-                proofs={snapshot.model_check_results.clone()} quorum={snapshot.frame.quorum} />
-            <VerdictPanel verdict={snapshot.verdict.clone()} />
-        </>
+        <InvariantsPanel list={snapshot.guarantees.clone()} selected={model.selection.key.clone()}
+            proofs={snapshot.model_check_results.clone()} quorum={snapshot.frame.quorum} />
     }
 }
 
@@ -88,21 +74,6 @@ pub(super) fn network(_: &Runtime, model: &ViewModel) -> Html {
 
 pub(super) fn mechanisms(_: &Runtime, model: &ViewModel) -> Html {
     html! { <MechanismsPanel snapshot={model.snapshot.clone()} disclosures={model.layout.disclosures} /> }
-}
-
-pub(super) fn time(_: &Runtime, model: &ViewModel) -> Html {
-    let snapshot = &model.snapshot;
-    let position = &snapshot.position;
-    let now = snapshot.frame.now;
-    html! {
-        <Panel name="time-controls" title={SidePanel::Time.title()}>
-            <Transport speed={model.speed} pace={snapshot.pace}
-                passed={snapshot.skipped_time} stride={model.time.stride} {now} />
-            <MarkJumps ticks={position.mark_counts.clone()} kind={model.time.mark_kind} runs={position.runs.clone()}
-                shown={position.shown_run} />
-            <TimeBar position={position.clone()} {now} seeking={model.seeking} jump={model.time.jump.clone()} />
-        </Panel>
-    }
 }
 
 pub(super) fn run(_: &Runtime, model: &ViewModel) -> Html {

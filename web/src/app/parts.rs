@@ -56,8 +56,8 @@ pub(crate) fn load(part: Part) -> Loading<PartCode> {
 fn load_panel(panel: SidePanel) -> Loading<PartCode> {
     match panel {
         SidePanel::Request => lazy!(panels: PartCode = components(panels::request)),
-        SidePanel::Operation => {
-            lazy!(operation: PartCode = both::<Explanations>(panels::operation))
+        SidePanel::Why => {
+            lazy!(operation: PartCode = both::<Explanations>(panels::why))
         }
         SidePanel::Guarantees => lazy!(panels: PartCode = components(panels::guarantees)),
         SidePanel::Slos => lazy!(panels: PartCode = components(panels::slos)),
@@ -68,7 +68,6 @@ fn load_panel(panel: SidePanel) -> Loading<PartCode> {
         SidePanel::Workload => lazy!(panels: PartCode = components(panels::workload)),
         SidePanel::Network => lazy!(panels: PartCode = components(panels::network)),
         SidePanel::Mechanisms => lazy!(panels: PartCode = components(panels::mechanisms)),
-        SidePanel::Time => lazy!(panels: PartCode = components(panels::time)),
         SidePanel::Run => lazy!(run: PartCode = components(panels::run)),
         SidePanel::Checklist => lazy!(panels: PartCode = components(panels::checklist)),
     }

@@ -19,4 +19,5 @@ pub(crate) mod shell;
 pub(crate) mod staleness;
 pub(crate) mod story;
 pub(crate) mod time;
+pub(crate) mod why;
 pub(crate) mod widgets;

@@ -210,27 +210,23 @@ impl Timeline {
         }
     }
 
-    /// Returns the next mark after the present moment. If `kind` is given, only marks of that kind count.
-    pub fn next_mark(&self, kind: Option<MarkKind>) -> Option<&Mark> {
+    /// Returns the next mark after the present moment. Only marks whose kind `is_wanted` count.
+    pub fn next_mark(&self, is_wanted: impl Fn(MarkKind) -> bool) -> Option<&Mark> {
         let now = self.now();
         let entries_written = self.lab.entries_written();
         let mut future_marks =
             self.marks.iter().filter(|mark| mark.is_ahead_of(now, entries_written));
-        future_marks.find(|mark| kind.is_none_or(|kind| kind == mark.kind))
+        future_marks.find(|mark| is_wanted(mark.kind))
     }
 
-    /// Returns the last mark before the present moment. If `kind` is given, only marks of that kind count. Directly
+    /// Returns the last mark before the present moment. Only marks whose kind `is_wanted` count. Directly
     /// after a seek to an entry, returns the last mark before that entry.
-    pub fn previous_mark(&self, kind: Option<MarkKind>) -> Option<&Mark> {
+    pub fn previous_mark(&self, is_wanted: impl Fn(MarkKind) -> bool) -> Option<&Mark> {
         let is_past = |mark: &&Mark| match self.current_seek() {
             Some(last_seek) => mark.entry_number < last_seek.target_entry,
             None => mark.at < self.now(),
         };
-        self.marks
-            .iter()
-            .rev()
-            .filter(is_past)
-            .find(|mark| kind.is_none_or(|kind| kind == mark.kind))
+        self.marks.iter().rev().filter(is_past).find(|mark| is_wanted(mark.kind))
     }
 
     /// Returns the operation to show if none is selected: the operation of the latest mark between `since` and now, or

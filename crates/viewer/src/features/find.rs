@@ -206,12 +206,8 @@ fn open_found(session: &mut Session, found: &Found) {
     let origin = if has_commands { Origin::Own } else { session.run.origin };
     if session.open_scenario(scenario, origin) {
         let Found { seed, at, caption, .. } = found;
-        // When the seek ends, show the operation that was found. If the event has no operation, show a summary of what
-        // has changed.
-        session.seek(
-            Goal::Moment(*at),
-            found.request.map_or(Arrival::Summarise, Arrival::SummariseAndSelect),
-        );
+        // When the seek ends, show the operation that was found, if the event has one.
+        session.seek(Goal::Moment(*at), found.request.map_or(Arrival::DoNothing, Arrival::Select));
         session.notify(Notice::undoable(text!(
             "Seed {seed}, at {at}: {caption}",
             at = format::moment(*at)

@@ -3,8 +3,6 @@
 //! A `Part` is a piece of the app's code that is downloaded on demand. A `Disclosure` is a collapsible section. A
 //! *family* is a group of network messages, such as gossip. *Stage* is the display mode for projectors.
 
-use std::rc::Rc;
-
 use super::Session;
 use crate::state::disclosures::Disclosure;
 use crate::state::embedding::Embedding;
@@ -57,13 +55,17 @@ impl Session {
         self.store(StorageKey::View, view.name());
     }
 
-    /// Opens a view without storing it as the user's choice. Closes any panel that shows details of the previous view.
+    /// Opens a view without storing it as the user's choice. Closes any panel that belongs to the previous view.
     pub(crate) fn set_view(&mut self, view: ViewKind) {
-        let is_panel_about_view =
-            matches!(self.layout.panel, Some(SidePanel::Details | SidePanel::Measurements));
+        if let Some(before_why) = &mut self.layout.before_why {
+            before_why.view = view;
+        }
+        let is_panel_about_view = matches!(
+            self.layout.panel,
+            Some(SidePanel::Details | SidePanel::Measurements | SidePanel::Why)
+        );
         if view != self.layout.view && is_panel_about_view {
-            self.layout.panel = None;
-            self.close_explanation();
+            self.show_panel(None);
         }
         self.layout.view = view;
     }
@@ -75,9 +77,14 @@ impl Session {
 
     /// Opens `panel` in place of the open panel, or closes the open panel if `panel` is `None`.
     pub(crate) fn show_panel(&mut self, panel: Option<SidePanel>) {
-        // Only the Operation panel shows the explanation of an operation's outcome.
-        if panel != Some(SidePanel::Operation) && self.time.explanation.is_some() {
-            self.close_explanation();
+        if panel != Some(SidePanel::Why)
+            && let Some(before_why) = self.layout.before_why.take()
+        {
+            self.selection.is_following = before_why.was_following;
+            // The Details panel belongs to the Messages view, so that view stays open for it.
+            if panel != Some(SidePanel::Details) {
+                self.layout.view = before_why.view;
+            }
         }
         // The app saves the open disclosures for the next visit, but not the open panel. So save the state of the
         // Mechanisms panel as a disclosure, which makes the panel reopen at the next visit.
@@ -94,10 +101,11 @@ impl Session {
         self.store(StorageKey::Disclosures, &self.layout.disclosures.encode());
     }
 
-    /// Closes the explanation of an operation's outcome, and clears the nodes that the explanation highlighted.
-    pub(crate) fn close_explanation(&mut self) {
-        self.time.explanation = None;
-        self.selection.highlighted = Rc::default();
+    /// Closes the card "Why?" if it is open, and returns to the view from which it was opened.
+    pub(super) fn close_why(&mut self) {
+        if self.layout.panel == Some(SidePanel::Why) {
+            self.show_panel(None);
+        }
     }
 
     /// Goes to a position in a lesson, or ends the lesson for `None`.

@@ -29,7 +29,7 @@ mod url;
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-use ringside_lab::frame::Frame;
+use ringside_lab::timeline::Mark;
 use ringside_lab::{Duration, Lab};
 use ringside_teaching::lesson::Challenge;
 
@@ -59,7 +59,6 @@ use crate::state::slide::Slide;
 use crate::state::speed::SpeedChoice;
 use crate::state::storage::StorageKey;
 use crate::state::story::StoryState;
-use crate::state::time::TimeState;
 use crate::state::tour::TourPosition;
 use crate::state::view::ViewKind;
 use crate::workers::WorkerKind;
@@ -83,11 +82,8 @@ pub struct Session {
     pub(crate) playback: Playback,
     pub(crate) speed: SpeedChoice,
     pacing: Pacing,
-    /// The state of the controls for moving through virtual time.
-    pub(crate) time: TimeState,
-    /// The state of the cluster before the user moved to another time. The app compares it with the state after that
-    /// move, to summarise what has changed.
-    frame_before_jump: Option<Frame>,
+    /// The mark that the user has just jumped to, if any.
+    reached_mark: Option<Mark>,
 
     pub(crate) selection: Selection,
     form: Form,
@@ -137,8 +133,7 @@ impl Session {
             playback: Playback::Paused,
             speed: storage.get(StorageKey::Speed).and_then(SpeedChoice::parse).unwrap_or_default(),
             pacing: Pacing::default(),
-            time: TimeState::default(),
-            frame_before_jump: None,
+            reached_mark: None,
             selection: Selection::default(),
             form: Form::default(),
             drawn_line: None,
@@ -211,7 +206,7 @@ impl Session {
             Message::Layout(message) => self.handle_layout(message),
             Message::Time(message) => self.handle_time(message),
             Message::Browser(message) => self.handle_browser(message),
-            Message::Explain(_) => return Some((Part::Panel(SidePanel::Operation), message)),
+            Message::Explain(_) => return Some((Part::Panel(SidePanel::Why), message)),
             Message::Url(_) => return Some((Part::Url, message)),
             Message::Run(_) | Message::Story(_) => return Some((Part::Navigation, message)),
             Message::Lesson(_) => return Some((Part::Lessons, message)),

@@ -103,7 +103,7 @@ impl Session {
             _ => self.set_playback(Playback::playing_if(plays)),
         }
         if plays {
-            self.time.jump = None;
+            self.reached_mark = None;
             if let Some(story) = &mut self.story {
                 story.narrator.resume();
             }
@@ -115,7 +115,7 @@ impl Session {
         self.complete_seek();
         self.suspend_story();
         self.set_playback(Playback::Paused);
-        self.time.jump = None;
+        self.reached_mark = None;
     }
 
     /// Ends the replay of a link where it is, because the user acts on the run.

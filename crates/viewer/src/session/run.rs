@@ -177,10 +177,9 @@ impl Session {
     /// Discards the state that a change to the run has invalidated, and queues the change for the features.
     pub(super) fn record_change(&mut self, change: Change) {
         if change != Change::Seek {
-            // Forget the summary of the last jump in time, because it describes the run as it was before the change.
-            self.frame_before_jump = None;
-            self.time.jump = None;
-            self.close_explanation();
+            self.reached_mark = None;
+            self.close_why();
+            self.selection.highlighted = Rc::default();
             self.pacing.forget_progress();
             self.url_state.mark_outdated();
         }

@@ -1,26 +1,18 @@
 //! Seeking to another time in the run. A seek works for a few milliseconds at a time, so that the app stays responsive.
 //!
-//! A *landmark* is a kind of event that a seek can search for, such as the end of an operation. A *mark* is one notable
-//! event on the timeline, such as a stale read. The *scrubber* is the slider that moves through time. A *jump* is the
-//! user's move to another time, by one seek or by a drag of the scrubber. The app can then summarise what differs
-//! between the jump's start and its end.
+//! A *landmark* is a kind of event that a seek can search for, such as a step of a Merkle exchange. A *mark* is one
+//! notable event on the timeline, such as a stale read.
 
-use std::rc::Rc;
-
-use ringside_lab::timeline::{FrameDiff, Landmark, Mark, SearchBack, SearchForward, Timeline};
+use ringside_lab::timeline::{Landmark, Mark, SearchBack, SearchForward, Timeline};
 use ringside_lab::{Instant, RequestId};
 use ringside_language::text;
 
 use super::{Playback, Session};
-use crate::state::time::{JumpSummary, Seeking};
-use crate::{Change, Deadline, Message, format};
+use crate::{Change, Deadline, Message};
 
 /// The real time for which a new seek may work before it waits for the next animation frame, in milliseconds. Most
 /// seeks finish within this time.
 const FIRST_BUDGET_MS: f64 = 24.0;
-
-/// The real time after which the progress of a seek is shown, in milliseconds.
-const SHOW_PROGRESS_AFTER_MS: f64 = 150.0;
 
 /// The number of events that a forward search processes between two deadline checks.
 const SLICE_EVENTS: u32 = 200;
@@ -43,18 +35,12 @@ pub(crate) enum Goal {
 pub(crate) enum Arrival {
     /// Do nothing.
     DoNothing,
-    /// Do nothing yet, because the user may still be holding the scrubber.
-    Scrubbing,
-    /// Summarise the changes since the seek began.
-    Summarise,
-    /// Summarise the changes, name this mark in the summary, and select the mark's operation.
-    SummariseMark(Mark),
-    /// Summarise the changes, and select this operation.
-    SummariseAndSelect(RequestId),
+    /// Name this mark, and select its operation.
+    ShowMark(Mark),
     /// Select this operation.
     Select(RequestId),
-    /// Explain the operation of this mark.
-    Explain(Mark),
+    /// Explain this operation.
+    Explain(RequestId),
     /// Show the story's step with this index, and start playback if `should_play` is set.
     ShowStoryStep { index: usize, should_play: bool },
 }
@@ -63,17 +49,11 @@ pub(crate) enum Arrival {
 pub(crate) struct Seek {
     goal: Goal,
     arrival: Arrival,
-    began_ms: f64,
-    /// The run's time after the first slice of work. Progress is measured from this time, because the first slice may
-    /// rewind to a checkpoint.
-    progress_origin: Option<Instant>,
-    /// The operation to select or explain on arrival. A search sets it when it finds its landmark.
-    request: Option<RequestId>,
     /// The timeline from before a forward search. It is restored if nothing is found, so that a failed search does not
     /// extend the run.
     saved_timeline: Option<Timeline>,
-    /// The landmark that was searched for, if the search has failed.
-    missed_landmark: Option<Landmark>,
+    /// Whether the search for a landmark has failed.
+    has_failed: bool,
 }
 
 impl Seek {
@@ -90,39 +70,35 @@ impl Seek {
 
     /// Does one slice of work. Returns whether the seek has ended.
     fn run_slice(&mut self, timeline: &mut Timeline) -> bool {
-        let has_ended = match self.goal {
+        match self.goal {
             Goal::Moment(to) => timeline.seek_slice(to),
             Goal::Entry(entry_number, at) => timeline.seek_entry_slice(entry_number, at),
             Goal::LandmarkBefore(landmark, before_entry) => {
                 match timeline.search_back(landmark, before_entry) {
-                    SearchBack::Found { at, number, request } => {
+                    SearchBack::Found { at, number, .. } => {
                         self.goal = Goal::Entry(number, at);
-                        self.request = request;
                     }
                     SearchBack::ContinueBefore(number) => {
                         self.goal = Goal::LandmarkBefore(landmark, number);
                     }
-                    SearchBack::Nothing => self.missed_landmark = Some(landmark),
+                    SearchBack::Nothing => self.has_failed = true,
                 }
-                self.missed_landmark.is_some()
+                self.has_failed
             }
             Goal::NextLandmark(landmark, until) => {
                 match timeline.search_forward(landmark, SLICE_EVENTS) {
-                    SearchForward::Found { request, .. } => {
-                        self.request = request;
+                    SearchForward::Found { .. } => {
                         self.saved_timeline = None;
                         true
                     }
                     SearchForward::NotYet if timeline.now() <= until => false,
                     SearchForward::NotYet | SearchForward::Nothing => {
-                        self.missed_landmark = Some(landmark);
+                        self.has_failed = true;
                         true
                     }
                 }
             }
-        };
-        self.progress_origin.get_or_insert(timeline.now());
-        has_ended
+        }
     }
 }
 
@@ -138,28 +114,13 @@ impl Session {
         self.set_playback(Playback::Paused);
         // End the opening, which is the scripted write and read that the app plays on a first visit.
         self.run.opening = None;
-        let (request, is_summarised) = match arrival {
-            Arrival::DoNothing | Arrival::ShowStoryStep { .. } => (None, false),
-            Arrival::Scrubbing | Arrival::Summarise => (None, true),
-            Arrival::SummariseMark(mark) => (mark.request, true),
-            Arrival::SummariseAndSelect(request) => (Some(request), true),
-            Arrival::Select(request) => (Some(request), false),
-            Arrival::Explain(mark) => (mark.request, false),
-        };
-        if !is_summarised {
-            self.frame_before_jump = None;
-        } else if self.frame_before_jump.is_none() {
-            self.frame_before_jump = Some(self.lab().frame(&self.selection.focus()));
-        }
+        self.reached_mark = None;
         self.set_playback(Playback::Seeking(Box::new(Seek {
             goal,
             arrival,
-            began_ms: self.now_ms(),
-            progress_origin: None,
-            request,
             saved_timeline: matches!(goal, Goal::NextLandmark(..))
                 .then(|| self.run.timeline.clone()),
-            missed_landmark: None,
+            has_failed: false,
         })));
         self.continue_seek(&self.deadline(FIRST_BUDGET_MS));
     }
@@ -174,112 +135,33 @@ impl Session {
         if !deadline.repeat_until(&mut || seek.run_slice(&mut self.run.timeline)) {
             return;
         }
-        let Seek { arrival, request, missed_landmark, .. } = **seek;
+        let Seek { arrival, has_failed, .. } = **seek;
         self.set_playback(Playback::Paused);
         self.record_change(Change::Seek);
-        self.arrive(arrival, request);
-        if let Some(landmark) = missed_landmark {
-            self.notify_no_effect(describe_missed_landmark(landmark));
+        self.arrive(arrival);
+        if has_failed {
+            self.notify_no_effect(text!(
+                "None was found in this run so far, so the time is unchanged."
+            ));
         }
     }
 
-    /// Performs the `arrival` action of a seek that has ended. `request` is the operation that the seek led to.
-    fn arrive(&mut self, arrival: Arrival, request: Option<RequestId>) {
-        let mut summary = match arrival {
-            Arrival::Summarise | Arrival::SummariseAndSelect(_) => self.summarise_jump(None),
-            Arrival::SummariseMark(mark) => self.summarise_jump(Some(mark)),
-            _ => None,
-        };
-        match (arrival, request) {
-            (Arrival::ShowStoryStep { index, should_play }, _) => {
+    /// Performs the `arrival` action of a seek that has ended.
+    fn arrive(&mut self, arrival: Arrival) {
+        match arrival {
+            Arrival::DoNothing => {}
+            Arrival::ShowMark(mark) => {
+                if let Some(request) = mark.request {
+                    self.select_operation(request);
+                }
+                self.reached_mark = Some(mark);
+            }
+            Arrival::Select(request) => _ = self.select_operation(request),
+            Arrival::Explain(request) => self.post(Message::Explain(request)),
+            Arrival::ShowStoryStep { index, should_play } => {
                 self.show_story_step(index);
                 self.set_playing(should_play);
             }
-            (Arrival::Explain(_), Some(request)) => self.post(Message::Explain(request)),
-            (_, Some(request)) => {
-                let old_key = self.selection.shown_key().map(str::to_owned);
-                let new_key = self.select_operation(request);
-                // If selecting the operation has changed the selected key, the summary says so.
-                if let (Some(summary), Some(old_key), Some(new_key)) =
-                    (&mut summary, old_key, new_key)
-                    && old_key != new_key
-                {
-                    summary.old_and_new_key = Some([old_key, new_key]);
-                }
-            }
-            (_, None) => {}
-        }
-        self.time.jump = summary.map(Rc::new);
-    }
-
-    /// Summarises the changes since the scrubber was grabbed. If a seek is in progress, the summary is made when that
-    /// seek ends.
-    pub(super) fn release_scrubber(&mut self) {
-        if let Playback::Seeking(seek) = &mut self.playback {
-            if seek.arrival == Arrival::Scrubbing {
-                seek.arrival = Arrival::Summarise;
-            }
-        } else if let Some(jump) = self.summarise_jump(None) {
-            self.time.jump = Some(Rc::new(jump));
-        }
-    }
-
-    /// Summarises the changes since the jump began. Returns `None` if the jump led neither to a mark nor to another
-    /// time.
-    fn summarise_jump(&mut self, mark: Option<Mark>) -> Option<JumpSummary> {
-        let start_frame = self.frame_before_jump.take()?;
-        let end_frame = self.lab().frame(&self.selection.focus());
-        if mark.is_none() && start_frame.now == end_frame.now {
-            return None;
-        }
-        let FrameDiff { is_backward, time_apart, changes } = end_frame.diff_from(&start_frame);
-        let destination = mark.map(|mark| {
-            let mark_name = format::capitalised(mark.kind.name());
-            text!("{what} at {at}", at = format::moment(mark.at), what = mark_name)
-        });
-        let time_apart = format::measured_duration(time_apart);
-        Some(JumpSummary {
-            destination: destination.unwrap_or_default(),
-            time_apart: if is_backward {
-                text!("{apart} earlier", apart = time_apart)
-            } else {
-                text!("{apart} later", apart = time_apart)
-            },
-            changes,
-            request: mark.and_then(|mark| mark.request),
-            old_and_new_key: None,
-        })
-    }
-
-    /// Returns the progress of the seek, or `None` if there is no seek.
-    pub(super) fn seek_progress(&self) -> Option<Seeking> {
-        let Playback::Seeking(seek) = &self.playback else { return None };
-        let to = match seek.goal {
-            Goal::Moment(at) | Goal::Entry(_, at) => Some(at),
-            Goal::LandmarkBefore(..) | Goal::NextLandmark(..) => None,
-        };
-        let progress = match (to, seek.progress_origin) {
-            (Some(to), Some(origin)) if to > origin => {
-                let done = self.run.timeline.now().since(origin);
-                done.as_us() as f64 / to.since(origin).as_us() as f64
-            }
-            _ => 0.0,
-        };
-        let is_slow = self.now_ms() - seek.began_ms >= SHOW_PROGRESS_AFTER_MS;
-        Some(Seeking { to, progress: is_slow.then_some(progress) })
-    }
-}
-
-/// Returns the notice for a landmark that was not found.
-fn describe_missed_landmark(landmark: Landmark) -> &'static str {
-    match landmark {
-        Landmark::Message(_) => {
-            text!("The selected operation has no further message in this direction.")
-        }
-        Landmark::End(_) => text!("The selected operation does not end within 10 s."),
-        Landmark::AnyEnd => text!("No operation ends in this direction within 10 s."),
-        Landmark::Exchange | Landmark::ExchangeStep(_) => {
-            text!("None was found in this run so far, so the time is unchanged.")
         }
     }
 }

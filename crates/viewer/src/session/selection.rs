@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
+use ringside_lab::RequestId;
 use ringside_lab::frame::{Frame, OperationFrame};
-use ringside_lab::{Instant, RequestId};
 use ringside_language::text;
 
 use super::Session;
@@ -22,13 +22,9 @@ impl Session {
             }
             SelectionMessage::SelectOperation(request) => {
                 if self.select_operation(request).is_none() {
-                    self.notify_no_effect(text!(
-                        "That operation is too old: its steps are no longer kept."
-                    ));
+                    self.report_forgotten_operation();
                 }
             }
-            SelectionMessage::SelectOwnOperation => self.select_own_operation(),
-            SelectionMessage::SetFollowing(follows) => self.set_following(follows),
             SelectionMessage::ToggleMessageMenu(message) => self.toggle_message_menu(message),
             SelectionMessage::CloseMenu => self.selection.close_menu(),
             SelectionMessage::ToggleNode(node) => self.selection.toggle_node(node),
@@ -37,7 +33,6 @@ impl Session {
                 self.selection.menu = Some(MenuSubject::Node(node));
             }
             SelectionMessage::ClearNodes => self.selection.clear_nodes(),
-            SelectionMessage::Highlight(nodes) => self.selection.highlighted = Rc::new(nodes),
         }
     }
 
@@ -49,6 +44,11 @@ impl Session {
         self.selection.operation = Some(request);
         self.selection.take_key(key.clone());
         Some(key)
+    }
+
+    /// Tells the user that an operation cannot be selected.
+    pub(crate) fn report_forgotten_operation(&mut self) {
+        self.notify_no_effect(text!("That operation is too old: its steps are no longer kept."));
     }
 
     /// Returns the run at the present moment with the selected key and operation.
@@ -76,7 +76,6 @@ impl Session {
         self.selection.stop_following();
         self.selection.operation = None;
         self.selection.dismissed = None;
-        self.time.explanation = None;
     }
 
     /// Whether the view follows the run, or `None` while a story leads the view.
@@ -86,17 +85,6 @@ impl Session {
 
     pub(super) fn selection_follows_run(&self) -> bool {
         self.following() == Some(true)
-    }
-
-    fn set_following(&mut self, follows: bool) {
-        self.suspend_story();
-        if !follows {
-            return self.selection.hold();
-        }
-        self.selection.is_following = true;
-        if let Some((request, key)) = self.latest_operation(Instant::ZERO) {
-            self.follow(request, key);
-        }
     }
 
     /// Shows the operation that the run has come to, if the view follows the run.

@@ -1,7 +1,7 @@
 //! What each keyboard shortcut does.
 
-use ringside_lab::Command;
 use ringside_lab::story::opening::OpeningStage;
+use ringside_lab::{Command, Instant};
 use ringside_language::text;
 
 use super::{Cause, Session};
@@ -10,7 +10,6 @@ use crate::features::lessons::LessonMessage;
 use crate::features::navigation::{RunMessage, StoryMessage};
 use crate::state::layout::{Dialog, SidePanel};
 use crate::state::notice::Notice;
-use crate::state::time::Stride;
 use crate::state::view::ViewKind;
 use crate::{Guide, LayoutMessage, Shortcut, TimeMessage};
 
@@ -36,11 +35,11 @@ impl Session {
         let view = self.layout.view;
         match shortcut {
             Shortcut::PlayOrPause => self.set_playing(!self.is_playing()),
-            Shortcut::Step { forward } => self.step(Stride::Event, forward),
+            Shortcut::Step { forward } => self.step(forward),
             Shortcut::RemoteKey { forward: true } => self.go_on(),
             Shortcut::RemoteKey { forward: false } => self.go_back(),
             Shortcut::ToMark { forward } => self.seek_adjacent_mark(forward),
-            Shortcut::ToStart => self.post(TimeMessage::ToStart),
+            Shortcut::ToStart => self.post(TimeMessage::ToMoment(Instant::ZERO)),
             Shortcut::ToEnd => self.post(TimeMessage::ToEnd),
             Shortcut::Faster => self.set_speed(self.speed.neighbour(true)),
             Shortcut::Slower => self.set_speed(self.speed.neighbour(false)),
@@ -78,7 +77,7 @@ impl Session {
             }
             Some(Guide::Opening | Guide::Tour(_)) | None => {
                 if !self.take_first_offer() {
-                    self.step(self.time.stride, true);
+                    self.step(true);
                 }
             }
         }
@@ -91,7 +90,7 @@ impl Session {
             Some(Guide::Lesson | Guide::Story) => self.post(StoryMessage::Previous),
             Some(Guide::Example) => self.post(ExampleMessage::Previous),
             Some(Guide::Opening) => {}
-            None => self.step(self.time.stride, false),
+            None => self.step(false),
         }
     }
 

@@ -13,7 +13,7 @@ use ringside_lab::ring;
 use ringside_lab::ring::shown_messages;
 use ringside_lab::ring::{Narration, RingFrame, ShownMessage, Topic};
 use ringside_lab::timeline::MarkKind;
-use ringside_lab::{Instant, Lab, Refusal, RequestId};
+use ringside_lab::{Lab, Refusal, RequestId};
 use ringside_language::text;
 
 use super::sides::grouped_nodes;
@@ -22,7 +22,7 @@ use crate::features::readings::KeyVerdict;
 use crate::pictures::values::ValueMarks;
 use crate::state::layout::SidePanel;
 use crate::state::storage::StorageKey;
-use crate::state::timeline_position::{MarkCounts, TimelinePosition};
+use crate::state::timeline_position::TimelinePosition;
 use crate::{Snapshot, ViewFrame, ViewModel};
 
 /// Data kept from the last snapshot, so that the next snapshot can reuse the parts that have not changed.
@@ -32,11 +32,6 @@ pub(super) struct LastShown {
     /// The last scheduled command that was refused.
     refusal: Option<Refusal>,
     value_marks: Rc<ValueMarks>,
-    /// The ticks, which are the small symbols that show the timeline marks along the time slider.
-    ticks: Rc<MarkCounts>,
-    /// The inputs that `ticks` was computed from: the furthest moment that the run has reached, the number of timeline
-    /// marks, and the journal entry number of the last mark.
-    ticks_inputs: Option<(Instant, usize, Option<u64>)>,
 }
 
 impl LastShown {
@@ -45,7 +40,6 @@ impl LastShown {
     pub(super) fn forget_run(&mut self, lab: &Lab) {
         self.operation = None;
         self.refusal = lab.refusals().last().cloned();
-        self.ticks_inputs = None;
     }
 }
 
@@ -136,6 +130,7 @@ impl Session {
             log: Rc::default(),
             slo_status: Rc::default(),
             verdict: KeyVerdict::unchecked(self.selection.shown_key()),
+            why: None,
             guarantees: None,
             staleness_readings: Rc::default(),
             predictions: Rc::default(),
@@ -174,8 +169,8 @@ impl Session {
             origin: self.run.origin,
             playing: self.is_playing(),
             speed: self.speed,
-            seeking: self.seek_progress(),
-            time: self.time.clone(),
+            seeking: self.is_seeking().then(|| self.lab().now()),
+            reached_mark: self.reached_mark,
             selection: self.selection.clone(),
             follows_latest: self.following(),
             form: self.request_form(),
@@ -221,34 +216,22 @@ impl Session {
 
     /// Returns the data for drawing the timeline. The timeline is a row of columns. Each column stands for one or more
     /// consecutive events, where an event is an operation or a change to the cluster.
-    fn timeline_position(&mut self) -> TimelinePosition {
+    fn timeline_position(&self) -> TimelinePosition {
         let timeline = &self.run.timeline;
-        let furthest = timeline.furthest();
-        let last_mark_entry = timeline.marks().next_back().map(|mark| mark.entry_number);
-        let ticks_inputs = Some((furthest, timeline.marks().len(), last_mark_entry));
-        // Only the Time panel shows the ticks, so recompute them only while it is open.
-        if self.last_shown.ticks_inputs != ticks_inputs
-            && self.layout.panel == Some(SidePanel::Time)
-        {
-            self.last_shown.ticks_inputs = ticks_inputs;
-            self.last_shown.ticks = Rc::new(MarkCounts::new(timeline.marks(), furthest));
-        }
         let columns = timeline.columns();
+        let shows_alerts = self.shows_alerts();
+        let alerts = timeline.marks().filter(|mark| shows_alerts && mark.kind == MarkKind::Alert);
         // For each alert, find the index of the last column at or before it.
-        let alert_columns =
-            timeline.marks().filter(|mark| mark.kind == MarkKind::Alert).map(|mark| {
-                columns
-                    .partition_point(|column| column.entry <= mark.entry_number)
-                    .saturating_sub(1)
-            });
+        let alert_columns = alerts.map(|mark| {
+            columns.partition_point(|column| column.entry <= mark.entry_number).saturating_sub(1)
+        });
         TimelinePosition {
             alert_columns: alert_columns.collect(),
             // The number of columns that lie before the current moment.
             past_column_count: columns
                 .partition_point(|column| column.entry < timeline.lab().entries_written()),
             columns: Rc::new(columns.to_vec()),
-            furthest,
-            mark_counts: self.last_shown.ticks.clone(),
+            furthest: timeline.furthest(),
             runs: self.run.branches.names(),
             shown_run: self.run.branches.shown(),
         }

@@ -166,6 +166,7 @@ impl Session {
                 self.fallback_operation(timed_step, &prepared_story.timed_story.steps[..index])
             })
             .unzip();
+        self.close_why();
         if let Some(story_view) = timed_step.view {
             self.set_view(view_kind_of(story_view));
             self.layout.staleness_chart = match story_view {
@@ -179,9 +180,7 @@ impl Session {
         }
         self.selection.followed_key = None;
         self.selection.operation = operation.or(self.selection.operation);
-        // Close the explanation of an operation, and the summary of the last jump in time.
-        self.time.explanation = None;
-        self.time.jump = None;
+        self.reached_mark = None;
         self.selection.highlighted = Rc::new(timed_step.definition.look.nodes.clone());
         self.is_view_model_outdated = true;
     }

@@ -23,6 +23,8 @@ pub struct Layout {
     pub(crate) chosen_view: ViewKind,
     /// The open panel, if any.
     pub panel: Option<SidePanel>,
+    /// What to return to when the card "Why?" closes, or `None` while the card is closed.
+    pub(crate) before_why: Option<BeforeWhy>,
     /// The open dialog, if any.
     pub dialog: Option<Dialog>,
     /// The collapsible sections that are open.
@@ -58,6 +60,7 @@ impl Layout {
             view,
             chosen_view: view,
             panel: disclosures.is_open(Disclosure::Mechanisms).then_some(SidePanel::Mechanisms),
+            before_why: None,
             dialog: None,
             disclosures,
             hidden_families: FamilySet::default(),
@@ -73,6 +76,14 @@ impl Layout {
                 .unwrap_or_default(),
         }
     }
+}
+
+/// What the user was looking at when she clicked "Why?".
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct BeforeWhy {
+    pub(crate) view: ViewKind,
+    /// Whether the selection followed the run's latest operations.
+    pub(crate) was_following: bool,
 }
 
 /// The kind of display that the app is laid out for.
@@ -138,8 +149,8 @@ pub enum Dialog {
 pub enum SidePanel {
     /// The request form with all its fields.
     Request,
-    /// The quorum votes of the selected operation, and the explanation of its outcome.
-    Operation,
+    /// The explanation of the selected operation's outcome.
+    Why,
     /// The consistency guarantees, and whether the run has kept them.
     Guarantees,
     /// The SLOs and their alerts.
@@ -158,8 +169,6 @@ pub enum SidePanel {
     Network,
     /// The settings of all mechanisms.
     Mechanisms,
-    /// The time controls: the speed, single steps, and jumps to notable events.
-    Time,
     /// The scenario, its seed and its files.
     Run,
     /// The checklist of things to try.
@@ -171,17 +180,15 @@ impl SidePanel {
     pub fn title(self) -> &'static str {
         match self {
             Self::Request => text!("Another value or key"),
-            Self::Operation => text!("Votes"),
+            Self::Why => text!("Why?"),
             Self::Guarantees => text!("Guarantees"),
             Self::Slos => text!("SLOs and alerts"),
-            Self::Measurements => text!("Measurements"),
-            Self::Details => text!("Details"),
+            Self::Measurements | Self::Details => text!("Details"),
             Self::Log => text!("Log"),
             Self::Faults => text!("Nodes and links"),
             Self::Workload => text!("Workload"),
             Self::Network => text!("Network"),
             Self::Mechanisms => text!("Mechanisms"),
-            Self::Time => text!("Speed and steps"),
             Self::Run => text!("This run"),
             Self::Checklist => text!("Things to try"),
         }

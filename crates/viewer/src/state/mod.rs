@@ -21,7 +21,6 @@ pub mod speed;
 pub mod storage;
 pub mod story;
 pub mod theme;
-pub mod time;
 pub mod timeline_position;
 pub mod tour;
 pub mod view;

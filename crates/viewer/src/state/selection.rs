@@ -31,7 +31,7 @@ pub struct Selection {
     pub nodes: Rc<Vec<NodeId>>,
     /// The subject of the open menu, if any.
     pub menu: Option<MenuSubject>,
-    /// The nodes that a caption or an explanation names.
+    /// The nodes that the caption of a story names.
     pub highlighted: Rc<Vec<NodeId>>,
     /// Whether the view follows the run, which it does until the user selects something.
     pub(crate) is_following: bool,

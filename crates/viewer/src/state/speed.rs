@@ -1,9 +1,7 @@
 //! The speed of virtual time. It is either a fixed ratio to real time, or the *automatic pace*, which shows interesting
 //! messages in slow motion and skips the time between them.
 
-use ringside_language::text;
-
-/// A fixed speed, as an index into `SPEEDS`. Each speed is one position of the speed slider, from a thousandth of real
+/// A fixed speed, as an index into `SPEEDS`. The speeds range from a thousandth of real
 /// time to a thousand times real time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Speed(u8);
@@ -48,17 +46,18 @@ impl Speed {
     /// which is slow enough to follow but not tedious.
     pub const DEFAULT: Self = Self(6);
 
+    /// One second of virtual time in each real second.
+    pub const REAL_TIME: Self = Self(12);
+
+    /// Ten times real time.
+    pub const TIME_LAPSE: Self = Self(16);
+
     /// The index of the fastest speed.
     pub const LAST_INDEX: u8 = SPEEDS.len() as u8 - 1;
 
     /// Returns the speed at this index, or the fastest speed if the index is too large.
     pub fn from_index(index: u8) -> Self {
         Self(index.min(Self::LAST_INDEX))
-    }
-
-    /// Returns the index of the speed.
-    pub const fn index(self) -> u8 {
-        self.0
     }
 
     /// Returns the next faster speed, or `self` if it is the fastest.
@@ -99,15 +98,6 @@ impl Speed {
     pub fn parse(text: &str) -> Option<Self> {
         (0..=Self::LAST_INDEX).map(Self).find(|speed| speed.encode() == text)
     }
-
-    /// Formats the speed for a screen reader, such as `1/50 of real time` or `20 times real time`.
-    pub fn spoken_label(self) -> String {
-        match SPEEDS[usize::from(self.0)] {
-            (1, 1) => text!("real time").to_owned(),
-            (numerator, 1) => text!("{numerator} times real time"),
-            (numerator, denominator) => text!("{numerator}/{denominator} of real time"),
-        }
-    }
 }
 
 /// The *tempo*: the factor by which the automatic pace is sped up or slowed down, as an index into `TEMPO_FACTORS`.
@@ -137,11 +127,6 @@ impl Tempo {
     /// Returns the factor at this index, or the highest factor if the index is too large.
     pub fn from_index(index: u8) -> Self {
         Self(index.min(Self::LAST_INDEX))
-    }
-
-    /// Returns the index of the factor.
-    pub const fn index(self) -> u8 {
-        self.0
     }
 
     /// Returns the next higher factor if `faster` is set, and otherwise the next lower factor. At either end of the
@@ -202,28 +187,9 @@ impl SpeedChoice {
         Self { is_automatic, ..self }
     }
 
-    /// Sets the speed of the current mode by its index: `tempo` at the automatic pace, and `fixed` otherwise.
-    #[must_use]
-    pub fn with_index(self, index: u8) -> Self {
-        if self.is_automatic {
-            Self { tempo: Tempo::from_index(index), ..self }
-        } else {
-            Self { fixed: Speed::from_index(index), ..self }
-        }
-    }
-
     /// Formats the speed for the screen, such as `2×` or `1/30×`.
     pub fn label(self) -> String {
         if self.is_automatic { self.tempo.label().to_owned() } else { self.fixed.label() }
-    }
-
-    /// Formats the speed for a screen reader.
-    pub fn spoken_label(self) -> String {
-        if self.is_automatic {
-            text!("{factor} the automatic speed", factor = self.tempo.label())
-        } else {
-            self.fixed.spoken_label()
-        }
     }
 
     /// Returns the fixed speed, or `None` if the automatic pace is chosen.
@@ -306,6 +272,7 @@ mod tests {
         let slowest = Speed::from_index(0);
         let fastest = Speed::from_index(u8::MAX);
         assert_eq!((slowest.label(), fastest.label()), ("1/1000×".into(), "1000×".into()));
+        assert_eq!([Speed::REAL_TIME, Speed::TIME_LAPSE].map(Speed::label), ["1×", "10×"]);
         assert_eq!((slowest.slower(), fastest.faster()), (slowest, fastest));
         assert_eq!((slowest.encode(), fastest.encode()), ("1-1000".into(), "1000".into()));
         for index in 1..=Speed::LAST_INDEX {

@@ -319,6 +319,6 @@ fn a_failed_write_is_announced_and_named_when_it_is_read() {
         click(&mut tab, Message::Request(Verb::Get))
             .assert_read(&["The read gets yellow, from the write that failed."]);
         tab.send(Message::Explain(tab.operation().request));
-        assert_says(format!("{:?}", tab.model().time.explanation), "is from a write that failed");
+        assert_says(format!("{:?}", tab.explanation()), "is from a write that failed");
     }
 }

@@ -136,7 +136,7 @@ fn every_view_and_panel_shows_every_line_and_the_run_goes_on_by_hand() {
         }
         for panel in [
             SidePanel::Request,
-            SidePanel::Operation,
+            SidePanel::Why,
             SidePanel::Guarantees,
             SidePanel::Slos,
             SidePanel::Log,

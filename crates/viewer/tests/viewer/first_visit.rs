@@ -61,9 +61,9 @@ fn the_timeline_leads_back_to_each_operation() {
     let mut tab = at_first_answer();
     let line = tab.model().snapshot.position.columns.clone();
     let [.., write, read] = line.as_slice() else { panic!("{line:?}") };
-    tab.send(TimeMessage::ToColumn(Some(write.clone())));
+    tab.send(TimeMessage::ToColumn(write.clone()));
     assert_says(tab.caption(), "The write succeeds.");
-    tab.send(TimeMessage::ToColumn(Some(read.clone())));
+    tab.send(TimeMessage::ToColumn(read.clone()));
     assert_says(tab.caption(), "a stale value");
 }
 

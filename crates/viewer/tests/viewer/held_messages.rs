@@ -13,7 +13,7 @@ use ringside_viewer::pictures::ring::{
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::selection::MenuSubject;
-use ringside_viewer::{Message, SelectionMessage, TimeMessage};
+use ringside_viewer::{Message, SelectionMessage, Shortcut};
 
 use crate::harness::{A, C, E, Tab, assert_says};
 
@@ -131,7 +131,7 @@ fn a_delayed_message_continues_and_one_undo_holds_it_again() {
 fn no_menu_stays_open_for_a_message_that_is_not_held() {
     let (mut tab, write) = with_write_on_its_way();
     click(&mut tab, &write);
-    tab.send(TimeMessage::ToStart);
+    tab.send(Shortcut::ToStart);
     tab.wait_until(|model| model.seeking.is_none());
     assert_eq!(tab.model().selection.menu, None);
     click(&mut tab, &write);

@@ -2,6 +2,7 @@
 
 #![cfg(not(target_family = "wasm"))]
 
+mod alerts;
 mod compatibility;
 mod data_types;
 mod demo;
@@ -30,4 +31,5 @@ mod undo;
 mod url;
 mod versions;
 mod views;
+mod why;
 mod workers;

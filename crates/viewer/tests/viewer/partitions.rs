@@ -1,6 +1,5 @@
 //! Partitions: who reaches which side, and what the two sides then see.
 
-use ringside_lab::timeline::MarkKind;
 use ringside_lab::{Command, Person};
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::request_form::Verb;
@@ -100,8 +99,8 @@ fn a_read_on_the_other_side_is_stale_with_r_and_w_1() {
     );
     assert_says(tab.log(), "the value is one");
     assert_says(tab.log(), "stale by 1 write");
-    tab.open_panel(SidePanel::Time);
-    assert_eq!(tab.model().snapshot.position.mark_counts.total(Some(MarkKind::StaleRead)), 1);
+    let columns = tab.model().snapshot.position.columns.clone();
+    assert_eq!(columns.iter().map(|column| column.stale).sum::<u64>(), 1);
 }
 
 #[test]

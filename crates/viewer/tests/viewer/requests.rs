@@ -3,8 +3,7 @@
 use ringside_lab::{Command, Duration, NodeId};
 use ringside_viewer::state::notice::NoticeTone;
 use ringside_viewer::state::request_form::Verb;
-use ringside_viewer::state::time::Stride;
-use ringside_viewer::{Effect, FormMessage, Message, SelectionMessage, Shortcut, TimeMessage};
+use ringside_viewer::{Effect, FormMessage, Message, Shortcut, TimeMessage};
 
 use crate::harness::{A, B, Browser, C, D, E, Tab, assert_says};
 
@@ -93,10 +92,10 @@ fn a_step_back_before_the_second_write_removes_the_notice_about_it() {
     let mut tab = Browser::default().open("?lesson=stale");
     tab.wait_until(|model| model.lesson.is_some());
     tab.send(Shortcut::RemoteKey { forward: true });
-    tab.send(TimeMessage::StepForward(Stride::Event));
+    tab.send(TimeMessage::StepForward);
     tab.click_write();
     assert_says(tab.notice(), "The last write is still on its way");
-    tab.send(TimeMessage::StepBack(Stride::Event));
+    tab.send(TimeMessage::StepBack);
     assert_eq!(tab.notice(), "");
 }
 
@@ -151,8 +150,6 @@ fn the_view_follows_the_run_until_the_user_makes_a_request() {
     tab.click_write();
     tab.wait_ms(10_000);
     assert_eq!((tab.model().follows_latest, tab.operation().key.as_str()), (Some(false), "colour"));
-    tab.send(SelectionMessage::SetFollowing(true));
-    tab.wait_until(|model| model.selection.shown_key() != Some("colour"));
 }
 
 #[test]

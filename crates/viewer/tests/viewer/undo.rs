@@ -54,7 +54,7 @@ fn undo_of_an_action_in_the_past_returns_to_the_run_with_its_future() {
     let mut tab = Tab::quiet();
     tab.write_at(C, "one");
     let end = tab.moment();
-    tab.send(TimeMessage::StepBack(ringside_viewer::state::time::Stride::Event));
+    tab.send(TimeMessage::StepBack);
     tab.send(Command::Crash(A));
     assert_eq!(tab.model().snapshot.position.runs.len(), 2);
     tab.send(Message::Undo);
@@ -107,7 +107,7 @@ fn back_after_the_first_actions_leads_to_the_opening_and_forward_to_the_run() {
 fn a_write_in_the_past_of_the_opening_keeps_the_caption() {
     let mut tab = at_first_answer();
     let line = tab.model().snapshot.position.columns.clone();
-    tab.send(TimeMessage::ToColumn(Some(line[line.len() - 2].clone())));
+    tab.send(TimeMessage::ToColumn(line[line.len() - 2].clone()));
     tab.click_write();
     tab.wait_ms(30_000);
     assert_says(tab.caption(), "Ann\u{2019}s write succeeds.");

@@ -12,7 +12,7 @@ use ringside_viewer::state::history::Origin;
 use ringside_viewer::state::language::Language;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{
-    BrowserMessage, Effect, FormMessage, Guide, HistoryEffect, TimeMessage, ViewFrame,
+    BrowserMessage, Effect, FormMessage, Guide, HistoryEffect, Shortcut, TimeMessage, ViewFrame,
 };
 
 use crate::harness::{B, Browser, C, PAGE, Tab, assert_says, at_ms};
@@ -130,7 +130,7 @@ fn a_parameter_without_effect_is_named() {
 #[test]
 fn reset_and_another_scenario_can_be_undone_with_all_branches() {
     let mut tab = run_by_hand();
-    tab.send(TimeMessage::ToStart);
+    tab.send(Shortcut::ToStart);
     tab.set_quorum(3, 1, 2);
     let then = tab.moment();
     tab.send(RunMessage::Reset);

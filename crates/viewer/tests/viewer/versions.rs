@@ -2,11 +2,10 @@
 
 use ringside_lab::Command;
 use ringside_lab::settings::Order;
-use ringside_lab::timeline::MarkKind;
 use ringside_viewer::features::versions::VersionsMessage;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{Message, Shortcut, TimeMessage};
+use ringside_viewer::{Message, Shortcut};
 
 use crate::harness::{A, C, E, Tab, assert_says};
 use crate::pictures::{assert_readable, scene_texts};
@@ -82,12 +81,11 @@ fn the_mark_of_a_conflict_leads_to_its_read_and_its_explanation() {
     let read = tab.operation().request;
     tab.play_for_ms(1_000);
     tab.write_at(C, "blue");
-    tab.send(TimeMessage::SetMarkKind(Some(MarkKind::Conflict)));
-    tab.send(TimeMessage::ToPreviousMark);
+    tab.send(Shortcut::ToMark { forward: false });
     assert_eq!(tab.operation().request, read);
     tab.send(Message::Explain(read));
-    let why = tab.model().time.explanation.clone().expect("the read is explained");
-    let sentences = why.explanation.iter().flat_map(|explanation| &explanation.reasons);
+    let explanation = tab.explanation();
+    let sentences = explanation.reasons.iter();
     let text: String = sentences.map(|sentence| sentence.text.as_str()).collect();
     assert_says(text, "no writer had read the other");
 }
@@ -132,7 +130,7 @@ fn a_history_of_500_versions_is_three_cards_and_a_count() {
     let mut tab = Tab::quiet();
     for _ in 0..500 {
         tab.click_write();
-        tab.send(TimeMessage::StepForward(ringside_viewer::state::time::Stride::Operation));
+        tab.outcome();
     }
     tab.look(ViewKind::Versions);
     let scene = tab.scene();

@@ -2,17 +2,8 @@
 
 mod counters;
 mod event_log;
-mod in_progress;
 mod lists;
 mod log_row;
-mod panel;
-mod replicas;
-mod side_effects;
-mod version_list;
-mod vote_circles;
-mod votes;
 
 pub(crate) use counters::Counters;
 pub(crate) use lists::Lists;
-pub(crate) use panel::OperationPanel;
-pub(crate) use replicas::ReplicasPanel;

@@ -29,12 +29,9 @@ fn entry(menu: &'static str, label: &'static str, onclick: Callback<MouseEvent>)
     html! { <button type="button" popovertarget={menu} popovertargetaction="hide" {onclick}>{ label }</button> }
 }
 
-/// Renders the further views, and the panels that change the cluster.
+/// Renders the further views, and the panels that inspect and change the cluster.
 pub(super) fn more(runtime: &Runtime) -> Html {
-    use SidePanel::{
-        Checklist, Faults, Guarantees, Log, Mechanisms, Network, Operation, Run, Slos, Time,
-        Workload,
-    };
+    use SidePanel::{Faults, Guarantees, Log, Mechanisms, Network, Slos, Workload};
     let view_entry = |view: &ViewKind| {
         entry(MORE_MENU, view.title(), runtime.send_callback(LayoutMessage::ShowView(*view)))
     };
@@ -48,13 +45,16 @@ pub(super) fn more(runtime: &Runtime) -> Html {
     let entries = html! {
         <>
             <div>
-                <small>{ text!("Inspect") }</small>
+                <small>{ text!("Views") }</small>
                 { for ViewKind::ALL[ViewKind::TAB_COUNT..].iter().map(view_entry) }
-                { for [Operation, Guarantees, Slos, Log].map(panel) }
+            </div>
+            <div>
+                <small>{ text!("Inspect") }</small>
+                { for [Guarantees, Slos, Log].map(panel) }
             </div>
             <div>
                 <small>{ text!("Change") }</small>
-                { for [Faults, Workload, Network, Mechanisms, Time, Run, Checklist].map(panel) }
+                { for [Faults, Workload, Network, Mechanisms].map(panel) }
             </div>
         </>
     };

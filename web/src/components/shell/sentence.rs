@@ -3,12 +3,11 @@
 use ringside_lab::ring::Caption;
 use ringside_language::{text, translated};
 use ringside_viewer::state::embedding::Embedding;
-use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::slide::Slide;
 use ringside_viewer::state::story::Phase;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{LayoutMessage, Message, ViewModel};
+use ringside_viewer::{Message, ViewModel, format};
 use yew::prelude::*;
 
 use crate::components::widgets::{Picture, icon};
@@ -123,20 +122,20 @@ fn offers(runtime: &Runtime, model: &ViewModel) -> Html {
     // Versions has the button that merges in its picture.
     let is_in_caption =
         |offer: &&Offer| **offer != Offer::Merge || model.layout.view != ViewKind::Versions;
-    // The panel that has the whole summary of a jump names its place too.
-    let has_no_panel = model.embedding.is_none() && model.layout.panel != Some(SidePanel::Time);
-    let jump = model.time.jump.as_ref().filter(|jump| has_no_panel && !jump.destination.is_empty());
+    let reached_mark = model.reached_mark.filter(|_| model.embedding.is_none());
     html! {
         <div class="offers" role="group" aria-label={text!("Next")}>
             if let Some(tour) = model.tour {
                 <span class="tour-part">{ tour.title() }</span>
             } else if snapshot.opening.is_some() && matches!(snapshot.offers[..], [Offer::ChangeR(..)]) {
                 <span>{ text!("What if one more replica had to answer?") }</span>
-            } else if let Some(jump) = jump {
-                <span role="status">{ &jump.destination }</span>
-                <button type="button" class="link" onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(SidePanel::Time)))}>
-                    { text!("What changed?") }
-                </button>
+            } else if let Some(mark) = reached_mark {
+                <span role="status">
+                    { text!("{what} at {at}", what = format::capitalised(mark.kind.name()), at = format::moment(mark.at)) }
+                </span>
+                if let Some(request) = mark.request {
+                    <button type="button" class="link" onclick={runtime.send_callback(Message::Explain(request))}>{ text!("Why?") }</button>
+                }
             }
             <>{ for snapshot.offers.iter().filter(is_in_caption).zip(0..).map(offer) }</>
             if let Some(tour) = model.tour {

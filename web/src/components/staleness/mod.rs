@@ -1,4 +1,4 @@
-//! The Staleness view with its three charts, and the panels of the measurements, the SLOs and the verdict.
+//! The Staleness view with its three charts, and the panels of the measurements and the SLOs.
 
 mod alerts;
 mod caveats;
@@ -8,10 +8,8 @@ mod curve;
 mod live;
 mod slo;
 mod slo_panel;
-mod verdict;
 mod view;
 
 pub(crate) use chart::{Chart, ChartCanvas, max_rows};
 pub(crate) use slo_panel::SloPanel;
-pub(crate) use verdict::VerdictPanel;
 pub(crate) use view::{measurements_panel, staleness_view};

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use ringside_lab::Instant;
 use ringside_lab::timeline::Column;
 use ringside_language::text;
 use ringside_viewer::{TimeMessage, format};
@@ -31,9 +32,8 @@ pub(super) fn Columns(ColumnsProps { line, behind, alerts }: &ColumnsProps) -> H
     let columns = line.clone();
     let oninput = Callback::from(move |event: InputEvent| {
         let position = event.target_unchecked_into::<HtmlInputElement>().value_as_number() as usize;
-        runtime.send(TimeMessage::ToColumn(
-            position.checked_sub(1).and_then(|index| columns.get(index)).cloned(),
-        ));
+        let column = position.checked_sub(1).and_then(|index| columns.get(index)).cloned();
+        runtime.send(column.map_or(TimeMessage::ToMoment(Instant::ZERO), TimeMessage::ToColumn));
     });
     let labels = quorum_labels(line, alerts);
     let here = behind.checked_sub(1).and_then(|index| line.get(index));

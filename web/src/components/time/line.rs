@@ -9,13 +9,13 @@ use ringside_viewer::{LayoutMessage, TimeMessage, ViewModel, format};
 use yew::prelude::*;
 
 use super::columns::Columns;
+use super::speed_menu::speed_menu;
 use crate::components::widgets::{Picture, icon};
 use crate::runtime::Runtime;
 
 /// Renders the timeline with its buttons.
 pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
     let snapshot = &model.snapshot;
-    let stride = model.time.stride;
     let position = &snapshot.position;
     let (picture, word) = if model.playing {
         (Picture::Pause, text!("Pause"))
@@ -38,10 +38,10 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
         <footer class="line">
             <button type="button" class="primary play" aria-label={word} title={word}
                 onclick={runtime.send_callback(TimeMessage::Play(!model.playing))}>{ icon(picture) }</button>
-            <button type="button" class="line-step" onclick={runtime.send_callback(TimeMessage::StepForward(stride))}>
+            <button type="button" class="line-step" onclick={runtime.send_callback(TimeMessage::StepForward)}>
                 { text!("Step") }
             </button>
-            <div class="line-track">
+            <div class="line-track" aria-busy={model.seeking.is_some().to_string()}>
                 <div class="line-marks">
                     <Columns line={position.columns.clone()} behind={position.past_column_count} alerts={position.alert_columns.clone()} />
                     if snapshot.opening.is_none() && !model.is_lesson_shown() && model.embedding.is_none() {
@@ -66,6 +66,9 @@ pub(crate) fn time_line(runtime: &Runtime, model: &ViewModel) -> Html {
             <span class="visually-hidden" role="timer" aria-label={text!("Virtual time")}>
                 { format!("{whole}{}{milli}{micro} s", number(".")) }
             </span>
+            if model.embedding.is_none() {
+                { speed_menu(runtime, model) }
+            }
             if !model.is_lesson_shown() {
                 <button type="button" class="line-measure" onclick={runtime.send_callback(TimeMessage::RunToMeasure)}>
                     { if model.lesson.is_some() { text!("Run to the end") } else { text!("Measure 1,000 reads") } }

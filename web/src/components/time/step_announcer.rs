@@ -19,7 +19,7 @@ pub(crate) struct StepAnnouncerProps {
     pub(crate) now: Instant,
     /// Whether time runs: then nothing is announced, as it would never end.
     pub(crate) playing: bool,
-    /// Whether the summary of a jump has just been announced instead.
+    /// Whether the mark that a jump has reached has just been announced instead.
     pub(crate) jumped: bool,
 }
 

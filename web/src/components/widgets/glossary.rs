@@ -39,7 +39,6 @@ pub(crate) enum Term {
     Version,
     Siblings,
     Tombstone,
-    Agreement,
     PreferenceList,
     Clock,
     LastWriteWins,
@@ -58,7 +57,7 @@ const EMPTY_BRACES_PLACEHOLDER: char = '\u{2205}';
 
 /// Each term with its name and its meaning. The entries must be in the same order as the variants of [`Term`], because
 /// a term's discriminant is used as the index.
-const ENTRIES: [(Term, Label, Label); 31] = [
+const ENTRIES: [(Term, Label, Label); 30] = [
     (
         Term::SelectedKey,
         label!("Selected key"),
@@ -152,8 +151,8 @@ const ENTRIES: [(Term, Label, Label); 31] = [
         Term::QuorumVotes,
         label!("Quorum votes"),
         label!(
-            "There is one circle for each answer that the operation needs. When the last circle \
-             fills, the client gets its reply."
+            "A vote is a replica\u{2019}s answer that counts towards the quorum. Once the \
+             operation has enough votes, the client gets its reply."
         ),
     ),
     (
@@ -202,14 +201,6 @@ const ENTRIES: [(Term, Label, Label); 31] = [
         label!(
             "A tombstone: the version that a delete writes. Without it, a replica that missed the \
              delete would bring the value back."
-        ),
-    ),
-    (
-        Term::Agreement,
-        label!("Agreement"),
-        label!(
-            "Whether all replicas of the key hold the same versions. If they differ, a read can \
-             return a stale value."
         ),
     ),
     (

@@ -9,14 +9,6 @@ pub(crate) enum Picture {
     Play,
     /// Two bars.
     Pause,
-    /// A triangle and a bar.
-    Step,
-    /// A bar and a triangle that points back.
-    Back,
-    /// A bar and two triangles that point back.
-    ToStart,
-    /// Two triangles and a bar.
-    ToEnd,
     /// An angle that points back.
     Earlier,
     /// An angle that points forward.
@@ -59,12 +51,8 @@ impl Picture {
         match self {
             Self::Play => "M4 2.5v11l9.5-5.5z",
             Self::Pause => "M3.5 2.5h3v11h-3zM9.5 2.5h3v11h-3z",
-            Self::Step => "M3 2.5v11l7.5-5.5zM11 2.5h2.5v11H11z",
-            Self::Back => "M13 2.5v11L5.5 8zM5 2.5H2.5v11H5z",
             Self::Earlier => "M10.5 3L5.5 8l5 5",
             Self::Later => "M5.5 3l5 5-5 5",
-            Self::ToStart => "M1.5 2.5h2v11h-2zM9 2.5v11L3.8 8zM14.5 2.5v11L9.3 8z",
-            Self::ToEnd => "M14.5 2.5h-2v11h2zM7 2.5v11L12.2 8zM1.5 2.5v11L6.7 8z",
             Self::Reset => "M13.4 9.2A5.6 5.6 0 1 1 12 4.1M12.6 1.5v3.2H9.4",
             Self::Undo => "M5.6 2.6L2.4 5.8l3.2 3.2M2.6 5.8h7.2a3.8 3.8 0 0 1 0 7.6H6.4",
             Self::Export => "M8 2v8M4.6 6.8L8 10.2l3.4-3.4M2.5 11v2.8h11V11",

@@ -340,7 +340,7 @@ fn feature_of(part: Part) -> Option<LoadedFeature> {
         Part::Files => LoadedFeature::new::<files::Files>(),
         Part::SecondWindow => LoadedFeature::new::<second_window::SecondWindow>(),
         Part::Dialog(Dialog::Find) => LoadedFeature::new::<find::Find>(),
-        Part::Panel(SidePanel::Operation) => LoadedFeature::new::<explanations::Explanations>(),
+        Part::Panel(SidePanel::Why) => LoadedFeature::new::<explanations::Explanations>(),
         Part::View(ViewKind::Messages) => LoadedFeature::new::<messages::Messages>(),
         Part::View(ViewKind::Versions) => LoadedFeature::new::<versions::Versions>(),
         Part::View(ViewKind::Merkle) => LoadedFeature::new::<merkle::Merkle>(),

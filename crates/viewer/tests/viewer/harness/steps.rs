@@ -2,9 +2,11 @@
 
 use std::rc::Rc;
 
+use ringside_lab::explain::Explanation;
 use ringside_lab::frame::{Frame, OperationFrame, OutcomeFrame};
 use ringside_lab::scenario::Workload;
 use ringside_lab::{BuiltIn, Command, Instant, NodeId, Settings};
+use ringside_viewer::features::explanations::Why;
 use ringside_viewer::features::files::FileMessage;
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::pictures::scene::{Scene, Size};
@@ -13,7 +15,6 @@ use ringside_viewer::state::layout::{SidePanel, StalenessChart};
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::speed::SpeedChoice;
-use ringside_viewer::state::time::Stride;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{
     FormMessage, LayoutMessage, Message, SelectionMessage, TimeMessage, ViewModel,
@@ -157,7 +158,7 @@ impl Tab {
     }
 
     pub(crate) fn step(&mut self) {
-        self.send(TimeMessage::StepForward(Stride::Event));
+        self.send(TimeMessage::StepForward);
     }
 
     /// Plays until the view meets a condition, and pauses.
@@ -179,8 +180,7 @@ impl Tab {
     }
 
     pub(crate) fn scrub_to(&mut self, moment: Instant) {
-        self.send(TimeMessage::Scrub(moment));
-        self.send(TimeMessage::ReleaseScrubber);
+        self.send(TimeMessage::ToMoment(moment));
     }
 
     /// Shares the run, and returns the fragment of the link.
@@ -225,6 +225,15 @@ impl Tab {
         let model = self.model();
         let sentence = model.snapshot.caption();
         format!("{} {}", sentence.headline, sentence.detail)
+    }
+
+    /// Returns the explanation on the card "Why?".
+    #[track_caller]
+    pub(crate) fn explanation(&self) -> Explanation {
+        match self.model().snapshot.why.as_deref() {
+            Some(Why::Explained(explanation)) => explanation.clone(),
+            other => panic!("the card has no explanation: {other:?}"),
+        }
     }
 
     /// Returns the text of the notice, which is empty if there is none.

@@ -17,7 +17,6 @@ use ringside_viewer::state::layout::{SidePanel, StalenessChart};
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::speed::SpeedChoice;
 use ringside_viewer::state::story::StoryPosition;
-use ringside_viewer::state::time::Stride;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::workers::WorkerKind;
 use ringside_viewer::{
@@ -74,11 +73,10 @@ impl Action {
             }
             Self::Scrub(index) => {
                 let to_us = index.index(snapshot.position.furthest.as_us() as usize + 1);
-                Some(TimeMessage::Scrub(Instant::from_us(to_us as u64)).into())
+                Some(TimeMessage::ToMoment(Instant::from_us(to_us as u64)).into())
             }
-            Self::ClickColumn(index) => {
-                Some(TimeMessage::ToColumn(pick(*index, &snapshot.position.columns)).into())
-            }
+            Self::ClickColumn(index) => pick(*index, &snapshot.position.columns)
+                .map(|column| TimeMessage::ToColumn(column).into()),
             Self::ClickWhy => {
                 snapshot.ring.answer.as_ref().map(|answer| Message::Explain(answer.request))
             }
@@ -194,26 +192,15 @@ fn changes() -> BoxedStrategy<Action> {
 }
 
 fn time() -> BoxedStrategy<Action> {
-    let steps = Stride::ALL
-        .into_iter()
-        .flat_map(|stride| [TimeMessage::StepForward(stride), TimeMessage::StepBack(stride)]);
     let speeds = ["auto", "auto~4", "1-30", "1"].into_iter().filter_map(SpeedChoice::parse);
     prop_oneof![
         3 => one_of([Shortcut::PlayOrPause]),
-        3 => one_of(steps),
+        3 => one_of([TimeMessage::StepForward, TimeMessage::StepBack]),
         1 => one_of(speeds.map(TimeMessage::SetSpeed)),
         2 => any::<Index>().prop_map(Action::Scrub),
         1 => any::<Index>().prop_map(Action::ClickColumn),
-        3 => one_of([
-            TimeMessage::ReleaseScrubber,
-            TimeMessage::ToStart,
-            TimeMessage::ToEnd,
-            TimeMessage::ToNextMark,
-            TimeMessage::ToPreviousMark,
-            TimeMessage::SwitchBranch(0),
-            TimeMessage::SwitchBranch(1),
-            TimeMessage::RunToMeasure,
-        ]),
+        2 => one_of([Shortcut::ToStart, Shortcut::ToEnd, Shortcut::ToMark { forward: true }, Shortcut::ToMark { forward: false }]),
+        1 => one_of([TimeMessage::SwitchBranch(0), TimeMessage::SwitchBranch(1), TimeMessage::RunToMeasure]),
     ]
     .boxed()
 }
@@ -233,9 +220,9 @@ fn guides() -> BoxedStrategy<Action> {
 fn views() -> BoxedStrategy<Action> {
     let panels = [
         SidePanel::Request,
-        SidePanel::Operation,
+        SidePanel::Why,
         SidePanel::Guarantees,
-        SidePanel::Time,
+        SidePanel::Slos,
         SidePanel::Details,
     ];
     let panels = panels.map(Some).into_iter().chain([None]);
@@ -244,7 +231,6 @@ fn views() -> BoxedStrategy<Action> {
         3 => one_of(ViewKind::ALL.map(LayoutMessage::ShowView)),
         1 => one_of(panels.map(LayoutMessage::ShowPanel)),
         1 => one_of(["colour", "k1", ""].map(|key| SelectionMessage::SetKey(key.to_owned()))),
-        1 => one_of([true, false].map(SelectionMessage::SetFollowing)),
         1 => Just(Action::ClickWhy),
         3 => one_of::<Message>([
             VersionsMessage::Replace(Some("merged".to_owned())).into(),
