@@ -3,6 +3,7 @@
 use std::any::Any;
 use std::convert::Infallible;
 
+use crate::guide::ShownCaption;
 use crate::{Deadline, Message, Session, Snapshot};
 
 /// A change of the run after which what a feature has gathered may no longer hold.
@@ -55,6 +56,9 @@ pub trait Feature: Any {
 
     /// Adds the feature's data to a snapshot.
     fn show(&mut self, _session: &mut Session, _snapshot: &mut Snapshot) {}
+
+    /// Receives the caption of each new view model.
+    fn on_caption(&mut self, _session: &mut Session, _caption: &ShownCaption) {}
 }
 
 /// The type of one feature's messages.

@@ -32,6 +32,7 @@ mod environment;
 mod feature;
 pub mod features;
 pub mod format;
+pub mod guide;
 mod message;
 mod part;
 pub mod pictures;
@@ -51,5 +52,5 @@ pub use message::{
 pub use part::Part;
 pub use session::Session;
 pub use state::mechanism::Mechanism;
-pub use view_model::{Guide, Snapshot, ViewFrame, ViewModel};
+pub use view_model::{Snapshot, ViewFrame, ViewModel};
 pub use viewer::Viewer;

@@ -29,6 +29,7 @@ use crate::features::readings::KeyVerdict;
 use crate::features::staleness::{Predictions, StalenessReadings};
 use crate::features::twins::TwinsFrame;
 use crate::features::versions::{StatesFrame, VersionsFrame};
+use crate::guide::{Guide, Mode, ShownCaption};
 use crate::part::{Loading, Parts};
 use crate::pictures::Point;
 use crate::pictures::strips::Strips;
@@ -38,23 +39,21 @@ use crate::state::embedding::Embedding;
 use crate::state::history::Origin;
 use crate::state::language::Language;
 use crate::state::layout::{DisplayMode, Layout};
-use crate::state::lesson::LessonPosition;
 use crate::state::notice::Notice;
 use crate::state::offer::Offer;
 use crate::state::pace::{Pace, SkippedTime};
 use crate::state::request_form::RequestForm;
 use crate::state::selection::Selection;
-use crate::state::slide::Slide;
 use crate::state::speed::SpeedChoice;
-use crate::state::story::StoryState;
 use crate::state::timeline_position::TimelinePosition;
-use crate::state::tour::TourPosition;
 
 /// Everything that the app shows. It is derived from the viewer's state, and the viewer's state never depends on it.
 #[derive(Debug)]
 pub struct ViewModel {
     /// The run at the current moment. During a seek, it shows the last moment before the seek.
     pub snapshot: Rc<Snapshot>,
+    /// The caption above the picture.
+    pub caption: ShownCaption,
     /// The run's scenario.
     pub scenario: Rc<Scenario>,
     /// Where the run came from.
@@ -82,18 +81,12 @@ pub struct ViewModel {
     pub embedding: Option<Embedding>,
     /// The language of the texts.
     pub language: Language,
-    /// The open story, if any.
-    pub story: Option<StoryState>,
-    /// The position in the tour, if the tour is open.
-    pub tour: Option<TourPosition>,
     /// Whether there is an action to undo, or a previous run to return to.
     pub can_undo: bool,
-    /// The position in the lesson, if a lesson is open.
-    pub lesson: Option<LessonPosition>,
-    /// The active guided mode, if any. The buttons of a presenter's remote control step through this mode.
-    pub guide: Option<Guide>,
-    /// A text that is shown in place of the caption, such as a lesson's question.
-    pub slide: Option<Slide>,
+    /// The open mode, such as a story or a lesson.
+    pub guide: Guide,
+    /// The mode that the buttons of a presenter's remote control step through, if any.
+    pub leading_mode: Option<Mode>,
     /// The list of things to try, with those that the user has done.
     pub checklist: Checklist,
     /// The notice, if there is one.
@@ -105,7 +98,7 @@ pub struct ViewModel {
 impl ViewModel {
     /// Whether a lesson fills the side column.
     pub fn is_lesson_shown(&self) -> bool {
-        self.guide == Some(Guide::Lesson)
+        self.guide.is_lesson_shown()
     }
 
     /// Whether the picture of the run is shown. It is hidden while a lesson asks an arithmetic question.
@@ -115,7 +108,7 @@ impl ViewModel {
 
     /// Whether the buttons of a presenter's remote control work even inside a text field or in a document that scrolls.
     pub fn captures_presenter_keys(&self) -> bool {
-        self.guide.is_some() || self.presentation == DisplayMode::Stage
+        self.leading_mode.is_some() || self.presentation == DisplayMode::Stage
     }
 
     /// Whether `part` and all parts that it depends on are installed.
@@ -130,21 +123,6 @@ impl ViewModel {
             .chain([&part])
             .any(|part| self.parts.state(*part) == Some(Loading::Failed))
     }
-}
-
-/// A mode that guides the user through the run, step by step.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Guide {
-    /// A story.
-    Story,
-    /// A lesson.
-    Lesson,
-    /// A typed example.
-    Example,
-    /// The scripted write and read that the app plays on a first visit.
-    Opening,
-    /// The tour, at this position.
-    Tour(TourPosition),
 }
 
 /// The run at one moment. The session fills the fields up to `replay_progress`. The fields from `log` on are filled by
@@ -209,10 +187,9 @@ pub struct Snapshot {
     pub model_check_results: Rc<ProofAnswers>,
     /// The data of the open view.
     pub view_frame: ViewFrame,
-    /// The caption of the open view, or `None` if the view uses the ring's caption.
-    pub view_caption: Option<Caption>,
-    /// A caption that overrides both the ring's caption and the open view's caption, if any.
-    pub override_caption: Option<Caption>,
+    /// The description of the open view, from which the guide makes [`ViewModel::caption`]. It is the ring's caption
+    /// unless the view has its own.
+    pub(crate) caption: Caption,
     /// The editor of a typed example, while it is open.
     pub example: Option<Rc<ExampleFrame>>,
     /// The open lesson.
@@ -256,12 +233,4 @@ pub enum ViewFrame {
     HashRing(Rc<HashRingFrame>),
     /// A live chart of the Staleness view, which has one horizontal strip for each quantity.
     Strips(Rc<Strips>),
-}
-
-impl Snapshot {
-    /// Returns the caption to show below the picture: the override if there is one, else the open view's caption, else
-    /// the ring's caption.
-    pub fn caption(&self) -> &Caption {
-        self.override_caption.as_ref().or(self.view_caption.as_ref()).unwrap_or(&self.ring.caption)
-    }
 }

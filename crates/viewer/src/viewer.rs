@@ -323,6 +323,9 @@ impl Viewer {
         };
         self.session.drop_outdated_notice();
         self.model = Rc::new(self.session.view_model(snapshot));
+        for (_, feature) in &mut self.features {
+            feature.state.on_caption(&mut self.session, &self.model.caption);
+        }
         self.session.is_view_model_outdated = false;
         self.session.schedule_url_save();
         self.session.load_required_parts();

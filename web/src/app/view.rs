@@ -23,15 +23,13 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
     if let Some(embedding) = model.embedding {
         return embedded(runtime, model, embedding);
     }
-    let story_bar = match &model.story {
-        Some(story) if model.lesson.is_none() => story_bar(runtime, story),
-        _ => Html::default(),
-    };
+    let story = model.guide.standalone_story();
+    let story_bar = story.map(|story| story_bar(runtime, story)).unwrap_or_default();
     let view = model.layout.view;
     let class = classes!(
         "screen",
         (view != ViewKind::Ring).then_some("has-view"),
-        (model.layout.panel.is_some() || model.lesson.is_some()).then_some("has-panel"),
+        (model.layout.panel.is_some() || model.guide.lesson().is_some()).then_some("has-panel"),
         model.is_lesson_shown().then_some("has-lesson"),
         (!model.has_picture()).then_some("has-no-picture"),
     );
@@ -105,7 +103,7 @@ fn side(runtime: &Runtime, model: &ViewModel) -> Html {
                 { fault_buttons(runtime, frame, snapshot.partition_command.clone()) }
                 { switches(runtime, &frame.settings) }
             }
-            if model.lesson.is_some() {
+            if model.guide.lesson().is_some() {
                 <div class="card side-panel" hidden={panel.is_some()}>{ part(runtime, model, Part::Lessons) }</div>
             }
             if let Some(panel) = panel {

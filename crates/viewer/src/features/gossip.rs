@@ -150,7 +150,7 @@ impl Gossip {
         members: &[NodeId],
     ) -> Option<NodeId> {
         let story_node =
-            session.selection.highlighted.first().filter(|_| session.is_story_in_control());
+            session.selection.highlighted.first().filter(|_| session.guide.is_in_control());
         let preferred_nodes =
             [self.chosen_subject.as_ref(), session.selection.nodes.first(), story_node];
         if let Some(node) =
@@ -256,7 +256,7 @@ impl Feature for Gossip {
             recent_gossip: recent_gossip(lab),
             phi_trace: gossip::phi_trace(lab),
         };
-        snapshot.view_caption = Some(caption(&frame));
+        snapshot.caption = caption(&frame);
         session.add_offers(snapshot, Vec::from_iter(offer(&frame, session.lab())));
         snapshot.view_frame = ViewFrame::Gossip(Rc::new(frame));
     }

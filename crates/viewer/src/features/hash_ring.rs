@@ -169,8 +169,11 @@ impl Feature for HashRing {
                 _ => None,
             },
         };
-        snapshot.view_caption =
+        let caption =
             ring_frame.handover.as_deref().map(handover_caption).or_else(|| key.map(walk_caption));
+        if let Some(caption) = caption {
+            snapshot.caption = caption;
+        }
         snapshot.view_frame = ViewFrame::HashRing(Rc::new(ring_frame));
     }
 }

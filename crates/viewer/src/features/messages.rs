@@ -13,7 +13,7 @@ use ringside_lab::ring::Caption;
 use ringside_lab::{Anomaly, Contents, NodeId, Operation, RequestId};
 use ringside_language::text;
 
-use crate::state::example::ExamplePosition;
+use crate::guide::ExamplePosition;
 use crate::state::offer::Offer;
 use crate::state::view::ViewKind;
 use crate::{Change, Feature, Session, Snapshot, ViewFrame, format};
@@ -84,7 +84,7 @@ impl Messages {
         snapshot: &mut Snapshot,
         position: ExamplePosition,
     ) {
-        let Some(requests) = position.requests.clone() else { return };
+        let Some(requests) = position.requests() else { return };
         self.cached_example_sequence.take_if(|(cached_position, _)| *cached_position != position);
         let (_, sequence) = self
             .cached_example_sequence
@@ -118,7 +118,7 @@ impl Feature for Messages {
             *self = Self::default();
             return;
         }
-        if let Some(position) = session.example.clone() {
+        if let Some(position) = session.guide.example().cloned() {
             return self.show_example(session, snapshot, position);
         }
         let latest_answered_operation =
@@ -138,7 +138,7 @@ impl Feature for Messages {
         // If the ring's caption already explains the result of an operation (`ring.answer`), keep that caption, because
         // it says more than this view's caption.
         if snapshot.ring.answer.is_none() {
-            snapshot.view_caption = Some(caption(operation.as_ref()));
+            snapshot.caption = caption(operation.as_ref());
         }
         if operation.is_none() && key_frame.is_some() {
             session.add_offers(snapshot, vec![Offer::Write, Offer::Read]);

@@ -108,7 +108,7 @@ fn shown_questions(session: &Session, in_force: Quorum) -> Vec<(Quorum, Question
         }
     };
     // In a lesson, the line under N, R and W would give answers away.
-    if session.presentation() == DisplayMode::Window && !session.is_lesson_shown() {
+    if session.presentation() == DisplayMode::Window && !session.guide.is_lesson_shown() {
         add((in_force, Question::StaleRead));
     }
     if session.layout.panel == Some(SidePanel::Guarantees) {

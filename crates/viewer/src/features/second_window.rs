@@ -11,10 +11,10 @@
 use ringside_lab::{Command, Instant, Lab};
 use ringside_language::text;
 
+use crate::guide::{ShownCaption, Slide};
 use crate::session::{Arrival, Goal, Replay, Run};
 use crate::state::embedding::Embedding;
 use crate::state::history::Origin;
-use crate::state::slide::Slide;
 use crate::state::view_params::{Position, ViewParams};
 use crate::{Change, Deadline, Effect, Feature, Session, Snapshot};
 
@@ -71,7 +71,7 @@ impl SecondWindow {
                 }
             }
             ("view", [params]) => session.apply_view_params(ViewParams::parse(params)),
-            ("slide", _) => session.slide = Some(Slide::read(texts)),
+            ("slide", _) => session.guide.mirror(Slide::read(texts)),
             _ => {}
         }
     }
@@ -136,9 +136,12 @@ impl Feature for SecondWindow {
 
     fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
         self.send_run(session);
+        snapshot.has_second_window = self.sent.is_some();
+    }
+
+    fn on_caption(&mut self, session: &mut Session, caption: &ShownCaption) {
         let Some(sent) = &mut self.sent else { return };
-        snapshot.has_second_window = true;
-        let view_and_slide = (session.view_params(), slide(session, snapshot));
+        let view_and_slide = (session.view_params(), Slide::of(caption));
         if sent.view_and_slide.as_ref() != Some(&view_and_slide) {
             post_to_window(session, "view", vec![view_and_slide.0.append_to("")]);
             post_to_window(session, "slide", view_and_slide.1.to_texts());
@@ -151,18 +154,6 @@ impl Feature for SecondWindow {
 fn post_to_window(session: &mut Session, kind: &str, mut texts: Vec<String>) {
     texts.insert(0, kind.to_owned());
     session.emit(Effect::PostToWindow(texts));
-}
-
-/// Returns the text for the second window: a lesson's question, else the story's caption, else the ring's caption.
-fn slide(session: &Session, snapshot: &Snapshot) -> Slide {
-    if let Some(slide) = &session.slide {
-        return slide.clone();
-    }
-    let caption = snapshot.override_caption.as_ref().unwrap_or(&snapshot.ring.caption);
-    Slide::new(match session.story.as_ref().and_then(|story| story.step()) {
-        Some(step) => step.definition.caption.clone(),
-        None => format!("{} {}", caption.headline, caption.detail),
-    })
 }
 
 /// Moves the run of the second window to a position that the first window has sent.

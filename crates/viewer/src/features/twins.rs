@@ -380,7 +380,7 @@ impl Feature for Twins {
             self.frame_built_ms = Some(now_ms);
         }
         snapshot.view_frame = ViewFrame::Twins(self.last_frame.clone());
-        snapshot.view_caption = Some(caption(&self.last_frame));
+        snapshot.caption = caption(&self.last_frame);
         if !session.lab().workload().on {
             session.add_offers(snapshot, vec![Offer::StartTraffic]);
         }

@@ -22,6 +22,7 @@ use super::fixed_speed::FixedSpeed;
 use super::playback::Measurement;
 use super::{Playback, Session};
 use crate::Deadline;
+use crate::guide::{Event, Pacer};
 use crate::state::speed::Speed;
 use crate::state::view::ViewKind;
 use crate::state::view_params::Position;
@@ -111,8 +112,7 @@ impl Session {
             Playback::Measuring(_) => self.continue_measuring(&deadline),
             Playback::Playing => self.play(now_ms, is_feature_busy, &deadline),
         }
-        if self.is_challenge_over()
-            && matches!(self.playback, Playback::Playing | Playback::Measuring(_))
+        if self.is_time_up() && matches!(self.playback, Playback::Playing | Playback::Measuring(_))
         {
             self.set_playback(Playback::Paused);
         }
@@ -120,22 +120,17 @@ impl Session {
 
     /// Plays one frame, at the pace that the open view and the chosen speed call for.
     fn play(&mut self, now_ms: f64, is_feature_busy: bool, deadline: &Deadline) {
-        // While a typed example is open, its editor advances the run instead.
-        if self.example.is_some() {
+        let pacer = self.guide.pacer(&self.run.timeline);
+        if pacer == Some(Pacer::Feature) {
             return;
         }
         let elapsed_ms = self.pacing.automatic.begin_frame(now_ms);
         let elapsed_ms = if is_feature_busy { 0.0 } else { elapsed_ms };
         let tempo_scaled_ms = elapsed_ms * self.speed.tempo.factor();
         self.pacing.is_fast_forwarding = false;
-        // The opening is the scripted write and read that the app plays on a first visit.
-        if self.opening_stage().is_some() {
-            self.play_opening(tempo_scaled_ms, deadline);
-        } else if self.is_story_in_control() {
-            self.play_story(
-                if self.speed.is_automatic { tempo_scaled_ms } else { elapsed_ms },
-                deadline,
-            );
+        if let Some(pacer) = pacer {
+            let has_tempo = pacer == Pacer::Script || self.speed.is_automatic;
+            self.play_cues(pacer, if has_tempo { tempo_scaled_ms } else { elapsed_ms }, deadline);
         } else if let Some(speed) = self.speed.fixed_speed() {
             let start = self.run.timeline.now();
             let due_us = self.pacing.fixed.due_us(now_ms, speed.ratio());
@@ -159,9 +154,9 @@ impl Session {
         }
     }
 
-    /// Runs until a moment, or until the end of a challenge. Returns `false` if the deadline came first.
+    /// Runs until a moment, or until the guide's time limit. Returns `false` if the deadline came first.
     fn run_until(&mut self, until: Instant, deadline: &Deadline) -> bool {
-        let until = match self.challenge_end() {
+        let until = match self.guide.time_limit() {
             Some(end) => until.min(end).max(self.run.timeline.now()),
             None => until,
         };
@@ -180,7 +175,7 @@ impl Session {
             self.pacing.automatic.spend_real_time(self.run.timeline.now(), stretch, remaining_ms);
         self.run_until(until, deadline)
             && *remaining_ms > 0.0
-            && !self.is_challenge_over()
+            && !self.is_time_up()
             && !deadline.has_passed()
     }
 
@@ -352,17 +347,14 @@ impl Session {
     /// Begins a measurement at the furthest moment of the run. If no workload with reads is running, this starts one,
     /// except during a challenge.
     pub(crate) fn start_measurement(&mut self) {
-        // Pause, and suspend any story.
         self.pause_for_user();
         self.run.timeline.seek(self.run.timeline.furthest());
         self.run.undo_points.push(self.undo_point());
-        // End the scripted write and read of a first visit.
-        self.run.opening = None;
-        self.tour = None;
+        self.guide.handle(Event::Measurement);
         self.dismiss_operation();
         let workload = self.lab().workload().clone();
         let mut previous_workload = None;
-        if self.challenge.is_none() && !has_reads(&workload) {
+        if !self.guide.is_graded() && !has_reads(&workload) {
             let enabled_workload = Workload { on: true, ..workload.clone() };
             let read_workload = if has_reads(&enabled_workload) {
                 enabled_workload
@@ -384,7 +376,7 @@ impl Session {
         let Playback::Measuring(measurement) = &self.playback else {
             unreachable!("this is called only during a measurement");
         };
-        if let Some(end) = self.challenge_end() {
+        if let Some(end) = self.guide.time_limit() {
             self.run_until(end, deadline);
             return;
         }
@@ -429,10 +421,10 @@ impl Session {
     /// automatic pace otherwise shows them in slow motion.
     pub(super) fn update_is_too_fast(&mut self) {
         let real_time_ratio =
-            (self.has_real_time_pace() && !self.is_story_in_control()).then_some(1.0);
+            (self.has_real_time_pace() && !self.guide.is_in_control()).then_some(1.0);
         self.pacing.is_too_fast =
             match self.speed.fixed_speed().map(Speed::ratio).or(real_time_ratio) {
-                Some(speed_ratio) if self.run.opening.is_none() => {
+                Some(speed_ratio) if !self.guide.has_opening() => {
                     let real_ms = self.mean_flight_ms().map(|mean_ms| mean_ms / speed_ratio);
                     is_too_fast(self.pacing.is_too_fast, real_ms)
                 }

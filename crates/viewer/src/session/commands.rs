@@ -1,23 +1,21 @@
 //! The user's commands and requests: how they are checked, prepared and executed.
 //!
-//! The user acts as one of two *people*, Ann and Ben. During a partition they are on different sides. The *opening* is
-//! the scripted write and read that the app plays on a first visit. A *challenge* is the graded exercise of a lesson:
-//! it allows only some commands, and it has a time limit. At the *automatic pace*, the app chooses the playback speed
-//! and skips idle time.
+//! The user acts as one of two *people*, Ann and Ben. During a partition they are on different sides. At the *automatic
+//! pace*, the app chooses the playback speed and skips idle time.
 
 use ringside_lab::frame::can_be_informed;
 use ringside_lab::frame::is_writing;
 use ringside_lab::frame::planned_request_numbers;
 use ringside_lab::ring::shown_messages;
-use ringside_lab::story::opening;
 use ringside_lab::versions::set_members;
 use ringside_lab::{
-    ClientId, Command, CommandError, Duration, Instant, NodeId, Operation, Person, Planned,
-    RequestId, UserRequest,
+    ClientId, Command, CommandError, Duration, NodeId, Operation, Person, Planned, RequestId,
+    UserRequest,
 };
 use ringside_language::text;
 
-use super::{Cause, Playback, Session};
+use super::{Cause, Session};
+use crate::guide::{Event, Permission, is_takeover};
 use crate::state::embedding::Embedding;
 use crate::state::notice::Notice;
 use crate::state::request_form::{RequestForm, ValueField, Verb};
@@ -113,16 +111,13 @@ impl Session {
     ) -> Result<Option<RequestId>, Notice> {
         self.process_due_events();
         self.selection.close_menu();
-        let restarts_challenge =
-            self.is_challenge_over() && matches!(command, Command::Quorum { .. });
-        if let Some(refusal) = self.refusal_notice(&command, restarts_challenge) {
-            self.notify_while(refusal.clone(), Cause::Refusal);
-            return Err(refusal);
-        }
+        let permission = self
+            .permit(&command)
+            .inspect_err(|refusal| self.notify_while(refusal.clone(), Cause::Refusal))?;
         self.end_replay();
-        self.suspend_story();
-        if restarts_challenge {
-            self.go_to_challenge_start();
+        self.suspend_guide();
+        if matches!(permission, Permission::AfterRestart(_)) {
+            self.go_to_start_of_turn();
         }
         let undo_point = self.undo_point();
         self.dismiss_action_notice();
@@ -132,10 +127,10 @@ impl Session {
         // the user can remove it again.
         let put = command.request().filter(|request| request.operation == Operation::Put);
         let written_value = put.and_then(|request| request.value.map(str::to_owned));
-        let starts_time = self.starts_time(&command);
-        // A command in a rewound run starts a branch, so that the old future is kept. A story (a narrated run) that the
-        // user has not changed needs no branch, because it can be replayed at any time.
-        let result = if self.run.timeline.is_in_the_past() && !self.is_story_run_unchanged() {
+        let starts_time =
+            self.guide.starts_time(&command, &self.run.timeline, self.speed.is_automatic);
+        // A command in a rewound run starts a branch, so that the old future is kept.
+        let result = if self.run.timeline.is_in_the_past() && !self.guide.can_replay_run() {
             self.execute_on_branch(command)
         } else {
             self.execute(command)
@@ -147,9 +142,7 @@ impl Session {
         })?;
         self.run.undo_points.push(undo_point);
         self.pacing.on_user_action();
-        if let Some(tour) = &mut self.tour {
-            tour.has_user_deviated = true;
-        }
+        self.guide.handle(Event::UserAction);
         if request_id.is_some() {
             self.select_own_operation();
             // Keep this request selected. Otherwise the caption would switch to the next scheduled request.
@@ -165,15 +158,13 @@ impl Session {
                 text!("The last write is still on its way, so this one can\u{2019}t replace it.");
             self.notify_while(Notice::info(text), warning_cause);
         }
-        if restarts_challenge {
-            let text = text!("The challenge restarts with the new N, R and W.");
-            self.notify_while(Notice::info(text), Cause::Action);
+        if let Permission::AfterRestart(notice) = permission {
+            self.notify_while(notice, Cause::Action);
         }
         if starts_time {
             self.set_playing(true);
-            // A challenge has a time limit, so pause once the command has had its effect. Time must not pass while the
-            // user thinks.
-            self.pacing.stops_at_rest = self.challenge.is_some();
+            // Under a time limit, pause once the command has had its effect. Time must not pass while the user thinks.
+            self.pacing.stops_at_rest = self.guide.time_limit().is_some();
         }
         Ok(request_id)
     }
@@ -194,8 +185,9 @@ impl Session {
     /// Brings the run into the state that a command expects. During a partition, it also gives a request a coordinator
     /// that the requesting person can reach.
     fn prepare_for_command(&mut self, command: &mut Command) {
-        // If the command ends the opening, let the opening's requests finish first.
-        self.take_over_from_opening(command);
+        if self.guide.finishes_script_before(command, &self.run.timeline) {
+            self.finish_scripted_requests();
+        }
         // No messages are drawn while time is fast-forwarded, so deliver the messages that are in flight now. Otherwise
         // the user could restart a node and see a message arrive there that she never saw leave, such as a retried
         // hint.
@@ -220,60 +212,14 @@ impl Session {
         }
     }
 
-    /// Whether a command makes a paused run play. Commands usually do so only at the automatic pace, because at a fixed
-    /// speed the user decides when time runs.
-    fn starts_time(&self, command: &Command) -> bool {
-        // Everything that happens in a challenge is graded, so time stays paused while the user changes settings.
-        let is_setting = matches!(
-            command,
-            Command::Quorum { .. } | Command::Levels { .. } | Command::Settings(_)
-        );
-        let stays_paused = (is_setting && self.challenge.is_some())
-            || (self.is_lesson_shown() && command.request().is_none());
-        // The ring shows at once that a message is held or dropped, so these commands need no time.
-        let needs_time = !matches!(command, Command::Hold(_) | Command::Drop(_));
-        // The opening pauses at the answer of its first read. Any command resumes it from there.
-        self.is_opening_at_first_answer()
-            || (self.speed.is_automatic && !stays_paused && needs_time)
-    }
-
-    /// Returns why an embedded run or a challenge does not allow a command, or `None` if it is allowed.
-    fn refusal_notice(&self, command: &Command, restarts_challenge: bool) -> Option<Notice> {
+    /// Decides whether the user may give a command now. The error is the notice that says why not.
+    fn permit(&self, command: &Command) -> Result<Permission, Notice> {
         if self.embedding() == Some(Embedding::ReadOnly) {
-            return Some(Notice::info(text!(
+            return Err(Notice::info(text!(
                 "This run is read-only. Open it in Ringside to change it."
             )));
         }
-        let challenge = self.challenge.as_ref()?;
-        if !challenge.allows(command) {
-            return Some(Notice::refused(text!(
-                "\u{201c}{command}\u{201d} is not allowed here",
-                command = command.describe()
-            )));
-        }
-        (self.is_challenge_over() && !restarts_challenge).then(|| {
-            Notice::refused(text!(
-                "The challenge has ended. Click \u{201c}Try again\u{201d} to act."
-            ))
-        })
-    }
-
-    /// Goes to the moment at which the user takes over in the open challenge.
-    pub(crate) fn go_to_challenge_start(&mut self) {
-        let Some(challenge) = &self.challenge else { return };
-        let start = Instant::ZERO + challenge.begins_at;
-        self.set_playback(Playback::Paused);
-        self.run.timeline.seek(start);
-        self.dismiss_operation();
-    }
-
-    /// Returns the moment at which the open challenge ends, or `None` if no challenge is open.
-    pub(super) fn challenge_end(&self) -> Option<Instant> {
-        self.challenge.as_ref().map(|challenge| Instant::ZERO + challenge.ends_at)
-    }
-
-    pub(crate) fn is_challenge_over(&self) -> bool {
-        self.challenge_end().is_some_and(|end| self.run.timeline.now() >= end)
+        self.guide.permit(command, self.run.timeline.now())
     }
 
     /// Detects a command that writes a key while the same client's previous write of that key is still in progress. It
@@ -318,21 +264,16 @@ impl Session {
     /// run's future.
     pub(crate) fn execute(&mut self, command: Command) -> Result<Option<RequestId>, CommandError> {
         let was_in_the_past = self.run.timeline.is_in_the_past();
-        let ends_opening = was_in_the_past || !continues_opening(&command);
+        let is_takeover = is_takeover(&command, &self.run.timeline);
         self.share_context(&command);
         let is_partition = matches!(command, Command::Partition(_) | Command::Isolate(_));
         let request_id = self.run.timeline.command(command)?;
         if is_partition {
             self.drawn_line = None;
         }
-        if ends_opening {
-            self.run.opening = None;
-            if opening::is_opening_scenario(&self.run.scenario) {
-                self.cancel_opening_requests();
-            }
-        }
-        if let Some(story) = &mut self.story {
-            story.is_run_changed = true;
+        self.guide.handle(Event::Command { is_takeover });
+        if is_takeover {
+            self.cancel_scripted_requests();
         }
         if was_in_the_past {
             self.record_change(Change::Future);
@@ -371,18 +312,4 @@ impl Session {
 /// Returns the request of a command, unless that request is a read.
 fn write_request_of(command: &Command) -> Option<UserRequest<'_>> {
     command.request().filter(|request| request.operation != Operation::Get)
-}
-
-/// Whether the opening continues after a command. It continues after a change of N, R or W, so that its next reads show
-/// the effect, and after a command about one message.
-pub(super) const fn continues_opening(command: &Command) -> bool {
-    matches!(
-        command,
-        Command::Quorum { .. }
-            | Command::Hold(_)
-            | Command::Release(_)
-            | Command::Drop(_)
-            | Command::Duplicate(_)
-            | Command::Delay { .. }
-    )
 }

@@ -7,7 +7,6 @@ use super::Session;
 use crate::state::disclosures::Disclosure;
 use crate::state::embedding::Embedding;
 use crate::state::layout::{DisplayMode, SidePanel, StalenessChart};
-use crate::state::lesson::LessonPosition;
 use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
 use crate::{LayoutMessage, Part};
@@ -38,16 +37,15 @@ impl Session {
         }
     }
 
-    /// Opens a view that the user has chosen, and stores the choice for the next visit. A story that is being told is
-    /// suspended. Time keeps running, except in a lesson.
+    /// Opens a view that the user has chosen, and stores the choice for the next visit. If the guide is in control,
+    /// it waits.
     pub(crate) fn show_view(&mut self, view: ViewKind) {
-        if view != self.layout.view && self.is_story_in_control() {
-            if self.lesson.is_some() {
-                // Stop time too, so that the run does not pass the moment of the lesson's next question.
-                self.interrupt_story();
+        if view != self.layout.view && self.guide.is_in_control() {
+            if self.guide.pauses_in_other_views() {
+                self.interrupt_guide();
             } else {
                 self.complete_seek();
-                self.suspend_story();
+                self.suspend_guide();
             }
         }
         self.set_view(view);
@@ -108,23 +106,6 @@ impl Session {
         }
     }
 
-    /// Goes to a position in a lesson, or ends the lesson for `None`.
-    pub(crate) fn set_lesson(&mut self, position: Option<LessonPosition>) {
-        // Starting a lesson closes any typed example that is open.
-        self.example.take_if(|_| position.is_some());
-        self.lesson = position;
-        // Clear the lesson's graded exercise (`challenge`) and its open question (`slide`). The lessons feature sets
-        // both again if the new position has them.
-        self.challenge = None;
-        self.slide = None;
-    }
-
-    /// Whether a lesson fills the side column. During the lesson's challenge, that column shows the usual controls
-    /// instead.
-    pub(crate) fn is_lesson_shown(&self) -> bool {
-        self.lesson.as_ref().is_some_and(LessonPosition::fills_side_column)
-    }
-
     /// Returns the kind of display to lay the app out for. The second window (`Embedding::SecondWindow`) always uses
     /// Stage.
     pub(crate) fn presentation(&self) -> DisplayMode {
@@ -165,7 +146,7 @@ impl Session {
         if self.has_user_interacted {
             parts.extend([Part::Url, Part::Overlays, Part::ModelCheckingResults]);
         }
-        if self.lesson.is_some() {
+        if self.guide.lesson().is_some() {
             parts.push(Part::Lessons);
         }
         parts.extend(layout.panel.map(Part::Panel));

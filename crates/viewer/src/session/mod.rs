@@ -8,6 +8,7 @@ mod automatic_pace;
 mod branches;
 mod commands;
 mod fixed_speed;
+mod guided;
 mod held_messages;
 mod layout;
 mod notices;
@@ -27,11 +28,9 @@ mod undo;
 mod url;
 
 use std::collections::VecDeque;
-use std::rc::Rc;
 
 use ringside_lab::timeline::Mark;
 use ringside_lab::{Duration, Lab};
-use ringside_teaching::lesson::Challenge;
 
 pub(crate) use notices::Cause;
 pub(crate) use offers::merge_values;
@@ -45,21 +44,17 @@ use crate::features::navigation::RunMessage;
 use crate::features::second_window::WindowMessage;
 use crate::features::twins::CompareWith;
 use crate::features::url::UrlMessage;
+use crate::guide::Guide;
 use crate::part::{Loading, Parts};
 use crate::state::checklist::Checklist;
 use crate::state::embedding::Embedding;
-use crate::state::example::ExamplePosition;
 use crate::state::history::Origin;
 use crate::state::layout::{Dialog, Layout, SidePanel};
-use crate::state::lesson::LessonPosition;
 use crate::state::notice::Notice;
 use crate::state::offer::Offer;
 use crate::state::selection::Selection;
-use crate::state::slide::Slide;
 use crate::state::speed::SpeedChoice;
 use crate::state::storage::StorageKey;
-use crate::state::story::StoryState;
-use crate::state::tour::TourPosition;
 use crate::state::view::ViewKind;
 use crate::workers::WorkerKind;
 use crate::{BrowserMessage, Change, Clock, Deadline, Effect, Environment, Message, Part, Timer};
@@ -92,15 +87,8 @@ pub struct Session {
     pub(crate) layout: Layout,
     /// The run that the Twins view compares with, or `None` for the view's default.
     pub(crate) compare_with: Option<CompareWith>,
-    pub(crate) story: Option<StoryState>,
-    pub(crate) tour: Option<TourPosition>,
-    pub(crate) lesson: Option<LessonPosition>,
-    /// The lesson's graded exercise, while it is open. It limits the allowed commands and the length of the run.
-    pub(crate) challenge: Option<Rc<Challenge>>,
-    /// The position in the typed example, while its editor is open.
-    pub(crate) example: Option<ExamplePosition>,
-    /// A text that is shown in place of the caption, such as a lesson's question.
-    pub(crate) slide: Option<Slide>,
+    /// The mode that leads the user, such as a story or a lesson.
+    pub(crate) guide: Guide,
     /// The list of things to try, with those that the user has done.
     checklist: Checklist,
     /// The notice that is shown to the user, with its cause. The notice is removed once that cause no longer applies.
@@ -139,12 +127,7 @@ impl Session {
             drawn_line: None,
             layout: Layout::new(storage, environment.prefers_dark),
             compare_with: None,
-            story: None,
-            tour: None,
-            lesson: None,
-            challenge: None,
-            example: None,
-            slide: None,
+            guide: Guide::default(),
             checklist: storage.get(StorageKey::Checklist).map(Checklist::read).unwrap_or_default(),
             notice: None,
             url_state: UrlState::new(&environment, Origin::Own),
@@ -197,7 +180,7 @@ impl Session {
             Message::AddNode => self.add_node(),
             Message::TakeOffer(offer) => self.take_offer(offer),
             Message::Undo => self.undo(),
-            Message::CloseTour => self.tour = None,
+            Message::CloseTour => self.guide.end_tour(),
             Message::Shortcut(shortcut) => self.handle_shortcut(shortcut),
             Message::Notify(notice) => self.notify(notice),
             Message::DismissNotice => self.notice = None,

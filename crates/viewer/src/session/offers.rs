@@ -1,12 +1,10 @@
 //! Offers: the buttons below the caption that suggest the user's next action, such as "Heal" or "Read".
 //!
-//! The offers depend on the state of the run. During the tour, which is a fixed list of offers in several parts, the
-//! only offer is the tour's next step.
+//! The offers depend on the state of the run, unless the guide has offers of its own.
 
 use ringside_lab::frame::Frame;
 use ringside_lab::pace::next_change_before_rest;
 use ringside_lab::ring::{AnswerFrame, RingFrame, Topic};
-use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::{Command, Operation, Person};
 
 use super::advance::has_reads;
@@ -15,11 +13,11 @@ use crate::Snapshot;
 use crate::features::merkle::MerkleMessage;
 use crate::features::navigation::RunMessage;
 use crate::features::versions::VersionsMessage;
+use crate::guide::Situation;
 use crate::state::embedding::Embedding;
 use crate::state::layout::StalenessChart;
 use crate::state::offer::Offer;
 use crate::state::request_form::Verb;
-use crate::state::tour::TourPosition;
 use crate::state::view::ViewKind;
 
 /// The separator in a value that combines siblings: `blue` and `green` merge to `blue+green`.
@@ -28,11 +26,18 @@ const MERGE_SEPARATOR: &str = "+";
 impl Session {
     /// Lists the actions that the caption offers now, the likeliest first.
     pub(super) fn offers(&self, frame: &Frame, ring: &RingFrame) -> Vec<Offer> {
-        if !self.may_offer() {
+        if self.is_read_only() {
             return Vec::new();
         }
-        if let Some(tour) = self.tour.filter(|tour| !tour.has_user_deviated) {
-            return vec![if self.is_at_rest(frame) { tour.next() } else { Offer::SkipAhead }];
+        let situation = Situation {
+            timeline: &self.run.timeline,
+            view: self.layout.view,
+            ring,
+            r: frame.quorum.r(),
+            is_at_rest: &|| self.is_at_rest(frame),
+        };
+        if let Some(offers) = self.guide.offers(&situation) {
+            return offers;
         }
         // A rewound run gets no offers.
         if self.run.timeline.is_in_the_past() {
@@ -42,13 +47,6 @@ impl Session {
             ViewKind::Ring => {}
             ViewKind::Staleness => return Vec::from_iter(self.offer_in_staleness()),
             _ => return Vec::new(),
-        }
-        // The opening is the scripted write and read of a first visit. If its first read is stale, offer a larger R.
-        if let Some(stage) = self.opening_stage() {
-            let is_stale = ring.answer.as_ref().is_some_and(|answer| answer.is_warning);
-            let r = frame.quorum.r();
-            let is_offered = stage == OpeningStage::Answered && is_stale;
-            return Vec::from_iter(is_offered.then_some(Offer::ChangeR(r, r + 1)));
         }
         // A sloppy quorum uses fallbacks only once the nodes suspect the failed node, so offer to skip to that time.
         if frame.read_guarantee.is_sloppy
@@ -67,9 +65,9 @@ impl Session {
         }
     }
 
-    /// Whether the user is free to act: the app has controls, and no lesson or story is guiding the user.
+    /// Whether the user is free to act: the app has controls, and the guide leaves the choice to the user.
     fn may_offer(&self) -> bool {
-        !self.is_read_only() && self.lesson.is_none() && !self.is_story_in_control()
+        !self.is_read_only() && self.guide.allows_offers()
     }
 
     /// Whether the run is embedded without controls, or is in the second window.
@@ -154,10 +152,10 @@ impl Session {
         first.inspect(|offer| self.take_offer(*offer)).is_some()
     }
 
-    /// Performs an offered action. If the action is the next step of the tour, the tour advances.
+    /// Performs an offered action. If the action is the guide's next step, the guide advances.
     pub(super) fn take_offer(&mut self, offer: Offer) {
         self.complete_seek();
-        let tour = self.tour.filter(|tour| !tour.has_user_deviated && tour.next() == offer);
+        let next_bookmark = self.guide.bookmark_after(offer);
         let quorum = self.lab().cluster().quorum();
         match offer {
             Offer::ChangeR(_, r) => {
@@ -187,19 +185,10 @@ impl Session {
             Offer::SkipToSuspicion => self.skip_to_suspicion(),
             Offer::SkipAhead => self.skip_ahead(),
             Offer::TourPart(part) => return self.post(RunMessage::OpenTour(part)),
-            Offer::EndTour => return self.tour = None,
+            Offer::EndTour => return self.guide.end_tour(),
         }
-        if let Some(tour) = tour {
-            self.tour = Some(TourPosition { steps_done: tour.steps_done + 1, ..tour });
-        }
-    }
-
-    /// Goes back by one step of the tour. If no step of the current part is done yet, opens the previous part.
-    pub(super) fn step_back_in_tour(&mut self, tour: TourPosition) {
-        if tour.steps_done > 0 {
-            self.undo();
-        } else if let Some(part) = tour.part.checked_sub(1) {
-            self.post(RunMessage::OpenTour(part));
+        if let Some(bookmark) = next_bookmark {
+            self.guide.go_to(bookmark);
         }
     }
 

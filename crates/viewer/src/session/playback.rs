@@ -8,6 +8,7 @@ use ringside_lab::{Command, Instant};
 
 use super::Session;
 use super::seek::Seek;
+use crate::guide::Event;
 use crate::state::view_params::Position;
 
 /// What moves the run. Every state but `Paused` needs animation frames.
@@ -104,16 +105,14 @@ impl Session {
         }
         if plays {
             self.reached_mark = None;
-            if let Some(story) = &mut self.story {
-                story.narrator.resume();
-            }
+            self.guide.handle(Event::Play);
         }
     }
 
     /// Stops time for a step of the user's own. A seek is completed, a replay ends where it is, and a story waits.
     pub(crate) fn pause_for_user(&mut self) {
         self.complete_seek();
-        self.suspend_story();
+        self.suspend_guide();
         self.set_playback(Playback::Paused);
         self.reached_mark = None;
     }

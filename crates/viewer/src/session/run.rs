@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::frame::OperationFrame;
-use ringside_lab::story::opening::{self, Opening};
+use ringside_lab::story::opening;
 use ringside_lab::timeline::Timeline;
 use ringside_lab::{ClientId, Focus, Instant, Lab, RequestId, Scenario};
 
@@ -29,9 +29,6 @@ pub(crate) struct Run {
     pub(crate) scenario: Rc<Scenario>,
     /// Where the run came from: a built-in scenario, a link, or the user.
     pub(crate) origin: Origin,
-    /// The progress of the scripted write and read that a first visit shows. It is `None` in other runs, and once the
-    /// user has taken over.
-    pub(super) opening: Option<Opening>,
     /// The state before each action of the user on the shown branch, oldest first.
     pub(super) undo_points: Vec<UndoPoint>,
 }
@@ -43,7 +40,6 @@ impl Run {
             timeline: Timeline::new(lab),
             branches: Branches::new(),
             origin,
-            opening: None,
             undo_points: Vec::new(),
         }
     }
@@ -95,16 +91,14 @@ impl Session {
             Playback::Replaying(replay) => Some(Replay { then_play: false, ..replay }),
             _ => None,
         };
-        if self.story.is_some() {
+        let handback = self.guide.leave_run(run.scenario == self.run.scenario);
+        if handback.restores_view {
             self.set_view(self.layout.chosen_view);
         }
-        self.end_story();
-        self.tour = None;
-        self.example = None;
+        self.speed = handback.speed.unwrap_or(self.speed);
         self.drawn_line = None;
         self.set_playback(Playback::Paused);
-        let mut previous = std::mem::replace(&mut self.run, run);
-        previous.opening = None;
+        let previous = std::mem::replace(&mut self.run, run);
         // `display` makes all later formatting of node IDs use this scenario's node names.
         self.run.scenario.names.display();
         if let Some(replay) = replay {
@@ -120,12 +114,6 @@ impl Session {
     /// Adapts the user's choices, such as the selection and the request form, to the run that has just replaced
     /// `previous`.
     fn reset_choices(&mut self, previous: &Run) {
-        // Replacing the run ends the lesson. The exception is a restart of the same scenario while the user works on
-        // the lesson's graded exercise. During that exercise, `is_lesson_shown` is false.
-        let is_same_scenario = previous.scenario == self.run.scenario;
-        if self.is_lesson_shown() || !is_same_scenario {
-            self.set_lesson(None);
-        }
         let node_count = self.lab().cluster().nodes().count();
         self.selection.reset(node_count);
         self.form.through.take_if(|node| node.index() >= node_count);

@@ -8,6 +8,7 @@ use ringside_lab::{Instant, RequestId};
 use ringside_language::text;
 
 use super::{Playback, Session};
+use crate::guide::Event;
 use crate::{Change, Deadline, Message};
 
 /// The real time for which a new seek may work before it waits for the next animation frame, in milliseconds. Most
@@ -103,17 +104,16 @@ impl Seek {
 }
 
 impl Session {
-    /// Starts a seek that the user has asked for. Any open story (a run that is narrated step by step) is suspended.
+    /// Starts a seek that the user has asked for. The guide waits.
     pub(crate) fn seek_for_user(&mut self, goal: Goal, arrival: Arrival) {
-        self.suspend_story();
+        self.suspend_guide();
         self.seek(goal, arrival);
     }
 
     /// Starts a seek, and stops any playback, replay or other seek.
     pub(crate) fn seek(&mut self, goal: Goal, arrival: Arrival) {
         self.set_playback(Playback::Paused);
-        // End the opening, which is the scripted write and read that the app plays on a first visit.
-        self.run.opening = None;
+        self.guide.handle(Event::Seek);
         self.reached_mark = None;
         self.set_playback(Playback::Seeking(Box::new(Seek {
             goal,

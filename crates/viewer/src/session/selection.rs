@@ -15,7 +15,7 @@ impl Session {
         match message {
             SelectionMessage::SetKey(key) => {
                 if key != self.selection.key {
-                    self.interrupt_story();
+                    self.interrupt_guide();
                 }
                 self.selection.stop_following();
                 self.selection.set_key(key);
@@ -39,7 +39,7 @@ impl Session {
     /// Selects an operation and its key. Returns the key, or `None` if the operation's steps are not known.
     pub(crate) fn select_operation(&mut self, request: RequestId) -> Option<String> {
         let key = self.run.operation(request)?.key;
-        self.interrupt_story();
+        self.interrupt_guide();
         self.selection.stop_following();
         self.selection.operation = Some(request);
         self.selection.take_key(key.clone());
@@ -80,7 +80,7 @@ impl Session {
 
     /// Whether the view follows the run, or `None` while a story leads the view.
     pub(super) fn following(&self) -> Option<bool> {
-        (!self.is_story_in_control()).then_some(self.selection.is_following)
+        (!self.guide.is_in_control()).then_some(self.selection.is_following)
     }
 
     pub(super) fn selection_follows_run(&self) -> bool {

@@ -90,11 +90,11 @@ impl Session {
     pub(super) fn skip_to_suspicion(&mut self) {
         self.complete_seek();
         self.end_replay();
-        self.suspend_story();
+        self.suspend_guide();
         // Keep the selected key. Otherwise the selection would follow the workload to another key during the skip.
         self.selection.hold();
         let from = self.run.timeline.now();
-        let limit = self.challenge_end().unwrap_or(from + MAX_SKIP);
+        let limit = self.guide.time_limit().unwrap_or(from + MAX_SKIP);
         while self.lab().is_fault_unnoticed() && self.run.timeline.now() + SUSPICION_STEP < limit {
             self.run.timeline.advance_to(self.run.timeline.now() + SUSPICION_STEP);
         }

@@ -19,6 +19,7 @@ use ringside_language::text;
 use super::sides::grouped_nodes;
 use super::{Playback, Session};
 use crate::features::readings::KeyVerdict;
+use crate::guide::Pacer;
 use crate::pictures::values::ValueMarks;
 use crate::state::layout::SidePanel;
 use crate::state::storage::StorageKey;
@@ -89,8 +90,7 @@ impl Session {
     pub(crate) fn snapshot(&mut self) -> Snapshot {
         self.offered_by_view = None;
         let frame = self.selected_frame();
-        // The opening is the scripted write and read that the app plays on a first visit.
-        let opening = self.opening_stage();
+        let opening = self.guide.opening_stage(&self.run.timeline);
         let ring = self.ring_frame(&frame);
         self.record_shown(&frame, &ring);
         let position = self.timeline_position();
@@ -104,6 +104,7 @@ impl Session {
         let sides = lab.sides();
         Snapshot {
             offers: self.offers(&frame, &ring),
+            caption: ring.caption.clone(),
             ring: Rc::new(ring),
             value_marks: self.last_shown.value_marks.clone(),
             has_several_keys: holds_several_keys(lab),
@@ -136,8 +137,6 @@ impl Session {
             predictions: Rc::default(),
             model_check_results: Rc::default(),
             view_frame: ViewFrame::Nothing,
-            view_caption: None,
-            override_caption: None,
             example: None,
             lesson: None,
             find: None,
@@ -148,7 +147,7 @@ impl Session {
 
     /// Builds the data of the Ring view: the nodes that hold the selected key, and the caption.
     fn ring_frame(&self, frame: &Frame) -> RingFrame {
-        let is_scripted = self.opening_stage().is_some();
+        let is_scripted = self.guide.pacer(&self.run.timeline) == Some(Pacer::Script);
         let narration = if is_scripted { Narration::WithoutRepairs } else { Narration::Everything };
         let mut ring = ring::ring_frame(self.lab(), frame, narration);
         if ring.topic == Topic::UnnoticedFault && self.skips_idle_time() {
@@ -164,6 +163,7 @@ impl Session {
 
     pub(crate) fn view_model(&self, snapshot: Rc<Snapshot>) -> ViewModel {
         ViewModel {
+            caption: self.guide.caption(&snapshot.caption, &self.run.scenario.title),
             snapshot,
             scenario: self.run.scenario.clone(),
             origin: self.run.origin,
@@ -178,12 +178,9 @@ impl Session {
             presentation: self.presentation(),
             embedding: self.embedding(),
             language: self.environment.language,
-            story: self.story.clone(),
-            tour: self.tour,
             can_undo: self.can_undo(),
-            lesson: self.lesson.clone(),
-            guide: self.guide(),
-            slide: self.slide.clone(),
+            guide: self.guide.clone(),
+            leading_mode: self.leading_mode(),
             checklist: self.checklist.clone(),
             notice: self.notice.as_ref().map(|(notice, _)| notice.clone()),
             parts: self.parts.clone(),

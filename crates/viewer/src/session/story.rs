@@ -1,17 +1,13 @@
-//! Playing a story: its pace, its steps, and what happens when the user leaves it.
-//!
-//! A story is a list of steps, each of which shows a caption at one moment of the run. A story is *prepared* once a
-//! trial run has found the times of its steps. It is *in control* while it sets the pace and chooses what is shown.
+//! Beginning and ending a story, and showing its steps: their view, their key and their operation.
 
 use std::rc::Rc;
 
-use ringside_lab::story::{Cue, Narrator, TimedStep, View};
+use ringside_lab::story::{TimedStep, View};
 use ringside_lab::{ClientId, Duration, RequestId};
 
 use super::{Arrival, Goal, Playback, Session};
-use crate::Deadline;
+use crate::guide::PreparedStory;
 use crate::state::layout::StalenessChart;
-use crate::state::story::{Phase, PreparedStory, StoryState};
 use crate::state::view::ViewKind;
 
 /// A selected operation normally stays on screen in later steps of the story. While a workload runs, the operation is
@@ -19,47 +15,15 @@ use crate::state::view::ViewKind;
 const MAX_SHOWN_OPERATION_AGE: Duration = Duration::from_ms(2_000);
 
 impl Session {
-    pub(crate) fn is_story_in_control(&self) -> bool {
-        self.story.as_ref().is_some_and(StoryState::is_in_control)
-    }
-
-    /// Whether a story is open and the user has not changed its run.
-    pub(crate) fn is_story_run_unchanged(&self) -> bool {
-        self.story.as_ref().is_some_and(|story| story.prepared.is_some() && !story.is_run_changed)
-    }
-
-    /// Whether opening a built-in scenario also starts its story. It does if the user has chosen the automatic pace
-    /// rather than a fixed speed.
-    pub(crate) fn starts_stories_automatically(&self) -> bool {
-        let speed_before_story = self.story.as_ref().and_then(|story| story.speed_before_story);
-        speed_before_story.unwrap_or(self.speed).is_automatic
-    }
-
     /// Begins a story at the automatic pace. `prepared_story` is `None` until the times of the story's steps are known.
     pub(crate) fn begin_story(&mut self, prepared_story: Option<Rc<PreparedStory>>) {
-        // Remember a fixed speed, so that `end_story` can restore it. If a story is already open, keep the speed that
-        // it remembered.
-        let speed_before_story = if let Some(story) = &self.story {
-            story.speed_before_story
-        } else {
-            let chosen_speed = self.speed;
-            self.speed = chosen_speed.with_automatic(true);
-            (!chosen_speed.is_automatic).then_some(chosen_speed)
-        };
-        self.story = Some(StoryState {
-            prepared: prepared_story,
-            last_shown_step: None,
-            phase: Phase::InControl,
-            speed_before_story,
-            narrator: Narrator::default(),
-            is_run_changed: false,
-        });
+        self.guide.begin_story(prepared_story, &mut self.speed);
         self.selection.followed_key = None;
     }
 
     /// Ends the story if there is one, and returns to the speed that was chosen before it.
     pub(super) fn end_story(&mut self) {
-        if let Some(speed) = self.story.take().and_then(|story| story.speed_before_story) {
+        if let Some(speed) = self.guide.end_story() {
             self.speed = speed;
         }
     }
@@ -74,90 +38,19 @@ impl Session {
         self.selection.highlighted = Rc::default();
     }
 
-    /// Suspends the story, because the user has acted on the run or has moved to another time.
-    pub(super) fn suspend_story(&mut self) {
-        let Some(story) = &mut self.story else { return };
-        if story.prepared.is_none() {
-            // The times of the steps are still being computed, and would not match the changed run. Give up on the
-            // story.
-            self.close_story();
-        } else if story.phase == Phase::InControl || self.lesson.is_none() {
-            // In a lesson, a story that has already finished is not suspended. It must stay in `Phase::Over`, because
-            // the lesson continues from the story's end.
-            story.phase = Phase::Suspended;
-        }
-    }
-
-    /// Stops time and suspends the story, for example because the user has selected another key or operation.
-    pub(crate) fn interrupt_story(&mut self) {
-        if !self.is_story_in_control() {
-            return;
-        }
-        // Finish a seek to a step now. If it finished later, it would switch back to the story's view.
-        self.complete_seek();
-        self.set_playing(false);
-        self.suspend_story();
-    }
-
-    /// Plays the story for `remaining_ms` of real time. At a fixed speed, the run pauses only to give time for reading a
-    /// caption.
-    pub(super) fn play_story(&mut self, mut remaining_ms: f64, deadline: &Deadline) {
-        loop {
-            let Some(StoryState { prepared: Some(prepared_story), narrator, phase, .. }) =
-                &mut self.story
-            else {
-                unreachable!("a story is played only after it has been prepared");
-            };
-            // A stretch is an interval of the run that is played at one speed.
-            let stretch = match narrator.cue(&prepared_story.timed_story, self.run.timeline.lab()) {
-                Cue::Run(stretch) => stretch,
-                Cue::Show(index) => return self.show_story_step(index),
-                Cue::Stop => return self.set_playback(Playback::Paused),
-                Cue::End => {
-                    *phase = Phase::Over;
-                    return self.set_playback(Playback::Paused);
-                }
-            };
-            let stretch =
-                self.speed.fixed_speed().map_or(stretch, |speed| stretch.at_ratio(speed.ratio()));
-            let remaining_before_ms = remaining_ms;
-            let has_time_left = self.run_stretch(stretch, &mut remaining_ms, deadline);
-            if let Some(story) = &mut self.story {
-                story.narrator.add_elapsed(remaining_before_ms - remaining_ms);
-            }
-            if !has_time_left {
-                return;
-            }
-        }
-    }
-
     /// Seeks to a step of the story, and shows the step on arrival.
     pub(crate) fn seek_story_step(&mut self, index: usize, should_play: bool) {
-        let Some(story) = &mut self.story else { return };
-        let Some(timed_step) = story
-            .prepared
-            .as_ref()
-            .and_then(|prepared_story| prepared_story.timed_story.steps.get(index))
-        else {
-            return;
-        };
-        let at = timed_step.at;
-        story.narrator = Narrator::with_steps_shown(index + 1);
+        let Some(at) = self.guide.skip_to_step(index) else { return };
         self.pacing.forget_progress();
         self.seek(Goal::Moment(at), Arrival::ShowStoryStep { index, should_play });
     }
 
     /// Shows a step: its caption, its view, its key and its operation.
     pub(super) fn show_story_step(&mut self, index: usize) {
-        let Some(StoryState {
-            prepared: Some(prepared_story), last_shown_step: shown, phase, ..
-        }) = &mut self.story
-        else {
-            unreachable!("a seek to a step is completed before its story ends");
-        };
-        *shown = Some(index);
-        *phase = Phase::InControl;
-        let prepared_story = prepared_story.clone();
+        let prepared_story = self
+            .guide
+            .show_step(index)
+            .expect("a seek to a step is completed before its story ends");
         let timed_step = &prepared_story.timed_story.steps[index];
         let step_operation =
             timed_step.request.and_then(|request| Some((request, self.run.key_of(request)?)));

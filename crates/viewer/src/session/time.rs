@@ -9,6 +9,7 @@ use ringside_lab::timeline::{Column, Mark, MarkKind};
 use ringside_language::text;
 
 use super::{Arrival, Goal, Session};
+use crate::guide::Event;
 use crate::state::layout::{SidePanel, StalenessChart};
 use crate::state::speed::SpeedChoice;
 use crate::state::storage::StorageKey;
@@ -50,9 +51,7 @@ impl Session {
     pub(super) fn set_speed(&mut self, speed: SpeedChoice) {
         self.speed = speed;
         self.pacing.restart();
-        if let Some(story) = &mut self.story {
-            story.speed_before_story = None;
-        }
+        self.guide.handle(Event::SpeedChoice);
         self.store(StorageKey::Speed, &speed.encode());
     }
 
@@ -75,7 +74,7 @@ impl Session {
         let shows_slo_chart =
             layout.view == ViewKind::Staleness && layout.staleness_chart == StalenessChart::Slos;
         let shows_slos = shows_slo_chart || layout.panel == Some(SidePanel::Slos);
-        shows_slos || (self.lab().workload().on && self.guide().is_none())
+        shows_slos || (self.lab().workload().on && self.leading_mode().is_none())
     }
 
     /// Seeks to the next or the previous mark, and selects its operation.
@@ -126,11 +125,8 @@ impl Session {
     fn switch_branch(&mut self, index: usize) {
         self.pause_for_user();
         self.run.timeline = self.run.branches.switch(index, self.run.timeline.clone());
-        if let Some(story) = &mut self.story {
-            story.is_run_changed = true;
-        }
+        self.guide.handle(Event::BranchSwitch);
         self.run.undo_points.clear();
-        self.tour = None;
         self.record_change(Change::Branch);
         self.last_shown.forget_run(self.run.timeline.lab());
         self.select_own_operation();

@@ -1,13 +1,12 @@
 //! Undo: taking back the user's actions, the last one first.
 
 use ringside_lab::RequestId;
-use ringside_lab::story::opening::Opening;
 
 use super::{Playback, Session};
 use crate::Change;
 use crate::features::navigation::RunMessage;
+use crate::guide::Bookmark;
 use crate::state::request_form::ValueField;
-use crate::state::tour::TourPosition;
 use crate::state::view_params::Position;
 
 /// The state before an action. One action can give several commands.
@@ -18,8 +17,7 @@ pub(super) struct UndoPoint {
     position: Position,
     /// The number of the branch that was shown.
     branch: u32,
-    opening: Option<Opening>,
-    tour: Option<TourPosition>,
+    bookmark: Bookmark,
     value: ValueField,
     dismissed: Option<RequestId>,
 }
@@ -30,8 +28,7 @@ impl Session {
             commands: self.lab().commands().len(),
             position: self.run.position(),
             branch: self.run.branches.name().number,
-            opening: self.run.opening,
-            tour: self.tour,
+            bookmark: self.guide.bookmark(),
             value: self.form.value.clone(),
             dismissed: self.selection.dismissed,
         }
@@ -49,7 +46,7 @@ impl Session {
             return self.post(RunMessage::Undo);
         };
         self.complete_seek();
-        self.suspend_story();
+        self.suspend_guide();
         self.set_playback(Playback::Paused);
         // An action in the past has started a branch, and the run before it is kept.
         if let Some(kept) = self.run.branches.discard_shown(point.branch) {
@@ -61,8 +58,7 @@ impl Session {
                 point.position.entry_count,
             );
         }
-        self.run.opening = point.opening;
-        self.tour = self.tour.and(point.tour);
+        self.guide.go_to(point.bookmark);
         self.form.value = point.value;
         self.record_change(Change::Branch);
         self.last_shown.forget_run(self.run.timeline.lab());

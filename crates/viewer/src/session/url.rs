@@ -8,6 +8,7 @@ use ringside_lab::Instant;
 use super::{Replay, Run, Session};
 use crate::features::example::ExampleMessage;
 use crate::features::twins::CompareWith;
+use crate::guide::ExamplePosition;
 use crate::state::embedding::Embedding;
 use crate::state::history::{HistoryEntry, Origin};
 use crate::state::language::Language;
@@ -104,8 +105,8 @@ impl Session {
             },
             speed: Some(self.speed),
             position: None,
-            lesson: self.lesson.clone(),
-            example_line: self.example.as_ref().map(|example| example.line),
+            lesson: self.guide.lesson().cloned(),
+            example_line: self.guide.example().map(ExamplePosition::line),
             language: (language != Language::English).then_some(language),
         }
     }
@@ -128,8 +129,8 @@ impl Session {
             // not use.
             self.speed = self.speed.adopt(speed);
         }
-        if self.lesson != params.lesson {
-            self.set_lesson(params.lesson);
+        if self.guide.lesson() != params.lesson.as_ref() {
+            self.guide.set_lesson(params.lesson);
         }
         if let Some(line) = params.example_line
             && self.embedding().is_none()

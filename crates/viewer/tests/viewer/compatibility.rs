@@ -192,8 +192,9 @@ fn a_url_without_a_run_names_a_scenario_or_a_lesson() {
     ] {
         let lesson = open(fragment)
             .model()
-            .lesson
-            .clone()
+            .guide
+            .lesson()
+            .cloned()
             .unwrap_or_else(|| panic!("{fragment} gives no lesson"));
         assert_eq!(
             (&*lesson.name, matches!(lesson.section, Section::Challenge)),

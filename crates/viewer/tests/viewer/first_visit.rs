@@ -3,8 +3,9 @@
 use ringside_lab::checklist::{Task, actions};
 use ringside_lab::story::opening::OpeningStage;
 use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::guide::Mode;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{Effect, Guide, Shortcut, TimeMessage};
+use ringside_viewer::{Effect, Shortcut, TimeMessage};
 
 use crate::harness::{Browser, Tab, assert_says};
 
@@ -49,8 +50,8 @@ fn the_logo_plays_the_opening_again() {
     tab.look(ViewKind::Versions);
     tab.send(RunMessage::ReplayOpening);
     assert_eq!(
-        (tab.model().layout.view, tab.model().guide),
-        (ViewKind::Ring, Some(Guide::Opening))
+        (tab.model().layout.view, tab.model().leading_mode),
+        (ViewKind::Ring, Some(Mode::Opening))
     );
     tab.wait_until(|model| model.snapshot.opening == Some(OpeningStage::Answered));
     assert_says(tab.caption(), "a stale value");

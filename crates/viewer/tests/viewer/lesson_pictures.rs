@@ -3,6 +3,7 @@
 use ringside_lab::story::View as StoryView;
 use ringside_teaching::lesson::{Condition, LESSONS, Question};
 use ringside_viewer::features::lessons::QuestionStage;
+use ringside_viewer::guide::StoryState;
 use ringside_viewer::state::lesson::Section;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Shortcut, ViewFrame, ViewModel};
@@ -103,7 +104,7 @@ fn check_question(model: &ViewModel, question: &Question) {
 
 fn check_answer(model: &ViewModel, question: &Question) {
     let id = &question.id;
-    let step = model.story.as_ref().and_then(|story| story.last_shown_step);
+    let step = model.guide.story().and_then(StoryState::step_index);
     assert_eq!(
         step,
         Some(question.answer_step_index().unwrap_or_else(|| panic!("{id} names no step"))),
@@ -141,7 +142,7 @@ fn go_through(name: &str, waits: bool) {
             _ => {}
         }
         tab.send(Shortcut::RemoteKey { forward: true });
-        tab.wait_until(|model| model.story.as_ref().is_none_or(|story| story.prepared.is_some()));
+        tab.wait_until(|model| model.guide.story().is_none_or(|story| story.prepared().is_some()));
     }
     assert_eq!(counts, [lesson.expect("a lesson").question_count(); 2], "{name}");
 }

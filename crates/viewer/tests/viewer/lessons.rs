@@ -10,7 +10,7 @@ use ringside_viewer::{Message, Part, Shortcut, TimeMessage, ViewModel};
 use crate::harness::{A, Browser, D, Tab, assert_says, at_ms};
 
 pub(crate) fn section(tab: &Tab) -> Section {
-    tab.model().lesson.clone().expect("a lesson is open").section
+    tab.model().guide.lesson().cloned().expect("a lesson is open").section
 }
 
 pub(crate) fn stage(model: &ViewModel) -> Option<QuestionStage> {
@@ -26,7 +26,7 @@ fn go_to_challenge(tab: &mut Tab) -> usize {
         }
         questions += usize::from(stage(&tab.model()) == Some(QuestionStage::Think));
         tab.send(Shortcut::RemoteKey { forward: true });
-        tab.wait_until(|model| model.story.as_ref().is_none_or(|story| story.prepared.is_some()));
+        tab.wait_until(|model| model.guide.story().is_none_or(|story| story.prepared().is_some()));
     }
     panic!("the lesson has no end");
 }
@@ -45,13 +45,13 @@ fn the_run_waits_at_a_question_and_goes_on_until_it_shows_the_answer() {
     let asked_at = tab.now();
     tab.wait_ms(2_000);
     assert_eq!((tab.now(), tab.model().playing), (asked_at, false));
-    assert!(tab.model().slide.as_ref().is_some_and(|slide| slide.choices.is_empty()));
+    assert!(tab.choices().is_some_and(|choices| choices.is_empty()));
     tab.send(LessonMessage::Next);
     tab.send(LessonMessage::Pick(1));
     tab.send(LessonMessage::CountHands(0, 12));
-    assert_eq!(tab.model().slide.as_ref().map(|slide| slide.choices[0].1), Some(12));
+    assert_eq!(tab.choices().map(|choices| choices[0].1), Some(12));
     tab.send(LessonMessage::Next);
-    assert!(tab.model().playing && tab.model().slide.is_none());
+    assert!(tab.model().playing && tab.choices().is_none());
     tab.wait_until(|model| stage(model) == Some(QuestionStage::Explain));
     let frame = tab.model().snapshot.lesson.clone().expect("a lesson");
     let solved = frame.solution.clone().expect("the answer is known");
@@ -86,7 +86,7 @@ fn a_challenge_outlives_a_reset_and_a_reload_but_no_other_run() {
     assert_eq!(section(&tab), Section::Challenge);
     tab.open_built_in("healthy");
     tab.send(Command::Crash(A));
-    assert!(tab.model().lesson.is_none() && !tab.is_up(A));
+    assert!(tab.model().guide.lesson().is_none() && !tab.is_up(A));
 }
 
 #[test]
@@ -109,7 +109,7 @@ fn an_unknown_lesson_is_reported_and_can_be_closed() {
     assert!(tab.model().snapshot.lesson.as_ref().is_some_and(|frame| frame.lesson.is_none()));
     tab.send(LessonMessage::Next);
     tab.send(LessonMessage::Close);
-    assert!(tab.model().lesson.is_none());
+    assert!(tab.model().guide.lesson().is_none());
 }
 
 #[test]

@@ -43,10 +43,13 @@ fn a_message_waits_for_its_part() {
     tab.browser.has_slow_network = true;
     tab.send(LessonMessage::Open("stale".to_owned()));
     tab.send(LessonMessage::Next);
-    assert_eq!((tab.model().lesson.clone(), tab.loading.as_slice()), (None, &[Part::Lessons][..]));
+    assert_eq!(
+        (tab.model().guide.lesson().cloned(), tab.loading.as_slice()),
+        (None, &[Part::Lessons][..])
+    );
     tab.deliver_part(0);
     assert_eq!(
-        tab.model().lesson.as_ref().map(|position| &position.section),
+        tab.model().guide.lesson().map(|position| &position.section),
         Some(&Section::Run(0))
     );
 }

@@ -10,6 +10,7 @@ mod example;
 mod faults;
 mod files;
 mod first_visit;
+mod guide;
 mod harness;
 mod held_messages;
 mod lesson_pictures;

@@ -2,6 +2,7 @@
 
 use ringside_lab::{BUILT_IN, Command, NodeId};
 use ringside_viewer::Shortcut;
+use ringside_viewer::guide::StoryState;
 use ringside_viewer::pictures::scene::{Scene, Size};
 use ringside_viewer::pictures::scene_of;
 use ringside_viewer::state::view::ViewKind;
@@ -58,10 +59,9 @@ fn every_view_can_be_read_at_every_step_of_every_story() {
     for built_in in BUILT_IN {
         let mut tab = Browser::default().open(&format!("?scenario={}", built_in.name));
         tab.wait_until(|model| {
-            model.story.as_ref().is_some_and(|story| story.last_shown_step.is_some())
+            model.guide.story().is_some_and(|story| story.step_index().is_some())
         });
-        let steps =
-            tab.model().story.as_ref().map_or(0, ringside_viewer::state::story::StoryState::steps);
+        let steps = tab.model().guide.story().map_or(0, StoryState::steps);
         for step in 1..=steps {
             let was_playing = tab.model().playing;
             for view in VIEWS {

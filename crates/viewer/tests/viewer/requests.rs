@@ -90,7 +90,7 @@ fn a_write_beside_the_own_last_one_says_so_until_both_have_ended() {
 #[test]
 fn a_step_back_before_the_second_write_removes_the_notice_about_it() {
     let mut tab = Browser::default().open("?lesson=stale");
-    tab.wait_until(|model| model.lesson.is_some());
+    tab.wait_until(|model| model.guide.lesson().is_some());
     tab.send(Shortcut::RemoteKey { forward: true });
     tab.send(TimeMessage::StepForward);
     tab.click_write();

@@ -4,6 +4,7 @@ use ringside_lab::Command;
 use ringside_viewer::Effect;
 use ringside_viewer::features::lessons::LessonMessage;
 use ringside_viewer::features::second_window::WindowMessage;
+use ringside_viewer::guide::ShownCaption;
 use ringside_viewer::state::layout::DisplayMode;
 use ringside_viewer::state::view::ViewKind;
 
@@ -48,10 +49,20 @@ fn the_room_sees_the_question_of_a_lesson() {
     let (mut teacher, mut room) = presented();
     teacher.send(LessonMessage::Open("stale".to_owned()));
     teacher.send(LessonMessage::Next);
-    teacher.wait_until(|model| model.slide.is_some());
+    teacher.wait_until(|model| matches!(model.caption, ShownCaption::Question { .. }));
     teacher.send(LessonMessage::Next);
     catch_up(&mut teacher, &mut room);
-    assert_eq!(room.model().slide, teacher.model().slide);
+    assert_eq!(room.model().caption, teacher.model().caption);
+}
+
+#[test]
+fn the_room_reads_the_caption_of_the_view_that_it_sees() {
+    let (mut teacher, mut room) = presented();
+    teacher.write_at(C, "red");
+    teacher.look(ViewKind::Gossip);
+    catch_up(&mut teacher, &mut room);
+    assert_says(room.caption(), "Gossip is off");
+    assert_eq!(room.caption(), teacher.caption());
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use ringside_lab::{BUILT_IN, Lab};
 use ringside_viewer::features::navigation::{RunMessage, StoryMessage};
-use ringside_viewer::state::story::{Phase, StoryPosition};
+use ringside_viewer::guide::{Phase, StoryPosition, StoryState};
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Shortcut, ViewModel};
 
@@ -15,19 +15,19 @@ fn open_story(name: &str) -> Tab {
 }
 
 fn shown(model: &ViewModel) -> Option<usize> {
-    model.story.as_ref()?.last_shown_step
+    model.guide.story()?.step_index()
 }
 
 fn phase(tab: &Tab) -> Option<Phase> {
-    tab.model().story.as_ref().map(|story| story.phase)
+    tab.model().guide.story().map(StoryState::phase)
 }
 
 /// Plays the story of a built-in scenario to its end, and compares the view with each caption.
 fn check_story(name: &str) {
     let mut tab = Browser::default().open(&format!("?scenario={name}&speed=auto~4"));
-    tab.wait_until(|model| model.story.as_ref().is_some_and(|story| story.prepared.is_some()));
+    tab.wait_until(|model| model.guide.story().is_some_and(|story| story.prepared().is_some()));
     let prepared_story =
-        tab.model().story.as_ref().and_then(|story| story.prepared.clone()).expect("a story");
+        tab.model().guide.story().and_then(|story| story.prepared().cloned()).expect("a story");
     for (index, step) in prepared_story.timed_story.steps.iter().enumerate() {
         tab.wait_until(|model| shown(model) == Some(index));
         let model = tab.model();
@@ -63,7 +63,7 @@ fn a_story_is_as_long_as_rehearsed_and_has_no_part_in_the_run() {
     tab.wait_until(|model| model.playing);
     let mut plain = Lab::open((*tab.model().scenario).clone()).expect("a run");
     let prepared_story =
-        tab.model().story.as_ref().and_then(|story| story.prepared.clone()).expect("a story");
+        tab.model().guide.story().and_then(|story| story.prepared().cloned()).expect("a story");
     let rehearsed_ms = prepared_story.timed_story.rehearse(plain.clone()).length_ms as u32;
     tab.wait_ms(rehearsed_ms - 500);
     assert!(tab.model().playing);
@@ -79,7 +79,7 @@ fn with_reduced_motion_each_step_is_reached_by_next_and_nothing_moves() {
     browser.reduced_motion = true;
     let mut tab = browser.open("?scenario=versions-d1-d5");
     tab.wait_until(|model| shown(model).is_some());
-    for step in 0..tab.model().story.as_ref().expect("a story").steps() {
+    for step in 0..tab.model().guide.story().expect("a story").steps() {
         assert_eq!((shown(&tab.model()), tab.model().playing), (Some(step), false));
         tab.send(Shortcut::RemoteKey { forward: true });
     }
@@ -143,7 +143,7 @@ fn closing_a_story_cancels_what_it_had_planned() {
 #[test]
 fn a_step_without_an_operation_shows_the_latest_one() {
     let tab = open_story("failure-detector");
-    assert_eq!(tab.model().story.as_ref().and_then(|story| story.step()?.request), None);
+    assert_eq!(tab.model().guide.story().and_then(|story| story.step()?.request), None);
     assert!(tab.operation().outcome.is_some());
 }
 

@@ -2,6 +2,7 @@
 
 use ringside_lab::Command;
 use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::guide::TourPosition;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::{Message, Shortcut};
 
@@ -17,7 +18,7 @@ fn offers(tab: &Tab) -> Vec<Offer> {
 /// Presses the remote until the tour is over, and returns the caption at the end of each part.
 fn last_captions(tab: &mut Tab, waits: bool) -> Vec<String> {
     let mut captions = Vec::new();
-    while tab.model().tour.is_some() {
+    while tab.model().guide.tour().is_some() {
         if waits {
             tab.wait_until(|model| model.snapshot.offers != [Offer::SkipAhead]);
         }
@@ -63,13 +64,13 @@ fn the_teacher_can_leave_the_tour_play_on_and_come_back() {
     assert_eq!(offers(&tab), [Offer::Crash(C)]);
     tab.send(NEXT);
     tab.click_write();
-    assert!(tab.model().tour.is_some_and(|tour| tour.has_user_deviated) && !tab.is_up(C));
+    assert!(tab.model().guide.tour().is_some_and(TourPosition::has_user_deviated) && !tab.is_up(C));
     tab.wait_until(|model| model.snapshot.offers == [Offer::Restart(C)]);
     tab.send(Offer::TourPart(3));
     assert!(tab.is_up(C) && offers(&tab) == [Offer::Crash(C)]);
     tab.send(NEXT);
     tab.send(Message::CloseTour);
-    assert!(tab.model().tour.is_none() && !tab.is_up(C));
+    assert!(tab.model().guide.tour().is_none() && !tab.is_up(C));
 }
 
 #[test]
@@ -80,7 +81,7 @@ fn the_remote_goes_back_by_a_step_and_then_by_a_part() {
     tab.send(BACK);
     assert!(tab.model().snapshot.sides.is_empty() && offers(&tab) == [Offer::Partition]);
     tab.send(BACK);
-    assert_eq!(tab.model().tour.map(|tour| tour.part), Some(0));
+    assert_eq!(tab.model().guide.tour().map(TourPosition::part), Some(0));
 }
 
 #[test]

@@ -7,12 +7,13 @@ use ringside_lab::{Command, Instant, Scenario};
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::features::twins::{CompareWith, TwinsMessage};
 use ringside_viewer::features::url::UrlMessage;
+use ringside_viewer::guide::Mode;
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::history::Origin;
 use ringside_viewer::state::language::Language;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{
-    BrowserMessage, Effect, FormMessage, Guide, HistoryEffect, Shortcut, TimeMessage, ViewFrame,
+    BrowserMessage, Effect, FormMessage, HistoryEffect, Shortcut, TimeMessage, ViewFrame,
 };
 
 use crate::harness::{B, Browser, C, PAGE, Tab, assert_says, at_ms};
@@ -111,7 +112,7 @@ fn a_pasted_link_is_a_history_entry_and_a_damaged_one_changes_nothing() {
 fn a_damaged_link_at_the_start_opens_the_first_visit() {
     let tab = Browser::default().open("AQxxxx-this-is-no-run");
     assert_says(tab.notice(), "damaged");
-    assert_eq!(tab.model().guide, Some(Guide::Opening));
+    assert_eq!(tab.model().leading_mode, Some(Mode::Opening));
     assert_says(
         Browser::default().open("?scenario=nope").notice(),
         "no built-in scenario \u{201c}nope",

@@ -53,7 +53,7 @@ fn the_guarantee_is_proved_for_the_r_in_force_and_its_shortest_breach_can_be_wat
     tab.send(RunMessage::OpenShortestRun(Question::StaleRead, Rc::new((**run).clone())));
     tab.wait_until(|model| model.playing);
     tab.wait_until(|model| !model.playing);
-    let story = tab.model().story.clone().expect("the run is told");
+    let story = tab.model().guide.story().cloned().expect("the run is told");
     assert_eq!(
         story.step().expect("a step is shown").definition.caption,
         "A read misses the last write."

@@ -3,8 +3,8 @@
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::Lesson;
 use ringside_viewer::features::lessons::{LessonFrame, LessonMessage, Progress, QuestionStage};
+use ringside_viewer::guide::StoryState;
 use ringside_viewer::state::lesson::Section;
-use ringside_viewer::state::story::StoryState;
 use ringside_viewer::{Message, ViewModel};
 use yew::prelude::*;
 
@@ -132,8 +132,8 @@ fn between(
     has_more_questions: bool,
     has_more_runs: bool,
 ) -> Html {
-    let is_over = model.story.as_ref().is_some_and(StoryState::is_at_end) && !has_more_questions;
-    let (says, word) = match model.story {
+    let is_over = model.guide.story().is_some_and(StoryState::is_at_end) && !has_more_questions;
+    let (says, word) = match model.guide.story() {
         None => (text!("The story was closed."), text!("Restart this part")),
         Some(_) if is_over && has_more_runs => (text!("This part is over."), text!("Next part")),
         Some(_) if is_over => (text!("That was the last part."), text!("To remember")),

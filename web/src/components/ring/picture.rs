@@ -82,8 +82,7 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
         answer.map(|answer| (answer.request, arrangement.seats[seat_of(&arrangement, answer)]));
     let answer_note =
         snapshot.ring.answer.as_ref().and_then(|answer| note_position(&arrangement, answer));
-    let may_show_hint =
-        model.embedding.is_none() && model.story.is_none() && model.lesson.is_none();
+    let may_show_hint = model.embedding.is_none() && !model.guide.is_narrating();
     html! {
         <section class="ring" aria-label={text!("The ring")}>
             if !is_read_only {

@@ -2,8 +2,8 @@
 
 use ringside_language::{text, translated};
 use ringside_viewer::features::navigation::{RunMessage, StoryMessage};
+use ringside_viewer::guide::Phase;
 use ringside_viewer::state::layout::{Dialog, SidePanel};
-use ringside_viewer::state::story::Phase;
 use ringside_viewer::{LayoutMessage, Message, ViewModel};
 use yew::prelude::*;
 
@@ -28,11 +28,11 @@ pub(crate) fn bar(runtime: &Runtime, model: &ViewModel) -> Html {
                 onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(SidePanel::Run)))}>
                 { translated(&model.scenario.title) }
             </button>
-            if let Some(story) = model.story.as_ref().filter(|_| model.lesson.is_none()) {
+            if let Some(story) = model.guide.standalone_story() {
                 <span class="bar-position">
-                    if story.phase == Phase::Over {
+                    if story.phase() == Phase::Over {
                         { text!("The end") }
-                    } else if let Some(shown) = story.last_shown_step {
+                    } else if let Some(shown) = story.step_index() {
                         { text!("{part} of {cases}", part = shown + 1, cases = story.steps()) }
                     }
                     <button type="button" class="icon-button" aria-label={text!("Close the story")}

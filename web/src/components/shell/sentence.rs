@@ -1,11 +1,9 @@
-//! The sentence above the picture: a question, a caption, or what the picture shows.
+//! The caption above the picture, and the actions that it offers.
 
-use ringside_lab::ring::Caption;
-use ringside_language::{text, translated};
+use ringside_language::text;
+use ringside_viewer::guide::ShownCaption;
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::offer::Offer;
-use ringside_viewer::state::slide::Slide;
-use ringside_viewer::state::story::Phase;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Message, ViewModel, format};
 use yew::prelude::*;
@@ -18,29 +16,21 @@ pub(crate) const CHOICES: &str = "caption-choices";
 
 /// Renders the sentence, with the actions that it offers. `story_bar` is the way through a story, if one is told.
 pub(crate) fn sentence(runtime: &Runtime, model: &ViewModel, story_bar: Html) -> Html {
-    let snapshot = &model.snapshot;
-    let shown = snapshot.caption();
     // A load would talk over everything else.
     let is_busy = model.playing
-        && model.story.is_none()
+        && model.guide.story().is_none()
         && model.follows_latest == Some(true)
         && model.snapshot.frame.workload.on;
-    // The longest caption keeps the room for all of them, so that the picture does not jump.
-    let steps = model
-        .story
-        .iter()
-        .filter_map(|story| story.prepared.as_ref())
-        .flat_map(|timed| &timed.story.steps);
-    let longest = steps.map(|step| translated(&step.caption)).max_by_key(|caption| caption.len());
+    let longest = model.guide.longest_caption();
     html! {
         <div class="caption">
             <div class="caption-room" aria-hidden="true" data-longest={longest.map(str::to_owned)} />
             <div class="caption-text" role="status" aria-label={text!("What happens")}
-                aria-live={if is_busy { "off" } else { "polite" }}>{ caption_content(model, shown) }</div>
+                aria-live={if is_busy { "off" } else { "polite" }}>{ caption_content(model) }</div>
             <div class="caption-acts">
                 { story_bar }
                 <div id={CHOICES} />
-                if matches!(model.embedding, None | Some(Embedding::Interactive)) && !model.is_lesson_shown() && snapshot.example.is_none() {
+                if matches!(model.embedding, None | Some(Embedding::Interactive)) && model.guide.has_row_of_offers() {
                     { offers(runtime, model) }
                 }
             </div>
@@ -48,64 +38,45 @@ pub(crate) fn sentence(runtime: &Runtime, model: &ViewModel, story_bar: Html) ->
     }
 }
 
-fn caption_content(model: &ViewModel, shown: &Caption) -> Html {
-    if let Some(slide) = &model.slide {
-        return question(slide, model.embedding == Some(Embedding::SecondWindow));
+fn caption_content(model: &ViewModel) -> Html {
+    let spoken =
+        |label: &str| html! { <span class="visually-hidden">{ format!("{label}: ") }</span> };
+    match &model.caption {
+        ShownCaption::Picture(caption) => html! {
+            <p><b>{ &caption.headline }</b>{ " " }<span class="caption-detail">{ &caption.detail }</span></p>
+        },
+        ShownCaption::Title(title) => html! { <p>{ title }</p> },
+        ShownCaption::Step { label, text } => html! { <p>{ spoken(label) }{ text }</p> },
+        ShownCaption::Rules { label, rules, suggestion } => html! {
+            <p class="caption-rules">{ spoken(label) }<b>{ rules }</b>{ " " }<small>{ suggestion }</small></p>
+        },
+        ShownCaption::Question { context, question, choices } => html! {
+            <>
+                <p><small>{ context }</small><b>{ question }</b></p>
+                // In the first window, the lesson renders the choices as buttons.
+                if model.embedding == Some(Embedding::SecondWindow) {
+                    { choice_list(choices) }
+                }
+            </>
+        },
     }
-    if let Some(story) = &model.story {
-        // The rules of a lesson come at its end, and not with each run.
-        let is_over = story.phase == Phase::Over && model.lesson.is_none();
-        match (&story.prepared, story.step()) {
-            _ if story.phase == Phase::Suspended => {}
-            (Some(timed), _) if is_over => {
-                let rules: Vec<&str> =
-                    timed.story.rules.iter().map(|rule| translated(rule)).collect();
-                return html! {
-                    <p class="caption-rules">
-                        <span class="visually-hidden">{ format!("{}. {}: ", text!("The end"), text!("To remember")) }</span>
-                        <b>{ rules.join(" ") }</b>{ " " }
-                        <small>{ format!("{}: {}", text!("Things to try"), translated(&timed.story.suggestion)) }</small>
-                    </p>
-                };
-            }
-            (_, Some(step)) => {
-                let position = text!(
-                    "Step {step} of {steps}",
-                    step = story.last_shown_step.unwrap_or_default() + 1,
-                    steps = story.steps()
-                );
-                return html! { <p><span class="visually-hidden">{ format!("{position}: ") }</span>{ translated(&step.definition.caption) }</p> };
-            }
-            _ => return html! { <p>{ translated(&model.scenario.title) }</p> },
-        }
-    }
-    html! { <p><b>{ &shown.headline }</b>{ " " }<span class="caption-detail">{ &shown.detail }</span></p> }
 }
 
-/// Renders a question with its last sentence large, and for a room its choices with the hands for each.
-fn question(slide: &Slide, has_choices: bool) -> Html {
-    let whole = translated(&slide.sentence);
-    let last = whole.rfind(". ").filter(|_| whole.ends_with('?')).map_or(0, |end| end + 2);
-    let most = slide.choices.iter().map(|(_, hands)| *hands).max().unwrap_or_default();
-    let choice = |(said, hands): &(String, u32)| {
+/// Renders the choices of a question for a room, with the hands that were raised for each.
+fn choice_list(choices: &[(String, u32)]) -> Html {
+    let most = choices.iter().map(|(_, hands)| *hands).max().unwrap_or_default();
+    let item = |(choice, hands): &(String, u32)| {
         html! {
             <li>
-                { translated(said) }
+                { choice }
                 if most > 0 {
-                    <meter min="0" max={most.to_string()} value={hands.to_string()} aria-label={translated(said).to_owned()} />
+                    <meter min="0" max={most.to_string()} value={hands.to_string()} aria-label={choice.clone()} />
                     <b>{ hands }</b>
                 }
             </li>
         }
     };
-    html! {
-        <>
-            <p><small>{ &whole[..last] }</small><b>{ &whole[last..] }</b></p>
-            if has_choices {
-                <ol>{ for slide.choices.iter().map(choice) }</ol>
-            }
-        </>
-    }
+    html! { <ol>{ for choices.iter().map(item) }</ol> }
 }
 
 /// Renders the actions that the caption offers, with the words that lead to them.
@@ -122,13 +93,12 @@ fn offers(runtime: &Runtime, model: &ViewModel) -> Html {
     // Versions has the button that merges in its picture.
     let is_in_caption =
         |offer: &&Offer| **offer != Offer::Merge || model.layout.view != ViewKind::Versions;
+    let tour = model.guide.tour();
     let reached_mark = model.reached_mark.filter(|_| model.embedding.is_none());
     html! {
         <div class="offers" role="group" aria-label={text!("Next")}>
-            if let Some(tour) = model.tour {
-                <span class="tour-part">{ tour.title() }</span>
-            } else if snapshot.opening.is_some() && matches!(snapshot.offers[..], [Offer::ChangeR(..)]) {
-                <span>{ text!("What if one more replica had to answer?") }</span>
+            if let Some(prompt) = model.guide.prompt(&snapshot.offers) {
+                <span class={classes!(tour.is_some().then_some("tour-part"))}>{ prompt }</span>
             } else if let Some(mark) = reached_mark {
                 <span role="status">
                     { text!("{what} at {at}", what = format::capitalised(mark.kind.name()), at = format::moment(mark.at)) }
@@ -138,9 +108,9 @@ fn offers(runtime: &Runtime, model: &ViewModel) -> Html {
                 }
             }
             <>{ for snapshot.offers.iter().filter(is_in_caption).zip(0..).map(offer) }</>
-            if let Some(tour) = model.tour {
-                if tour.has_user_deviated {
-                    <button type="button" class="link" onclick={runtime.send_callback(Offer::TourPart(tour.part))}>
+            if let Some(tour) = tour {
+                if tour.has_user_deviated() {
+                    <button type="button" class="link" onclick={runtime.send_callback(Offer::TourPart(tour.part()))}>
                         { text!("Back to the tour") }
                     </button>
                 }

@@ -2,7 +2,7 @@
 
 use ringside_language::text;
 use ringside_viewer::features::navigation::StoryMessage;
-use ringside_viewer::state::story::{Phase, StoryPosition, StoryState};
+use ringside_viewer::guide::{Phase, StoryPosition, StoryState};
 use yew::prelude::*;
 
 use crate::components::widgets::{Picture, icon};
@@ -18,16 +18,16 @@ pub(crate) fn story_bar(runtime: &Runtime, story: &StoryState) -> Html {
             </button>
         }
     };
-    let shown = StoryPosition::Step(story.last_shown_step.unwrap_or_default());
+    let shown = StoryPosition::Step(story.step_index().unwrap_or_default());
     html! {
         <>
             { arrow(false, text!("Previous step"), text!("Previous step (PgUp)")) }
             { arrow(true, text!("Next step"), text!("Next step (PgDn)")) }
-            if story.phase == Phase::Suspended {
+            if story.phase() == Phase::Suspended {
                 <button type="button" class="link" onclick={runtime.send_callback(StoryMessage::Resume(shown))}>
                     { text!("Continue the story") }
                 </button>
-            } else if story.phase == Phase::Over {
+            } else if story.phase() == Phase::Over {
                 <button type="button" class="link" onclick={runtime.send_callback(StoryMessage::Tell)}>{ text!("Play again") }</button>
             }
         </>

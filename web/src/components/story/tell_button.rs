@@ -6,7 +6,7 @@ use ringside_lab::Scenario;
 use ringside_language::text;
 use ringside_viewer::LayoutMessage;
 use ringside_viewer::features::navigation::StoryMessage;
-use ringside_viewer::state::story::story_of;
+use ringside_viewer::guide::story_of;
 use yew::prelude::*;
 
 use crate::components::widgets::{Picture, icon};

@@ -88,10 +88,10 @@ impl HistorySlides {
             if is_forward { (self.slide + 1).min(3) } else { self.slide.saturating_sub(1) };
     }
 
-    /// Adds the verdict to `frame`, and its caption and picture to `snapshot`.
+    /// Adds the verdict to `frame`, and its picture to `snapshot`. The guide gets the caption.
     pub(super) fn show(
         &self,
-        session: &Session,
+        session: &mut Session,
         snapshot: &mut Snapshot,
         frame: &mut ExampleFrame,
     ) {
@@ -100,13 +100,14 @@ impl HistorySlides {
         frame.is_answer_hidden = self.slide.is_multiple_of(2);
         let verdict = (!frame.is_answer_hidden).then_some(&self.verdicts[model_index]);
         let headline_of = |index: usize| headline(MODELS[index], &self.verdicts[index]);
-        snapshot.override_caption = Some(match (verdict, model_index) {
+        let caption = match (verdict, model_index) {
             (None, 0) => Caption::new(text!("Is this history sequentially consistent?"), ""),
             (None, _) => Caption::new(text!("Is this history causally consistent?"), ""),
             _ if frame.is_presenting => Caption::new(headline_of(model_index), ""),
             // Outside a presentation there is nothing to guess, so the caption also gives the other model's verdict.
             _ => Caption::new(headline_of(model_index), headline_of(1 - model_index)),
-        });
+        };
+        session.guide.describe_line(Some(caption));
         frame.notes =
             verdict.map(|verdict| sentences(&self.record.history, verdict)).unwrap_or_default();
         frame.notes.truncate(MAX_NOTES);

@@ -149,10 +149,7 @@ impl LinePlayer {
             // Also keep the app from falling back to the latest operation.
             session.dismiss_operation();
         }
-        if let Some(shown_example) = &mut session.example {
-            shown_example.line = line;
-            shown_example.requests = Some(requests.into());
-        }
+        session.guide.show_line(line, Some(requests.into()));
         session.is_view_model_outdated = true;
     }
 
@@ -280,7 +277,7 @@ impl LinePlayer {
         }
     }
 
-    /// Adds the answers to `frame`, and the caption to `snapshot`.
+    /// Adds the answers to `frame`, and gives the line's caption to the guide.
     pub(super) fn show(
         &self,
         session: &mut Session,
@@ -320,11 +317,10 @@ impl LinePlayer {
             frame.answers.push(line_answer);
         }
         frame.is_answer_hidden = self.current_step().is_some_and(|step| self.is_hidden(step.start));
-        if frame.is_answer_hidden
-            || matches!(session.layout.view, ViewKind::Messages | ViewKind::Ring)
-        {
-            snapshot.override_caption = Some(self.caption(snapshot, frame.is_answer_hidden));
-        }
+        let has_caption = frame.is_answer_hidden
+            || matches!(session.layout.view, ViewKind::Messages | ViewKind::Ring);
+        let caption = has_caption.then(|| self.caption(snapshot, frame.is_answer_hidden));
+        session.guide.describe_line(caption);
     }
 
     fn caption(&self, snapshot: &Snapshot, is_answer_hidden: bool) -> Caption {

@@ -11,7 +11,7 @@
 //! the user can begin with.
 //!
 //! Whenever the text is valid, its run replaces the current run. While the text has an error, the run of the last valid
-//! text stays on the screen. `session.example` is `Some` exactly while the editor is open.
+//! text stays on the screen. The guide has an example exactly while the editor is open.
 
 mod history;
 mod lines;
@@ -27,8 +27,8 @@ use ringside_teaching::example::{
     ExampleError, STARTERS, Script, Suggestion, TextbookHistory, normalized, text_only_scenario,
 };
 
+use crate::guide::ExamplePosition;
 use crate::session::Run;
-use crate::state::example::ExamplePosition;
 use crate::state::history::Origin;
 use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
@@ -178,11 +178,11 @@ impl Editor {
     fn prepare_session(&mut self, session: &mut Session, title: &str) {
         title.clone_into(&mut self.default_title);
         session.layout.dialog = None;
-        if session.example.is_none() {
+        if session.guide.example().is_none() {
             self.last_valid_text = None;
             session.open_with_undo(text_only_scenario("", title), Origin::Own, false);
         }
-        session.set_lesson(None);
+        session.guide.set_lesson(None);
         session.show_panel(None);
         session.set_view(ViewKind::Messages);
     }
@@ -225,10 +225,9 @@ impl Editor {
         match parse_text(&self.text, &self.default_title) {
             Ok((content, scenario)) => {
                 let is_presenting =
-                    session.example.as_ref().is_some_and(|position| position.is_presenting);
+                    session.guide.example().is_some_and(ExamplePosition::is_presenting);
                 show_run(session, scenario);
-                session.example =
-                    Some(ExamplePosition { is_presenting, ..ExamplePosition::default() });
+                session.guide.begin_example(is_presenting);
                 self.last_valid_text = Some(ParsedText { text: self.text.clone(), content });
             }
             Err(error) => self.error = Some(error),
@@ -256,7 +255,11 @@ impl Editor {
         self.revision += 1;
         self.error = None;
         self.last_valid_text = Some(ParsedText { text: self.text.clone(), content });
-        session.example = Some(ExamplePosition::default());
+        // The user may have begun a story while the editor's code was loading.
+        if session.guide.story().is_some() {
+            session.close_story();
+        }
+        session.guide.begin_example(false);
         // `u32::MAX` means that the link gave no line. Switch to the Messages view, in which the editor normally opens.
         if line == u32::MAX {
             session.set_view(ViewKind::Messages);
@@ -276,9 +279,7 @@ impl Editor {
         let line = line.min(self.text.lines().count() as u32 + 1);
         match self.last_valid_text.as_mut().map(|parsed| &mut parsed.content) {
             Some(Content::Example(lines)) => lines.move_to(session, line),
-            Some(Content::TextbookHistory(_)) => {
-                session.example.iter_mut().for_each(|position| position.line = line);
-            }
+            Some(Content::TextbookHistory(_)) => session.guide.show_line(line, None),
             None => {}
         }
     }
@@ -308,11 +309,10 @@ impl Editor {
     }
 
     fn set_presenting(&mut self, session: &mut Session, is_presenting: bool) {
-        let Some(position) = &mut session.example else { return };
         if is_presenting && self.error.is_some() {
             return;
         }
-        position.is_presenting = is_presenting;
+        session.guide.set_presenting(is_presenting);
         session.layout.is_stage_on = is_presenting;
         self.revision += 1;
         if is_presenting {
@@ -364,7 +364,7 @@ impl Feature for Editor {
             }
             ExampleMessage::OpenOnCurrentRun(line) => self.open_on_current_run(session, line),
             // The remaining messages are ignored while the editor is closed.
-            _ if session.example.is_none() => {}
+            _ if session.guide.example().is_none() => {}
             ExampleMessage::LoadStarter(starter_index) => {
                 self.load_starter_or_draft(session, starter_index);
             }
@@ -372,7 +372,7 @@ impl Feature for Editor {
             // While the text has an error, its line numbers may not match the run, so the cursor is not followed.
             ExampleMessage::MoveTo(line) => {
                 if self.error.is_none()
-                    && session.example.as_ref().is_some_and(|position| position.line != line)
+                    && session.guide.example().is_some_and(|position| position.line() != line)
                 {
                     self.move_to(session, line);
                 }
@@ -390,7 +390,7 @@ impl Feature for Editor {
             ExampleMessage::Previous => self.step(session, false),
             ExampleMessage::Close => {
                 session.set_playing(false);
-                session.example = None;
+                session.guide.end_example();
             }
         }
     }
@@ -401,13 +401,13 @@ impl Feature for Editor {
         let text = session.run.scenario.example.as_ref().map(|example| example.text.as_str());
         let is_same_text =
             self.last_valid_text.as_ref().is_some_and(|parsed| Some(&*parsed.text) == text);
-        if change == Change::Run && session.example.is_none() && is_same_text {
+        if change == Change::Run && session.guide.example().is_none() && is_same_text {
             self.open_on_current_run(session, 0);
         }
     }
 
     fn work(&mut self, session: &mut Session, deadline: &Deadline) {
-        if session.example.is_none() || !session.is_playing() {
+        if session.guide.example().is_none() || !session.is_playing() {
             return;
         }
         match self.last_valid_text.as_mut().map(|parsed| &mut parsed.content) {
@@ -419,12 +419,12 @@ impl Feature for Editor {
     fn update(&mut self, session: &mut Session) {
         // If the user has given a command by hand, the example's answers no longer describe the run, so close the editor.
         if !session.lab().commands().is_empty() {
-            session.example = None;
+            session.guide.end_example();
         }
-        match &session.example {
+        match session.guide.example() {
             None => self.last_valid_text = None,
             // Leaving Stage, the mode for projectors, also ends the presentation.
-            Some(position) if position.is_presenting && !session.layout.is_stage_on => {
+            Some(position) if position.is_presenting() && !session.layout.is_stage_on => {
                 self.set_presenting(session, false);
             }
             Some(_) => {}
@@ -436,19 +436,20 @@ impl Feature for Editor {
     }
 
     fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
-        let (Some(position), Some(parsed)) = (session.example.clone(), &self.last_valid_text)
+        let (Some(position), Some(parsed)) =
+            (session.guide.example().cloned(), &self.last_valid_text)
         else {
             return;
         };
         let mut frame = ExampleFrame {
             text: self.text.clone(),
             revision: self.revision,
-            line: position.line,
+            line: position.line(),
             answers: Vec::new(),
             notes: Vec::new(),
             model: None,
             error: self.error.clone(),
-            is_presenting: position.is_presenting,
+            is_presenting: position.is_presenting(),
             is_answer_hidden: false,
             has_other_draft: self.draft(session).is_some_and(|draft| *draft.text != *self.text),
         };
@@ -466,8 +467,6 @@ impl Feature for Editor {
                 .count();
             frame.answers.retain(|answer| answer.line as usize <= unchanged_line_count);
         }
-        // Remove the buttons that the caption would offer, such as the next step of the tour.
-        snapshot.offers.clear();
         snapshot.example = Some(Rc::new(frame));
     }
 }

@@ -24,10 +24,10 @@ use quiz::Quiz;
 pub use quiz::Solution;
 
 use super::navigation::RunMessage;
+use crate::guide::{StoryPosition, StoryState};
 use crate::state::history::Origin;
 use crate::state::lesson::{LessonPosition, Section};
 use crate::state::notice::Notice;
-use crate::state::story::{StoryPosition, StoryState};
 use crate::state::view::ViewKind;
 use crate::{Change, Deadline, Feature, Session, Snapshot};
 
@@ -119,7 +119,7 @@ impl Lessons {
 
     /// Returns the open lesson and the position in it, or `None` if no lesson is open or the lesson does not exist.
     fn current_lesson(&mut self, session: &Session) -> Option<(Arc<Lesson>, LessonPosition)> {
-        let position = session.lesson.clone()?;
+        let position = session.guide.lesson().cloned()?;
         Some((self.load_lesson(&position.name)?, position))
     }
 
@@ -150,7 +150,7 @@ impl Lessons {
         }
         session.layout.dialog = None;
         session.show_panel(None);
-        session.set_lesson(position);
+        session.guide.set_lesson(position);
         self.quiz = None;
         self.forget_grade();
     }
@@ -225,8 +225,8 @@ impl Lessons {
                 ) {
                     session.show_view(ViewKind::Ring);
                     session.reset_form();
-                    session.challenge = Some(Rc::new(challenge.clone()));
-                    session.go_to_challenge_start();
+                    session.guide.begin_challenge(Rc::new(challenge.clone()));
+                    session.go_to_start_of_turn();
                 }
             }
             Section::Challenge => self.grade_challenge(session, false),
@@ -255,9 +255,9 @@ impl Lessons {
         self.update(session);
         let quiz = self.quiz.as_mut()?;
         let questions = &lesson.runs[index].questions;
-        let is_story_over = session.story.as_ref().is_some_and(StoryState::is_at_end);
+        let is_story_over = session.guide.story().is_some_and(StoryState::is_at_end);
         // `neighbour(true)` is the story position after the current one.
-        let next_story_position = session.story.as_ref().and_then(|story| story.neighbour(true));
+        let next_story_position = session.guide.story().and_then(|story| story.neighbour(true));
         match quiz.progress.stage {
             Some(QuestionStage::Think) => quiz.progress.apply(Event::ShowChoices),
             Some(QuestionStage::Choose) if quiz.has_picture(questions) => {
@@ -281,7 +281,7 @@ impl Lessons {
                 quiz.progress.apply(Event::Continue);
                 session.set_playing(!is_story_over);
             }
-            None if session.story.is_none() => return Some(index),
+            None if session.guide.story().is_none() => return Some(index),
             None if is_story_over => return Some(index + 1),
             // The flag says whether to continue playing from the new position.
             None => session.go_in_story(next_story_position?, true),
@@ -293,11 +293,11 @@ impl Lessons {
     fn grade_challenge(&mut self, session: &mut Session, should_copy_link: bool) {
         session.complete_seek();
         self.forget_grade();
-        if session.challenge.is_none() {
+        if !session.guide.is_graded() {
             return;
         }
         session.dismiss_action_notice();
-        if session.is_challenge_over() {
+        if session.is_time_up() {
             self.begin_grading(session, should_copy_link);
         } else {
             // `start_measurement` plays the run at full speed to the end of the challenge. `update` then begins the
@@ -382,20 +382,22 @@ impl Feature for Lessons {
     }
 
     fn update(&mut self, session: &mut Session) {
-        self.quiz.take_if(|quiz| session.lesson.as_ref() != Some(&quiz.position));
+        self.quiz.take_if(|quiz| session.guide.lesson() != Some(&quiz.position));
         let Some((lesson, position)) = self.current_lesson(session) else { return };
         match position.section {
             Section::Challenge if lesson.challenge.is_none() => {
-                session.set_lesson(Some(position.at(Section::Goal)));
+                session.guide.set_lesson(Some(position.at(Section::Goal)));
             }
             Section::Challenge => {
-                if session.challenge.is_none() {
-                    session.challenge = lesson.challenge.clone().map(Rc::new);
+                if !session.guide.is_graded()
+                    && let Some(challenge) = &lesson.challenge
+                {
+                    session.guide.begin_challenge(Rc::new(challenge.clone()));
                 }
                 // Once time stops, grade the run if it has reached the end of the challenge. If time stopped before the
                 // end, the user has paused, which cancels the grading.
                 if let Some(should_copy_link) = self.grade_at_end.take_if(|_| !session.is_playing())
-                    && session.is_challenge_over()
+                    && session.is_time_up()
                 {
                     self.begin_grading(session, should_copy_link);
                 }
@@ -403,20 +405,20 @@ impl Feature for Lessons {
             // The run no longer exists. That happens if the user has opened a file with a shorter version of this
             // lesson.
             Section::Run(index) if index >= lesson.runs.len() => {
-                session.set_lesson(Some(position.at(Section::Goal)));
+                session.guide.set_lesson(Some(position.at(Section::Goal)));
             }
             Section::Run(index) => {
                 let questions = &lesson.runs[index].questions;
                 let quiz = self.quiz.get_or_insert_with(|| Quiz::new(position, questions));
                 quiz.follow_story(session, questions);
-                session.slide = quiz.slide(&lesson, questions);
+                session.guide.set_question(quiz.slide(&lesson, questions));
             }
             Section::Goal | Section::Rules => {}
         }
     }
 
     fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
-        let Some(position) = session.lesson.clone() else { return };
+        let Some(position) = session.guide.lesson().cloned() else { return };
         let lesson = self.load_lesson(&position.name);
         let prerequisites = match &lesson {
             Some(lesson) if position.section == Section::Goal => {

@@ -7,9 +7,8 @@ use ringside_teaching::lesson::{Answer, Lesson, Question, Trial};
 
 use super::ENTRIES_PER_DEADLINE_CHECK;
 use super::progress::{Event, Progress, QuestionStage};
+use crate::guide::{Phase, Slide, StoryState};
 use crate::state::lesson::LessonPosition;
-use crate::state::slide::Slide;
-use crate::state::story::Phase;
 use crate::{Deadline, Session};
 
 /// The answer to a question, with the moment up to which the run was continued for it.
@@ -48,11 +47,11 @@ impl Quiz {
     pub(super) fn follow_story(&mut self, session: &mut Session, questions: &[Question]) {
         let open_before = self.progress.open_question();
         let stage_before = self.progress.stage;
-        if let Some(story) = &session.story {
-            if let Some(step) = story.last_shown_step {
+        if let Some(story) = session.guide.story() {
+            if let Some(step) = story.step_index() {
                 self.progress.apply(Event::Reach(step));
             }
-            if story.phase == Phase::Over {
+            if story.phase() == Phase::Over {
                 self.progress.apply(Event::End);
             }
         }
@@ -60,7 +59,7 @@ impl Quiz {
         if is_other_question {
             self.begin_trial(session, questions);
         }
-        let shown = session.story.as_ref().and_then(|story| story.last_shown_step);
+        let shown = session.guide.story().and_then(StoryState::step_index);
         if self
             .answering_step(session, questions)
             .zip(shown)
@@ -84,7 +83,7 @@ impl Quiz {
         questions: &[Question],
     ) -> Option<usize> {
         let open = self.progress.open_question()?;
-        let steps = &session.story.as_ref()?.prepared.as_ref()?.timed_story.steps;
+        let steps = &session.guide.story()?.prepared()?.timed_story.steps;
         let decided = || {
             let at = self.solution.as_ref()?.shown_at();
             Some(steps.partition_point(|step| step.at < at).max(questions[open].step_index() + 1))
@@ -106,7 +105,7 @@ impl Quiz {
     fn begin_trial(&mut self, session: &mut Session, questions: &[Question]) {
         self.solution = None;
         self.trial = None;
-        let prepared_story = session.story.as_ref().and_then(|story| story.prepared.clone());
+        let prepared_story = session.guide.story().and_then(StoryState::prepared).cloned();
         if let (Some(open), Some(prepared_story)) = (self.progress.open_question(), prepared_story)
         {
             match questions[open].ask((*session.run.scenario).clone(), &prepared_story.timed_story)

@@ -270,7 +270,7 @@ impl Feature for Merkle {
             exchange_frame: shown_frame,
             recent_exchanges,
         };
-        snapshot.view_caption = Some(caption::caption(&frame, settings));
+        snapshot.caption = caption::caption(&frame, settings);
         session.add_offers(snapshot, offers(&frame, session.lab()));
         snapshot.view_frame = ViewFrame::Merkle(Rc::new(frame));
     }
@@ -278,11 +278,11 @@ impl Feature for Merkle {
 
 /// Lists the exchanges that the story's steps are about, latest first. It includes the steps so far and the next step.
 fn exchanges_of_story(session: &Session) -> impl Iterator<Item = RequestId> {
-    let story = session.story.as_ref().filter(|story| story.is_in_control());
+    let story = session.guide.story().filter(|story| story.is_in_control());
     let steps = story.and_then(|story| {
-        let steps = &story.prepared.as_ref()?.timed_story.steps;
-        // `last_shown_step` is an index, so `+ 2` includes that step and the next.
-        Some(&steps[..steps.len().min(story.last_shown_step? + 2)])
+        let steps = &story.prepared()?.timed_story.steps;
+        // `+ 2` includes the shown step and the next.
+        Some(&steps[..steps.len().min(story.step_index()? + 2)])
     });
     let steps = steps.into_iter().flatten().rev();
     let exchange_steps = steps.filter(|step| {

@@ -15,12 +15,11 @@ use ringside_lab::story::opening;
 use ringside_lab::{BuiltIn, Lab, Scenario};
 use ringside_language::{text, translated};
 
+use crate::guide::StoryPosition;
 use crate::session::{PreviousRun, Replay, Run};
 use crate::state::embedding::Embedding;
 use crate::state::history::{HistoryEntry, Origin};
 use crate::state::notice::Notice;
-use crate::state::story::StoryPosition;
-use crate::state::tour::TourPosition;
 use crate::state::view::ViewKind;
 use crate::{Deadline, Effect, Feature, FeatureMessage, HistoryEffect, Message, Session, format};
 
@@ -155,14 +154,12 @@ impl Session {
     /// user acts. Any other run keeps playing if it was playing.
     fn reset_run_and_form(&mut self) {
         let is_playing = self.is_playing();
-        let challenge = self.challenge.clone();
         self.reopen_scenario(text!("The run was reset."));
         self.reset_form();
         if opening::is_opening_scenario(&self.run.scenario) {
             self.advance_past_initial_write();
-        } else if challenge.is_some() {
-            self.challenge = challenge;
-            self.go_to_challenge_start();
+        } else if self.guide.start_of_turn().is_some() {
+            self.go_to_start_of_turn();
         } else {
             self.set_playing(is_playing);
         }
@@ -171,7 +168,7 @@ impl Session {
     /// Opens the part of the tour with this index. Undo is offered on entering the tour, but not between its parts.
     fn open_tour(&mut self, part: usize) {
         self.layout.dialog = None;
-        let was_opened = if self.tour.is_some() {
+        let was_opened = if self.guide.tour().is_some() {
             self.open_scenario(opening::scenario(), Origin::Own)
         } else {
             self.open_with_undo(opening::scenario(), Origin::Own, false)
@@ -183,13 +180,12 @@ impl Session {
 
     /// Begins a part of the tour. The caller must have just opened `opening::scenario()`.
     fn begin_tour(&mut self, part: usize) {
-        self.set_lesson(None);
         self.show_panel(None);
         self.show_view(ViewKind::Ring);
         self.speed = self.speed.with_automatic(true);
         self.reset_form();
         self.advance_past_initial_write();
-        self.tour = Some(TourPosition::start(part));
+        self.guide.begin_tour(part);
     }
 
     fn open_built_in(&mut self, built_in: BuiltIn) {
@@ -205,9 +201,10 @@ impl Session {
         }
     }
 
-    /// Begins a built-in scenario that was just opened, either by telling its story or by playing the run.
+    /// Begins a built-in scenario that was just opened, either by telling its story or by playing the run. The story is
+    /// told if the user has chosen the automatic pace.
     fn begin_scenario(&mut self) {
-        if self.starts_stories_automatically() && self.lesson.is_none() {
+        if self.guide.chosen_speed(self.speed).is_automatic && self.guide.lesson().is_none() {
             self.tell_story();
         } else {
             self.set_playing(!self.environment.reduced_motion);

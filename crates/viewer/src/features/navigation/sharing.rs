@@ -63,7 +63,8 @@ impl Session {
 
     /// Returns the built-in scenario whose story leads the view, if the user has changed nothing.
     fn built_in_of_story(&self) -> Option<BuiltIn> {
-        if self.is_story_run_unchanged() && self.is_story_in_control() && self.lesson.is_none() {
+        let story = self.guide.standalone_story()?;
+        if story.has_original_run() && story.is_in_control() {
             BuiltIn::of(&self.run.scenario)
         } else {
             None

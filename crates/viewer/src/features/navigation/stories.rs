@@ -8,9 +8,9 @@ use ringside_lab::{Command, Scenario};
 use ringside_language::{count, text};
 
 use super::StoryMessage;
+use crate::guide::{PreparedStory, StoryPosition, story_of};
 use crate::session::Playback;
 use crate::state::notice::Notice;
-use crate::state::story::{Phase, PreparedStory, StoryPosition, story_of};
 use crate::{Deadline, Part, Session};
 
 impl Session {
@@ -21,7 +21,7 @@ impl Session {
             StoryMessage::Next | StoryMessage::Previous => {
                 let forward = matches!(message, StoryMessage::Next);
                 if let Some(position) =
-                    self.story.as_ref().and_then(|story| story.neighbour(forward))
+                    self.guide.story().and_then(|story| story.neighbour(forward))
                 {
                     self.go_in_story(position, self.is_playing());
                 }
@@ -85,18 +85,18 @@ impl Session {
 
     /// Goes to a position in the story. If the user has changed the run, the story's original run replaces it.
     pub(crate) fn go_in_story(&mut self, position: StoryPosition, should_play: bool) {
-        let Some(story) = self.story.as_mut().filter(|story| story.prepared.is_some()) else {
+        let Some(story) = self.guide.story().filter(|story| story.prepared().is_some()) else {
             return;
         };
         let StoryPosition::Step(index) = position else {
-            story.phase = Phase::Over;
+            self.guide.show_rules();
             return self.set_playback(Playback::Paused);
         };
-        if story.is_run_changed {
-            let prepared_story = story.prepared.clone();
-            let lesson = self.lesson.clone();
+        if !story.has_original_run() {
+            let prepared_story = story.prepared().cloned();
+            let lesson = self.guide.lesson().cloned();
             self.reopen_scenario(text!("The story continues in the run without your changes."));
-            self.set_lesson(lesson);
+            self.guide.set_lesson(lesson);
             self.begin_story(prepared_story);
         }
         self.seek_story_step(index, should_play);

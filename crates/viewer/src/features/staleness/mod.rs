@@ -203,15 +203,17 @@ impl Feature for Staleness {
         }
         match (session.layout.view, session.layout.staleness_chart) {
             (ViewKind::Compare, _) => {
-                snapshot.view_caption = Some(compare_caption(&snapshot.frame));
+                snapshot.caption = compare_caption(&snapshot.frame);
             }
             (ViewKind::Staleness, StalenessChart::AfterWrite) => {
-                snapshot.view_caption = curve_caption(&snapshot.frame, &self.predictions);
+                if let Some(caption) = curve_caption(&snapshot.frame, &self.predictions) {
+                    snapshot.caption = caption;
+                }
             }
             (ViewKind::Staleness, StalenessChart::OverTime | StalenessChart::Slos) => {
                 let live_chart = self.live_chart(session);
                 snapshot.view_frame = ViewFrame::Strips(live_chart.strips.clone());
-                snapshot.view_caption = Some(live_chart.caption.clone());
+                snapshot.caption = live_chart.caption.clone();
             }
             _ => {}
         }

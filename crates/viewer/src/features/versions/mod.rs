@@ -213,13 +213,13 @@ impl Feature for Versions {
             return states::show(session, snapshot, &crdt_states);
         }
         let mut frame = VersionsFrame::new(lineage(session));
-        let can_user_act =
-            !session.is_read_only() && !session.is_story_in_control() && !session.is_lesson_shown();
+        let can_user_act = !session.is_read_only()
+            && !session.guide.is_in_control()
+            && !session.guide.is_lesson_shown();
         let is_merging = self.merge.as_ref().is_some_and(Merge::is_under_way);
         frame.can_merge = frame.lineage.current.len() > 1 && can_user_act && !is_merging;
-        // A `slide` replaces the caption with a text such as a lesson's question. Comparing the clocks could give away
-        // the answer.
-        frame.compares_clocks = session.slide.is_none();
+        // Comparing the clocks could give away the answer to a question.
+        frame.compares_clocks = !session.guide.hides_answers();
         let drawn_versions =
             frame.generations.iter().flatten().map(|index| &frame.lineage.versions[*index]);
         let values: Vec<&str> =
@@ -230,7 +230,7 @@ impl Feature for Versions {
         let merge_caption_and_offers = self.merge_caption_and_offers(&frame.lineage, snapshot);
         let (view_caption, offers) = merge_caption_and_offers
             .unwrap_or_else(|| (caption::of_versions(&frame), default_offers(&frame, snapshot)));
-        snapshot.view_caption = Some(view_caption);
+        snapshot.caption = view_caption;
         session.add_offers(snapshot, offers);
         snapshot.view_frame = ViewFrame::Versions(Rc::new(frame));
     }

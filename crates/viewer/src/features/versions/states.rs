@@ -72,10 +72,12 @@ impl Cell {
 /// Adds the table, its caption and a suggested action to the snapshot.
 pub(super) fn show(session: &mut Session, snapshot: &mut Snapshot, merge: &Merge) {
     let mut table = StatesFrame::new(merge);
-    snapshot.view_caption = Some(caption(merge, &table));
-    // The table must not give the result away during a lesson's question (`slide`) or a story, which is a scenario's
+    snapshot.caption = caption(merge, &table);
+    // The table must not give the result away during a lesson's question or a story, which is a scenario's
     // guided sequence of steps. So hide the result until some node holds the merged state.
-    if (session.slide.is_some() || session.is_story_in_control()) && merge.result.nodes.is_empty() {
+    if (session.guide.hides_answers() || session.guide.is_in_control())
+        && merge.result.nodes.is_empty()
+    {
         table.result = None;
     }
     let values: Vec<&str> =

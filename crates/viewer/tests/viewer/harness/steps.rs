@@ -9,6 +9,7 @@ use ringside_lab::{BuiltIn, Command, Instant, NodeId, Settings};
 use ringside_viewer::features::explanations::Why;
 use ringside_viewer::features::files::FileMessage;
 use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::guide::ShownCaption;
 use ringside_viewer::pictures::scene::{Scene, Size};
 use ringside_viewer::pictures::scene_of;
 use ringside_viewer::state::layout::{SidePanel, StalenessChart};
@@ -220,11 +221,17 @@ impl Tab {
         replica.versions.into_iter().filter_map(|version| version.value).collect()
     }
 
-    /// Returns the sentence about the picture.
+    /// Returns the caption as the app shows it.
     pub(crate) fn caption(&self) -> String {
-        let model = self.model();
-        let sentence = model.snapshot.caption();
-        format!("{} {}", sentence.headline, sentence.detail)
+        self.model().caption.to_string()
+    }
+
+    /// Returns the choices of the question in the caption with their hands, or `None` if the caption is no question.
+    pub(crate) fn choices(&self) -> Option<Vec<(String, u32)>> {
+        match &self.model().caption {
+            ShownCaption::Question { choices, .. } => Some(choices.clone()),
+            _ => None,
+        }
     }
 
     /// Returns the explanation on the card "Why?".

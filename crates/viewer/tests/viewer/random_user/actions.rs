@@ -13,10 +13,10 @@ use ringside_viewer::features::navigation::{RunMessage, StoryMessage};
 use ringside_viewer::features::second_window::WindowMessage;
 use ringside_viewer::features::twins::{CompareWith, TwinsMessage};
 use ringside_viewer::features::versions::VersionsMessage;
+use ringside_viewer::guide::StoryPosition;
 use ringside_viewer::state::layout::{SidePanel, StalenessChart};
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::speed::SpeedChoice;
-use ringside_viewer::state::story::StoryPosition;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::workers::WorkerKind;
 use ringside_viewer::{

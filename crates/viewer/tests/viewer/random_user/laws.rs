@@ -109,8 +109,8 @@ impl Laws {
             ("The scheduled command", &|| !lab.refusals().is_empty()),
             ("You started a new branch", &|| model.snapshot.position.shown_run > 0),
             ("No link is cut", &|| model.playing || lab.cluster().cuts().is_empty()),
-            ("The challenge has ended", &|| model.lesson.is_some()),
-            ("is not allowed here", &|| model.lesson.is_some()),
+            ("The challenge has ended", &|| model.guide.lesson().is_some()),
+            ("is not allowed here", &|| model.guide.lesson().is_some()),
             ("No later marks", &|| self.notice.1 == position(lab)),
             ("No earlier marks", &|| self.notice.1 == position(lab)),
         ];
@@ -129,7 +129,7 @@ fn position(lab: &Lab) -> (Instant, u64) {
 
 /// Whether the view says that nothing moves the run.
 fn is_paused(model: &ViewModel) -> bool {
-    let prepares_story = model.story.as_ref().is_some_and(|story| story.prepared.is_none());
+    let prepares_story = model.guide.is_preparing();
     !model.playing
         && model.seeking.is_none()
         && model.snapshot.replay_progress.is_none()

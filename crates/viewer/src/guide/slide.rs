@@ -1,29 +1,40 @@
-//! The sentence above the ring, as the second window shows it.
+//! Slides: a lesson's question, or the caption that the first window sends to the second.
+
+use super::ShownCaption;
 
 /// A sentence or a question, with its choices if they are shown.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Slide {
+pub(crate) struct Slide {
     /// The sentence or the question.
-    pub sentence: String,
+    pub(crate) sentence: String,
     /// The choices, each with the number of hands that were raised for it.
-    pub choices: Vec<(String, u32)>,
+    pub(crate) choices: Vec<(String, u32)>,
 }
 
 impl Slide {
     /// Creates a slide with a sentence alone.
-    pub const fn new(sentence: String) -> Self {
+    pub(crate) const fn new(sentence: String) -> Self {
         Self { sentence, choices: Vec::new() }
     }
 
+    /// Creates a slide that says the same as a caption.
+    pub(crate) fn of(caption: &ShownCaption) -> Self {
+        let choices = match caption {
+            ShownCaption::Question { choices, .. } => choices.clone(),
+            _ => Vec::new(),
+        };
+        Self { sentence: caption.to_string(), choices }
+    }
+
     /// Returns the slide as texts.
-    pub fn to_texts(&self) -> Vec<String> {
+    pub(crate) fn to_texts(&self) -> Vec<String> {
         let choices =
             self.choices.iter().flat_map(|(said, hands)| [said.clone(), hands.to_string()]);
         std::iter::once(self.sentence.clone()).chain(choices).collect()
     }
 
     /// Reads a slide from its texts.
-    pub fn read(texts: &[String]) -> Self {
+    pub(crate) fn read(texts: &[String]) -> Self {
         let (sentence, choices) =
             texts.split_first().map_or((String::new(), texts), |(sentence, choice_texts)| {
                 (sentence.clone(), choice_texts)

@@ -1,0 +1,110 @@
+//! Which commands the open mode allows, and what time does after a command.
+
+use ringside_lab::story::opening::OpeningStage;
+use ringside_lab::timeline::Timeline;
+use ringside_lab::{Command, Instant, Operation};
+use ringside_language::text;
+
+use super::{Guide, StoryState};
+use crate::state::notice::Notice;
+
+/// The conditions on which a command is allowed.
+pub(crate) enum Permission {
+    /// The command is executed at the present moment.
+    Now,
+    /// The run first returns to [`Guide::start_of_turn`]. The notice tells the user so.
+    AfterRestart(Notice),
+}
+
+impl Guide {
+    /// Decides whether the user may give a command at the moment `now`.
+    ///
+    /// # Errors
+    ///
+    /// Returns the notice that tells the user why the command is not allowed.
+    pub(crate) fn permit(&self, command: &Command, now: Instant) -> Result<Permission, Notice> {
+        if self.challenge().is_some_and(|challenge| !challenge.allows(command)) {
+            Err(Notice::refused(text!(
+                "\u{201c}{command}\u{201d} is not allowed here",
+                command = command.describe()
+            )))
+        } else if !self.is_time_up(now) {
+            Ok(Permission::Now)
+        } else if matches!(command, Command::Quorum { .. }) {
+            let text = text!("The challenge restarts with the new N, R and W.");
+            Ok(Permission::AfterRestart(Notice::info(text)))
+        } else {
+            Err(Notice::refused(text!(
+                "The challenge has ended. Click \u{201c}Try again\u{201d} to act."
+            )))
+        }
+    }
+
+    /// Whether the user's commands are graded, so that the app must add no command of its own.
+    pub(crate) fn is_graded(&self) -> bool {
+        self.challenge().is_some()
+    }
+
+    /// Returns the moment at which the user takes over, if the mode sets one.
+    pub(crate) fn start_of_turn(&self) -> Option<Instant> {
+        self.challenge().map(|challenge| Instant::ZERO + challenge.begins_at)
+    }
+
+    /// Returns the moment beyond which the run must not advance, if the mode sets one.
+    pub(crate) fn time_limit(&self) -> Option<Instant> {
+        self.challenge().map(|challenge| Instant::ZERO + challenge.ends_at)
+    }
+
+    pub(crate) fn is_time_up(&self, now: Instant) -> bool {
+        self.time_limit().is_some_and(|limit| now >= limit)
+    }
+
+    /// Whether the mode can show its run again at any time, so that a command in the past needs no branch.
+    pub(crate) fn can_replay_run(&self) -> bool {
+        self.story().is_some_and(StoryState::has_original_run)
+    }
+
+    /// Whether the requests of the mode's script must finish before a command. A scripted write that is still on its
+    /// way would otherwise become a sibling that nobody has asked for. A read may see that moment as it is.
+    pub(crate) fn finishes_script_before(&self, command: &Command, timeline: &Timeline) -> bool {
+        let is_read = command.request().is_some_and(|request| request.operation == Operation::Get);
+        self.opening_stage(timeline).is_some() && is_takeover(command, timeline) && !is_read
+    }
+
+    /// Whether a command makes a paused run play. Commands usually do so only at the automatic pace, because at a fixed
+    /// speed the user decides when time runs.
+    pub(crate) fn starts_time(
+        &self,
+        command: &Command,
+        timeline: &Timeline,
+        is_pace_automatic: bool,
+    ) -> bool {
+        // Everything that happens in a challenge is graded, so time stays paused while the user changes settings.
+        let is_setting = matches!(
+            command,
+            Command::Quorum { .. } | Command::Levels { .. } | Command::Settings(_)
+        );
+        let stays_paused = (is_setting && self.is_graded())
+            || (self.is_lesson_shown() && command.request().is_none());
+        // The ring shows at once that a message is held or dropped, so these commands need no time.
+        let needs_time = !matches!(command, Command::Hold(_) | Command::Drop(_));
+        // The opening pauses at the answer of its first read. Any command resumes it from there.
+        self.opening_stage(timeline) == Some(OpeningStage::Answered)
+            || (is_pace_automatic && !stays_paused && needs_time)
+    }
+}
+
+/// Whether a command takes the run over from a script. A script continues after a change of N, R or W, so that its
+/// next reads show the effect, and after a command about one message. It never continues after a command in the past.
+pub(crate) fn is_takeover(command: &Command, timeline: &Timeline) -> bool {
+    let continues_script = matches!(
+        command,
+        Command::Quorum { .. }
+            | Command::Hold(_)
+            | Command::Release(_)
+            | Command::Drop(_)
+            | Command::Duplicate(_)
+            | Command::Delay { .. }
+    );
+    timeline.is_in_the_past() || !continues_script
+}

@@ -1,0 +1,79 @@
+//! The position in a typed example, while its editor is open.
+
+use std::rc::Rc;
+
+use ringside_lab::RequestId;
+use ringside_lab::ring::Caption;
+
+use super::{Guide, State};
+
+/// The line of a typed example that the app shows.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct ExamplePosition {
+    line: u32,
+    is_presenting: bool,
+    requests: Option<Rc<[RequestId]>>,
+}
+
+impl ExamplePosition {
+    /// Returns the number of the line, from 1, or 0 before the first action.
+    pub(crate) const fn line(&self) -> u32 {
+        self.line
+    }
+
+    /// Whether the lines are presented one by one.
+    pub(crate) const fn is_presenting(&self) -> bool {
+        self.is_presenting
+    }
+
+    /// Returns the requests that the Messages view draws, with the current line's request last. It returns `None` for
+    /// a history, which has its own picture.
+    pub(crate) fn requests(&self) -> Option<Rc<[RequestId]>> {
+        self.requests.clone()
+    }
+}
+
+impl Guide {
+    /// Returns the position in the typed example, if its editor is open.
+    pub(crate) const fn example(&self) -> Option<&ExamplePosition> {
+        match &self.state {
+            State::Example(position, _) => Some(position),
+            _ => None,
+        }
+    }
+
+    /// Opens a typed example before its first line. Any story must have been closed.
+    pub(crate) fn begin_example(&mut self, is_presenting: bool) {
+        debug_assert!(self.story().is_none(), "the story would not give the speed back");
+        let position = ExamplePosition { line: 0, is_presenting, requests: None };
+        self.state = State::Example(position, None);
+    }
+
+    pub(crate) fn end_example(&mut self) {
+        if self.example().is_some() {
+            self.state = State::Free;
+        }
+    }
+
+    /// Goes to a line of the open example. See [`ExamplePosition::requests`] for `requests`.
+    pub(crate) fn show_line(&mut self, line: u32, requests: Option<Rc<[RequestId]>>) {
+        if let State::Example(position, _) = &mut self.state {
+            position.line = line;
+            position.requests = requests;
+        }
+    }
+
+    /// Begins or ends the presentation of the open example.
+    pub(crate) const fn set_presenting(&mut self, is_presenting: bool) {
+        if let State::Example(position, _) = &mut self.state {
+            position.is_presenting = is_presenting;
+        }
+    }
+
+    /// Sets the caption of the example's line. With `None`, the caption of the open view is shown.
+    pub(crate) fn describe_line(&mut self, caption: Option<Caption>) {
+        if let State::Example(_, line_caption) = &mut self.state {
+            *line_caption = caption;
+        }
+    }
+}

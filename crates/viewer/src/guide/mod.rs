@@ -1,0 +1,101 @@
+//! The guide: the mode that leads the user through a run, and every decision that depends on that mode.
+//!
+//! The modes are the *opening* (the scripted write and read of a first visit), the tour, a story, a lesson and a typed
+//! example. At most one is open. The guide never moves the run. The session reports what has happened, asks the guide
+//! what to do, and does it.
+//!
+//! The file of each mode holds its data. The other files each answer one question for all modes:
+//!
+//! - `commands`: is a command allowed, and does it start time?
+//! - `events`: what does an action do to the mode?
+//! - `pace`: who moves time, and how far?
+//! - `steps`: what do next and previous do, and what is offered?
+//! - `caption`: what does the caption say?
+
+mod caption;
+mod commands;
+mod events;
+mod example;
+mod lesson;
+mod opening;
+mod pace;
+mod slide;
+mod steps;
+mod story;
+mod tour;
+
+use ringside_lab::ring::Caption;
+use ringside_lab::story::opening::{Opening, OpeningStage};
+use ringside_lab::timeline::Timeline;
+
+pub use caption::ShownCaption;
+pub(crate) use commands::{Permission, is_takeover};
+pub(crate) use events::{Bookmark, Event};
+pub(crate) use example::ExamplePosition;
+pub(crate) use pace::{Cue, Pacer};
+pub(crate) use slide::Slide;
+pub(crate) use steps::{RemoteAction, Situation};
+pub use story::{Phase, PreparedStory, StoryPosition, StoryState, story_of};
+pub use tour::TourPosition;
+
+use lesson::OpenLesson;
+
+/// The open mode, with its data.
+#[derive(Clone, Debug, Default)]
+pub struct Guide {
+    state: State,
+}
+
+#[derive(Clone, Debug, Default)]
+enum State {
+    /// Nothing leads the user.
+    #[default]
+    Free,
+    Opening(Opening),
+    Tour(TourPosition),
+    Story(StoryState),
+    Lesson(OpenLesson),
+    /// The editor of a typed example is open. Its caption, if it has one, replaces the caption of the view.
+    Example(ExamplePosition, Option<Caption>),
+    /// This is the second window, which shows the text that the first window has sent.
+    Mirror(Slide),
+}
+
+/// A mode that the keys of a presenter's remote lead through, step by step.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mode {
+    /// The scripted write and read that the app plays on a first visit.
+    Opening,
+    /// The tour.
+    Tour,
+    /// A story.
+    Story,
+    /// A lesson.
+    Lesson,
+    /// A typed example.
+    Example,
+}
+
+impl Guide {
+    /// Returns the mode that leads the user now. An open mode does not lead while it leaves the user to act, as a
+    /// lesson does during its challenge.
+    pub(crate) fn leading_mode(&self, timeline: &Timeline) -> Option<Mode> {
+        match &self.state {
+            State::Free | State::Mirror(_) => None,
+            State::Opening(_) => {
+                let stage = self.opening_stage(timeline)?;
+                (stage != OpeningStage::LaterRounds).then_some(Mode::Opening)
+            }
+            State::Tour(tour) => (!tour.has_user_deviated()).then_some(Mode::Tour),
+            State::Story(_) => Some(Mode::Story),
+            State::Lesson(_) if self.is_lesson_shown() => Some(Mode::Lesson),
+            State::Lesson(_) => self.story().map(|_| Mode::Story),
+            State::Example(..) => Some(Mode::Example),
+        }
+    }
+
+    /// Whether a story or a lesson tells the user where to look.
+    pub const fn is_narrating(&self) -> bool {
+        matches!(self.state, State::Story(_) | State::Lesson(_))
+    }
+}

@@ -1,0 +1,244 @@
+//! The open story, which stands alone or belongs to a lesson.
+//!
+//! A story is a list of steps, each of which shows a caption at one moment of the run. A story is *prepared* once a
+//! trial run has found the times of its steps. It is *in control* while it sets the pace and chooses what is shown.
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use ringside_lab::story::{self, Narrator, Story, TimedStep, TimedStory};
+use ringside_lab::{BuiltIn, Instant, Lab, Scenario};
+
+use super::{Cue, Event, Guide, State};
+use crate::state::speed::SpeedChoice;
+
+/// Returns the story of a scenario: its own, or that of the built-in scenario that it equals.
+pub fn story_of(scenario: &Scenario) -> Option<Arc<Story>> {
+    let of_built_in = || BuiltIn::of(scenario)?.story().ok().map(Arc::new);
+    scenario.story.clone().or_else(of_built_in)
+}
+
+/// A story with the times of its steps.
+#[derive(Debug)]
+pub struct PreparedStory {
+    /// The captions and the rules.
+    pub story: Arc<Story>,
+    /// The steps with their times. There is at least one step.
+    pub timed_story: TimedStory,
+}
+
+/// Whether the view follows the story.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Phase {
+    /// The story leads the view.
+    InControl,
+    /// The user has turned to something else, and the story waits.
+    Suspended,
+    /// The story is over.
+    Over,
+}
+
+/// A position in a story.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StoryPosition {
+    /// The step with this index.
+    Step(usize),
+    /// The rules at the end.
+    End,
+}
+
+/// The open story, and the user's progress through it.
+#[derive(Clone, Debug)]
+pub struct StoryState {
+    prepared: Option<Rc<PreparedStory>>,
+    last_shown_step: Option<usize>,
+    phase: Phase,
+    /// The fixed speed to return to after the story, or `None` if the user had chosen the automatic pace.
+    speed_before_story: Option<SpeedChoice>,
+    narrator: Narrator,
+    /// Whether the user has changed the run, so that it is no longer the run of the story.
+    is_run_changed: bool,
+}
+
+impl StoryState {
+    /// Returns the story, or `None` while the times of its steps are being computed.
+    pub const fn prepared(&self) -> Option<&Rc<PreparedStory>> {
+        self.prepared.as_ref()
+    }
+
+    /// Returns the index of the last step that was shown.
+    pub const fn step_index(&self) -> Option<usize> {
+        self.last_shown_step
+    }
+
+    /// Returns whether the view follows the story.
+    pub const fn phase(&self) -> Phase {
+        self.phase
+    }
+
+    /// Returns the number of steps, which is zero until their moments are known.
+    pub fn steps(&self) -> usize {
+        self.prepared.as_ref().map_or(0, |prepared_story| prepared_story.timed_story.steps.len())
+    }
+
+    /// Returns the step that is shown, if any.
+    pub fn step(&self) -> Option<&TimedStep> {
+        self.prepared.as_ref()?.timed_story.steps.get(self.last_shown_step?)
+    }
+
+    /// Returns the next or the previous position, or `None` at either end of the story.
+    pub fn neighbour(&self, forward: bool) -> Option<StoryPosition> {
+        let last = self.steps().checked_sub(1)?;
+        if self.phase == Phase::Over {
+            return (!forward).then_some(StoryPosition::Step(last));
+        }
+        match self.last_shown_step {
+            None => forward.then_some(StoryPosition::Step(0)),
+            Some(step) if !forward => step.checked_sub(1).map(StoryPosition::Step),
+            Some(step) if step >= last => Some(StoryPosition::End),
+            Some(step) => Some(StoryPosition::Step(step + 1)),
+        }
+    }
+
+    /// Whether the story is over, or shows its last step.
+    pub fn is_at_end(&self) -> bool {
+        self.phase == Phase::Over || self.neighbour(true) == Some(StoryPosition::End)
+    }
+
+    /// Whether the story sets the pace and chooses what is shown.
+    pub(crate) const fn is_in_control(&self) -> bool {
+        matches!(self.phase, Phase::InControl) && self.prepared.is_some()
+    }
+
+    /// Whether the story is prepared, and the user has not changed its run.
+    pub(crate) const fn has_original_run(&self) -> bool {
+        self.prepared.is_some() && !self.is_run_changed
+    }
+
+    pub(super) fn handle(&mut self, event: Event) {
+        match event {
+            Event::Command { .. } | Event::BranchSwitch => self.is_run_changed = true,
+            Event::Interruption => self.phase = Phase::Suspended,
+            Event::Play => self.narrator.resume(),
+            // The new speed stays after the story.
+            Event::SpeedChoice => self.speed_before_story = None,
+            Event::UserAction | Event::Seek | Event::Measurement => {}
+        }
+    }
+
+    pub(super) fn cue(&mut self, lab: &Lab) -> Cue {
+        let prepared_story = self.prepared.as_ref().expect("only a prepared story is in control");
+        match self.narrator.cue(&prepared_story.timed_story, lab) {
+            story::Cue::Run(stretch) => Cue::Run(stretch),
+            story::Cue::Show(index) => Cue::Show(index),
+            story::Cue::Stop => Cue::Stop,
+            story::Cue::End => {
+                self.phase = Phase::Over;
+                Cue::Stop
+            }
+        }
+    }
+
+    pub(super) fn add_elapsed(&mut self, real_ms: f64) {
+        self.narrator.add_elapsed(real_ms);
+    }
+}
+
+impl Guide {
+    /// Returns the open story, which may belong to a lesson.
+    pub const fn story(&self) -> Option<&StoryState> {
+        match &self.state {
+            State::Story(story) => Some(story),
+            State::Lesson(lesson) => lesson.story.as_ref(),
+            _ => None,
+        }
+    }
+
+    /// Returns the open story, unless it belongs to a lesson.
+    pub const fn standalone_story(&self) -> Option<&StoryState> {
+        match &self.state {
+            State::Story(story) => Some(story),
+            _ => None,
+        }
+    }
+
+    pub(super) const fn story_mut(&mut self) -> Option<&mut StoryState> {
+        match &mut self.state {
+            State::Story(story) => Some(story),
+            State::Lesson(lesson) => lesson.story.as_mut(),
+            _ => None,
+        }
+    }
+
+    /// Whether the times of a story's steps are still being computed.
+    pub fn is_preparing(&self) -> bool {
+        self.story().is_some_and(|story| story.prepared.is_none())
+    }
+
+    /// Returns the speed that the user has chosen. A story may have replaced it by `current_speed`.
+    pub(crate) fn chosen_speed(&self, current_speed: SpeedChoice) -> SpeedChoice {
+        self.story().and_then(|story| story.speed_before_story).unwrap_or(current_speed)
+    }
+
+    /// Begins a story, within the lesson if one is open, and sets `speed` to the automatic pace. `prepared` is `None`
+    /// until the times of the story's steps are known.
+    pub(crate) fn begin_story(
+        &mut self,
+        prepared: Option<Rc<PreparedStory>>,
+        speed: &mut SpeedChoice,
+    ) {
+        // Remember a fixed speed for the story's end. If a story is already open, keep the speed that it remembered.
+        let speed_before_story = if let Some(story) = self.story() {
+            story.speed_before_story
+        } else {
+            let chosen_speed = std::mem::replace(speed, speed.with_automatic(true));
+            (!chosen_speed.is_automatic).then_some(chosen_speed)
+        };
+        let story = StoryState {
+            prepared,
+            last_shown_step: None,
+            phase: Phase::InControl,
+            speed_before_story,
+            narrator: Narrator::default(),
+            is_run_changed: false,
+        };
+        match &mut self.state {
+            State::Lesson(lesson) => lesson.story = Some(story),
+            state => *state = State::Story(story),
+        }
+    }
+
+    /// Ends the story if there is one. Returns the speed to go back to, if the story has changed it.
+    pub(crate) fn end_story(&mut self) -> Option<SpeedChoice> {
+        let speed = self.story()?.speed_before_story;
+        match &mut self.state {
+            State::Lesson(lesson) => lesson.story = None,
+            state => *state = State::Free,
+        }
+        speed
+    }
+
+    /// Lets the story continue after the step with this index. Returns the moment of that step, to which the caller
+    /// seeks, or `None` if there is no such step.
+    pub(crate) fn skip_to_step(&mut self, index: usize) -> Option<Instant> {
+        let story = self.story_mut()?;
+        let at = story.prepared.as_ref()?.timed_story.steps.get(index)?.at;
+        story.narrator = Narrator::with_steps_shown(index + 1);
+        Some(at)
+    }
+
+    /// Shows the step with this index, and puts the story in control. Returns the story, or `None` if none is open.
+    pub(crate) fn show_step(&mut self, index: usize) -> Option<Rc<PreparedStory>> {
+        let story = self.story_mut()?;
+        story.last_shown_step = Some(index);
+        story.phase = Phase::InControl;
+        story.prepared.clone()
+    }
+
+    /// Goes to the rules at the end of the story.
+    pub(crate) const fn show_rules(&mut self) {
+        if let Some(story) = self.story_mut() {
+            story.phase = Phase::Over;
+        }
+    }
+}

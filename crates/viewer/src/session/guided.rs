@@ -1,0 +1,90 @@
+//! Carries out the decisions of the guide, whatever its mode.
+
+use super::{Playback, Session};
+use crate::Deadline;
+use crate::guide::{Cue, Event, Mode, Pacer, RemoteAction};
+
+impl Session {
+    /// Returns the mode that leads the user now, if any.
+    pub(crate) fn leading_mode(&self) -> Option<Mode> {
+        self.guide.leading_mode(&self.run.timeline)
+    }
+
+    /// Whether the run has reached the guide's time limit.
+    pub(crate) fn is_time_up(&self) -> bool {
+        self.guide.is_time_up(self.run.timeline.now())
+    }
+
+    /// Goes to the moment at which the guide lets the user take over, if it names one.
+    pub(crate) fn go_to_start_of_turn(&mut self) {
+        let Some(start) = self.guide.start_of_turn() else { return };
+        self.set_playback(Playback::Paused);
+        self.run.timeline.seek(start);
+        self.dismiss_operation();
+    }
+
+    /// Makes the guide wait, because the user has acted on the run or has moved to another time.
+    pub(super) fn suspend_guide(&mut self) {
+        if self.guide.is_preparing() {
+            // The times of the story's steps would not match the changed run.
+            self.close_story();
+        } else {
+            self.guide.handle(Event::Interruption);
+        }
+    }
+
+    /// If the guide is in control, stops time and makes the guide wait, for example because the user has selected
+    /// another key or operation.
+    pub(crate) fn interrupt_guide(&mut self) {
+        if !self.guide.is_in_control() {
+            return;
+        }
+        // Finish a seek to a step now. If it finished later, it would switch back to the view of that step.
+        self.complete_seek();
+        self.set_playing(false);
+        self.suspend_guide();
+    }
+
+    /// Follows the guide's cues for `remaining_ms` of real time.
+    pub(super) fn play_cues(&mut self, pacer: Pacer, mut remaining_ms: f64, deadline: &Deadline) {
+        if pacer == Pacer::Script {
+            self.selection.operation = None;
+        }
+        loop {
+            match self.guide.cue(self.run.timeline.lab()) {
+                Cue::Run(stretch) => {
+                    let stretch = match self.speed.fixed_speed() {
+                        Some(speed) if pacer == Pacer::Steps => stretch.at_ratio(speed.ratio()),
+                        _ => stretch,
+                    };
+                    let remaining_before_ms = remaining_ms;
+                    let has_time_left = self.run_stretch(stretch, &mut remaining_ms, deadline);
+                    self.guide.add_elapsed(remaining_before_ms - remaining_ms);
+                    if !has_time_left {
+                        return;
+                    }
+                }
+                // Only a full schedule refuses a plan. The script then goes on without it.
+                Cue::Execute(command) => _ = self.run.timeline.command(command),
+                Cue::Show(index) => return self.show_story_step(index),
+                Cue::Stop => return self.set_playback(Playback::Paused),
+            }
+        }
+    }
+
+    /// Does what the forward or the back key of a presenter's remote stands for.
+    pub(super) fn press_remote_key(&mut self, forward: bool) {
+        let timeline = &self.run.timeline;
+        match if forward { self.guide.next(timeline) } else { self.guide.previous(timeline) } {
+            RemoteAction::Send(message) => self.post(message),
+            RemoteAction::SkipToFirstAnswer => self.skip_to_first_answer(),
+            RemoteAction::TakeOfferOrStep => {
+                if !self.take_first_offer() {
+                    self.step(true);
+                }
+            }
+            RemoteAction::StepBack => self.step(false),
+            RemoteAction::Nothing => {}
+        }
+    }
+}
