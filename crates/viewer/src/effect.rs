@@ -1,6 +1,6 @@
 //! Effects: what the viewer asks the browser to do.
 
-use crate::Part;
+use crate::part::Part;
 use crate::state::history::HistoryEntry;
 use crate::state::notice::Notice;
 use crate::state::storage::StorageKey;

@@ -27,9 +27,9 @@
 //!
 //! Anything that the first screen does not need is a [`Feature`], which is installed when its code has loaded.
 
+mod drawing;
 mod effect;
 mod environment;
-mod feature;
 pub mod features;
 pub mod format;
 pub mod guide;
@@ -45,12 +45,13 @@ pub mod workers;
 
 pub use effect::{Effect, HistoryEffect, Timer};
 pub use environment::{Clock, Deadline, Environment};
-pub use feature::{Change, Feature, FeatureMessage, LoadedFeature};
+pub use features::{Feature, LoadedFeature, Snapshot, ViewFrame};
 pub use message::{
-    BrowserMessage, FormMessage, LayoutMessage, Message, SelectionMessage, Shortcut, TimeMessage,
+    BrowserMessage, FeatureMessage, FormMessage, LayoutMessage, Message, SelectionMessage,
+    Shortcut, TimeMessage,
 };
 pub use part::Part;
-pub use session::Session;
+pub use session::{Change, Session};
 pub use state::mechanism::Mechanism;
-pub use view_model::{Snapshot, ViewFrame, ViewModel};
+pub use view_model::ViewModel;
 pub use viewer::Viewer;

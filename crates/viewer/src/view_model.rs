@@ -1,51 +1,26 @@
 //! The view model: everything that the app draws, as plain data.
 //!
 //! The user makes each request as one of two people, Ann or Ben. A *part* is a piece of the app's code that is
-//! downloaded on demand. A *seek* moves the run to another point of its timeline. A type whose name ends in `Frame`
-//! holds data to draw for one moment of the run.
+//! downloaded on demand. A *seek* moves the run to another point of its timeline.
 
 use std::rc::Rc;
 
-use ringside_lab::frame::{ClientReads, Frame, LogLine};
-use ringside_lab::guarantees::InvariantStatus;
-use ringside_lab::ring::{Caption, RingFrame};
-use ringside_lab::slo::SloStatus;
-use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::timeline::Mark;
-use ringside_lab::{Command, Instant, NodeId, Scenario};
+use ringside_lab::{Instant, Scenario};
 
-use crate::Part;
-use crate::features::advisor::AdvisorState;
-use crate::features::example::{ExampleFrame, HistoryFrame};
-use crate::features::explanations::Why;
-use crate::features::find::FindState;
-use crate::features::gossip::GossipFrame;
-use crate::features::hash_ring::HashRingFrame;
-use crate::features::lessons::LessonFrame;
-use crate::features::merkle::MerkleFrame;
-use crate::features::messages::MessagesFrame;
-use crate::features::proofs::ProofAnswers;
-use crate::features::readings::KeyVerdict;
-use crate::features::staleness::{Predictions, StalenessReadings};
-use crate::features::twins::TwinsFrame;
-use crate::features::versions::{StatesFrame, VersionsFrame};
+use crate::features::Snapshot;
 use crate::guide::{Guide, Mode, ShownCaption};
-use crate::part::{Loading, Parts};
-use crate::pictures::Point;
-use crate::pictures::strips::Strips;
-use crate::pictures::values::ValueMarks;
+use crate::part::{Loading, Part, Parts};
+use crate::session::Session;
 use crate::state::checklist::Checklist;
 use crate::state::embedding::Embedding;
 use crate::state::history::Origin;
 use crate::state::language::Language;
 use crate::state::layout::{DisplayMode, Layout};
 use crate::state::notice::Notice;
-use crate::state::offer::Offer;
-use crate::state::pace::{Pace, SkippedTime};
 use crate::state::request_form::RequestForm;
 use crate::state::selection::Selection;
 use crate::state::speed::SpeedChoice;
-use crate::state::timeline_position::TimelinePosition;
 
 /// Everything that the app shows. It is derived from the viewer's state, and the viewer's state never depends on it.
 #[derive(Debug)]
@@ -96,6 +71,32 @@ pub struct ViewModel {
 }
 
 impl ViewModel {
+    pub(crate) fn new(session: &Session, snapshot: Rc<Snapshot>) -> Self {
+        Self {
+            caption: session.guide.caption(&snapshot.caption, &session.run.scenario.title),
+            snapshot,
+            scenario: session.run.scenario.clone(),
+            origin: session.run.origin,
+            playing: session.is_playing(),
+            speed: session.speed,
+            seeking: session.is_seeking().then(|| session.lab().now()),
+            reached_mark: session.reached_mark,
+            selection: session.selection.clone(),
+            follows_latest: session.following(),
+            form: session.request_form(),
+            layout: session.layout,
+            presentation: session.presentation(),
+            embedding: session.embedding(),
+            language: session.environment.language,
+            can_undo: session.can_undo(),
+            guide: session.guide.clone(),
+            leading_mode: session.leading_mode(),
+            checklist: session.checklist.clone(),
+            notice: session.notice().cloned(),
+            parts: session.parts.clone(),
+        }
+    }
+
     /// Whether a lesson fills the side column.
     pub fn is_lesson_shown(&self) -> bool {
         self.guide.is_lesson_shown()
@@ -123,114 +124,4 @@ impl ViewModel {
             .chain([&part])
             .any(|part| self.parts.state(*part) == Some(Loading::Failed))
     }
-}
-
-/// The run at one moment. The session fills the fields up to `replay_progress`. The fields from `log` on are filled by
-/// features, and stay empty until those features are loaded.
-#[derive(Debug)]
-pub struct Snapshot {
-    /// The cluster, the selected key and the selected operation.
-    pub frame: Frame,
-    /// The nodes that hold the selected key, and the caption, as the Ring view shows them.
-    pub ring: Rc<RingFrame>,
-    /// Whether the cluster holds more than one key.
-    pub has_several_keys: bool,
-    /// For each node, the number of keys whose versions on that node have been stale for longer than the request
-    /// timeout.
-    pub overdue_key_counts: Vec<u32>,
-    /// The members of the ring, sorted by node id.
-    pub members: Vec<NodeId>,
-    /// The members, clockwise from the top, each with the index of its group. The group is the node's side during a
-    /// partition, and otherwise its data centre.
-    pub grouped_nodes: Vec<(NodeId, usize)>,
-    /// The sides of the partition: Ann's, Ben's, and any others. It is empty unless the cut links divide the nodes into
-    /// separate groups.
-    pub sides: Vec<Vec<NodeId>>,
-    /// Two points on the dividing line, if the user created the partition by drawing a line.
-    pub drawn_line: Option<[Point; 2]>,
-    /// The command that the Partition button executes, or `None` if one side would be empty.
-    pub partition_command: Option<Command>,
-    /// The actions that the caption offers, the likeliest first.
-    pub offers: Vec<Offer>,
-    /// The shapes and colours of the values of the selected key.
-    pub value_marks: Rc<ValueMarks>,
-    /// The stage of the scripted write and read that a first visit shows, or `None` once the user has taken over.
-    pub opening: Option<OpeningStage>,
-    /// The counts `(stale reads, all reads)` under the current N, R and W.
-    pub stale_and_total_reads: (u64, u64),
-    /// The reads of the selected key by the person chosen in the request form, while that form is open.
-    pub client_reads: Option<ClientReads>,
-    /// Whether the run keeps up with the chosen speed.
-    pub pace: Pace,
-    /// The idle time that playback is skipping, or has skipped a moment ago, if the speed is set to automatic.
-    pub skipped_time: Option<SkippedTime>,
-    /// The position of the run on its timeline.
-    pub position: TimelinePosition,
-    /// The progress in replaying a run that was opened from a shared link, from 0 to 1, or `None` if there is no
-    /// replay.
-    pub replay_progress: Option<f64>,
-    /// The last lines of the event log, oldest first.
-    pub log: Rc<Vec<LogLine>>,
-    /// The SLOs and their states.
-    pub slo_status: Rc<SloStatus>,
-    /// The checkers' verdict on the selected key.
-    pub verdict: KeyVerdict,
-    /// The explanation of the selected operation, while the card "Why?" is open.
-    pub why: Option<Rc<Why>>,
-    /// Each guarantee with its status in this run, while the Guarantees panel is open.
-    pub guarantees: Option<Rc<Vec<InvariantStatus>>>,
-    /// The detailed measurements of staleness.
-    pub staleness_readings: Rc<StalenessReadings>,
-    /// The predictions of PBS.
-    pub predictions: Rc<Predictions>,
-    /// The results of model checking for the current settings.
-    pub model_check_results: Rc<ProofAnswers>,
-    /// The data of the open view.
-    pub view_frame: ViewFrame,
-    /// The description of the open view, from which the guide makes [`ViewModel::caption`]. It is the ring's caption
-    /// unless the view has its own.
-    pub(crate) caption: Caption,
-    /// The editor of a typed example, while it is open.
-    pub example: Option<Rc<ExampleFrame>>,
-    /// The open lesson.
-    pub lesson: Option<Rc<LessonFrame>>,
-    /// The search for a run, while its dialog is open.
-    pub find: Option<FindState>,
-    /// The state of the advisor, while it is open.
-    pub advisor: Option<Rc<AdvisorState>>,
-    /// Whether a second window shows the run.
-    pub has_second_window: bool,
-}
-
-/// A snapshot equals only itself. Components compare their properties on every render, and a snapshot is too large to
-/// compare field by field.
-impl PartialEq for Snapshot {
-    fn eq(&self, other: &Self) -> bool {
-        std::ptr::eq(self, other)
-    }
-}
-
-/// The data of the open view.
-#[derive(Debug)]
-pub enum ViewFrame {
-    /// The view needs nothing beyond the rest of the snapshot, or it is not loaded yet.
-    Nothing,
-    /// The messages of the selected operation.
-    Messages(Rc<MessagesFrame>),
-    /// A history of operations that the user has typed in. It is shown instead of the messages.
-    History(Rc<HistoryFrame>),
-    /// The versions of the selected key.
-    Versions(Rc<VersionsFrame>),
-    /// The states of a counter or a set, which are shown instead of the versions.
-    States(Rc<StatesFrame>),
-    /// The Merkle trees of two replicas.
-    Merkle(Rc<MerkleFrame>),
-    /// What each node's failure detector concludes about one chosen node.
-    Gossip(Rc<GossipFrame>),
-    /// Two runs side by side.
-    Twins(Rc<TwinsFrame>),
-    /// The ranges of the ring.
-    HashRing(Rc<HashRingFrame>),
-    /// A live chart of the Staleness view, which has one horizontal strip for each quantity.
-    Strips(Rc<Strips>),
 }

@@ -10,19 +10,23 @@ use std::any::Any;
 use std::rc::Rc;
 
 use ringside_lab::Lab;
+use ringside_lab::frame::LogLine;
 use ringside_lab::ring::ShownMessage;
+use ringside_lab::twins::Companion;
 use ringside_language::text;
 
-use crate::features::navigation::RunMessage;
-use crate::part::Loading;
-use crate::session::{Cause, Playback};
+use crate::effect::{Effect, Timer};
+use crate::environment::{Clock, Environment};
+use crate::features::readings;
+use crate::features::twins::Twins;
+use crate::features::{Feature, LoadedFeature, Snapshot};
+use crate::message::{BrowserMessage, Message, RunMessage};
+use crate::part::{Loading, Part};
+use crate::session::{Cause, Playback, Session};
 use crate::snapshot_rate::SnapshotRate;
 use crate::state::embedding::Embedding;
 use crate::state::notice::Notice;
-use crate::{
-    BrowserMessage, Clock, Effect, Environment, Feature, LoadedFeature, Message, Part, Session,
-    Timer, ViewModel,
-};
+use crate::view_model::ViewModel;
 
 /// The real time that background work may use each time its timer expires, in milliseconds.
 const WORK_BUDGET_MS: f64 = 24.0;
@@ -71,8 +75,8 @@ impl Viewer {
     /// [`Part::Navigation`] is installed.
     pub fn new(environment: Environment, clock: Clock) -> Self {
         let mut session = Session::new(environment, clock);
-        let snapshot = Rc::new(session.snapshot());
-        let model = Rc::new(session.view_model(snapshot));
+        let snapshot = Rc::new(Snapshot::new(&mut session));
+        let model = Rc::new(ViewModel::new(&session, snapshot));
         let mut viewer = Self {
             session,
             features: Vec::new(),
@@ -193,6 +197,16 @@ impl Viewer {
         self.session.messages_to_draw()
     }
 
+    /// Returns the run that the Twins view compares with, if that view is open and the run has caught up.
+    pub fn other_run(&self) -> Option<&Companion> {
+        self.feature::<Twins>()?.other_run(&self.session)
+    }
+
+    /// Returns the recent lines of the log, ending with the line numbered `number`.
+    pub fn log_up_to(&self, number: u64) -> Rc<Vec<LogLine>> {
+        readings::log_up_to(&self.session, number)
+    }
+
     /// Completes a seek and the background work of all features at once, so that the run can be exported.
     pub fn finish_work(&mut self) {
         self.session.complete_seek();
@@ -205,12 +219,8 @@ impl Viewer {
         self.request_frame_or_timer();
     }
 
-    pub(crate) const fn session(&self) -> &Session {
-        &self.session
-    }
-
     /// Returns the feature of this type, or `None` if it is not installed.
-    pub(crate) fn feature<F: Feature>(&self) -> Option<&F> {
+    fn feature<F: Feature>(&self) -> Option<&F> {
         self.features.iter().find_map(|(_, feature)| (&*feature.state as &dyn Any).downcast_ref())
     }
 
@@ -315,14 +325,14 @@ impl Viewer {
             self.model.snapshot.clone()
         } else {
             self.session.observe_run();
-            let mut snapshot = self.session.snapshot();
+            let mut snapshot = Snapshot::new(&mut self.session);
             for (_, feature) in &mut self.features {
                 feature.state.show(&mut self.session, &mut snapshot);
             }
             Rc::new(snapshot)
         };
         self.session.drop_outdated_notice();
-        self.model = Rc::new(self.session.view_model(snapshot));
+        self.model = Rc::new(ViewModel::new(&self.session, snapshot));
         for (_, feature) in &mut self.features {
             feature.state.on_caption(&mut self.session, &self.model.caption);
         }

@@ -7,9 +7,10 @@ use ringside_lab::explain::Explanation;
 use ringside_lab::frame::OperationFrame;
 use ringside_lab::timeline::{Mark, MarkKind, Timeline};
 
+use super::{Feature, Snapshot};
+use crate::session::{Change, Session};
 use crate::state::layout::{BeforeWhy, SidePanel};
 use crate::state::view::ViewKind;
-use crate::{Change, Feature, Session, Snapshot};
 
 /// The contents of the card "Why?".
 #[derive(Debug, PartialEq)]

@@ -1,5 +1,7 @@
 //! Opening a file: a scenario, a typed example, a lesson, a workload or latencies.
 
+pub use crate::message::{FileMessage, ReadFileError};
+
 use std::rc::Rc;
 
 use ringside_lab::scenario::duplicate_field_warnings;
@@ -8,37 +10,17 @@ use ringside_language::text;
 use ringside_planning::file::{FileKind, decode};
 use ringside_planning::workload;
 use ringside_teaching::example::looks_like_example;
-use thiserror::Error;
 
+use super::Feature;
 use super::advisor::AdvisorMessage;
 use super::example::ExampleMessage;
 use super::lessons::LessonMessage;
+use crate::session::Session;
 use crate::state::history::Origin;
 use crate::state::notice::Notice;
-use crate::{Feature, Session};
 
 /// The size of the largest file that can be a scenario, a lesson or a workload, in bytes.
 const LARGEST_SCENARIO: usize = 4_000_000;
-
-/// A file that the user has chosen or dropped.
-#[derive(Clone, Debug)]
-pub enum FileMessage {
-    /// Opens what a file with this name holds. If it holds nothing that the app knows, the run stays.
-    Open(String, Rc<Vec<u8>>),
-    /// Reports that the browser could not read the file with this name, for this reason.
-    Unreadable(String, ReadFileError),
-}
-
-/// The reason why the browser could not read a file.
-#[derive(Clone, Copy, Debug, Error)]
-pub enum ReadFileError {
-    /// The file is larger than the app accepts.
-    #[error("{}", text!("it is too large"))]
-    TooLarge,
-    /// The browser reported an error.
-    #[error("{}", text!("the browser can\u{2019}t read it"))]
-    Browser,
-}
 
 /// The feature that finds out what a file holds.
 #[derive(Debug, Default)]

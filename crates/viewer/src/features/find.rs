@@ -3,19 +3,23 @@
 //! A web worker runs the current scenario with one seed after another. The condition to search for is a `Trigger`,
 //! which describes a kind of event.
 
+pub use crate::message::FindMessage;
+
 use ringside_lab::Lab;
 use ringside_lab::guarantees::Invariant;
 use ringside_lab::story::Trigger;
 use ringside_language::text;
 use ringside_teaching::find::{DEFAULT_SEED_COUNT, Found, suggested_conditions, to_json};
 
-use crate::session::{Arrival, Goal};
+use super::{Feature, Snapshot};
+use crate::effect::Effect;
+use crate::format;
+use crate::session::{Arrival, Goal, Session};
 use crate::state::history::Origin;
 use crate::state::layout::Dialog;
 use crate::state::notice::Notice;
 use crate::workers::finder::{FindAnswer, FindJob};
 use crate::workers::{WorkerKind, decode, encode};
-use crate::{Effect, Feature, Session, Snapshot, format};
 
 /// The number of seeds that a search tries.
 pub const MAX_SEEDS: u32 = DEFAULT_SEED_COUNT;
@@ -44,21 +48,6 @@ pub enum FindPhase {
     NotFound,
     /// The search cannot run, for this reason.
     Impossible(String),
-}
-
-/// An action in the Find dialog.
-#[derive(Clone, Copy, Debug)]
-pub enum FindMessage {
-    /// Opens the dialog. If an invariant is given, the condition that detects its violation is preselected.
-    Open(Option<Invariant>),
-    /// Chooses a condition by its index.
-    Choose(usize),
-    /// Sets whether the search is limited to the selected key.
-    LimitToKey(bool),
-    /// Starts the search.
-    Start,
-    /// Cancels the search.
-    Cancel,
 }
 
 impl FindState {

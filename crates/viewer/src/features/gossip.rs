@@ -2,6 +2,8 @@
 //!
 //! The view's details panel has a chart of phi, the level of suspicion that one node (the observer) has of the subject.
 
+pub use crate::message::GossipViewMessage;
+
 use std::rc::Rc;
 
 use ringside_lab::format::list;
@@ -11,21 +13,15 @@ use ringside_lab::ring::Caption;
 use ringside_lab::{Duration, Endpoint, EntryKind, Lab, MessageKind, NodeId, Status};
 use ringside_language::{count, text};
 
+use super::{Feature, Snapshot, ViewFrame};
+use crate::format;
+use crate::session::{Change, Session};
+use crate::state::mechanism::Mechanism;
 use crate::state::offer::Offer;
 use crate::state::view::ViewKind;
-use crate::{Change, Feature, Mechanism, Session, Snapshot, ViewFrame, format};
 
 /// The virtual time for which the picture draws a line between two nodes after they have gossiped.
 const GOSSIP_SHOWN_FOR: Duration = Duration::from_ms(200);
-
-/// A choice in the details panel of the Gossip view. The choice lasts until the panel is closed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum GossipViewMessage {
-    /// Chooses the node that the picture is about.
-    SetSubject(NodeId),
-    /// Chooses the node whose suspicion is charted.
-    SetObserver(NodeId),
-}
 
 /// One node's opinion of the state of another node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

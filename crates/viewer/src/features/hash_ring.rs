@@ -3,6 +3,8 @@
 //!
 //! Positions on the ring are fractions of a full turn, from 0 to 1.
 
+pub use crate::message::HashRingMessage;
+
 use std::rc::Rc;
 
 use ringside_lab::format::list;
@@ -17,18 +19,13 @@ use ringside_lab::scenario::Tokens;
 use ringside_lab::{NodeId, Token};
 use ringside_language::{count, text};
 
+use super::{Feature, Snapshot, ViewFrame};
+use crate::format;
+use crate::session::{Change, Session};
 use crate::state::view::ViewKind;
-use crate::{Change, Feature, Session, Snapshot, ViewFrame, format};
 
 /// The maximum number of keys that are marked on the ring.
 const MAX_KEYS: usize = 150;
-
-/// An action in the Hash ring view.
-#[derive(Clone, Copy, Debug)]
-pub enum HashRingMessage {
-    /// Shows the handover of the last join or leave (`true`), or the walk from the selected key (`false`).
-    ShowHandover(bool),
-}
 
 /// A range of the ring with its owner. The owner is the node whose token lies at the end of the range.
 #[derive(Clone, Copy, Debug, PartialEq)]

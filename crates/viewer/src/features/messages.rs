@@ -13,10 +13,12 @@ use ringside_lab::ring::Caption;
 use ringside_lab::{Anomaly, Contents, NodeId, Operation, RequestId};
 use ringside_language::text;
 
+use super::{Feature, Snapshot, ViewFrame};
+use crate::format;
 use crate::guide::ExamplePosition;
+use crate::session::{Change, Session};
 use crate::state::offer::Offer;
 use crate::state::view::ViewKind;
-use crate::{Change, Feature, Session, Snapshot, ViewFrame, format};
 
 /// The data that the Messages view draws.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,9 +1,10 @@
-//! The features: what the viewer can do beyond the first screen. Each is a [`Feature`](crate::Feature) with its own
-//! state, its messages and its data for the view.
+//! The features: what the viewer can do beyond the first screen. Each is a [`Feature`] with its own
+//! state, and adds its data to the [`Snapshot`].
 
 pub mod advisor;
 pub mod example;
 pub mod explanations;
+mod feature;
 pub mod files;
 pub mod find;
 pub mod gossip;
@@ -15,7 +16,11 @@ pub mod navigation;
 pub mod proofs;
 pub mod readings;
 pub mod second_window;
+mod snapshot;
 pub mod staleness;
 pub mod twins;
 pub mod url;
 pub mod versions;
+
+pub use feature::{Feature, LoadedFeature};
+pub use snapshot::{Snapshot, ViewFrame};

@@ -8,11 +8,13 @@ use ringside_lab::Quorum;
 use ringside_lab::guarantees::Invariant;
 use ringside_lab::model_checking::{ModelCheckResult, ModelSetup, Question};
 
+use super::{Feature, Snapshot};
+use crate::effect::Effect;
+use crate::session::Session;
 use crate::state::compare;
 use crate::state::layout::{DisplayMode, SidePanel};
 use crate::state::view::ViewKind;
 use crate::workers::{WorkerKind, decode, encode};
-use crate::{Effect, Feature, Session, Snapshot};
 
 /// The questions that each row of Compare answers.
 pub const COMPARED_QUESTIONS: [Question; 2] = [Question::StaleRead, Question::BackwardRead];

@@ -10,8 +10,10 @@ use ringside_lab::slo::SloStatus;
 use ringside_lab::verdict::Verdict;
 use ringside_lab::{Instant, Lab};
 
+use super::{Feature, Snapshot};
+use crate::effect::Timer;
+use crate::session::{Change, Session};
 use crate::state::layout::SidePanel;
-use crate::{Change, Feature, Session, Snapshot, Timer, Viewer};
 
 /// The number of log lines in a snapshot while time runs. The number is small, because all lines are rendered again for
 /// every snapshot.
@@ -81,9 +83,9 @@ struct VerdictCheck {
 }
 
 /// Returns up to `LOG_LINES_PAUSED` recent lines of the log, ending with the line numbered `number`.
-pub fn log_up_to(viewer: &Viewer, number: u64) -> Rc<Vec<LogLine>> {
+pub(crate) fn log_up_to(session: &Session, number: u64) -> Rc<Vec<LogLine>> {
     // Fetch twice as many lines as needed, because the lines after `number` are dropped.
-    let mut lines = viewer.session().run.timeline.log(2 * LOG_LINES_PAUSED);
+    let mut lines = session.run.timeline.log(2 * LOG_LINES_PAUSED);
     lines.retain(|line| line.number <= number);
     lines.drain(..lines.len().saturating_sub(LOG_LINES_PAUSED));
     Rc::new(lines)

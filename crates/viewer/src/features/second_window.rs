@@ -8,30 +8,19 @@
 //! `hello` and `bye`. The first window sends `run`, `time` (its position), `view` and `slide`. A *slide* is the text
 //! that the second window shows: a caption, or a lesson's question.
 
+pub use crate::message::WindowMessage;
+
 use ringside_lab::{Command, Instant, Lab};
 use ringside_language::text;
 
+use super::{Feature, Snapshot};
+use crate::effect::Effect;
+use crate::environment::Deadline;
 use crate::guide::{ShownCaption, Slide};
-use crate::session::{Arrival, Goal, Replay, Run};
+use crate::session::{Arrival, Change, Goal, Replay, Run, Session};
 use crate::state::embedding::Embedding;
 use crate::state::history::Origin;
 use crate::state::view_params::{Position, ViewParams};
-use crate::{Change, Deadline, Effect, Feature, Session, Snapshot};
-
-/// An action or an event that concerns the second window.
-#[derive(Clone, Debug)]
-pub enum WindowMessage {
-    /// Opens the second window.
-    Open,
-    /// Reports that the browser has blocked the second window.
-    Blocked,
-    /// In the second window: asks the first window to start sending its run.
-    RequestRun,
-    /// In the second window: tells the first window that this window is being closed.
-    Closing,
-    /// Delivers the strings that the other window has sent with [`Effect::PostToWindow`].
-    Received(Vec<String>),
-}
 
 /// The feature that keeps two windows in step.
 #[derive(Debug, Default)]

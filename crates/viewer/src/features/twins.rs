@@ -4,6 +4,8 @@
 //! with the N, R and W that the advisor suggests. A `Companion` holds the other run, and compares the operations of the
 //! two.
 
+pub use crate::message::{CompareWith, TwinsMessage};
+
 use std::rc::Rc;
 
 use ringside_lab::frame::Frame;
@@ -14,15 +16,19 @@ use ringside_lab::timeline::Timeline;
 use ringside_lab::twins::{
     AnswerMeasurements, Companion, Difference, TwinSetting, Twins as TwinRuns, UnpairedCounts,
 };
-use ringside_lab::{Duration, Instant, NodeId, Quorum, ScenarioError};
+use ringside_lab::{Duration, Instant, NodeId, ScenarioError};
 use ringside_language::{count, text};
 use thiserror::Error;
 
+use super::{Feature, Snapshot, ViewFrame};
+use crate::environment::Deadline;
+use crate::format;
+use crate::message::TimeMessage;
 use crate::session::grouped_nodes;
+use crate::session::{Change, Session};
 use crate::state::offer::Offer;
 use crate::state::timeline_position::RunName;
 use crate::state::view::ViewKind;
-use crate::{Change, Deadline, Feature, Session, Snapshot, TimeMessage, ViewFrame, Viewer, format};
 
 /// The minimum real time between two `TwinsFrame`s while time runs, in milliseconds. They are costly to build, because
 /// each holds the metrics of two runs.
@@ -35,35 +41,6 @@ const CATCH_UP_BUDGET_MS: f64 = 12.0;
 const MAX_SEARCHED_TIME: Duration = Duration::from_ms(30_000);
 /// The maximum number of journal entries of the shown run that are searched for the next difference.
 const MAX_SEARCHED_ENTRIES: u64 = 100_000;
-
-/// The run to compare with.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub enum CompareWith {
-    /// A twin with one setting changed.
-    Setting(TwinSetting),
-    /// The run or branch with this number.
-    Run(u32),
-    /// A run with the N, R and W that the advisor suggests.
-    Advised(Quorum),
-}
-
-impl CompareWith {
-    /// Whether this choice stays valid when the user opens another run.
-    pub(crate) const fn exists_in_every_run(self) -> bool {
-        matches!(self, Self::Setting(_))
-    }
-}
-
-/// An action in the Twins view.
-#[derive(Clone, Debug)]
-pub enum TwinsMessage {
-    /// Chooses the run to compare with.
-    Compare(CompareWith),
-    /// Compares with this new run, which uses the N, R and W that the advisor suggests.
-    CompareAdvised(Quorum, Rc<Timeline>),
-    /// Goes to the next operation whose answers differ, or to the first such operation if there is no later one.
-    ToNextDifference,
-}
 
 /// One of the two runs at one moment.
 #[derive(Clone, Debug)]
@@ -180,14 +157,14 @@ enum OtherRunError {
     AdvisedRunGone,
 }
 
-/// Returns the other run, if the Twins view is open and the other run has caught up with the shown run.
-pub fn other_run(viewer: &Viewer) -> Option<&Companion> {
-    let comparison = viewer.feature::<Twins>()?.comparison.as_ref()?;
-    let is_shown = viewer.session().layout.view == ViewKind::Twins && comparison.has_caught_up;
-    if is_shown { comparison.companion.as_ref().ok() } else { None }
-}
-
 impl Twins {
+    /// Returns the other run, if the Twins view is open and the other run has caught up with the shown run.
+    pub(crate) fn other_run(&self, session: &Session) -> Option<&Companion> {
+        let comparison = self.comparison.as_ref()?;
+        let is_shown = session.layout.view == ViewKind::Twins && comparison.has_caught_up;
+        if is_shown { comparison.companion.as_ref().ok() } else { None }
+    }
+
     fn begin_comparison(&self, session: &Session) -> Comparison {
         let timeline = &session.run.timeline;
         let branches = &session.run.branches;

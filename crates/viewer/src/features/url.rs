@@ -1,30 +1,23 @@
 //! Writing the run and its view into the URL, so that a reload or a copied URL opens them again.
 
+pub use crate::message::UrlMessage;
+
 use ringside_lab::LinkError;
 use ringside_language::text;
 
+use super::Feature;
+use crate::effect::{Effect, HistoryEffect};
+use crate::session::Session;
 use crate::state::language::Language;
 use crate::state::notice::Notice;
 use crate::state::storage::StorageKey;
 use crate::state::view_params::ViewParams;
-use crate::{Effect, Feature, HistoryEffect, Session};
 
 /// The maximum number of URL changes within [`WINDOW_MS`]. Safari refuses the hundredth change within that time.
 const MAX_WRITES: usize = 80;
 
 /// The real time within which URLs are counted, in milliseconds.
 const WINDOW_MS: f64 = 30_000.0;
-
-/// A reason to write the URL.
-#[derive(Clone, Copy, Debug)]
-pub enum UrlMessage {
-    /// The timer for the next URL has run out.
-    Save,
-    /// The tab is being left or reloaded. The run is stored with the tab as it is now, and not as of its last pause.
-    LeavePage,
-    /// Loads the app again in another language. The run goes on from where it is.
-    SetLanguage(Language),
-}
 
 /// The feature that writes the URL.
 #[derive(Debug, Default)]

@@ -28,6 +28,7 @@ use ringside_lab::ring::Caption;
 use ringside_lab::story::opening::{Opening, OpeningStage};
 use ringside_lab::timeline::Timeline;
 
+pub use crate::message::StoryPosition;
 pub use caption::ShownCaption;
 pub(crate) use commands::{Permission, is_takeover};
 pub(crate) use events::{Bookmark, Event};
@@ -35,7 +36,7 @@ pub(crate) use example::ExamplePosition;
 pub(crate) use pace::{Cue, Pacer};
 pub(crate) use slide::Slide;
 pub(crate) use steps::{RemoteAction, Situation};
-pub use story::{Phase, PreparedStory, StoryPosition, StoryState, story_of};
+pub use story::{Phase, PreparedStory, StoryState, story_of};
 pub use tour::TourPosition;
 
 use lesson::OpenLesson;

@@ -6,10 +6,7 @@ use ringside_lab::timeline::Timeline;
 use ringside_language::text;
 
 use super::{Guide, Mode, State, TourPosition};
-use crate::Message;
-use crate::features::example::ExampleMessage;
-use crate::features::lessons::LessonMessage;
-use crate::features::navigation::{RunMessage, StoryMessage};
+use crate::message::{ExampleMessage, LessonMessage, Message, RunMessage, StoryMessage};
 use crate::state::offer::Offer;
 use crate::state::view::ViewKind;
 

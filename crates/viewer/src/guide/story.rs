@@ -10,6 +10,7 @@ use ringside_lab::story::{self, Narrator, Story, TimedStep, TimedStory};
 use ringside_lab::{BuiltIn, Instant, Lab, Scenario};
 
 use super::{Cue, Event, Guide, State};
+use crate::message::StoryPosition;
 use crate::state::speed::SpeedChoice;
 
 /// Returns the story of a scenario: its own, or that of the built-in scenario that it equals.
@@ -36,15 +37,6 @@ pub enum Phase {
     Suspended,
     /// The story is over.
     Over,
-}
-
-/// A position in a story.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum StoryPosition {
-    /// The step with this index.
-    Step(usize),
-    /// The rules at the end.
-    End,
 }
 
 /// The open story, and the user's progress through it.

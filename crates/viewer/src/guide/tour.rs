@@ -6,8 +6,7 @@ use ringside_lab::NodeId;
 use ringside_language::{Label, label, text};
 
 use super::{Guide, State};
-use crate::Message;
-use crate::features::navigation::RunMessage;
+use crate::message::{Message, RunMessage};
 use crate::state::mechanism::Mechanism::{AntiEntropy, HintedHandoff, SloppyQuorum};
 use crate::state::offer::Offer::{
     self, AddNode, ChangeR, ChangeW, Crash, Heal, Merge, Partition, Read, ReadFrom, Restart,

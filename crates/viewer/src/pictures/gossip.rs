@@ -7,7 +7,7 @@ use ringside_language::text;
 use super::Point;
 use super::ring::{ArrangementInput, Spot};
 use super::scene::{InnerRing, Paint, Rect, Scene, Size, Text, TextStyle};
-use crate::Snapshot;
+use crate::features::Snapshot;
 use crate::features::gossip::{GossipFrame, Opinion};
 
 /// The number of nodes from which only those that disagree with the majority are labelled.

@@ -16,8 +16,9 @@ use ringside_language::{count, text};
 use super::Point;
 use super::ring::{ArrangementInput, HOLDER_RADIUS, RING_RADIUS, svg_point};
 use super::scene::{Align, InnerRing, Paint, Rect, Scene, Size, Text, TextStyle};
+use crate::features::Snapshot;
 use crate::features::hash_ring::{HashRingFrame, Range};
-use crate::{Snapshot, format};
+use crate::format;
 
 const BAND_WIDTH: f64 = 28.0;
 /// With more ranges than this, the band is drawn without gaps between the ranges.

@@ -7,20 +7,17 @@ mod history;
 pub mod kinds;
 mod merkle;
 mod messages;
-mod point;
 pub mod ring;
 pub mod scene;
 mod small_ring;
 mod states;
-pub mod strips;
 mod twins;
-pub mod values;
 mod versions;
-pub mod xml;
 
-pub use point::Point;
+pub use crate::drawing::{Point, strips, values, xml};
 
-use crate::{ViewFrame, Viewer};
+use crate::features::ViewFrame;
+use crate::viewer::Viewer;
 use scene::{Scene, Size};
 
 /// Lays out the picture of the open view at the present moment, or returns `None` if that view has no scene.

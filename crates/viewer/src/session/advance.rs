@@ -21,7 +21,7 @@ use super::automatic_pace::AutomaticPace;
 use super::fixed_speed::FixedSpeed;
 use super::playback::Measurement;
 use super::{Playback, Session};
-use crate::Deadline;
+use crate::environment::Deadline;
 use crate::guide::{Event, Pacer};
 use crate::state::speed::Speed;
 use crate::state::view::ViewKind;

@@ -14,12 +14,12 @@ use ringside_lab::{
 };
 use ringside_language::text;
 
-use super::{Cause, Session};
+use super::{Cause, Change, Session};
 use crate::guide::{Event, Permission, is_takeover};
+use crate::message::FormMessage;
 use crate::state::embedding::Embedding;
 use crate::state::notice::Notice;
 use crate::state::request_form::{RequestForm, ValueField, Verb};
-use crate::{Change, FormMessage};
 
 /// The fields of the request form. The key is not among them, because the form uses the selected key.
 #[derive(Debug, Default)]

@@ -1,7 +1,7 @@
 //! Carries out the decisions of the guide, whatever its mode.
 
 use super::{Playback, Session};
-use crate::Deadline;
+use crate::environment::Deadline;
 use crate::guide::{Cue, Event, Mode, Pacer, RemoteAction};
 
 impl Session {

@@ -4,12 +4,13 @@
 //! *family* is a group of network messages, such as gossip. *Stage* is the display mode for projectors.
 
 use super::Session;
+use crate::message::LayoutMessage;
+use crate::part::Part;
 use crate::state::disclosures::Disclosure;
 use crate::state::embedding::Embedding;
 use crate::state::layout::{DisplayMode, SidePanel, StalenessChart};
 use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
-use crate::{LayoutMessage, Part};
 
 impl Session {
     pub(super) fn handle_layout(&mut self, message: LayoutMessage) {

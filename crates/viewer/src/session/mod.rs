@@ -19,8 +19,8 @@ mod run;
 mod seek;
 mod selection;
 mod shortcuts;
+mod shown;
 mod sides;
-mod snapshot;
 mod story;
 mod switches;
 mod time;
@@ -35,17 +35,17 @@ use ringside_lab::{Duration, Lab};
 pub(crate) use notices::Cause;
 pub(crate) use offers::merge_values;
 pub(crate) use playback::{Playback, Replay};
+pub use run::Change;
 pub(crate) use run::Run;
 pub(crate) use seek::{Arrival, Goal};
 pub(crate) use sides::grouped_nodes;
 pub(crate) use url::{PreviousRun, UrlState};
 
-use crate::features::navigation::RunMessage;
-use crate::features::second_window::WindowMessage;
-use crate::features::twins::CompareWith;
-use crate::features::url::UrlMessage;
+use crate::effect::{Effect, Timer};
+use crate::environment::{Clock, Deadline, Environment};
 use crate::guide::Guide;
-use crate::part::{Loading, Parts};
+use crate::message::{BrowserMessage, CompareWith, Message, RunMessage, UrlMessage, WindowMessage};
+use crate::part::{Loading, Part, Parts};
 use crate::state::checklist::Checklist;
 use crate::state::embedding::Embedding;
 use crate::state::history::Origin;
@@ -57,11 +57,10 @@ use crate::state::speed::SpeedChoice;
 use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
 use crate::workers::WorkerKind;
-use crate::{BrowserMessage, Change, Clock, Deadline, Effect, Environment, Message, Part, Timer};
 use advance::Pacing;
 use commands::Form;
+use shown::LastShown;
 use sides::DrawnLine;
-use snapshot::LastShown;
 
 /// The maximum virtual time that a skip button jumps over, for example to the moment at which the nodes suspect a
 /// failed node.
@@ -78,7 +77,7 @@ pub struct Session {
     pub(crate) speed: SpeedChoice,
     pacing: Pacing,
     /// The mark that the user has just jumped to, if any.
-    reached_mark: Option<Mark>,
+    pub(crate) reached_mark: Option<Mark>,
 
     pub(crate) selection: Selection,
     form: Form,
@@ -90,14 +89,14 @@ pub struct Session {
     /// The mode that leads the user, such as a story or a lesson.
     pub(crate) guide: Guide,
     /// The list of things to try, with those that the user has done.
-    checklist: Checklist,
+    pub(crate) checklist: Checklist,
     /// The notice that is shown to the user, with its cause. The notice is removed once that cause no longer applies.
     notice: Option<(Notice, Cause)>,
     pub(crate) url_state: UrlState,
     last_shown: LastShown,
     /// The first action that the open view offered below its caption in the last snapshot. A presenter's remote
     /// control triggers this action.
-    offered_by_view: Option<Offer>,
+    pub(crate) offered_by_view: Option<Offer>,
 
     /// Whether the user has moved the pointer or pressed a key. Until then, the app preloads no further code.
     has_user_interacted: bool,

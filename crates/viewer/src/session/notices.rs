@@ -5,10 +5,11 @@ use ringside_lab::frame::is_writing;
 use ringside_lab::{ClientId, Instant, Refusal};
 use ringside_language::text;
 
-use super::Session;
+use super::{Change, Session};
+use crate::effect::{Effect, Timer};
+use crate::part::Part;
 use crate::state::notice::{Notice, NoticeTone};
 use crate::state::view_params::{Position, ViewParams};
-use crate::{Change, Effect, Part, Timer};
 
 /// The time after which a notice that needs no attention disappears, in milliseconds.
 const STAYS_MS: u32 = 6_000;
@@ -43,6 +44,11 @@ pub(crate) enum Cause {
 }
 
 impl Session {
+    /// Returns the notice that is shown, if any.
+    pub(crate) fn notice(&self) -> Option<&Notice> {
+        self.notice.as_ref().map(|(notice, _)| notice)
+    }
+
     /// Shows a notice about something that has happened.
     pub(crate) fn notify(&mut self, notice: Notice) {
         self.notify_while(notice, Cause::Event);

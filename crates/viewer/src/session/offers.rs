@@ -9,11 +9,8 @@ use ringside_lab::{Command, Operation, Person};
 
 use super::advance::has_reads;
 use super::{MAX_SKIP, Session};
-use crate::Snapshot;
-use crate::features::merkle::MerkleMessage;
-use crate::features::navigation::RunMessage;
-use crate::features::versions::VersionsMessage;
 use crate::guide::Situation;
+use crate::message::{MerkleMessage, RunMessage, VersionsMessage};
 use crate::state::embedding::Embedding;
 use crate::state::layout::StalenessChart;
 use crate::state::offer::Offer;
@@ -25,7 +22,7 @@ const MERGE_SEPARATOR: &str = "+";
 
 impl Session {
     /// Lists the actions that the caption offers now, the likeliest first.
-    pub(super) fn offers(&self, frame: &Frame, ring: &RingFrame) -> Vec<Offer> {
+    pub(crate) fn offers(&self, frame: &Frame, ring: &RingFrame) -> Vec<Offer> {
         if self.is_read_only() {
             return Vec::new();
         }
@@ -66,22 +63,13 @@ impl Session {
     }
 
     /// Whether the user is free to act: the app has controls, and the guide leaves the choice to the user.
-    fn may_offer(&self) -> bool {
+    pub(crate) fn may_offer(&self) -> bool {
         !self.is_read_only() && self.guide.allows_offers()
     }
 
     /// Whether the run is embedded without controls, or is in the second window.
     pub(crate) fn is_read_only(&self) -> bool {
         matches!(self.embedding(), Some(Embedding::ReadOnly | Embedding::SecondWindow))
-    }
-
-    /// Adds the current view's offers to the caption, unless the caption already has an offer, such as a step of the
-    /// tour.
-    pub(crate) fn add_offers(&mut self, snapshot: &mut Snapshot, offers: Vec<Offer>) {
-        if self.may_offer() && snapshot.offers.is_empty() && !self.run.timeline.is_in_the_past() {
-            self.offered_by_view = offers.first().copied();
-            snapshot.offers = offers;
-        }
     }
 
     /// Returns the offer of the Staleness view: start a workload, and then alternately partition and heal.
@@ -148,7 +136,10 @@ impl Session {
     /// Performs the first offered action, for a presenter's remote control. Returns `false` if nothing is offered.
     pub(super) fn take_first_offer(&mut self) -> bool {
         self.complete_seek();
-        let first = self.offered_by_view.or_else(|| self.snapshot().offers.first().copied());
+        let first = self.offered_by_view.or_else(|| {
+            let (frame, ring) = self.show_frames();
+            self.offers(&frame, &ring).first().copied()
+        });
         first.inspect(|offer| self.take_offer(*offer)).is_some()
     }
 
@@ -212,7 +203,8 @@ impl Session {
 
     /// Opens the Merkle trees view. If the caption is about an anti-entropy exchange, the view follows that exchange.
     fn show_merkle_trees(&mut self) {
-        if let Topic::Repair(repair) = self.snapshot().ring.topic
+        let (_, ring) = self.show_frames();
+        if let Topic::Repair(repair) = ring.topic
             && repair.kind.is_anti_entropy()
         {
             self.follow_exchange(repair.task);

@@ -12,7 +12,6 @@ use super::branches::Branches;
 use super::commands::Form;
 use super::undo::UndoPoint;
 use super::{Playback, Replay, Session};
-use crate::Change;
 use crate::state::history::Origin;
 use crate::state::selection::{DEFAULT_KEY, Selection};
 use crate::state::view_params::Position;
@@ -20,6 +19,19 @@ use crate::state::view_params::Position;
 /// The real time that the replay of a link may use before the run is first drawn, in milliseconds. Most links finish
 /// replaying within this time.
 const FIRST_REPLAY_MS: f64 = 250.0;
+
+/// A change of the run after which what a feature has gathered may no longer hold.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Change {
+    /// Another run was opened.
+    Run,
+    /// Another branch of the same run is shown.
+    Branch,
+    /// A command in the past has replaced the run's future.
+    Future,
+    /// A seek has ended.
+    Seek,
+}
 
 /// A run with its branches, which are alternative continuations of the run from some earlier moment.
 pub(crate) struct Run {

@@ -7,9 +7,10 @@ use ringside_lab::timeline::{Landmark, Mark, SearchBack, SearchForward, Timeline
 use ringside_lab::{Instant, RequestId};
 use ringside_language::text;
 
-use super::{Playback, Session};
+use super::{Change, Playback, Session};
+use crate::environment::Deadline;
 use crate::guide::Event;
-use crate::{Change, Deadline, Message};
+use crate::message::Message;
 
 /// The real time for which a new seek may work before it waits for the next animation frame, in milliseconds. Most
 /// seeks finish within this time.

@@ -7,7 +7,7 @@ use ringside_lab::frame::{Frame, OperationFrame};
 use ringside_language::text;
 
 use super::Session;
-use crate::SelectionMessage;
+use crate::message::SelectionMessage;
 use crate::state::selection::MenuSubject;
 
 impl Session {
@@ -79,7 +79,7 @@ impl Session {
     }
 
     /// Whether the view follows the run, or `None` while a story leads the view.
-    pub(super) fn following(&self) -> Option<bool> {
+    pub(crate) fn following(&self) -> Option<bool> {
         (!self.guide.is_in_control()).then_some(self.selection.is_following)
     }
 

@@ -4,10 +4,10 @@ use ringside_lab::{Command, Instant};
 use ringside_language::text;
 
 use super::{Cause, Session};
+use crate::message::{LayoutMessage, Shortcut, TimeMessage};
 use crate::state::layout::{Dialog, SidePanel};
 use crate::state::notice::Notice;
 use crate::state::view::ViewKind;
-use crate::{LayoutMessage, Shortcut, TimeMessage};
 
 impl Session {
     pub(super) fn handle_shortcut(&mut self, shortcut: Shortcut) {

@@ -6,8 +6,8 @@ use ringside_lab::{Command, Duration, Focus, Lab, NodeId, Person};
 use ringside_language::text;
 
 use super::{Cause, MAX_SKIP, Session};
+use crate::drawing::Point;
 use crate::format;
-use crate::pictures::Point;
 use crate::state::notice::Notice;
 
 /// The virtual time between two checks of the failure detectors.
@@ -52,7 +52,7 @@ impl Session {
 
     /// Returns the command that partitions the selected nodes from the others, or `None` if one side would be empty.
     /// Without selected nodes, it splits the replicas of the frame's key.
-    pub(super) fn partition_command(&self, frame: &Frame) -> Option<Command> {
+    pub(crate) fn partition_command(&self, frame: &Frame) -> Option<Command> {
         let mut side = self.selection.nodes.to_vec();
         if side.is_empty() {
             let replicas =
@@ -82,7 +82,7 @@ impl Session {
     }
 
     /// Returns two points on the line that the user drew, or `None` if she did not draw the partition with these sides.
-    pub(super) fn drawn_line(&self, sides: &[Vec<NodeId>]) -> Option<[Point; 2]> {
+    pub(crate) fn drawn_line(&self, sides: &[Vec<NodeId>]) -> Option<[Point; 2]> {
         self.drawn_line.as_ref().filter(|line| line.sides == sides).map(|line| line.points)
     }
 

@@ -5,7 +5,7 @@ use ringside_lab::scenario::Workload;
 use ringside_lab::{Command, Duration, EntryKind, NodeId};
 
 use super::Session;
-use crate::Mechanism;
+use crate::state::mechanism::Mechanism;
 
 /// The number of keys that a cluster is given before a join, if it has fewer than half as many.
 const KEYS_FOR_A_JOIN: u64 = 40;

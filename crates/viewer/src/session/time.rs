@@ -8,13 +8,13 @@ use ringside_lab::guarantees::{Invariant, Violation};
 use ringside_lab::timeline::{Column, Mark, MarkKind};
 use ringside_language::text;
 
-use super::{Arrival, Goal, Session};
+use super::{Arrival, Change, Goal, Session};
 use crate::guide::Event;
+use crate::message::TimeMessage;
 use crate::state::layout::{SidePanel, StalenessChart};
 use crate::state::speed::SpeedChoice;
 use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
-use crate::{Change, TimeMessage};
 
 impl Session {
     pub(super) fn handle_time(&mut self, message: TimeMessage) {

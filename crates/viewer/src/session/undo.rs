@@ -2,10 +2,9 @@
 
 use ringside_lab::RequestId;
 
-use super::{Playback, Session};
-use crate::Change;
-use crate::features::navigation::RunMessage;
+use super::{Change, Playback, Session};
 use crate::guide::Bookmark;
+use crate::message::RunMessage;
 use crate::state::request_form::ValueField;
 use crate::state::view_params::Position;
 
@@ -35,7 +34,7 @@ impl Session {
     }
 
     /// Whether there is an action to take back, or a run to return to.
-    pub(super) fn can_undo(&self) -> bool {
+    pub(crate) fn can_undo(&self) -> bool {
         let previous = self.url_state.previous.as_ref();
         !self.run.undo_points.is_empty() || previous.is_some_and(|previous| previous.is_undoable)
     }

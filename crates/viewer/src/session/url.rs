@@ -6,14 +6,14 @@
 use ringside_lab::Instant;
 
 use super::{Replay, Run, Session};
-use crate::features::example::ExampleMessage;
-use crate::features::twins::CompareWith;
+use crate::effect::{Effect, HistoryEffect, Timer};
+use crate::environment::Environment;
 use crate::guide::ExamplePosition;
+use crate::message::{CompareWith, ExampleMessage};
 use crate::state::embedding::Embedding;
 use crate::state::history::{HistoryEntry, Origin};
 use crate::state::language::Language;
 use crate::state::view_params::ViewParams;
-use crate::{Effect, Environment, HistoryEffect, Timer};
 
 /// The delay between a change and saving it in the URL, in milliseconds. Changes in quick succession share one write,
 /// because browsers limit how often an app may change its URL.

@@ -8,7 +8,7 @@ use super::key_settings::KeySettings;
 use super::storage::{Storage, StorageKey};
 use super::theme::Theme;
 use super::view::ViewKind;
-use crate::pictures::kinds::FamilySet;
+use crate::state::family::FamilySet;
 
 /// The default for `Layout::selected_curve_time_ms`.
 const DEFAULT_CURVE_TIME_MS: f64 = 5.0;

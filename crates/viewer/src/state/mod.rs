@@ -4,6 +4,7 @@ pub mod checklist;
 pub mod compare;
 pub mod disclosures;
 pub mod embedding;
+pub mod family;
 pub mod history;
 pub mod key_settings;
 pub mod language;

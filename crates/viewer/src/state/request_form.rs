@@ -5,7 +5,7 @@ use ringside_lab::story::opening::PROPOSED_VALUES;
 use ringside_lab::{Command, Duration, NodeId, Operation, Person};
 use ringside_language::text;
 
-use crate::pictures::values::{first_proposed, proposed_after};
+use crate::drawing::values::{first_proposed, proposed_after};
 
 /// The operation that the form asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

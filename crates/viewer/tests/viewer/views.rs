@@ -67,9 +67,9 @@ fn a_twin_that_is_behind_catches_up_in_a_pause_without_frames() {
     tab.wait_until(
         |model| matches!(&model.snapshot.view_frame, ViewFrame::Twins(frame) if frame.catch_up_progress.is_none()),
     );
-    assert!(ringside_viewer::features::twins::other_run(&tab.viewer).is_some());
+    assert!(tab.viewer.other_run().is_some());
     tab.look(ViewKind::Ring);
-    assert!(ringside_viewer::features::twins::other_run(&tab.viewer).is_none());
+    assert!(tab.viewer.other_run().is_none());
 }
 
 #[test]

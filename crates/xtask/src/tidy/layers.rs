@@ -1,4 +1,4 @@
-//! Checks the dependencies between the top-level modules of `web/src`, and between those of `crates/lab/src`.
+//! Checks the dependencies between the top-level modules in each of `web`, `viewer` and `lab`.
 //!
 //! The compiler allows cycles between the modules of a crate. This check prevents them: each top-level module is a
 //! *layer*, and may use only lower layers. The check resolves every path that begins with `crate`, `super` or `self`,
@@ -41,6 +41,26 @@ const APP: LayeredCrate = LayeredCrate {
     exceptions: &[],
 };
 
+const VIEWER: LayeredCrate = LayeredCrate {
+    folder: "crates/viewer/src/",
+    root: "lib",
+    rows: &[
+        &["drawing", "format", "snapshot_rate", "workers"],
+        &["state"],
+        &["environment", "part"],
+        &["effect"],
+        &["message"],
+        &["guide"],
+        &["session"],
+        &["features"],
+        &["view_model"],
+        &["viewer"],
+        &["pictures"],
+        &["lib"],
+    ],
+    exceptions: &[],
+};
+
 const LAB: LayeredCrate = LayeredCrate {
     folder: "crates/lab/src/",
     root: "lib",
@@ -64,9 +84,10 @@ const LAB: LayeredCrate = LayeredCrate {
 /// The path of the module `components::widgets`. Other components may use the widgets, but not the reverse.
 const WIDGETS: [&str; 2] = ["components", "widgets"];
 
-/// Reports each path in `file` that breaks the layering. Files outside the two layered crates are ignored.
+/// Reports each path in `file` that breaks the layering. Files outside the layered crates are ignored.
 pub(super) fn check(file: &TextFile) -> Vec<Finding> {
-    let layered = [&APP, &LAB].into_iter().find(|layered| file.path.starts_with(layered.folder));
+    let layered =
+        [&APP, &VIEWER, &LAB].into_iter().find(|layered| file.path.starts_with(layered.folder));
     let Some((layered, module)) =
         layered.and_then(|layered| Some((layered, layered.module_of(file)?)))
     else {
@@ -315,6 +336,17 @@ mod tests {
         let text = "use crate::story::Story;";
         assert!(found("crates/lab/src/scenario/mod.rs", text).is_empty());
         assert_eq!(found("crates/lab/src/run/mod.rs", text), one(1, "run may not use story"));
+    }
+
+    #[test]
+    fn the_session_knows_no_feature_and_a_feature_no_picture() {
+        let text = "use crate::features::twins::Twins;";
+        let expected = one(1, "session may not use features");
+        assert_eq!(found("crates/viewer/src/session/mod.rs", text), expected);
+        assert!(found("crates/viewer/src/pictures/twins.rs", text).is_empty());
+        let text = "use crate::pictures::scene::Scene;";
+        let expected = one(1, "features may not use pictures");
+        assert_eq!(found("crates/viewer/src/features/twins.rs", text), expected);
     }
 
     #[test]

@@ -7,7 +7,6 @@ use ringside_lab::twins::Companion;
 use ringside_language::text;
 use ringside_planning::report::{ReportFormat, Subject};
 use ringside_viewer::Viewer;
-use ringside_viewer::features::twins;
 use yew::prelude::*;
 
 use super::notify_of_download;
@@ -16,7 +15,7 @@ use crate::runtime::Runtime;
 
 /// Writes a report about the run so far. While the Twins view is open, the report compares both runs.
 fn write_report(viewer: &Viewer, format: ReportFormat) -> String {
-    let other_run = twins::other_run(viewer);
+    let other_run = viewer.other_run();
     let answers = other_run.map(Companion::comparison_in_english);
     let other = other_run.map(|companion| companion.timeline().lab()).zip(answers.as_ref());
     let subject = Subject { run: viewer.lab(), other, base_url: Some(&url::without_parameters()) };

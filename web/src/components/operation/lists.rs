@@ -4,7 +4,6 @@ use std::rc::Rc;
 
 use ringside_lab::RequestId;
 use ringside_language::text;
-use ringside_viewer::features::readings::log_up_to;
 use ringside_viewer::{Message, SelectionMessage, Snapshot};
 use yew::prelude::*;
 
@@ -30,7 +29,7 @@ pub(crate) fn Lists(props: &ListsProps) -> Html {
         runtime.send(Message::Explain(request));
     });
     let on_more = use_callback(runtime.clone(), |number: u64, runtime| {
-        runtime.read(|viewer| log_up_to(viewer, number))
+        runtime.read(|viewer| viewer.log_up_to(number))
     });
     let selected = snapshot.frame.operation.as_ref().map(|operation| operation.request);
     html! {

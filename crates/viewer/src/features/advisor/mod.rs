@@ -6,6 +6,8 @@
 
 mod form;
 
+pub use crate::message::{AdvisorMessage, Field, LatencySource};
+
 use std::rc::Rc;
 
 use ringside_lab::staleness::model_parameters;
@@ -16,31 +18,16 @@ use ringside_planning::advisor::AdviceRow;
 use ringside_planning::latencies::Setup;
 
 use form::Edit;
-pub use form::{AdvisorState, Field, LatencyFile, LatencySource, quorum_of};
+pub use form::{AdvisorState, LatencyFile, quorum_of};
 
 use super::twins::{CompareWith, TwinsMessage};
+use crate::effect::Effect;
+use crate::features::{Feature, Snapshot};
+use crate::session::Session;
 use crate::state::history::Origin;
 use crate::state::view::ViewKind;
 use crate::workers::advisor::{AdviceJob, AdvisorAnswer, AdvisorRequest, FileJob};
 use crate::workers::{WorkerKind, decode, encode};
-use crate::{Effect, Feature, Session, Snapshot};
-
-/// An action in the advisor.
-#[derive(Clone, Debug)]
-pub enum AdvisorMessage {
-    /// Chooses the latencies.
-    UseLatencies(LatencySource),
-    /// Reads latencies from a file, given its name and its bytes. The advisor opens once the file is read.
-    ReadFile(String, Rc<Vec<u8>>),
-    /// Sets the text of a field of the form.
-    SetField(Field, String),
-    /// Selects a row of the advice.
-    SelectRow(Quorum),
-    /// Opens a run with the selected row and the chosen latencies.
-    RunSelected,
-    /// Compares the current run with the selected row.
-    CompareSelected,
-}
 
 /// The feature that handles the advisor's form and talks to its worker.
 #[derive(Debug, Default)]

@@ -14,8 +14,9 @@ use ringside_teaching::example::TextbookHistory;
 use ringside_teaching::ordering::{headline, notation, sentences};
 
 use super::ExampleFrame;
+use crate::features::{Snapshot, ViewFrame};
+use crate::session::Session;
 use crate::state::view::ViewKind;
-use crate::{Session, Snapshot, ViewFrame};
 
 /// The limits of the consistency check, which has to finish between two keystrokes.
 const LIMITS: SearchLimits = SearchLimits { steps: 500_000, memory_bytes: 32 << 20 };

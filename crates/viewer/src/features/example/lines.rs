@@ -12,9 +12,11 @@ use ringside_language::text;
 use ringside_teaching::example::{Example, ExampleStep};
 
 use super::{ExampleFrame, LineAnswer};
-use crate::session::{Arrival, Goal};
+use crate::environment::Deadline;
+use crate::features::Snapshot;
+use crate::format;
+use crate::session::{Arrival, Goal, Session};
 use crate::state::view::ViewKind;
-use crate::{Deadline, Session, Snapshot, format};
 
 /// The maximum number of requests that the message diagram shows together.
 const MAX_SHOWN_REQUESTS: usize = 3;

@@ -18,6 +18,8 @@ mod lines;
 
 pub use history::{Card, HistoryFrame};
 
+pub use crate::message::ExampleMessage;
+
 use std::rc::Rc;
 
 use ringside_lab::checker::ordering::Model;
@@ -27,46 +29,15 @@ use ringside_teaching::example::{
     ExampleError, STARTERS, Script, Suggestion, TextbookHistory, normalized, text_only_scenario,
 };
 
+use crate::environment::Deadline;
+use crate::features::{Feature, Snapshot};
 use crate::guide::ExamplePosition;
-use crate::session::Run;
+use crate::session::{Change, Run, Session};
 use crate::state::history::Origin;
 use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
-use crate::{Change, Deadline, Feature, Session, Snapshot};
 use history::HistorySlides;
 use lines::LinePlayer;
-
-/// An action in the editor.
-#[derive(Clone, Debug)]
-pub enum ExampleMessage {
-    /// Opens the editor with the user's draft, or with the first starter example if there is no draft.
-    Open,
-    /// Opens the editor on the example that the current run was compiled from, or on the draft if the run has no
-    /// example. The value is the number of the line to go to. It is `u32::MAX` if the run's link names no line, and the
-    /// editor then opens at the end of the text.
-    OpenOnCurrentRun(u32),
-    /// Opens the text of a file, given the file's name and its text.
-    OpenFile(String, String),
-    /// Replaces the text with the starter at this index, or with the draft for `None`. A starter does not overwrite the
-    /// stored draft until the user types.
-    LoadStarter(Option<usize>),
-    /// Reports the text that the user has typed, and the line of the cursor.
-    Edit(String, u32),
-    /// Reports the line of the cursor.
-    MoveTo(u32),
-    /// Replaces the line that has an error with the suggested correction.
-    ApplyCorrection,
-    /// Chooses the consistency model whose verdict is shown for a textbook history.
-    ShowModel(Model),
-    /// Begins (`true`) or ends the presentation, in which a teacher steps through the lines on a projector.
-    Present(bool),
-    /// Reveals the hidden answer if there is one, and otherwise goes to the next line.
-    Next,
-    /// Goes to the previous line.
-    Previous,
-    /// Closes the editor, but keeps its run on the screen.
-    Close,
-}
 
 /// The editor as the app draws it.
 #[derive(Debug, PartialEq)]

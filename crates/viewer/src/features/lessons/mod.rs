@@ -7,6 +7,8 @@
 mod progress;
 mod quiz;
 
+pub use crate::message::LessonMessage;
+
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -24,39 +26,17 @@ use quiz::Quiz;
 pub use quiz::Solution;
 
 use super::navigation::RunMessage;
+use crate::environment::Deadline;
+use crate::features::{Feature, Snapshot};
 use crate::guide::{StoryPosition, StoryState};
+use crate::session::{Change, Session};
 use crate::state::history::Origin;
 use crate::state::lesson::{LessonPosition, Section};
 use crate::state::notice::Notice;
 use crate::state::view::ViewKind;
-use crate::{Change, Deadline, Feature, Session, Snapshot};
 
 /// The number of journal entries that the grader examines between two deadline checks.
 const ENTRIES_PER_DEADLINE_CHECK: u64 = 4_000;
-
-/// An action in a lesson.
-#[derive(Clone, Debug)]
-pub enum LessonMessage {
-    /// Opens the lesson of this name at its first section, the goal.
-    Open(String),
-    /// Opens the lesson in a file, given the file's name and its text.
-    OpenFile(String, String),
-    /// Ends the lesson.
-    Close,
-    /// Performs the action of the lesson's main button. A presenter's remote also sends this message.
-    Next,
-    /// Picks a choice of the open question.
-    Pick(usize),
-    /// Records a vote in class, given the index of a choice and the number of hands that were raised for it.
-    CountHands(usize, u32),
-    /// Ends the lesson, and opens its scenario for free play.
-    OpenFreePlay,
-    /// Runs the challenge to its end, grades it, and then puts its link on the clipboard.
-    GradeAndShare,
-    /// Ends the lesson, and opens this scenario in the Versions view. The scenario comes from the clock calculator, a
-    /// form in which the user compares two vector clocks.
-    ShowCalculatedScenario(Rc<Result<Scenario, ScenarioError>>),
-}
 
 /// The open lesson.
 #[derive(Debug)]

@@ -7,9 +7,10 @@ use ringside_teaching::lesson::{Answer, Lesson, Question, Trial};
 
 use super::ENTRIES_PER_DEADLINE_CHECK;
 use super::progress::{Event, Progress, QuestionStage};
+use crate::environment::Deadline;
 use crate::guide::{Phase, Slide, StoryState};
+use crate::session::Session;
 use crate::state::lesson::LessonPosition;
-use crate::{Deadline, Session};
 
 /// The answer to a question, with the moment up to which the run was continued for it.
 #[derive(Clone, Debug, PartialEq)]

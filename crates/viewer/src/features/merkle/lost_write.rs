@@ -7,8 +7,9 @@ use ringside_lab::{
     Command, Duration, Endpoint, Focus, Lab, MessageKind, NodeId, Person, RequestId,
 };
 
+use crate::session::Session;
+use crate::state::mechanism::Mechanism;
 use crate::state::request_form::{RequestForm, Verb};
-use crate::{Mechanism, Session};
 
 /// The number of keys that are added to a cluster with fewer than half as many.
 const KEYS: u64 = 200;

@@ -7,6 +7,8 @@
 mod caption;
 mod lost_write;
 
+pub use crate::message::MerkleMessage;
+
 use std::rc::Rc;
 
 use ringside_lab::frame::KeyFrame;
@@ -18,36 +20,19 @@ use ringside_lab::merkle::{ExchangeFrame, ExchangeSummary, RangeSummary, TreeNod
 use ringside_lab::pace::is_under_way;
 use ringside_lab::story::Trigger;
 use ringside_lab::timeline::Landmark;
-use ringside_lab::{ClientId, Duration, Instant, Lab, RequestId};
+use ringside_lab::{ClientId, Duration, Lab, RequestId};
 
-use crate::session::{Arrival, Goal};
+use crate::features::{Feature, Snapshot, ViewFrame};
+use crate::session::{Arrival, Change, Goal, Session};
+use crate::state::mechanism::Mechanism;
 use crate::state::offer::Offer;
 use crate::state::view::ViewKind;
-use crate::{Change, Feature, Mechanism, Session, Snapshot, ViewFrame};
 
 /// How far ahead to search for the next step of an exchange, in virtual time.
 const SEARCH_AHEAD: Duration = Duration::from_ms(10_000);
 /// After a repair, the new hashes are animated level by level from the leaf up to the root. This is the real time that
 /// the animation takes, in milliseconds.
 const REPAIR_ANIMATION_MS: f64 = 1_600.0;
-
-/// An action in the Merkle trees view.
-#[derive(Clone, Copy, Debug)]
-pub enum MerkleMessage {
-    /// Shows this exchange while the details panel is open. `None` lets the view choose an exchange itself.
-    ChooseExchange(Option<RequestId>),
-    /// Shows the trees of the range with this index while the details panel is open.
-    ChooseRange(usize),
-    /// Goes to the next step of this exchange.
-    StepForward(RequestId),
-    /// Goes to the previous step of this exchange.
-    StepBack(RequestId),
-    /// Replays this exchange. The `Instant` is the time at which it began.
-    WatchAgain(RequestId, Instant),
-    /// Creates a difference for anti-entropy to repair: drops one write on its way to a replica, and switches
-    /// anti-entropy on. If the cluster has few keys, it adds some first.
-    LoseWrite,
-}
 
 /// The data that the Merkle trees view draws.
 #[derive(Clone, Debug, PartialEq)]

@@ -5,12 +5,12 @@ use ringside_lab::{BUILT_IN, BuiltIn, Instant, Lab, LinkError, ScenarioError, cl
 use ringside_language::text;
 use thiserror::Error;
 
-use crate::session::{Replay, Run};
+use crate::effect::Effect;
+use crate::session::{Replay, Run, Session};
 use crate::state::history::{HistoryEntry, Origin};
 use crate::state::language::Language;
 use crate::state::notice::Notice;
 use crate::state::view_params::ViewParams;
-use crate::{Effect, Session};
 
 /// The reason why a URL's fragment opens no run. Its text completes a sentence for the user.
 #[derive(Debug, Error)]

@@ -8,74 +8,22 @@ mod links;
 mod sharing;
 mod stories;
 
-use std::rc::Rc;
+pub use crate::message::{RunMessage, StoryMessage};
 
 use ringside_lab::model_checking::{Question, ShortestRun};
 use ringside_lab::story::opening;
 use ringside_lab::{BuiltIn, Lab, Scenario};
 use ringside_language::{text, translated};
 
-use crate::guide::StoryPosition;
-use crate::session::{PreviousRun, Replay, Run};
-use crate::state::embedding::Embedding;
+use crate::effect::{Effect, HistoryEffect};
+use crate::environment::Deadline;
+use crate::features::Feature;
+use crate::format;
+use crate::message::{FeatureMessage, Message};
+use crate::session::{PreviousRun, Replay, Run, Session};
 use crate::state::history::{HistoryEntry, Origin};
 use crate::state::notice::Notice;
 use crate::state::view::ViewKind;
-use crate::{Deadline, Effect, Feature, FeatureMessage, HistoryEffect, Message, Session, format};
-
-/// An action that opens another run, or shares the current run.
-#[derive(Clone, Debug)]
-pub enum RunMessage {
-    /// Opens the run that was in the URL when the app started. The string is the URL's fragment.
-    Start(String),
-    /// Shows the run in the new URL, after the user has entered a link or has gone back or forward.
-    UrlChanged {
-        /// The fragment without its `#`, or `None` if it is empty.
-        fragment: Option<String>,
-        /// The data that the app stored earlier in this entry of the browser's history, or `None` if the entry is new,
-        /// for example because the user has pasted a link.
-        entry: Option<HistoryEntry>,
-    },
-    /// Reports that the user has followed a link within the document, which has overwritten the URL's fragment. The run
-    /// continues, and the app writes the run's link back into the fragment.
-    AnchorFollowed,
-    /// Opens a built-in scenario. Its story starts too, unless the user has chosen a fixed speed.
-    OpenBuiltIn(BuiltIn),
-    /// Opens a scenario that the user has edited. If time is running, it keeps running.
-    OpenScenario(Rc<Scenario>),
-    /// Opens the same scenario with another seed.
-    SetSeed(u64),
-    /// Plays the opening again.
-    ReplayOpening,
-    /// Opens the shortest run that the model checker found for a `Question`, such as whether a read can be stale, and
-    /// tells the story of that run.
-    OpenShortestRun(Question, Rc<ShortestRun>),
-    /// Restarts the scenario, and resets the form to the scenario's initial person, key and value.
-    Reset,
-    /// Opens the part of the tour with this index.
-    OpenTour(usize),
-    /// Restores the previous run.
-    Undo,
-    /// Puts the link to the run into the address bar and on the clipboard.
-    CopyLink,
-    /// Puts an HTML snippet on the clipboard. The snippet embeds the run in another web page.
-    CopyEmbedding(Embedding),
-}
-
-/// An action that moves through a story.
-#[derive(Clone, Copy, Debug)]
-pub enum StoryMessage {
-    /// Tells the story of the run's scenario from the beginning.
-    Tell,
-    /// Goes to the next position in the story. If time is running, it keeps running.
-    Next,
-    /// Goes to the previous position in the story. If time is running, it keeps running.
-    Previous,
-    /// Goes to a position in the story, and plays from there.
-    Resume(StoryPosition),
-    /// Closes the story, and cancels its remaining scheduled actions.
-    Close,
-}
 
 /// The feature that opens runs.
 #[derive(Debug, Default)]

@@ -3,11 +3,12 @@
 use ringside_lab::{BuiltIn, LinkError};
 use ringside_language::{text, translated};
 
-use crate::pictures::xml::escaped;
+use crate::drawing::xml::escaped;
+use crate::effect::Effect;
+use crate::session::Session;
 use crate::state::embedding::Embedding;
 use crate::state::notice::Notice;
 use crate::state::view_params::ViewParams;
-use crate::{Effect, Session};
 
 impl Session {
     pub(super) fn copy_link(&mut self) {

@@ -8,10 +8,11 @@ use ringside_lab::{Command, Scenario};
 use ringside_language::{count, text};
 
 use super::StoryMessage;
+use crate::environment::Deadline;
 use crate::guide::{PreparedStory, StoryPosition, story_of};
-use crate::session::Playback;
+use crate::part::Part;
+use crate::session::{Playback, Session};
 use crate::state::notice::Notice;
-use crate::{Deadline, Part, Session};
 
 impl Session {
     pub(super) fn handle_story(&mut self, message: StoryMessage) {

@@ -16,10 +16,11 @@ use ringside_lab::staleness::{ClusterChange, Window};
 use ringside_lab::{Instant, Lab, Levels, Quorum};
 use ringside_language::text;
 
-use crate::pictures::strips::{
+use crate::drawing::strips::{
     Mark, Strip, Strips, TimeSpan, first_shown_instant, ms, time_axis, value_axis,
 };
-use crate::{Mechanism, format};
+use crate::format;
+use crate::state::mechanism::Mechanism;
 
 /// The caption summarises up to this many of the latest seconds. A shorter period would make the caption flicker when
 /// stale reads are rare.

@@ -26,13 +26,15 @@ use ringside_language::text;
 use predictions::WorkerRequests;
 pub use predictions::{ForecastResult, Predictions, SELECTABLE_TIMES_MS, curve_times_ms};
 
-use crate::pictures::strips::Strips;
+use crate::drawing::strips::Strips;
+use crate::features::{Feature, Snapshot, ViewFrame};
+use crate::format;
+use crate::session::{Change, Session};
 use crate::state::compare::quorums_to_compare;
 use crate::state::layout::StalenessChart;
 use crate::state::view::ViewKind;
 use crate::state::view_params::Position;
 use crate::workers::decode;
-use crate::{Change, Feature, Session, Snapshot, ViewFrame, format};
 
 /// The minimum real time between two readings while time runs, in milliseconds.
 const READING_INTERVAL_MS: f64 = 400.0;

@@ -12,10 +12,11 @@ use ringside_lab::pbs::{Coordinator, Legs, Levels, ReadsTo, Wars};
 use ringside_lab::sorted::sort_by;
 use ringside_lab::staleness::{ModelError, ModelParameters};
 
+use crate::effect::Effect;
+use crate::session::Session;
 use crate::state::compare;
 use crate::workers::forecast::{Answer, Forecast, Job, PredictorRequest, Purpose};
 use crate::workers::{WordedError, WorkerKind, encode};
-use crate::{Effect, Session};
 
 /// The number of trials for the curve. It makes the curve accurate to about a tenth of a percentage point.
 const CURVE_TRIALS: u32 = 1_000_000;

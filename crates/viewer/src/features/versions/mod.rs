@@ -10,6 +10,8 @@ mod caption;
 mod frame;
 mod states;
 
+pub use crate::message::VersionsMessage;
+
 use std::rc::Rc;
 
 use ringside_lab::ring::Caption;
@@ -21,23 +23,13 @@ use ringside_lab::{ClientId, Command, Dot, NodeId, Operation, Person, RequestId}
 pub use frame::{VersionsFrame, value_name};
 pub use states::{Cell, StatesFrame, StatesRow};
 
-use crate::pictures::values::proposed_after;
+use crate::drawing::values::proposed_after;
+use crate::features::{Feature, Snapshot, ViewFrame};
 use crate::session::merge_values;
+use crate::session::{Change, Session};
 use crate::state::offer::Offer;
 use crate::state::request_form::{RequestForm, Verb};
 use crate::state::view::ViewKind;
-use crate::{Change, Feature, Session, Snapshot, ViewFrame};
-
-/// An action in the Versions view.
-#[derive(Clone, Debug)]
-pub enum VersionsMessage {
-    /// Replaces the siblings of the selected key with one value that combines them.
-    Merge,
-    /// Replaces the siblings with this value, or with a delete for `None`.
-    Replace(Option<String>),
-    /// Lets Ann and Ben write the selected key at the same moment.
-    MakeConflict,
-}
 
 /// A merge that is in progress, or that has stopped before it succeeded.
 #[derive(Clone, Debug)]

@@ -15,8 +15,10 @@ use ringside_lab::versions::{HeldState, Merge, Relation};
 use ringside_lab::{Actor, Dot};
 use ringside_language::text;
 
+use crate::features::{Snapshot, ViewFrame};
+use crate::format;
+use crate::session::Session;
 use crate::state::offer::Offer;
-use crate::{Session, Snapshot, ViewFrame, format};
 
 /// The states of a counter or a set as a table, with one row for each state. A counter has a column for each actor, and
 /// a set has a column for each of its members.

@@ -1,9 +1,8 @@
 //! The appearance of the kinds of messages: family, colour and shape.
 
-mod family;
 mod shape;
 
-pub use family::{Family, FamilySet};
+pub use crate::state::family::{Family, FamilySet};
 pub use shape::DotShape;
 
 use ringside_lab::MessageKind;
@@ -102,6 +101,13 @@ const fn asks(family: Family, shape: DotShape, meaning: Label) -> MessageStyle {
 
 const fn answers(family: Family, shape: DotShape, meaning: Label) -> MessageStyle {
     MessageStyle { family, meaning, shape, filled: false }
+}
+
+impl Family {
+    /// Returns the family's kinds of messages, in the order of `MessageKind::ALL`.
+    pub fn kinds(self) -> impl Iterator<Item = MessageKind> {
+        MessageKind::ALL.into_iter().filter(move |kind| MessageStyle::of(*kind).family == self)
+    }
 }
 
 #[cfg(test)]

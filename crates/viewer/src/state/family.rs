@@ -1,9 +1,6 @@
 //! Families of messages, shown and hidden in the legend.
 
-use ringside_lab::MessageKind;
 use ringside_language::text;
-
-use super::MessageStyle;
 
 /// A family of messages: those of one conversation. A family has one colour, and is shown or hidden as a
 /// whole.
@@ -52,11 +49,6 @@ impl Family {
             Self::Merkle => text!("Merkle"),
             Self::Streams => text!("streams"),
         }
-    }
-
-    /// Returns the family's kinds of messages, in the order of `MessageKind::ALL`.
-    pub fn kinds(self) -> impl Iterator<Item = MessageKind> {
-        MessageKind::ALL.into_iter().filter(move |kind| MessageStyle::of(*kind).family == self)
     }
 }
 

@@ -3,28 +3,33 @@
 //! The user makes each request as one of two people, Ann or Ben. A *mark* is a notable event on the timeline, such as a
 //! stale read. A *part* is a piece of the app's code that is downloaded on demand. A *branch* is an alternative
 //! continuation of a run, which begins when the user rewinds the run and then acts differently.
+//!
+//! The messages of the features are defined here too, so that the session can post them without knowing the features.
+
+mod advisor;
+mod guides;
+mod runs;
+mod views;
+
+pub use advisor::{AdvisorMessage, Field, LatencySource};
+pub use guides::{ExampleMessage, LessonMessage, StoryMessage, StoryPosition};
+pub use runs::{FileMessage, FindMessage, ReadFileError, RunMessage, UrlMessage, WindowMessage};
+pub use views::{
+    CompareWith, GossipViewMessage, HashRingMessage, MerkleMessage, TwinsMessage, VersionsMessage,
+};
+
+use std::convert::Infallible;
 
 use ringside_lab::guarantees::{Invariant, Violation};
 use ringside_lab::staleness::Timescale;
 use ringside_lab::timeline::{Column, Mark};
 use ringside_lab::{Command, Duration, Instant, MessageId, NodeId, Person, RequestId};
 
-use crate::features::advisor::AdvisorMessage;
-use crate::features::example::ExampleMessage;
-use crate::features::files::FileMessage;
-use crate::features::find::FindMessage;
-use crate::features::gossip::GossipViewMessage;
-use crate::features::hash_ring::HashRingMessage;
-use crate::features::lessons::LessonMessage;
-use crate::features::merkle::MerkleMessage;
-use crate::features::navigation::{RunMessage, StoryMessage};
-use crate::features::second_window::WindowMessage;
-use crate::features::twins::TwinsMessage;
-use crate::features::url::UrlMessage;
-use crate::features::versions::VersionsMessage;
-use crate::pictures::Point;
-use crate::pictures::kinds::Family;
+use crate::drawing::Point;
+use crate::effect::Timer;
+use crate::part::Part;
 use crate::state::disclosures::Disclosure;
+use crate::state::family::Family;
 use crate::state::key_settings::KeySettings;
 use crate::state::layout::{Dialog, SidePanel, StalenessChart};
 use crate::state::mechanism::Mechanism;
@@ -35,7 +40,6 @@ use crate::state::speed::SpeedChoice;
 use crate::state::theme::Theme;
 use crate::state::view::ViewKind;
 use crate::workers::WorkerKind;
-use crate::{FeatureMessage, Part, Timer};
 
 /// An input to the viewer.
 #[derive(Clone, Debug)]
@@ -153,6 +157,18 @@ impl_from_for_message!(
     Twins(TwinsMessage),
     HashRing(HashRingMessage),
 );
+
+/// The type of one feature's messages.
+pub trait FeatureMessage: Sized {
+    /// Unwraps `message`, or returns `None` if it has another type.
+    fn from_message(message: Message) -> Option<Self>;
+}
+
+impl FeatureMessage for Infallible {
+    fn from_message(_message: Message) -> Option<Self> {
+        None
+    }
+}
 
 /// Implements [`FeatureMessage`] for the type in each listed `Variant(Type)` of `Message`.
 macro_rules! impl_feature_message {

@@ -1,14 +1,11 @@
-//! Building snapshots and view models, which present the session as plain data.
+//! The session's share of a snapshot: the ring, the marks of values, and the timeline.
 //!
 //! "Mark" has two uses here. A *value mark* (`ValueMarks`) is the colour and shape with which a value is drawn. A
 //! *timeline mark* is a notable event of the run, such as a stale read or an alert.
 
 use std::rc::Rc;
 
-use ringside_lab::frame;
 use ringside_lab::frame::Frame;
-use ringside_lab::hash_ring::holds_several_keys;
-use ringside_lab::hash_ring::overdue_keys;
 use ringside_lab::ring;
 use ringside_lab::ring::shown_messages;
 use ringside_lab::ring::{Narration, RingFrame, ShownMessage, Topic};
@@ -16,15 +13,12 @@ use ringside_lab::timeline::MarkKind;
 use ringside_lab::{Lab, Refusal, RequestId};
 use ringside_language::text;
 
-use super::sides::grouped_nodes;
 use super::{Playback, Session};
-use crate::features::readings::KeyVerdict;
+use crate::drawing::values::ValueMarks;
 use crate::guide::Pacer;
-use crate::pictures::values::ValueMarks;
-use crate::state::layout::SidePanel;
+use crate::state::pace::{Pace, SkippedTime};
 use crate::state::storage::StorageKey;
 use crate::state::timeline_position::TimelinePosition;
-use crate::{Snapshot, ViewFrame, ViewModel};
 
 /// Data kept from the last snapshot, so that the next snapshot can reuse the parts that have not changed.
 #[derive(Debug, Default)]
@@ -50,15 +44,18 @@ impl Session {
         self.last_shown.operation
     }
 
-    /// Assigns value marks to `values`, which are the selected key's values in the open view. Each value gets a shape
-    /// that no other value has, in that view or on the ring.
-    pub(crate) fn assign_value_marks(&mut self, snapshot: &mut Snapshot, values: &[&str]) {
-        let Some(key) = &snapshot.frame.key else { return };
+    /// Returns the marks of the selected key's values.
+    pub(crate) fn value_marks(&self) -> Rc<ValueMarks> {
+        self.last_shown.value_marks.clone()
+    }
+
+    /// Gives each of `values` a shape that no other value has, among them or on the ring.
+    pub(crate) fn mark_values(&mut self, frame: &Frame, ring: &RingFrame, values: &[&str]) {
+        let Some(key) = &frame.key else { return };
         if !self.last_shown.value_marks.has_all(&key.key, values) {
-            let mut all_values = shown_values(&snapshot.frame, &snapshot.ring);
+            let mut all_values = shown_values(frame, ring);
             all_values.extend(values);
             Rc::make_mut(&mut self.last_shown.value_marks).assign(&key.key, &all_values);
-            snapshot.value_marks = self.last_shown.value_marks.clone();
         }
     }
 
@@ -86,63 +83,23 @@ impl Session {
         self.update_is_too_fast();
     }
 
-    /// Returns a snapshot of the run at the current moment, without the data that features add.
-    pub(crate) fn snapshot(&mut self) -> Snapshot {
+    /// Returns the selected key and operation as they are now, and the data of the Ring view. Both count as shown.
+    pub(crate) fn show_frames(&mut self) -> (Frame, RingFrame) {
         self.offered_by_view = None;
         let frame = self.selected_frame();
-        let opening = self.guide.opening_stage(&self.run.timeline);
         let ring = self.ring_frame(&frame);
         self.record_shown(&frame, &ring);
-        let position = self.timeline_position();
-        let lab = self.lab();
-        let client_reads = match self.selection.shown_key() {
-            Some(key) if self.layout.panel == Some(SidePanel::Request) => {
-                Some(frame::client_reads(lab, key, self.request_form().person.client()))
-            }
-            _ => None,
-        };
-        let sides = lab.sides();
-        Snapshot {
-            offers: self.offers(&frame, &ring),
-            caption: ring.caption.clone(),
-            ring: Rc::new(ring),
-            value_marks: self.last_shown.value_marks.clone(),
-            has_several_keys: holds_several_keys(lab),
-            overdue_key_counts: overdue_keys(lab),
-            members: lab.members(),
-            grouped_nodes: grouped_nodes(lab, &frame),
-            drawn_line: self.drawn_line(&sides),
-            sides,
-            partition_command: self.partition_command(&frame),
-            frame,
-            opening,
-            stale_and_total_reads: lab.current_quorum_read_counts(),
-            client_reads,
-            pace: self.pacing.fixed.pace(),
-            skipped_time: self.pacing.automatic.skipped(lab.now()),
-            position,
-            replay_progress: match self.playback {
-                Playback::Replaying(replay) => {
-                    Some(lab.now().as_ms() / replay.until.as_ms().max(1.0))
-                }
-                _ => None,
-            },
-            // The remaining fields are placeholders, which the features fill in.
-            log: Rc::default(),
-            slo_status: Rc::default(),
-            verdict: KeyVerdict::unchecked(self.selection.shown_key()),
-            why: None,
-            guarantees: None,
-            staleness_readings: Rc::default(),
-            predictions: Rc::default(),
-            model_check_results: Rc::default(),
-            view_frame: ViewFrame::Nothing,
-            example: None,
-            lesson: None,
-            find: None,
-            advisor: None,
-            has_second_window: false,
-        }
+        (frame, ring)
+    }
+
+    /// Whether the run keeps up with a fixed speed.
+    pub(crate) const fn pace(&self) -> Pace {
+        self.pacing.fixed.pace()
+    }
+
+    /// Returns the idle time that the automatic pace is skipping, or has skipped a moment ago.
+    pub(crate) fn skipped_time(&self) -> Option<SkippedTime> {
+        self.pacing.automatic.skipped(self.lab().now())
     }
 
     /// Builds the data of the Ring view: the nodes that hold the selected key, and the caption.
@@ -159,32 +116,6 @@ impl Session {
             skip_text.clone_into(&mut ring.caption.detail);
         }
         ring
-    }
-
-    pub(crate) fn view_model(&self, snapshot: Rc<Snapshot>) -> ViewModel {
-        ViewModel {
-            caption: self.guide.caption(&snapshot.caption, &self.run.scenario.title),
-            snapshot,
-            scenario: self.run.scenario.clone(),
-            origin: self.run.origin,
-            playing: self.is_playing(),
-            speed: self.speed,
-            seeking: self.is_seeking().then(|| self.lab().now()),
-            reached_mark: self.reached_mark,
-            selection: self.selection.clone(),
-            follows_latest: self.following(),
-            form: self.request_form(),
-            layout: self.layout,
-            presentation: self.presentation(),
-            embedding: self.embedding(),
-            language: self.environment.language,
-            can_undo: self.can_undo(),
-            guide: self.guide.clone(),
-            leading_mode: self.leading_mode(),
-            checklist: self.checklist.clone(),
-            notice: self.notice.as_ref().map(|(notice, _)| notice.clone()),
-            parts: self.parts.clone(),
-        }
     }
 
     /// Remembers which operation is shown, and assigns value marks to the values on the ring.
@@ -213,7 +144,7 @@ impl Session {
 
     /// Returns the data for drawing the timeline. The timeline is a row of columns. Each column stands for one or more
     /// consecutive events, where an event is an operation or a change to the cluster.
-    fn timeline_position(&self) -> TimelinePosition {
+    pub(crate) fn timeline_position(&self) -> TimelinePosition {
         let timeline = &self.run.timeline;
         let columns = timeline.columns();
         let shows_alerts = self.shows_alerts();

@@ -1,23 +1,12 @@
 //! The trait through which the viewer reaches code that is loaded later.
 
 use std::any::Any;
-use std::convert::Infallible;
 
+use super::Snapshot;
+use crate::environment::Deadline;
 use crate::guide::ShownCaption;
-use crate::{Deadline, Message, Session, Snapshot};
-
-/// A change of the run after which what a feature has gathered may no longer hold.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Change {
-    /// Another run was opened.
-    Run,
-    /// Another branch of the same run is shown.
-    Branch,
-    /// A command in the past has replaced the run's future.
-    Future,
-    /// A seek has ended.
-    Seek,
-}
+use crate::message::{FeatureMessage, Message};
+use crate::session::{Change, Session};
 
 /// A part of the viewer that the first screen does not need, with its own state.
 ///
@@ -25,7 +14,7 @@ pub enum Change {
 /// own. A feature calls the [`Session`] and the functions of other features directly. To reach the *state* of another
 /// feature, it posts a message.
 pub trait Feature: Any {
-    /// The feature's own messages, or [`Infallible`] if it takes none.
+    /// The feature's own messages, or [`Infallible`](std::convert::Infallible) if it takes none.
     type Message: FeatureMessage
     where
         Self: Sized;
@@ -59,18 +48,6 @@ pub trait Feature: Any {
 
     /// Receives the caption of each new view model.
     fn on_caption(&mut self, _session: &mut Session, _caption: &ShownCaption) {}
-}
-
-/// The type of one feature's messages.
-pub trait FeatureMessage: Sized {
-    /// Unwraps `message`, or returns `None` if it has another type.
-    fn from_message(message: Message) -> Option<Self>;
-}
-
-impl FeatureMessage for Infallible {
-    fn from_message(_message: Message) -> Option<Self> {
-        None
-    }
 }
 
 /// A feature whose code has loaded, in a form that lets the viewer keep features of different types in one list.

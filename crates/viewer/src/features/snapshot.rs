@@ -1,0 +1,219 @@
+//! The snapshot: the run at one moment, as the session begins it and the features complete it.
+//!
+//! A type whose name ends in `Frame` holds data to draw for one moment of the run.
+
+use std::rc::Rc;
+
+use ringside_lab::frame::{self, ClientReads, Frame, LogLine};
+use ringside_lab::guarantees::InvariantStatus;
+use ringside_lab::hash_ring::{holds_several_keys, overdue_keys};
+use ringside_lab::ring::{Caption, RingFrame};
+use ringside_lab::slo::SloStatus;
+use ringside_lab::story::opening::OpeningStage;
+use ringside_lab::{Command, NodeId};
+
+use super::advisor::AdvisorState;
+use super::example::{ExampleFrame, HistoryFrame};
+use super::explanations::Why;
+use super::find::FindState;
+use super::gossip::GossipFrame;
+use super::hash_ring::HashRingFrame;
+use super::lessons::LessonFrame;
+use super::merkle::MerkleFrame;
+use super::messages::MessagesFrame;
+use super::proofs::ProofAnswers;
+use super::readings::KeyVerdict;
+use super::staleness::{Predictions, StalenessReadings};
+use super::twins::TwinsFrame;
+use super::versions::{StatesFrame, VersionsFrame};
+use crate::drawing::Point;
+use crate::drawing::strips::Strips;
+use crate::drawing::values::ValueMarks;
+use crate::session::{Playback, Session, grouped_nodes};
+use crate::state::layout::SidePanel;
+use crate::state::offer::Offer;
+use crate::state::pace::{Pace, SkippedTime};
+use crate::state::timeline_position::TimelinePosition;
+
+/// The run at one moment. The session fills the fields up to `replay_progress`. The fields from `log` on are filled by
+/// features, and stay empty until those features are loaded.
+#[derive(Debug)]
+pub struct Snapshot {
+    /// The cluster, the selected key and the selected operation.
+    pub frame: Frame,
+    /// The nodes that hold the selected key, and the caption, as the Ring view shows them.
+    pub ring: Rc<RingFrame>,
+    /// Whether the cluster holds more than one key.
+    pub has_several_keys: bool,
+    /// For each node, the number of keys whose versions on that node have been stale for longer than the request
+    /// timeout.
+    pub overdue_key_counts: Vec<u32>,
+    /// The members of the ring, sorted by node id.
+    pub members: Vec<NodeId>,
+    /// The members, clockwise from the top, each with the index of its group. The group is the node's side during a
+    /// partition, and otherwise its data centre.
+    pub grouped_nodes: Vec<(NodeId, usize)>,
+    /// The sides of the partition: Ann's, Ben's, and any others. It is empty unless the cut links divide the nodes into
+    /// separate groups.
+    pub sides: Vec<Vec<NodeId>>,
+    /// Two points on the dividing line, if the user created the partition by drawing a line.
+    pub drawn_line: Option<[Point; 2]>,
+    /// The command that the Partition button executes, or `None` if one side would be empty.
+    pub partition_command: Option<Command>,
+    /// The actions that the caption offers, the likeliest first.
+    pub offers: Vec<Offer>,
+    /// The shapes and colours of the values of the selected key.
+    pub value_marks: Rc<ValueMarks>,
+    /// The stage of the scripted write and read that a first visit shows, or `None` once the user has taken over.
+    pub opening: Option<OpeningStage>,
+    /// The counts `(stale reads, all reads)` under the current N, R and W.
+    pub stale_and_total_reads: (u64, u64),
+    /// The reads of the selected key by the person chosen in the request form, while that form is open.
+    pub client_reads: Option<ClientReads>,
+    /// Whether the run keeps up with the chosen speed.
+    pub pace: Pace,
+    /// The idle time that playback is skipping, or has skipped a moment ago, if the speed is set to automatic.
+    pub skipped_time: Option<SkippedTime>,
+    /// The position of the run on its timeline.
+    pub position: TimelinePosition,
+    /// The progress in replaying a run that was opened from a shared link, from 0 to 1, or `None` if there is no
+    /// replay.
+    pub replay_progress: Option<f64>,
+    /// The last lines of the event log, oldest first.
+    pub log: Rc<Vec<LogLine>>,
+    /// The SLOs and their states.
+    pub slo_status: Rc<SloStatus>,
+    /// The checkers' verdict on the selected key.
+    pub verdict: KeyVerdict,
+    /// The explanation of the selected operation, while the card "Why?" is open.
+    pub why: Option<Rc<Why>>,
+    /// Each guarantee with its status in this run, while the Guarantees panel is open.
+    pub guarantees: Option<Rc<Vec<InvariantStatus>>>,
+    /// The detailed measurements of staleness.
+    pub staleness_readings: Rc<StalenessReadings>,
+    /// The predictions of PBS.
+    pub predictions: Rc<Predictions>,
+    /// The results of model checking for the current settings.
+    pub model_check_results: Rc<ProofAnswers>,
+    /// The data of the open view.
+    pub view_frame: ViewFrame,
+    /// The description of the open view, from which the guide makes the view model's caption. It is the ring's caption
+    /// unless the view has its own.
+    pub(crate) caption: Caption,
+    /// The editor of a typed example, while it is open.
+    pub example: Option<Rc<ExampleFrame>>,
+    /// The open lesson.
+    pub lesson: Option<Rc<LessonFrame>>,
+    /// The search for a run, while its dialog is open.
+    pub find: Option<FindState>,
+    /// The state of the advisor, while it is open.
+    pub advisor: Option<Rc<AdvisorState>>,
+    /// Whether a second window shows the run.
+    pub has_second_window: bool,
+}
+
+/// A snapshot equals only itself. Components compare their properties on every render, and a snapshot is too large to
+/// compare field by field.
+impl PartialEq for Snapshot {
+    fn eq(&self, other: &Self) -> bool {
+        std::ptr::eq(self, other)
+    }
+}
+
+/// The data of the open view.
+#[derive(Debug)]
+pub enum ViewFrame {
+    /// The view needs nothing beyond the rest of the snapshot, or it is not loaded yet.
+    Nothing,
+    /// The messages of the selected operation.
+    Messages(Rc<MessagesFrame>),
+    /// A history of operations that the user has typed in. It is shown instead of the messages.
+    History(Rc<HistoryFrame>),
+    /// The versions of the selected key.
+    Versions(Rc<VersionsFrame>),
+    /// The states of a counter or a set, which are shown instead of the versions.
+    States(Rc<StatesFrame>),
+    /// The Merkle trees of two replicas.
+    Merkle(Rc<MerkleFrame>),
+    /// What each node's failure detector concludes about one chosen node.
+    Gossip(Rc<GossipFrame>),
+    /// Two runs side by side.
+    Twins(Rc<TwinsFrame>),
+    /// The ranges of the ring.
+    HashRing(Rc<HashRingFrame>),
+    /// A live chart of the Staleness view, which has one horizontal strip for each quantity.
+    Strips(Rc<Strips>),
+}
+
+impl Snapshot {
+    /// Returns a snapshot of the run at the current moment, without the data that features add.
+    pub(crate) fn new(session: &mut Session) -> Self {
+        let (frame, ring) = session.show_frames();
+        let lab = session.lab();
+        let client_reads = match session.selection.shown_key() {
+            Some(key) if session.layout.panel == Some(SidePanel::Request) => {
+                Some(frame::client_reads(lab, key, session.request_form().person.client()))
+            }
+            _ => None,
+        };
+        let sides = lab.sides();
+        Self {
+            offers: session.offers(&frame, &ring),
+            caption: ring.caption.clone(),
+            ring: Rc::new(ring),
+            value_marks: session.value_marks(),
+            has_several_keys: holds_several_keys(lab),
+            overdue_key_counts: overdue_keys(lab),
+            members: lab.members(),
+            grouped_nodes: grouped_nodes(lab, &frame),
+            drawn_line: session.drawn_line(&sides),
+            sides,
+            partition_command: session.partition_command(&frame),
+            frame,
+            opening: session.guide.opening_stage(&session.run.timeline),
+            stale_and_total_reads: lab.current_quorum_read_counts(),
+            client_reads,
+            pace: session.pace(),
+            skipped_time: session.skipped_time(),
+            position: session.timeline_position(),
+            replay_progress: match session.playback {
+                Playback::Replaying(replay) => {
+                    Some(lab.now().as_ms() / replay.until.as_ms().max(1.0))
+                }
+                _ => None,
+            },
+            // The remaining fields are placeholders, which the features fill in.
+            log: Rc::default(),
+            slo_status: Rc::default(),
+            verdict: KeyVerdict::unchecked(session.selection.shown_key()),
+            why: None,
+            guarantees: None,
+            staleness_readings: Rc::default(),
+            predictions: Rc::default(),
+            model_check_results: Rc::default(),
+            view_frame: ViewFrame::Nothing,
+            example: None,
+            lesson: None,
+            find: None,
+            advisor: None,
+            has_second_window: false,
+        }
+    }
+}
+
+impl Session {
+    /// Assigns value marks to `values`, which are the selected key's values in the open view.
+    pub(super) fn assign_value_marks(&mut self, snapshot: &mut Snapshot, values: &[&str]) {
+        self.mark_values(&snapshot.frame, &snapshot.ring, values);
+        snapshot.value_marks = self.value_marks();
+    }
+
+    /// Adds the current view's offers to the caption, unless the caption already has an offer, such as a step of the
+    /// tour.
+    pub(super) fn add_offers(&mut self, snapshot: &mut Snapshot, offers: Vec<Offer>) {
+        if self.may_offer() && snapshot.offers.is_empty() && !self.run.timeline.is_in_the_past() {
+            self.offered_by_view = offers.first().copied();
+            snapshot.offers = offers;
+        }
+    }
+}

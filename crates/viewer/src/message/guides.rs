@@ -1,0 +1,86 @@
+//! The messages of stories, lessons and typed examples.
+
+use std::rc::Rc;
+
+use ringside_lab::checker::ordering::Model;
+use ringside_lab::{Scenario, ScenarioError};
+
+/// An action that moves through a story.
+#[derive(Clone, Copy, Debug)]
+pub enum StoryMessage {
+    /// Tells the story of the run's scenario from the beginning.
+    Tell,
+    /// Goes to the next position in the story. If time is running, it keeps running.
+    Next,
+    /// Goes to the previous position in the story. If time is running, it keeps running.
+    Previous,
+    /// Goes to a position in the story, and plays from there.
+    Resume(StoryPosition),
+    /// Closes the story, and cancels its remaining scheduled actions.
+    Close,
+}
+
+/// An action in a lesson.
+#[derive(Clone, Debug)]
+pub enum LessonMessage {
+    /// Opens the lesson of this name at its first section, the goal.
+    Open(String),
+    /// Opens the lesson in a file, given the file's name and its text.
+    OpenFile(String, String),
+    /// Ends the lesson.
+    Close,
+    /// Performs the action of the lesson's main button. A presenter's remote also sends this message.
+    Next,
+    /// Picks a choice of the open question.
+    Pick(usize),
+    /// Records a vote in class, given the index of a choice and the number of hands that were raised for it.
+    CountHands(usize, u32),
+    /// Ends the lesson, and opens its scenario for free play.
+    OpenFreePlay,
+    /// Runs the challenge to its end, grades it, and then puts its link on the clipboard.
+    GradeAndShare,
+    /// Ends the lesson, and opens this scenario in the Versions view. The scenario comes from the clock calculator, a
+    /// form in which the user compares two vector clocks.
+    ShowCalculatedScenario(Rc<Result<Scenario, ScenarioError>>),
+}
+
+/// An action in the editor.
+#[derive(Clone, Debug)]
+pub enum ExampleMessage {
+    /// Opens the editor with the user's draft, or with the first starter example if there is no draft.
+    Open,
+    /// Opens the editor on the example that the current run was compiled from, or on the draft if the run has no
+    /// example. The value is the number of the line to go to. It is `u32::MAX` if the run's link names no line, and the
+    /// editor then opens at the end of the text.
+    OpenOnCurrentRun(u32),
+    /// Opens the text of a file, given the file's name and its text.
+    OpenFile(String, String),
+    /// Replaces the text with the starter at this index, or with the draft for `None`. A starter does not overwrite the
+    /// stored draft until the user types.
+    LoadStarter(Option<usize>),
+    /// Reports the text that the user has typed, and the line of the cursor.
+    Edit(String, u32),
+    /// Reports the line of the cursor.
+    MoveTo(u32),
+    /// Replaces the line that has an error with the suggested correction.
+    ApplyCorrection,
+    /// Chooses the consistency model whose verdict is shown for a textbook history.
+    ShowModel(Model),
+    /// Begins (`true`) or ends the presentation, in which a teacher steps through the lines on a projector.
+    Present(bool),
+    /// Reveals the hidden answer if there is one, and otherwise goes to the next line.
+    Next,
+    /// Goes to the previous line.
+    Previous,
+    /// Closes the editor, but keeps its run on the screen.
+    Close,
+}
+
+/// A position in a story.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StoryPosition {
+    /// The step with this index.
+    Step(usize),
+    /// The rules at the end.
+    End,
+}

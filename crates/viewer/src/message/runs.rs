@@ -1,0 +1,113 @@
+//! The messages that open, find, save and share runs.
+
+use std::rc::Rc;
+
+use ringside_lab::guarantees::Invariant;
+use ringside_lab::model_checking::{Question, ShortestRun};
+use ringside_lab::{BuiltIn, Scenario};
+use ringside_language::text;
+use thiserror::Error;
+
+use crate::state::embedding::Embedding;
+use crate::state::history::HistoryEntry;
+use crate::state::language::Language;
+
+/// An action that opens another run, or shares the current run.
+#[derive(Clone, Debug)]
+pub enum RunMessage {
+    /// Opens the run that was in the URL when the app started. The string is the URL's fragment.
+    Start(String),
+    /// Shows the run in the new URL, after the user has entered a link or has gone back or forward.
+    UrlChanged {
+        /// The fragment without its `#`, or `None` if it is empty.
+        fragment: Option<String>,
+        /// The data that the app stored earlier in this entry of the browser's history, or `None` if the entry is new,
+        /// for example because the user has pasted a link.
+        entry: Option<HistoryEntry>,
+    },
+    /// Reports that the user has followed a link within the document, which has overwritten the URL's fragment. The run
+    /// continues, and the app writes the run's link back into the fragment.
+    AnchorFollowed,
+    /// Opens a built-in scenario. Its story starts too, unless the user has chosen a fixed speed.
+    OpenBuiltIn(BuiltIn),
+    /// Opens a scenario that the user has edited. If time is running, it keeps running.
+    OpenScenario(Rc<Scenario>),
+    /// Opens the same scenario with another seed.
+    SetSeed(u64),
+    /// Plays the opening again.
+    ReplayOpening,
+    /// Opens the shortest run that the model checker found for a `Question`, such as whether a read can be stale, and
+    /// tells the story of that run.
+    OpenShortestRun(Question, Rc<ShortestRun>),
+    /// Restarts the scenario, and resets the form to the scenario's initial person, key and value.
+    Reset,
+    /// Opens the part of the tour with this index.
+    OpenTour(usize),
+    /// Restores the previous run.
+    Undo,
+    /// Puts the link to the run into the address bar and on the clipboard.
+    CopyLink,
+    /// Puts an HTML snippet on the clipboard. The snippet embeds the run in another web page.
+    CopyEmbedding(Embedding),
+}
+
+/// A reason to write the URL.
+#[derive(Clone, Copy, Debug)]
+pub enum UrlMessage {
+    /// The timer for the next URL has run out.
+    Save,
+    /// The tab is being left or reloaded. The run is stored with the tab as it is now, and not as of its last pause.
+    LeavePage,
+    /// Loads the app again in another language. The run goes on from where it is.
+    SetLanguage(Language),
+}
+
+/// A file that the user has chosen or dropped.
+#[derive(Clone, Debug)]
+pub enum FileMessage {
+    /// Opens what a file with this name holds. If it holds nothing that the app knows, the run stays.
+    Open(String, Rc<Vec<u8>>),
+    /// Reports that the browser could not read the file with this name, for this reason.
+    Unreadable(String, ReadFileError),
+}
+
+/// The reason why the browser could not read a file.
+#[derive(Clone, Copy, Debug, Error)]
+pub enum ReadFileError {
+    /// The file is larger than the app accepts.
+    #[error("{}", text!("it is too large"))]
+    TooLarge,
+    /// The browser reported an error.
+    #[error("{}", text!("the browser can\u{2019}t read it"))]
+    Browser,
+}
+
+/// An action in the Find dialog.
+#[derive(Clone, Copy, Debug)]
+pub enum FindMessage {
+    /// Opens the dialog. If an invariant is given, the condition that detects its violation is preselected.
+    Open(Option<Invariant>),
+    /// Chooses a condition by its index.
+    Choose(usize),
+    /// Sets whether the search is limited to the selected key.
+    LimitToKey(bool),
+    /// Starts the search.
+    Start,
+    /// Cancels the search.
+    Cancel,
+}
+
+/// An action or an event that concerns the second window.
+#[derive(Clone, Debug)]
+pub enum WindowMessage {
+    /// Opens the second window.
+    Open,
+    /// Reports that the browser has blocked the second window.
+    Blocked,
+    /// In the second window: asks the first window to start sending its run.
+    RequestRun,
+    /// In the second window: tells the first window that this window is being closed.
+    Closing,
+    /// Delivers the strings that the other window has sent with [`Effect::PostToWindow`](crate::Effect::PostToWindow).
+    Received(Vec<String>),
+}
