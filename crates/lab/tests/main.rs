@@ -21,6 +21,7 @@ mod laws;
 mod levels;
 mod lineage;
 mod messages;
+mod missed_write;
 mod model_checking;
 mod model_parameters;
 mod naive_sessions;
