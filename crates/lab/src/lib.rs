@@ -30,6 +30,7 @@
 //! assert_eq!(again.digest(), lab.digest());
 //! ```
 
+mod analysis;
 pub mod answers;
 pub mod axis;
 pub mod export;

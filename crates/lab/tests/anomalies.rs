@@ -103,10 +103,8 @@ fn a_stale_read_says_so_on_the_operation_in_the_log_and_as_a_mark() {
         assert_eq!(operation(&timeline, write).anomalies, []);
         assert_eq!(end(&timeline, write).tone, Tone::Success);
     }
-    assert_eq!(
-        timeline.explain(read).expect("the journal reaches back").heading,
-        "this read was stale"
-    );
+    let explained = timeline.explain(read).expect("the journal reaches back");
+    assert!(explained.details.iter().any(|detail| detail.starts_with("It missed two")));
     // Before its end nothing is known of it.
     timeline.seek(read_frame.invoked);
     assert_eq!(operation(&timeline, read).anomalies, []);
@@ -124,9 +122,9 @@ fn an_acknowledged_write_that_was_dropped_is_a_lost_update() {
     let line = end(&timeline, request);
     assert!(line.tone == Tone::Anomaly && line.text.contains("; lost: acknowledged"), "{line:?}");
     let explained = timeline.explain(request).expect("the journal reaches back");
-    assert_eq!(explained.heading, "this write was acknowledged, and then lost");
+    assert_eq!(explained.heading, "Why was the write lost?");
     assert!(
-        explained.reasons.iter().any(|sentence| sentence.text.contains("timestamp")),
+        explained.reasons.iter().any(|sentence| sentence.contains("timestamp")),
         "{explained:#?}"
     );
     // The mark leads to the moment from which the loss is known.
@@ -161,10 +159,7 @@ fn the_answer_that_breaks_a_history_has_a_mark_whenever_the_key_is_checked() {
     assert_eq!(end(&late, breach.request).number, number);
     assert!(end(&late, breach.request).text.contains("; not linearizable"));
     let explained = late.explain(breach.request).expect("the journal reaches back");
-    assert!(
-        explained.details.iter().any(|sentence| sentence.text == witness.why),
-        "{explained:#?}"
-    );
+    assert!(explained.details.contains(&witness.why), "{explained:#?}");
 
     // A run that is checked at exactly that entry gets the same verdict. Just before it, the key is linearizable.
     let mut early = open("not-linearizable");

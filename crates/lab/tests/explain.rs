@@ -1,9 +1,13 @@
 //! Explanations: each test runs commands on a real cluster, and the sentences must name the causes.
 
+use std::collections::BTreeSet;
+
 use ringside_lab::explain;
 use ringside_lab::explain::Explanation;
 use ringside_lab::scenario::LatencyModel;
-use ringside_lab::{BuiltIn, Command, Duration, Instant, Lab, NodeId, RequestId};
+use ringside_lab::{
+    BUILT_IN, BuiltIn, Command, Duration, EntryKind, Instant, Lab, NodeId, RequestId,
+};
 
 /// Opens three nodes that replicate every key, with R = W = 1 and delays of 10 ms.
 fn open() -> Lab {
@@ -38,21 +42,22 @@ fn get(lab: &mut Lab, through: NodeId) -> RequestId {
     lab.command(get).expect("a known node").expect("a get is a request")
 }
 
-/// Explains a request, and checks that the journal contains the evidence of every sentence.
 fn explain(lab: &Lab, request: RequestId) -> Explanation {
-    let explanation = explain::explain(lab, request).expect("the journal reaches back to it");
-    for number in explanation.reasons.iter().flat_map(|sentence| &sentence.entries) {
-        assert!(lab.journal(*number..number + 1).next().is_some(), "entry {number}");
-    }
-    explanation
+    explain::explain(lab, request).expect("the journal reaches back to it")
 }
 
-/// Asserts that the sentences contain these parts in this order.
-fn assert_sentences(explanation: &Explanation, title: &str, parts: &[&str]) {
-    let text: Vec<&str> =
-        explanation.reasons.iter().map(|sentence| sentence.text.as_str()).collect();
-    let text = text.join("\n");
-    assert_eq!(explanation.heading, title, "{text}");
+/// Asserts the heading, followed by the reasons.
+#[track_caller]
+fn assert_card(explanation: &Explanation, expected: &[&str]) {
+    let card: Vec<&String> =
+        [&explanation.heading].into_iter().chain(&explanation.reasons).collect();
+    assert_eq!(card, expected);
+}
+
+/// Asserts that the details contain these parts in this order.
+#[track_caller]
+fn assert_details(explanation: &Explanation, parts: &[&str]) {
+    let text = explanation.details.join("\n");
     let mut rest = text.as_str();
     for part in parts {
         let position = rest.find(part).unwrap_or_else(|| panic!("no {part:?} in:\n{text}"));
@@ -72,9 +77,17 @@ fn a_read_is_stale_because_a_link_was_cut() {
     lab.advance_to(at(1_300));
     let read = get(&mut lab, C);
     lab.advance_to(at(1_400));
-    assert_sentences(
+    assert_card(
         &explain(&lab, read),
-        "this read was stale",
+        &[
+            "Why did the client at C read bread?",
+            "A stored milk, so the write succeeded with W = 1.",
+            "The read needed R = 1 answer, and C was first.",
+            "A partition kept milk from reaching C.",
+        ],
+    );
+    assert_details(
+        &explain(&lab, read),
         &[
             "The client at C began the read of cart at 1.300 s",
             "C coordinated it",
@@ -95,10 +108,19 @@ fn a_read_is_stale_because_the_write_is_in_flight() {
     let read = get(&mut lab, B);
     lab.advance_to(at(1_005));
     let parts = ["It missed bread (A1)", "sent at 1.001 s, and due to arrive at 1.011 s"];
-    assert_sentences(&explain(&lab, read), "this read was stale", &parts);
+    assert_details(&explain(&lab, read), &parts);
     lab.advance_to(at(1_100));
+    assert_card(
+        &explain(&lab, read),
+        &[
+            "Why did the client at B read nothing?",
+            "A stored bread, so the write succeeded with W = 1.",
+            "The read needed R = 1 answer, and B was first.",
+            "When B answered, bread was still on its way there.",
+        ],
+    );
     let parts = ["nothing was found", "it reached B only at 1.011 s"];
-    assert_sentences(&explain(&lab, read), "this read was stale", &parts);
+    assert_details(&explain(&lab, read), &parts);
 }
 
 #[test]
@@ -111,8 +133,9 @@ fn a_read_is_stale_because_a_disk_was_lost() {
     lab.advance_to(at(200));
     let read = get(&mut lab, B);
     lab.advance_to(at(300));
+    assert_eq!(explain(&lab, read).reasons[2], "B had stored bread, but then lost its disk.");
     let parts = ["B had stored bread (A1) at 0.011 s, and lost its disk at 0.100 s"];
-    assert_sentences(&explain(&lab, read), "this read was stale", &parts);
+    assert_details(&explain(&lab, read), &parts);
 }
 
 #[test]
@@ -121,25 +144,39 @@ fn a_fresh_read_and_a_write_are_explained() {
     let write = put(&mut lab, "bread", A);
     lab.advance_to(at(5));
     let explanation = explain(&lab, write);
-    assert_sentences(
+    assert_card(
         &explanation,
-        "this write was acknowledged",
+        &[
+            "Why did the write succeed?",
+            "A stored bread, so the write succeeded with W = 1.",
+            "The coordinator did not wait for C and B.",
+        ],
+    );
+    assert_details(
+        &explanation,
         &["A had acknowledged it", "1 of 3", "B did not have bread (A1) yet"],
     );
     lab.advance_to(at(100));
     let read = get(&mut lab, A);
     let open = explain(&lab, read);
-    assert_sentences(
+    assert_card(
         &open,
-        "this operation is still in progress",
-        &["The client at A began the read"],
+        &[
+            "Why is the client at A still waiting?",
+            "No node has begun to coordinate the request yet.",
+        ],
     );
+    assert_details(&open, &["The client at A began the read"]);
     lab.advance_to(at(200));
-    assert_sentences(
+    assert_card(
         &explain(&lab, read),
-        "this read was fresh",
-        &["It returned the latest acknowledged write", "bread (A1)"],
+        &[
+            "Why did the client at A read bread?",
+            "The write of bread was the last to succeed before the read.",
+            "The read needed R = 1 answer, and A was first.",
+        ],
     );
+    assert_details(&explain(&lab, read), &["The latest acknowledged write was", "bread (A1)"]);
 }
 
 #[test]
@@ -159,14 +196,22 @@ fn siblings_are_explained_by_the_cut_between_their_writers() {
     lab.advance_to(at(1_500));
     let parts = [
         "2 siblings",
-        "no writer had read the other",
-        "bread (A1) was written by the client at A, through A at 1.101 s.",
-        "milk (C1) was written by the client at C, through C at 1.201 s.",
+        "The client at A began the write of bread (A1) at 1.100 s",
+        "The client at C began the write of milk (C1) at 1.200 s",
         "C did not have bread (A1): the message with it was lost, because the link from A to C was cut at 1.000 s.",
     ];
     let explanation = explain(&lab, read);
-    let title = &explanation.heading;
-    assert_sentences(&explanation, title, &parts);
+    assert_card(
+        &explanation,
+        &[
+            "Why did the client at B read two values?",
+            "The client at A wrote bread, and the client at C wrote milk.",
+            "Neither writer had seen the other write.",
+            "A partition kept bread from reaching C.",
+            "The read heard from B, A and C, and found both versions.",
+        ],
+    );
+    assert_details(&explanation, &parts);
 }
 
 #[test]
@@ -179,10 +224,9 @@ fn siblings_at_one_node_are_explained_by_a_writer_that_had_not_read() {
     let read = get(&mut lab, C);
     lab.advance_to(at(300));
     let explanation = explain(&lab, read);
-    let parts =
-        ["B had held bread (A1) since 0.011 s, but the writer of milk (B1) had not read it there."];
-    let title = &explanation.heading;
-    assert_sentences(&explanation, title, &parts);
+    assert_eq!(explanation.reasons[2], "B already had bread, but the client at B had not read it.");
+    let parts = ["B had held bread (A1) since 0.011 s."];
+    assert_details(&explanation, &parts);
 }
 
 #[test]
@@ -196,9 +240,18 @@ fn a_failed_operation_names_the_missing_votes_and_their_causes() {
         .expect("they are there");
     let write = put(&mut lab, "bread", A);
     lab.advance_to(at(3_000));
-    assert_sentences(
+    assert_card(
         &explain(&lab, write),
-        "this operation did not reach its quorum",
+        &[
+            "Why did the write fail?",
+            "The write needed 3 votes, and got 1.",
+            "B was down.",
+            "A partition kept it from reaching C.",
+            "A and C stored bread anyway, so a later read may see it.",
+        ],
+    );
+    assert_details(
+        &explain(&lab, write),
         &[
             "only 1 of 3 replicas answered in time, 3 needed",
             "C's answer was lost",
@@ -208,3 +261,67 @@ fn a_failed_operation_names_the_missing_votes_and_their_causes() {
         ],
     );
 }
+
+/// Counts the words of a sentence. A value in quotes counts as one word, and a sign such as `=` as none.
+fn word_count(sentence: &str) -> usize {
+    let parts = sentence.split(['\u{201c}', '\u{201d}']);
+    let unquoted = parts.step_by(2).collect::<Vec<_>>().join("value");
+    unquoted.split_whitespace().filter(|word| word.contains(char::is_alphanumeric)).count()
+}
+
+/// Asserts that a card is a question with a few short, distinct sentences that contain no times and no dots.
+fn assert_is_short(explanation: &Explanation, scenario: &str) {
+    let Explanation { heading, reasons, .. } = explanation;
+    let context = format!("{scenario}: {heading} {reasons:#?}");
+    assert!(heading.starts_with("Why ") && heading.ends_with('?'), "{context}");
+    assert!((1..=4).contains(&reasons.len()), "{context}");
+    assert_eq!(reasons.iter().collect::<BTreeSet<_>>().len(), reasons.len(), "{context}");
+    for reason in reasons {
+        assert!(word_count(reason) <= 20, "{context}");
+        assert!(reason.ends_with('.') && !reason.contains(". "), "{context}");
+        let is_unit = |word: &str| ["s", "ms", "\u{b5}s"].contains(&word);
+        assert!(!reason.split([' ', ',', '.']).any(is_unit), "{context}");
+        assert!(!reason.contains(" ("), "{context}");
+    }
+}
+
+#[test]
+fn every_card_of_the_built_in_scenarios_is_short() {
+    const STEP: Duration = Duration::from_ms(250);
+    let mut kinds = BTreeSet::new();
+    for built_in in BUILT_IN {
+        let mut lab = Lab::open(built_in.scenario().expect("it can be read")).expect("it opens");
+        let end = Instant::ZERO + lab.scenario().duration;
+        while lab.now() < end && lab.entries_written() < 30_000 {
+            let mut requests = Vec::new();
+            lab.advance_with(lab.now() + STEP, 2_000, &mut |entry| {
+                if let EntryKind::Invoked { request, .. } | EntryKind::Returned { request, .. } =
+                    entry.kind
+                {
+                    requests.push(request);
+                }
+            });
+            // A workload repeats itself, so the latest operations of each step are enough.
+            for request in requests.into_iter().rev().take(6) {
+                let Some(explanation) = explain::explain(&lab, request) else { continue };
+                assert_is_short(&explanation, built_in.name);
+                let card = format!("{} {}", explanation.heading, explanation.reasons.join(" "));
+                kinds.extend(KINDS.into_iter().filter(|kind| card.contains(kind)));
+            }
+        }
+    }
+    assert_eq!(kinds, BTreeSet::from(KINDS), "every kind of outcome must occur");
+}
+
+/// A phrase from the card of each kind of outcome.
+const KINDS: [&str; 9] = [
+    "was still on its way",
+    "A partition kept",
+    "was the last to succeed",
+    "read two values?",
+    "a failed write is not undone",
+    "fail?",
+    "succeed?",
+    "lost?",
+    "still waiting?",
+];

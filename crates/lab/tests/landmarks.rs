@@ -184,12 +184,6 @@ fn a_stale_read_has_the_same_explanation_in_the_present_and_after_a_seek_back() 
         explain(&lab, request).expect("the journal reaches back")
     };
     let back = timeline.explain(request).expect("the journal is rebuilt");
-    assert_eq!(back.heading, "this read was stale");
+    assert!(back.details.iter().any(|detail| detail.starts_with("It missed")), "{back:#?}");
     assert_eq!(back, forward);
-    for (number, at) in
-        back.reasons.iter().flat_map(|sentence| sentence.entries.iter().zip(&sentence.times))
-    {
-        assert!(timeline.seek_entry(*number));
-        assert_eq!(timeline.now(), *at);
-    }
 }

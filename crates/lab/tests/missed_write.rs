@@ -90,7 +90,8 @@ fn named_values(
     let related = related_operations(lab, &operation(lab, read));
     vec![
         ("the ring", missed.into_iter().flatten().next()),
-        ("the details of Why?", word_after(&format!("{why:?}"), "It missed ")),
+        ("Why?", word_after(&why.reasons[0], " stored ")),
+        ("the details of Why?", word_after(&why.details.join(" "), "It missed ")),
         ("the typed example", word_after(&answer.reason, "write of ")),
         ("Messages", related.get(1).and_then(|write| operation(lab, *write).value)),
     ]

@@ -6,8 +6,8 @@ use ringside_store::crdt::DataType;
 use ringside_store::settings::Order;
 use ringside_store::version::{Actor, Dot, Siblings};
 
-use super::{describe_value, describe_values, values_of, values_of_key};
-use crate::format::{client_text, list};
+use super::{describe_values, values_of, values_of_key};
+use crate::format::{client_text, describe_value, list};
 use crate::lab::Lab;
 
 /// The replicas of a key, and the values that each node holds for the key.

@@ -32,7 +32,7 @@ use ringside_store::version::Siblings;
 use ringside_store::{Instant, Key, Operation, RequestId};
 use serde::Serialize;
 
-use crate::format::{capitalised, client_name, client_text, list, update_clause};
+use crate::format::{capitalised, client_name, client_text, describe_value, list, update_clause};
 use crate::lab::Lab;
 use crate::observers::Interest;
 use crate::scenario::{Scenario, ScenarioError};
@@ -147,15 +147,6 @@ pub fn answers_of(scenario: Scenario) -> Result<Vec<Answer>, ScenarioError> {
     // `advance` returns `false` when it stops early for a `show` command.
     while !recorder.advance(&mut lab, end, u64::MAX, &mut |_| {}) {}
     Ok(recorder.answers(&lab))
-}
-
-/// Formats a value for a sentence. Adds quotes if the value could be mistaken for several values or for no value.
-fn describe_value(value: &str) -> String {
-    // `client_text` makes any text safe to show in a sentence, even if it is empty or right-to-left.
-    let shown = client_text(value);
-    let is_list = value.starts_with(['[', '{', '(']) && value.ends_with([']', '}', ')']);
-    let is_ambiguous = value.contains([' ', ',', ';']) || value == text!("nothing");
-    if is_ambiguous && !is_list { text!("\u{201c}{shown}\u{201d}") } else { shown }
 }
 
 /// Lists values for a sentence, or returns "nothing" if there are none.

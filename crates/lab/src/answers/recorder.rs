@@ -7,27 +7,25 @@ use std::collections::{BTreeMap, VecDeque};
 use ringside_language::text;
 use ringside_sim::{ClientId, Entry, EntryKind, Intervention};
 use ringside_sorted::sort_by_key;
-use ringside_store::settings::Order;
-use ringside_store::{Instant, Operation, RequestId, Settings};
+use ringside_store::{Instant, Operation, RequestId};
 
 use super::holdings::describe_clocks;
 use super::read_reasons::ReadExplainer;
-use super::record::RequestRecord;
+use super::record::RecordedRequest;
 use super::{
     Answer, AnswerSubject, RequestResult, Status, describe_values, reasons, update_reasons,
     values_of_key,
 };
+use crate::analysis::OperationAnalysis;
 use crate::answers::holdings::holdings_of;
 use crate::lab::Lab;
+use crate::observers::{OperationRecord, VersionRule};
 use crate::scenario::Command;
-
-/// The maximum number of earlier requests on a key that are examined to explain a read.
-const MAX_EARLIER_REQUESTS: usize = 200;
 
 /// Records the requests that the user makes or the scenario schedules. It ignores the requests of the workload.
 #[derive(Debug)]
 pub struct Recorder {
-    records: Vec<RequestRecord>,
+    records: Vec<RecordedRequest>,
     record_indices: BTreeMap<RequestId, usize>,
     /// The scenario's future commands, other than `show`, in order of time. The `usize` is the command's index in the
     /// scenario's events.
@@ -35,8 +33,8 @@ pub struct Recorder {
     /// The scenario's future `show` commands, in the same form.
     pending_shows: VecDeque<(Instant, usize, Command)>,
     show_answers: Vec<Answer>,
-    /// The rule that currently orders versions, such as last write wins. See `sole_version_order` for when it is `None`.
-    version_order: Option<Order>,
+    /// The rule that currently orders versions.
+    version_rule: VersionRule,
     has_workload: bool,
 }
 
@@ -57,7 +55,7 @@ impl Recorder {
             pending_commands: other_commands,
             pending_shows,
             show_answers: Vec::new(),
-            version_order: sole_version_order(&lab.scenario().store),
+            version_rule: VersionRule::of(&lab.scenario().store),
             has_workload: false,
         }
     }
@@ -108,28 +106,22 @@ impl Recorder {
     fn observe(&mut self, entry: &Entry) {
         match &entry.kind {
             EntryKind::Intervention(Intervention::Settings(settings)) => {
-                self.version_order = sole_version_order(settings);
+                self.version_rule = VersionRule::of(settings);
             }
             EntryKind::Invoked { request, .. } if !ClientId::of(*request).is_user() => {
                 self.has_workload = true;
             }
-            EntryKind::Invoked { request, operation, key, value, .. } => {
+            EntryKind::Invoked { request, key, .. } => {
                 let scheduled_command =
                     self.take_scheduled_command(entry.at, ClientId::of(*request), key.name());
                 self.record_indices.insert(*request, self.records.len());
-                self.records.push(RequestRecord {
-                    request: *request,
-                    operation: *operation,
-                    key: key.name().to_owned(),
-                    value: value.clone(),
-                    invoked: entry.at,
+                let record = OperationRecord::begin(entry, self.version_rule);
+                self.records.extend(record.map(|record| RecordedRequest {
+                    record,
                     is_preload: matches!(scheduled_command, Some((_, Command::Preload { .. }))),
                     event_index: scheduled_command.map(|(index, _)| index),
-                    order: self.version_order,
-                    dot: None,
-                    returned: None,
                     entries: vec![entry.clone()],
-                });
+                }));
             }
             kind => {
                 let request = kind.request().filter(|request| ClientId::of(*request).is_user());
@@ -163,72 +155,70 @@ impl Recorder {
         self.pending_commands.remove(position).map(|(_, index, command)| (index, command))
     }
 
+    /// Returns the request to which a record belongs. The record must come from this recorder.
+    pub(super) fn request(&self, record: &OperationRecord) -> &RecordedRequest {
+        &self.records[self.record_indices[&record.request]]
+    }
+
     /// Returns the answers so far, in the order in which they were requested.
     pub fn answers(&self, lab: &Lab) -> Vec<Answer> {
-        let mut records_by_key: BTreeMap<&str, Vec<&RequestRecord>> = BTreeMap::new();
-        for record in &self.records {
-            records_by_key.entry(&record.key).or_default().push(record);
+        let mut records_by_key: BTreeMap<&str, Vec<&OperationRecord>> = BTreeMap::new();
+        for RecordedRequest { record, .. } in &self.records {
+            records_by_key.entry(record.key.name()).or_default().push(record);
         }
         let mut answers = Vec::new();
-        for record in self.records.iter().filter(|record| !record.is_preload) {
-            let key_records = &records_by_key[record.key.as_str()];
-            // Find the requests that began before `record` ended, and those that began together with `record`.
-            let end = key_records.partition_point(|other| {
-                !record.has_ended_by(other.invoked) || other.invoked == record.invoked
-            });
-            let preceding_or_concurrent =
-                &key_records[end.saturating_sub(MAX_EARLIER_REQUESTS)..end];
-            answers.push(Answer {
-                line: record.event_index.and_then(|event_index| example_line(lab, event_index)),
-                ..self.build_answer(lab, record, preceding_or_concurrent)
-            });
+        for request in self.records.iter().filter(|request| !request.is_preload) {
+            let record = &request.record;
+            let on_key = &records_by_key[record.key.name()];
+            let end = on_key.partition_point(|other| !record.precedes(other));
+            let mut latest_first = on_key[..end].iter().rev().copied();
+            let voters = request.frame().voters();
+            let analysis = OperationAnalysis::among(lab, record.clone(), voters, &mut latest_first);
+            answers.push(self.build_answer(lab, request, &analysis));
         }
         answers.extend(self.show_answers.iter().cloned());
         sort_by_key(&mut answers, |answer| answer.at);
         answers
     }
 
-    /// Builds the answer to the request in `record`. `preceding_or_concurrent` holds the latest requests on the same
-    /// key that began before this request ended.
     fn build_answer(
         &self,
         lab: &Lab,
-        record: &RequestRecord,
-        preceding_or_concurrent: &[&RequestRecord],
+        request: &RecordedRequest,
+        analysis: &OperationAnalysis<'_>,
     ) -> Answer {
-        let key = lab.key(&record.key);
-        let values = record.found().map(|found| values_of_key(&key, found)).unwrap_or_default();
-        let summary = match record.status() {
+        let record = &request.record;
+        let key = &record.key;
+        let values = record.found().map(|found| values_of_key(key, found)).unwrap_or_default();
+        let summary = match request.status() {
             Status::Ok if record.operation == Operation::Get => describe_values(&values),
             Status::Ok => text!("ok").to_owned(),
             Status::Failed => text!("failed").to_owned(),
             Status::Unknown => text!("unknown").to_owned(),
         };
         // First explain a failure or a missing reply, if there was one.
-        let mut sentences = reasons::of_outcome(record);
-        if let Some(found) = record.found() {
-            let anomalies = lab.checker.anomalies.for_request(record.request);
-            let is_history_complete =
-                !self.has_workload && preceding_or_concurrent.len() < MAX_EARLIER_REQUESTS;
-            let explainer = ReadExplainer::new(record, found, preceding_or_concurrent);
+        let mut sentences = reasons::of_outcome(request);
+        if let Some(result) = record.found() {
+            let entries = request.entries.iter().collect();
+            let explainer = ReadExplainer { recorder: self, analysis, result, entries };
             sentences.extend(if key.data_type().is_some() {
-                explainer.reasons_for_crdt(anomalies)
+                explainer.reasons_for_crdt()
             } else {
-                explainer.reasons(anomalies, is_history_complete)
+                explainer.reasons()
             });
         } else if record.operation.is_update() {
-            sentences.extend(update_reasons::of_update(record, preceding_or_concurrent));
+            sentences.extend(update_reasons::of_update(request, &analysis.others));
         }
         Answer {
-            line: None,
-            at: record.invoked,
-            ended_at: record.returned.as_ref().map(|(at, _)| *at),
-            key: record.key.clone(),
+            line: request.event_index.and_then(|event_index| example_line(lab, event_index)),
+            at: record.invoked.at,
+            ended_at: record.returned.as_ref().map(|(end, _)| end.at),
+            key: key.name().to_owned(),
             subject: AnswerSubject::Request(RequestResult {
                 request: record.request,
                 operation: record.operation,
                 written_value: record.value.as_ref().map(|value| value.as_str().to_owned()),
-                status: record.status(),
+                status: request.status(),
                 returned_values: values,
             }),
             summary,
@@ -240,11 +230,4 @@ impl Recorder {
 /// Returns the line of the typed example that an event of the scenario comes from.
 fn example_line(lab: &Lab, event_index: usize) -> Option<u32> {
     lab.scenario().example.as_ref()?.lines.get(event_index).copied()
-}
-
-/// Returns the rule that orders versions, such as last write wins, if that rule alone decides. Returns `None` if vector
-/// clocks are truncated or keys are linearizable registers, because both also affect the order.
-fn sole_version_order(settings: &Settings) -> Option<Order> {
-    let is_sole_rule = settings.versions.truncation.is_none() && !settings.quorum.register;
-    is_sole_rule.then_some(settings.versions.order)
 }

@@ -6,12 +6,15 @@ use ringside_store::Operation;
 use ringside_store::crdt::State;
 use ringside_store::version::Siblings;
 
-use super::record::RequestRecord;
-use super::{Status, describe_value};
+use super::record::RecordedRequest;
+use super::recorder::Recorder;
+use crate::format::{client_name, describe_value};
+use crate::observers::OperationRecord;
 
 /// Explains an update. `earlier` are the requests on its key that began before it ended.
-pub(super) fn of_update(record: &RequestRecord, earlier: &[&RequestRecord]) -> Vec<String> {
-    let forwarded = record.entries.iter().find_map(|entry| match entry.kind {
+pub(super) fn of_update(request: &RecordedRequest, earlier: &[&OperationRecord]) -> Vec<String> {
+    let record = &request.record;
+    let forwarded = request.entries.iter().find_map(|entry| match entry.kind {
         EntryKind::Sent {
             message:
                 Envelope {
@@ -24,7 +27,7 @@ pub(super) fn of_update(record: &RequestRecord, earlier: &[&RequestRecord]) -> V
         } => Some(text!("{node} is not a replica, so it forwards the update to {replica}.")),
         _ => None,
     });
-    let is_retry = record.status() == Status::Ok
+    let is_retry = record.has_succeeded()
         && earlier.iter().any(|other| repeats(record, other) && other.dot.is_some());
     let is_counter = record
         .acknowledged()
@@ -36,25 +39,29 @@ pub(super) fn of_update(record: &RequestRecord, earlier: &[&RequestRecord]) -> V
 }
 
 /// Whether an update is the same as an earlier one of its client that was not confirmed.
-fn repeats(record: &RequestRecord, earlier: &RequestRecord) -> bool {
-    earlier.status() != Status::Ok
-        && earlier.has_ended_by(record.invoked)
-        && (earlier.client_name(), earlier.operation, &earlier.value)
-            == (record.client_name(), record.operation, &record.value)
+fn repeats(record: &OperationRecord, earlier: &OperationRecord) -> bool {
+    !earlier.has_succeeded()
+        && earlier.precedes(record)
+        && (earlier.client(), earlier.operation, &earlier.value)
+            == (record.client(), record.operation, &record.value)
 }
 
 /// Names an update that surprises among those that a read has found, which come with the latest first.
-pub(super) fn surprise_among(applied: &[&RequestRecord], found: &Siblings) -> Option<String> {
+pub(super) fn surprise_among(
+    recorder: &Recorder,
+    applied: &[&OperationRecord],
+    found: &Siblings,
+) -> Option<String> {
     let State::Set(set) = found.state()? else {
-        let unconfirmed = applied.iter().find(|update| update.status() != Status::Ok)?;
+        let unconfirmed = applied.iter().find(|update| !update.has_succeeded())?;
         return Some(text!(
             "The sum includes {update}, which was not confirmed.",
-            update = unconfirmed.describe()
+            update = recorder.request(unconfirmed).describe()
         ));
     };
     set.members().find_map(|member| {
         let last = applied.iter().find(|update| update.value.as_ref() == Some(member))?;
-        let has_lost = |remove: &&&RequestRecord| {
+        let has_lost = |remove: &&&OperationRecord| {
             // An add that follows a remove simply puts the member back.
             let is_added_again = last.operation == Operation::Add
                 && last.acknowledged().zip(remove.dot).is_none_or(|(state, dot)| state.past.contains(dot));
@@ -64,7 +71,7 @@ pub(super) fn surprise_among(applied: &[&RequestRecord], found: &Siblings) -> Op
         Some(text!(
             "An add wins: {member} stays, because {who} removed it without having seen all its adds.",
             member = describe_value(member.as_str()),
-            who = remove.client_name()
+            who = client_name(remove.client())
         ))
     })
 }

@@ -37,7 +37,8 @@ pub use phrases::{
     operation_name, setting_changes,
 };
 pub(crate) use phrases::{
-    describe_update_command, hint_refusal_reason, read_result, update_clause,
+    describe_update_command, describe_value, failed_write_rule, hint_refusal_reason, read_result,
+    update_clause,
 };
 pub use quantities::{
     bytes, capitalised, configured_duration, configured_duration_ms, count, duration, first_few,

@@ -102,6 +102,20 @@ pub fn client_text(text: &str) -> String {
     Value::new(text).to_string()
 }
 
+/// Formats a value for a sentence. Adds quotes if the value could be mistaken for several values or for no value.
+pub(crate) fn describe_value(value: &str) -> String {
+    // `client_text` makes any text safe to show in a sentence, even if it is empty or right-to-left.
+    let shown = client_text(value);
+    let is_list = value.starts_with(['[', '{', '(']) && value.ends_with([']', '}', ')']);
+    let is_ambiguous = value.contains([' ', ',', ';']) || value == text!("nothing");
+    if is_ambiguous && !is_list { text!("\u{201c}{shown}\u{201d}") } else { shown }
+}
+
+/// Returns the rule that a write stays on the replicas that it reached, as a sentence without its full stop.
+pub(crate) fn failed_write_rule() -> &'static str {
+    text!("A failed write is not undone")
+}
+
 /// Returns an update of a counter or a set as an order: `add 2 to likes`.
 pub(crate) fn describe_update_command(operation: Operation, value: &str, key: &str) -> String {
     match operation {

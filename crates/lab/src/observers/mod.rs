@@ -13,6 +13,7 @@ mod marks;
 mod mechanisms;
 pub(crate) mod merkle;
 pub(crate) mod metrics;
+mod operation_log;
 mod operations;
 pub(crate) mod ring;
 mod run_checker;
@@ -29,6 +30,7 @@ pub use mechanisms::{
     DetectorCounters, ExchangeCounters, HintCounters, MailboxCounters, Mechanisms,
     ReadStrategyCounters, RepairCounters, SiblingCounters, StreamCounters, TombstoneCounters,
 };
+pub(crate) use operation_log::{OperationRecord, VersionRule};
 pub(crate) use run_checker::RunChecker;
 
 use ringside_sim::{Cluster, Entry, Observation};
@@ -38,6 +40,7 @@ use gossip::PhiRecorder;
 use interventions::Interventions;
 use line::TimelineColumns;
 use merkle::Exchanges;
+use operation_log::OperationLog;
 use operations::UserOperations;
 use verdict::Histories;
 use versions::VersionLogs;
@@ -105,6 +108,7 @@ observers! {
     interventions: Interventions,
     timeline_columns: TimelineColumns,
     lineages: VersionLogs,
+    operation_log: OperationLog,
     phi: Option<PhiRecorder>,
     user_operations: UserOperations,
 }

@@ -7,7 +7,7 @@ use ringside_store::RequestId;
 
 use super::{Mark, MarkKind, Timeline};
 use crate::observers::Anomaly;
-use crate::views::explain::{Explanation, ExplanationSentence};
+use crate::views::explain::Explanation;
 use crate::views::frame::log::log_with_anomalies;
 use crate::views::frame::{Focus, Frame, LogLine};
 use crate::views::verdict::{Breach, Verdict};
@@ -70,19 +70,18 @@ impl Timeline {
         anomalies: &[Anomaly],
     ) {
         let breach = self.breaches.get(&explanation.request);
-        let Some((breach, why)) =
-            breach.filter(|(breach, _)| breach.entry < self.lab.entries_written())
+        let Some((_, why)) = breach.filter(|(breach, _)| breach.entry < self.lab.entries_written())
         else {
             return;
         };
+        // The reasons of a stale read already say what is wrong with its answer.
         if !anomalies.iter().any(Anomaly::is_stale) {
-            text!("this answer is not linearizable").clone_into(&mut explanation.heading);
+            explanation.reasons.truncate(Explanation::MAX_REASONS - 1);
+            let verdict = text!(
+                "No single server could have given this answer, so the key is not linearizable."
+            );
+            explanation.reasons.push(verdict.to_owned());
         }
-        explanation.details.push(ExplanationSentence {
-            text: why.clone(),
-            entries: vec![breach.entry],
-            times: vec![breach.at],
-            nodes: Vec::new(),
-        });
+        explanation.details.push(why.clone());
     }
 }

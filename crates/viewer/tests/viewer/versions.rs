@@ -84,10 +84,7 @@ fn the_mark_of_a_conflict_leads_to_its_read_and_its_explanation() {
     tab.send(Shortcut::ToMark { forward: false });
     assert_eq!(tab.operation().request, read);
     tab.send(Message::Explain(read));
-    let explanation = tab.explanation();
-    let sentences = explanation.reasons.iter();
-    let text: String = sentences.map(|sentence| sentence.text.as_str()).collect();
-    assert_says(text, "no writer had read the other");
+    assert_says(tab.explanation().reasons.join(" "), "Neither writer had seen the other write.");
 }
 
 #[test]

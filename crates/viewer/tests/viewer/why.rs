@@ -45,10 +45,8 @@ fn a_stale_read_in_a_partition_is_explained_by_the_link_that_was_cut() {
     tab.play();
     click_why(&mut tab);
     let explanation = tab.explanation();
-    let sentences = explanation.reasons.iter().chain(&explanation.details);
-    let text: String = sentences.map(|sentence| sentence.text.as_str()).collect();
-    assert_says(&text, "from C to A");
-    assert_says(&text, "cut");
+    assert_says(explanation.reasons.join(" "), "A partition kept two from reaching");
+    assert_says(explanation.details.join(" "), "the link from C to A was cut");
 }
 
 #[test]

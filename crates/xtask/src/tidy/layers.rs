@@ -71,6 +71,7 @@ const LAB: LayeredCrate = LayeredCrate {
         &["run"],
         &["observers"],
         &["lab"],
+        &["analysis"],
         &["views"],
         &["timeline"],
         &["twins", "story", "export", "answers"],

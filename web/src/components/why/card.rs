@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use ringside_lab::explain::ExplanationSentence;
 use ringside_lab::timeline::Mark;
 use ringside_language::text;
 use ringside_viewer::features::explanations::Why;
@@ -66,8 +65,8 @@ pub(crate) fn WhyCard(WhyCardProps { snapshot }: &WhyCardProps) -> Html {
     }
 }
 
-fn list_items(sentences: &[ExplanationSentence]) -> Html {
-    sentences.iter().map(|sentence| html! { <li>{ &sentence.text }</li> }).collect()
+fn list_items(sentences: &[String]) -> Html {
+    sentences.iter().map(|sentence| html! { <li>{ sentence }</li> }).collect()
 }
 
 /// Says that the journal no longer reaches back to the operation. `end` is the mark at the operation's end, if any.

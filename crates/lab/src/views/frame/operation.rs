@@ -16,7 +16,7 @@ use super::{
     CountedVote, HintFrame, HintStage, OperationFrame, OutcomeFrame, ReadRepairFrame,
     ReplicaProgress, ReplicaRequest, VersionFrame, Vote,
 };
-use crate::format::{hint_refusal_reason, loss_reason};
+use crate::format::{failed_write_rule, hint_refusal_reason, loss_reason};
 
 /// Returns the initial progress of a replica whose vote the coordinator is waiting for.
 const fn waiting_replica(
@@ -109,6 +109,30 @@ const fn voter(message: &Envelope) -> Option<NodeId> {
 }
 
 impl OperationFrame {
+    /// Lists the nodes whose votes counted towards the quorum, in the order of their votes.
+    pub(crate) fn voters(&self) -> Vec<NodeId> {
+        self.counted_votes.iter().map(|vote| vote.node).collect()
+    }
+
+    /// Lists the voters that are fallbacks.
+    pub(crate) fn voting_fallbacks(&self) -> Vec<NodeId> {
+        let mut voters = self.voters();
+        voters.retain(|node| self.is_fallback(*node));
+        voters
+    }
+
+    /// Whether a node was asked to keep the write as a hint.
+    pub(crate) fn is_fallback(&self, node: NodeId) -> bool {
+        let mut replicas = self.replicas.iter();
+        replicas.any(|replica| replica.node == node && replica.request_kind == ReplicaRequest::Hint)
+    }
+
+    /// Lists the nodes that were asked, and whose vote `is_wanted` accepts.
+    pub(crate) fn nodes_with_vote(&self, is_wanted: &dyn Fn(Vote) -> bool) -> Vec<NodeId> {
+        let replicas = self.replicas.iter().filter(|replica| is_wanted(replica.vote));
+        replicas.map(|replica| replica.node).collect()
+    }
+
     /// Updates the frame with one journal entry of the operation.
     fn observe(&mut self, entry: &Entry) {
         match &entry.kind {
@@ -312,21 +336,17 @@ impl OperationFrame {
             Outcome::Answered(Response::Found { siblings, .. }) => version_frames(siblings),
             _ => Vec::new(),
         };
-        let description = self.describe_outcome(outcome);
+        let mut description = self.describe_outcome(outcome);
+        if let Outcome::Answered(Response::Unavailable {
+            cause: UnavailableReason::Timeout, ..
+        }) = outcome
+            && self.operation != Operation::Get
+        {
+            description = format!("{description}. {}", failed_write_rule());
+        }
         let latency = at.since(self.invoked);
         self.outcome =
             Some(OutcomeFrame { ok: outcome.is_ok(), at, latency, description, versions });
-    }
-
-    /// Counts the fallbacks whose votes counted towards the quorum.
-    fn counted_fallbacks(&self) -> usize {
-        let is_fallback = |vote: &&CountedVote| {
-            let mut replicas = self.replicas.iter();
-            replicas.any(|replica| {
-                replica.node == vote.node && replica.request_kind == ReplicaRequest::Hint
-            })
-        };
-        self.counted_votes.iter().filter(is_fallback).count()
     }
 
     fn describe_outcome(&self, outcome: &Outcome) -> String {
@@ -338,12 +358,12 @@ impl OperationFrame {
         if let Some(level) = self.level.filter(|level| level.needs_centres())
             && let Outcome::Answered(response) = outcome
         {
-            return describe_response_at_level(level, response, is_write);
+            return describe_response_at_level(level, response);
         }
         // The placeholder names are part of the translation keys. `lit` is the number of counted votes, and `stand_ins`
         // are the fallbacks.
         match outcome {
-            Outcome::Answered(Response::Stored { .. }) => match self.counted_fallbacks() {
+            Outcome::Answered(Response::Stored { .. }) => match self.voting_fallbacks().len() {
                 0 => text!(
                     "ok: {lit} of {asked} replicas acknowledged, {needed} needed",
                     lit = counted_vote_count
@@ -364,9 +384,6 @@ impl OperationFrame {
             }
             Outcome::Answered(Response::Unavailable { cause, answered, needed, asked }) => {
                 match cause {
-                    UnavailableReason::Timeout if is_write => text!(
-                        "failed: only {answered} of {asked} replicas answered in time, {needed} needed. A failed write is not undone"
-                    ),
                     UnavailableReason::Timeout => text!(
                         "failed: only {answered} of {asked} replicas answered in time, {needed} needed"
                     ),
@@ -414,7 +431,7 @@ fn describe_read_result(siblings: &Siblings) -> String {
 }
 
 /// Describes a response at a consistency level that counts answers by data centre.
-fn describe_response_at_level(level: Level, response: &Response, is_write: bool) -> String {
+fn describe_response_at_level(level: Level, response: &Response) -> String {
     match response {
         Response::Stored { .. } => text!("ok: enough replicas acknowledged for {level}"),
         Response::Found { siblings, .. } => {
@@ -428,13 +445,6 @@ fn describe_response_at_level(level: Level, response: &Response, is_write: bool)
         }
         Response::Unavailable { cause: UnavailableReason::Overloaded, .. } => {
             text!("failed: the coordinator has too many operations in progress").to_owned()
-        }
-        Response::Unavailable { cause: UnavailableReason::Timeout, answered, needed, .. }
-            if is_write =>
-        {
-            text!(
-                "failed: {level} needs {needed} answers, and {answered} came in time. A failed write is not undone"
-            )
         }
         Response::Unavailable { cause: UnavailableReason::Timeout, answered, needed, .. } => {
             text!("failed: {level} needs {needed} answers, and {answered} came in time")

@@ -58,8 +58,7 @@ impl OperationContext<'_> {
             asked: operation.replicas.len(),
         };
         let missed = self.missed_write();
-        let parent =
-            self.earlier_operations.parent.as_ref().and_then(|parent| parent.value.as_ref());
+        let parent = self.analysis.parent().and_then(|parent| parent.value.as_ref());
         AnswerFrame {
             request: operation.request,
             coordinator: operation.coordinator.filter(|node| node.person().is_none()),
@@ -90,11 +89,11 @@ impl OperationContext<'_> {
                 let read = outcome.versions.iter().filter_map(|version| version.value.clone());
                 if is_read { read.map(Some).collect() } else { vec![operation.value.clone()] }
             }),
-            is_warning: self.is_stale()
+            is_warning: self.analysis.is_stale()
                 || missed.is_some()
                 || outcome.is_some_and(|outcome| !outcome.ok),
             missed: Vec::from_iter(
-                missed.map(|version| Some(version.value.as_ref()?.as_str().to_owned())),
+                missed.map(|write| Some(write.version.value.as_ref()?.as_str().to_owned())),
             ),
             parent: parent.map(|value| value.as_str().to_owned()),
             detail: match (outcome, operation.anomalies.as_slice()) {

@@ -191,7 +191,7 @@ pub(super) fn cluster_caption(
 }
 
 /// Lists nodes by name, such as `A, B and C`. A long list is shortened.
-pub(super) fn list_nodes(nodes: &[NodeId]) -> String {
+pub(crate) fn list_nodes(nodes: &[NodeId]) -> String {
     if nodes.len() > MAX_LISTED { first_few(nodes, MAX_LISTED) } else { list(nodes) }
 }
 

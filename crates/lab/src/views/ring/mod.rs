@@ -6,7 +6,6 @@
 mod answer;
 mod caption;
 mod changes;
-mod earlier_operations;
 mod holdings;
 mod join;
 mod messages;
@@ -14,6 +13,7 @@ mod repairs;
 mod requests;
 
 pub use answer::{AnswerFrame, Votes};
+pub(crate) use caption::list_nodes;
 pub use caption::{Caption, Narration, Topic};
 pub use join::Join;
 pub use join::join_progress;
@@ -26,17 +26,14 @@ pub use repairs::repair_task;
 pub use repairs::{Repair, RepairKind};
 
 use ringside_language::text;
-use ringside_sim::EntryKind;
-use ringside_store::{Event, Instant, NodeId, Operation, RequestId};
+use ringside_store::NodeId;
 
 use super::frame::{Frame, KeyFrame, OperationFrame, VersionFrame, version_frames};
 use super::guarantees::Strength;
+use crate::analysis::OperationAnalysis;
 use crate::lab::Lab;
-use crate::observers::Anomaly;
 use caption::choose_subject;
 use caption::cluster_caption;
-use earlier_operations::EarlierOperations;
-use earlier_operations::earlier_operations;
 use holdings::ReplicaVersions;
 use holdings::replica_versions;
 use requests::OperationContext;
@@ -103,16 +100,11 @@ pub fn ring_frame(lab: &Lab, frame: &Frame, narration: Narration) -> RingFrame {
     let subject = choose_subject(lab, &replica_versions, operation, narration);
 
     let mut holders = key_holders(lab, key);
-    let (answer, caption) = if let Some(operation) = subject.operation() {
-        // The earlier operations on the key help to explain the selected operation. For example, they include the
-        // write that a read missed.
-        let earlier_operations = earlier_operations(lab, operation, &replica_versions.key);
-        mark_operation(lab, operation, &earlier_operations, &mut holders);
-        let context = OperationContext {
-            operation,
-            earlier_operations: &earlier_operations,
-            holders: &holders,
-        };
+    let (answer, caption) = if let Some(operation) = subject.operation()
+        && let Some(analysis) = OperationAnalysis::of(lab, operation.request, operation.voters())
+    {
+        mark_operation(operation, &analysis, &mut holders);
+        let context = OperationContext { operation, analysis: &analysis, holders: &holders };
         (Some(context.answer(lab)), context.caption(lab, subject.caused_repair().as_ref()))
     } else {
         mark_worst_case(frame, &replica_versions, &mut holders);
@@ -185,62 +177,36 @@ fn mark_worst_case(frame: &Frame, replica_versions: &ReplicaVersions, holders: &
 /// Sets the marks for `operation`. For a write, this marks the nodes that have stored it. For a read, see
 /// `mark_read`.
 fn mark_operation(
-    lab: &Lab,
     operation: &OperationFrame,
-    earlier_operations: &EarlierOperations,
+    analysis: &OperationAnalysis<'_>,
     holders: &mut [HolderFrame],
 ) {
-    if operation.operation == Operation::Get {
-        return mark_read(lab, operation, earlier_operations, holders);
+    if !analysis.operation.is_write() {
+        return mark_read(operation, analysis, holders);
     }
-    let nodes_with_write = nodes_that_stored(lab, operation.request, operation.invoked, lab.now());
     for holder in holders {
-        holder.has_write =
-            nodes_with_write.contains(&holder.node) || has_counted_vote(operation, holder.node);
+        holder.has_write = analysis.operation.had_reached(holder.node, u64::MAX)
+            || analysis.voters.contains(&holder.node);
     }
 }
 
 /// Marks the replicas that answered a read, and the replicas that had the latest write. If the read was stale, none
 /// of the answering replicas can have had that write, so no replica gets both marks.
-fn mark_read(
-    lab: &Lab,
-    read: &OperationFrame,
-    earlier_operations: &EarlierOperations,
-    holders: &mut [HolderFrame],
-) {
-    let nodes_with_write = match earlier_operations.last_write {
-        Some((write, invoked)) => nodes_that_stored(lab, write, invoked, read.invoked),
-        None => Vec::new(),
-    };
-    let is_stale = read.anomalies.iter().any(Anomaly::is_stale);
+fn mark_read(read: &OperationFrame, analysis: &OperationAnalysis<'_>, holders: &mut [HolderFrame]) {
+    let last_write = analysis.last_write();
+    let read_number = analysis.operation.invoked.number;
+    let is_stale = analysis.is_stale();
     let returned_versions = read.outcome.as_ref().map_or(&[][..], |outcome| &outcome.versions);
     for holder in holders {
-        holder.is_read = has_counted_vote(read, holder.node);
+        holder.is_read = analysis.voters.contains(&holder.node);
         let counted_replica =
             read.replicas.iter().find(|replica| replica.node == holder.node && holder.is_read);
         let has_returned_version = counted_replica.is_some_and(|replica| {
             replica.versions.iter().any(|version| returned_versions.contains(version))
         });
-        holder.has_write = !(is_stale && holder.is_read)
-            && (has_returned_version || nodes_with_write.contains(&holder.node));
+        let had_last_write =
+            last_write.is_some_and(|write| write.record.had_reached(holder.node, read_number));
+        holder.has_write =
+            !(is_stale && holder.is_read) && (has_returned_version || had_last_write);
     }
-}
-
-/// Lists the nodes that stored a write, or a hint for it, between `from` and `until`.
-fn nodes_that_stored(lab: &Lab, write: RequestId, from: Instant, until: Instant) -> Vec<NodeId> {
-    let entries = lab.journal(0..u64::MAX).rev().take_while(|entry| entry.at >= from);
-    let write_entries =
-        entries.filter(|entry| entry.at <= until && entry.kind.request() == Some(write));
-    write_entries
-        .filter_map(|entry| match &entry.kind {
-            EntryKind::Node { node, event: Event::Stored { .. } | Event::HintKept { .. } } => {
-                Some(*node)
-            }
-            _ => None,
-        })
-        .collect()
-}
-
-fn has_counted_vote(operation: &OperationFrame, node: NodeId) -> bool {
-    operation.counted_votes.iter().any(|vote| vote.node == node)
 }

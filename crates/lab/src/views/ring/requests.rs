@@ -11,46 +11,27 @@ use ringside_store::{NodeId, Operation};
 
 use super::HolderFrame;
 use super::caption::{Caption, list_nodes, list_sibling_values, list_values, shorten};
-use super::earlier_operations::EarlierOperations;
 use super::repairs::Repair;
-use crate::format::{Person, capitalised, update_clause};
+use crate::analysis::{AcknowledgedWrite, OperationAnalysis, Unconfirmed};
+use crate::format::{Person, capitalised, failed_write_rule, update_clause};
 use crate::lab::Lab;
 use crate::observers::{Anomaly, describe_anomalies};
-use crate::views::frame::{OperationFrame, OutcomeFrame, ReplicaRequest, Vote};
+use crate::views::explain::sentences::sloppy_quorum;
+use crate::views::frame::{OperationFrame, OutcomeFrame, Vote};
 
 /// An operation, with the context needed to write its caption.
 pub(super) struct OperationContext<'run> {
     pub(super) operation: &'run OperationFrame,
-    /// Facts from the earlier operations on the key that help to explain this operation, such as the writes that a read
-    /// missed.
-    pub(super) earlier_operations: &'run EarlierOperations,
+    pub(super) analysis: &'run OperationAnalysis<'run>,
     /// The nodes that hold the key: its replicas, and the fallbacks that keep a hint.
     pub(super) holders: &'run [HolderFrame],
 }
 
 impl OperationContext<'_> {
-    /// Whether the operation is a read that returned a stale result.
-    pub(super) fn is_stale(&self) -> bool {
-        self.operation.anomalies.iter().any(Anomaly::is_stale)
-    }
-
-    /// Returns an acknowledged write that the read missed: a newer version, or a sibling of the returned versions.
-    pub(super) fn missed_write(&self) -> Option<&Arc<Version>> {
-        let returned = &self.operation.outcome.as_ref()?.versions;
-        let missed = &self.earlier_operations.missed;
-        if missed.state().is_some() {
-            // The key is a counter or a set. Its state merges many updates, so there is no single missed write to name.
-            None
-        } else if self.is_stale() {
-            missed.iter().last()
-        } else if returned.iter().any(|version| version.value.is_some()) {
-            // The read is not stale, but it may have missed a sibling of the values that it returned.
-            missed.iter().filter(|version| version.value.is_some()).last()
-        } else {
-            // The read is not stale and found no value, for example because the value has expired. So name no missed
-            // write.
-            None
-        }
+    /// Returns the write that the read missed, if the write has a value of its own. The state of a counter or a set
+    /// merges many updates, so it does not name the missed update.
+    pub(super) fn missed_write(&self) -> Option<AcknowledgedWrite<'_>> {
+        self.analysis.missed_write().filter(|write| write.version.state.is_none())
     }
 
     /// Returns the caption. If the operation caused a `repair`, the caption's second line (`detail`) describes that
@@ -67,7 +48,7 @@ impl OperationContext<'_> {
         // If a fallback's vote counted, `detail` already says so, and is kept. In that case the repair is only the
         // storing of that fallback's hint, which is less useful to describe.
         if let Some(repair) = repair
-            && self.voters(|request_kind| request_kind == ReplicaRequest::Hint).is_empty()
+            && self.operation.voting_fallbacks().is_empty()
         {
             caption.detail = repair.describe(lab, &lab.key(&self.operation.key));
         }
@@ -76,19 +57,6 @@ impl OperationContext<'_> {
 
     fn client_name(&self) -> String {
         Person::of(self.operation.client).map_or_else(|| text!("A client").to_owned(), Person::name)
-    }
-
-    /// Lists the nodes whose votes counted. `filter` selects nodes by what the coordinator sent them. For example, the
-    /// nodes that were sent a hint are the fallbacks.
-    fn voters(&self, filter: impl Fn(ReplicaRequest) -> bool) -> Vec<NodeId> {
-        let operation = self.operation;
-        let voters = operation.counted_votes.iter().map(|vote| vote.node).filter(|node| {
-            operation
-                .replicas
-                .iter()
-                .any(|replica| replica.node == *node && filter(replica.request_kind))
-        });
-        voters.collect()
     }
 
     fn in_progress_caption(&self, lab: &Lab) -> Caption {
@@ -114,9 +82,9 @@ impl OperationContext<'_> {
         } else {
             count!(needed, "The quorum is # confirmation.", "The quorum is # confirmations.")
         };
-        let voters = self.voters(|_| true);
+        let voters = &self.analysis.voters;
         if !voters.is_empty() {
-            let nodes = list_nodes(&voters);
+            let nodes = list_nodes(voters);
             detail.push(' ');
             let voter_count = voters.len() as u64;
             detail += &if operation.operation == Operation::Get {
@@ -169,11 +137,8 @@ impl OperationContext<'_> {
             );
         }
         // The written version, if the key is a counter or a set. Only versions of these types have a `state`.
-        let crdt_version = self
-            .earlier_operations
-            .written_version
-            .as_ref()
-            .filter(|version| version.state.is_some());
+        let crdt_version =
+            self.analysis.operation.acknowledged().filter(|version| version.state.is_some());
         let headline = match Person::of(operation.client).map(Person::name) {
             _ if let Some(Version { dot, value: Some(value), .. }) =
                 crdt_version.map(Arc::as_ref) =>
@@ -187,24 +152,19 @@ impl OperationContext<'_> {
             Some(who) => text!("{who}\u{2019}s write succeeds."),
             None => text!("The write succeeds.").to_owned(),
         };
-        let fallbacks = self.voters(|request_kind| request_kind == ReplicaRequest::Hint);
         let siblings = self.siblings_of_write();
-        let detail = if !fallbacks.is_empty() {
-            let nodes = list_nodes(&fallbacks);
-            count!(
-                fallbacks.len() as u64,
-                "Sloppy quorum: the fallback {nodes} counts as a vote.",
-                "Sloppy quorum: the fallbacks {nodes} count as votes."
-            )
+        let detail = if let Some(sentence) =
+            sloppy_quorum(&operation.voting_fallbacks(), list_nodes)
+        {
+            sentence
         } else if !siblings.is_empty() {
             let value = list_values(siblings.into_iter());
             text!("Its writer had not seen {value}, so they are siblings.")
-        } else if self.earlier_operations.last_read.values().count() > 1 {
+        } else if let Some(read) = self.analysis.previous_read()
+            && read.values().count() > 1
+        {
             // The client's previous operation read several siblings, so this write replaces them.
-            text!(
-                "One version replaces the siblings {value}.",
-                value = list_sibling_values(&self.earlier_operations.last_read)
-            )
+            text!("One version replaces the siblings {value}.", value = list_sibling_values(read))
         } else {
             self.describe_write_votes()
         };
@@ -213,7 +173,7 @@ impl OperationContext<'_> {
 
     /// Lists the values that are siblings of the written version, at the first node that has such siblings.
     fn siblings_of_write(&self) -> Vec<&str> {
-        let Some(written) = &self.earlier_operations.written_version else { return Vec::new() };
+        let Some(written) = self.analysis.operation.acknowledged() else { return Vec::new() };
         let dot = written.dot.to_string();
         let mut versions_by_holder = self.holders.iter().map(|holder| &holder.versions);
         let versions_with_siblings = versions_by_holder.find(|versions| {
@@ -226,13 +186,10 @@ impl OperationContext<'_> {
 
     /// Describes which replicas formed the quorum of a write, and what happened to the other replicas.
     fn describe_write_votes(&self) -> String {
-        let voters = list_nodes(&self.voters(|_| true));
+        let voters = list_nodes(&self.analysis.voters);
         let nodes_with_vote = |filter: fn(Vote) -> bool| {
-            let replicas = self.operation.replicas.iter();
-            let replicas = replicas.filter(|replica| {
-                replica.request_kind != ReplicaRequest::Hint && filter(replica.vote)
-            });
-            let nodes: Vec<NodeId> = replicas.map(|replica| replica.node).collect();
+            let mut nodes = self.operation.nodes_with_vote(&filter);
+            nodes.retain(|node| !self.operation.is_fallback(*node));
             (!nodes.is_empty()).then(|| list_nodes(&nodes))
         };
         if let Some(nodes) = nodes_with_vote(|vote| vote == Vote::Waiting) {
@@ -253,29 +210,29 @@ impl OperationContext<'_> {
             || outcome.versions.iter().filter_map(|version| version.value.as_deref());
         let value = list_values(returned_values());
         let value_count = returned_values().count();
-        let voters = self.voters(|_| true);
-        let nodes = list_nodes(&voters);
+        let voters = &self.analysis.voters;
+        let nodes = list_nodes(voters);
         // Only a counter or a set has a data type.
         if lab.key(&self.operation.key).data_type().is_some() {
-            return self.crdt_read_caption(&value, &voters);
+            return self.crdt_read_caption(&value, voters);
         }
-        let missed = self.missed_write().and_then(|version| version.value.as_ref());
-        match missed.map(|missed| shorten(missed.as_str())) {
-            Some(missed) if self.earlier_operations.misses_sibling && value_count > 0 => {
-                return Caption::new(
-                    text!("The read gets {value}, and misses its sibling {missed}."),
-                    text!("The answer came from {nodes}."),
-                );
-            }
-            missed if self.is_stale() => {
-                return self.stale_read_caption(lab, &value, value_count, missed);
-            }
-            _ => {}
+        let missed_write = self.missed_write();
+        if let Some(write) = missed_write
+            && let Some(missed) = &write.version.value
+            && self.analysis.is_sibling_of_result(write)
+        {
+            let missed = shorten(missed.as_str());
+            return Caption::new(
+                text!("The read gets {value}, and misses its sibling {missed}."),
+                text!("The answer came from {nodes}."),
+            );
+        }
+        if self.analysis.is_stale() {
+            return self.stale_read_caption(lab, &value, value_count, missed_write);
         }
         if value_count > 1 {
             // The parent is the latest acknowledged version that all the siblings replace.
-            let parent =
-                self.earlier_operations.parent.as_ref().and_then(|parent| parent.value.as_ref());
+            let parent = self.analysis.parent().and_then(|parent| parent.value.as_ref());
             let detail = match parent.map(|parent| shorten(parent.as_str())) {
                 Some(parent) => {
                     text!("Each writer replaced {parent} without seeing the other write.")
@@ -285,11 +242,14 @@ impl OperationContext<'_> {
             };
             return Caption::new(text!("The read gets siblings: {value}."), detail);
         }
-        // Check whether the read returned a value whose write had failed. `is_live` ignores tombstones.
-        if self.earlier_operations.returned_failed_versions.is_live() {
+        if let Some((write, why)) = self.analysis.unconfirmed_write()
+            && why != Unconfirmed::InProgress
+            && write.value.is_some()
+            && value_count > 0
+        {
             return Caption::new(
                 text!("The read gets {value}, from the write that failed."),
-                text!("A failed write is not undone where it was stored."),
+                format!("{}.", failed_write_rule()),
             );
         }
         let in_both_quorums = self
@@ -313,7 +273,7 @@ impl OperationContext<'_> {
 
     /// Returns the caption for a read of a counter or a set.
     fn crdt_read_caption(&self, value: &str, voters: &[NodeId]) -> Caption {
-        let headline = if self.is_stale() {
+        let headline = if self.analysis.is_stale() {
             text!("The read gets {value}, and misses a write.")
         } else {
             text!("The read gets {value}.")
@@ -328,33 +288,34 @@ impl OperationContext<'_> {
     }
 
     /// Returns the caption for a stale read. `value` is a text that lists the returned values, and `value_count` is
-    /// their number. `missed_value` is the value of the write that the read missed, if that is known.
+    /// their number. `missed` is the write that the read missed, if that is known.
     fn stale_read_caption(
         &self,
         lab: &Lab,
         value: &str,
         value_count: usize,
-        missed_value: Option<String>,
+        missed: Option<AcknowledgedWrite<'_>>,
     ) -> Caption {
         let headline = match value_count {
             1 => text!("The read gets {value}, a stale value."),
             _ => text!("The read gets {value}, and misses a write."),
         };
-        let voters = self.voters(|_| true);
-        let nodes = list_nodes(&voters);
-        let is_write_in_flight =
-            self.earlier_operations.last_write.is_some_and(|(write_request, _)| {
-                voters.iter().all(|node| {
-                    lab.in_flight().any(|flight| {
-                        flight.request == write_request && flight.to == Endpoint::Node(*node)
-                    })
-                })
-            });
-        let detail = match missed_value {
-            Some(value) if is_write_in_flight => {
-                text!("Nothing is lost: {value} is still on its way to {nodes}.")
-            }
-            _ => text!("The last write was not on {nodes} when the read arrived."),
+        let voters = &self.analysis.voters;
+        let nodes = list_nodes(voters);
+        let is_on_its_way = |request| {
+            voters.iter().all(|node| {
+                lab.in_flight()
+                    .any(|flight| flight.request == request && flight.to == Endpoint::Node(*node))
+            })
+        };
+        let detail = if let Some(write) = missed
+            && let Some(value) = &write.version.value
+            && is_on_its_way(write.record.request)
+        {
+            let value = shorten(value.as_str());
+            text!("Nothing is lost: {value} is still on its way to {nodes}.")
+        } else {
+            text!("The last write was not on {nodes} when the read arrived.")
         };
         Caption { headline, detail }
     }

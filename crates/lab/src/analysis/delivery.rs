@@ -1,0 +1,227 @@
+//! What became of an operation's messages: why a replica lacked a write, and why a vote did not come.
+
+use ringside_sim::{Endpoint, Entry, EntryKind, Envelope, Intervention, Loss, MessageKind};
+use ringside_store::{Event, Instant, NodeId};
+
+use super::{OperationAnalysis, entries_of};
+use crate::lab::Lab;
+use crate::observers::OperationRecord;
+
+/// The messages that ask a replica for its vote.
+const REQUESTS: [MessageKind; 4] =
+    [MessageKind::Write, MessageKind::Hint, MessageKind::Read, MessageKind::Digest];
+/// The messages that carry a replica's vote.
+const VOTES: [MessageKind; 3] =
+    [MessageKind::WriteAck, MessageKind::ReadAnswer, MessageKind::DigestAnswer];
+
+/// The latest state of a message, with the time at which the message reached that state.
+#[derive(Clone, Copy)]
+pub(crate) struct Delivery {
+    pub(crate) message: Envelope,
+    pub(crate) at: Instant,
+    pub(crate) state: DeliveryState,
+}
+
+/// The state of a message.
+#[derive(Clone, Copy)]
+pub(crate) enum DeliveryState {
+    InFlight {
+        due: Instant,
+    },
+    /// The message waits in its receiver's mailbox, behind `others` messages.
+    Queued {
+        others: u32,
+    },
+    Delivered,
+    Lost(Loss, Option<Fault>),
+}
+
+/// The fault that caused the loss of a message: a cut link, a stopped node or a lossy link.
+#[derive(Clone, Copy)]
+pub(crate) struct Fault {
+    pub(crate) since: Instant,
+    /// The share of messages that a lossy link loses, from 0 to 1.
+    pub(crate) loss_share: Option<f64>,
+}
+
+/// What had become of a write at one node, at some moment.
+#[derive(Clone, Copy)]
+pub(crate) enum Arrival {
+    /// The node had stored the write at this time. A later version may have replaced the write since.
+    Stored(Instant),
+    /// The node had stored the write, and then lost its disk.
+    Wiped { stored: Instant, wiped: Instant },
+    /// The write's message was lost, or had not been handled yet.
+    Undelivered(Delivery),
+    /// The coordinator suspected the node, and asked `holder` to keep a hint instead.
+    Hinted { coordinator: NodeId, holder: NodeId, at: Instant },
+    /// The node was not among the replicas to which the write was sent.
+    NotAsked,
+    /// The journal no longer has the cause.
+    Unknown,
+}
+
+/// Finds what had become of `write` at each of `nodes`. Each node comes with the number of the journal entry just
+/// before which it is examined.
+pub(crate) fn arrivals(
+    lab: &Lab,
+    write: &OperationRecord,
+    nodes: impl Iterator<Item = (NodeId, u64)>,
+) -> Vec<(NodeId, Arrival)> {
+    let entries = entries_of(lab, write.request);
+    let arrival = |node, before| {
+        after_storing(lab, write, node, before).unwrap_or_else(|| why_unstored(lab, &entries, node))
+    };
+    nodes.map(|(node, before)| (node, arrival(node, before))).collect()
+}
+
+impl OperationAnalysis<'_> {
+    /// Finds why each voter of a read lacked `write` when it answered.
+    pub(crate) fn arrivals_at_voters(
+        &self,
+        lab: &Lab,
+        write: &OperationRecord,
+    ) -> Vec<(NodeId, Arrival)> {
+        let entries = entries_of(lab, self.operation.request);
+        let answer_number = |node| {
+            let answer = entries.iter().find(|entry| is_answer_of(entry, node));
+            answer.map_or(self.operation.end_number(), |entry| entry.number)
+        };
+        arrivals(lab, write, self.voters.iter().map(|&node| (node, answer_number(node))))
+    }
+}
+
+/// Finds what had become of `earlier` at the first replica that stored `later`, when that replica stored `later`. This
+/// shows whether the later writer could have seen the earlier write there.
+pub(crate) fn arrival_before_sibling(
+    lab: &Lab,
+    earlier: &OperationRecord,
+    later: &OperationRecord,
+) -> Option<(NodeId, Arrival)> {
+    let first = later.stored.iter().find(|stored| !stored.is_hint)?;
+    arrivals(lab, earlier, [(first.node, first.time.number)].into_iter()).pop()
+}
+
+/// Returns the state of a replica's vote, or else of the request to that replica. `entries` are those of the operation.
+pub(crate) fn vote_delivery(lab: &Lab, entries: &[&Entry], node: NodeId) -> Option<Delivery> {
+    let node = Endpoint::Node(node);
+    let is_vote = |message: &Envelope| VOTES.contains(&message.kind) && message.from == node;
+    let is_request = |message: &Envelope| REQUESTS.contains(&message.kind) && message.to == node;
+    latest_delivery(lab, entries, &is_vote).or_else(|| latest_delivery(lab, entries, &is_request))
+}
+
+/// Whether `node` sends its answer to a read in `entry`. A coordinator's own answer needs no message.
+fn is_answer_of(entry: &Entry, node: NodeId) -> bool {
+    match &entry.kind {
+        EntryKind::Sent { message, .. } => {
+            VOTES.contains(&message.kind) && message.from == Endpoint::Node(node)
+        }
+        EntryKind::Node {
+            event: Event::Answered { from, .. } | Event::DigestAnswered { from, .. },
+            ..
+        } => *from == node,
+        _ => false,
+    }
+}
+
+/// Returns what had become of a write that `node` stored before the entry `before`, or `None` if it had not stored it.
+fn after_storing(lab: &Lab, write: &OperationRecord, node: NodeId, before: u64) -> Option<Arrival> {
+    let stored = write
+        .stored
+        .iter()
+        .rfind(|stored| stored.node == node && !stored.is_hint && stored.time.number < before)?;
+    let wipe = last_intervention(
+        lab,
+        before,
+        &|intervention| matches!(intervention, Intervention::Wipe(wiped) if *wiped == node),
+    );
+    Some(match wipe {
+        Some(wipe) if wipe.number > stored.time.number => {
+            Arrival::Wiped { stored: stored.time.at, wiped: wipe.at }
+        }
+        _ => Arrival::Stored(stored.time.at),
+    })
+}
+
+/// Finds why `node` had not stored a write. `entries` are those of the write.
+fn why_unstored(lab: &Lab, entries: &[&Entry], node: NodeId) -> Arrival {
+    let is_write = |message: &Envelope| {
+        message.kind == MessageKind::Write && message.to == Endpoint::Node(node)
+    };
+    if let Some(delivery) = latest_delivery(lab, entries, &is_write) {
+        return Arrival::Undelivered(delivery);
+    }
+    let mut arrival = Arrival::Unknown;
+    for entry in entries {
+        let EntryKind::Node { node: coordinator, event } = &entry.kind else { continue };
+        match event {
+            Event::Hinting { target, holder, .. } if *target == node => {
+                return Arrival::Hinted {
+                    coordinator: *coordinator,
+                    holder: *holder,
+                    at: entry.at,
+                };
+            }
+            Event::Coordinating { asked, .. } => {
+                arrival = if asked.contains(&node) { Arrival::Unknown } else { Arrival::NotAsked };
+            }
+            _ => {}
+        }
+    }
+    arrival
+}
+
+/// Returns the latest state among the messages that `is_wanted` accepts.
+fn latest_delivery(
+    lab: &Lab,
+    entries: &[&Entry],
+    is_wanted: &dyn Fn(&Envelope) -> bool,
+) -> Option<Delivery> {
+    entries.iter().rev().find_map(|entry| {
+        let (message, state) = match entry.kind {
+            EntryKind::Sent { message, arrives } => {
+                (message, DeliveryState::InFlight { due: arrives })
+            }
+            EntryKind::Queued { message, waiting } => {
+                (message, DeliveryState::Queued { others: waiting.saturating_sub(1) })
+            }
+            EntryKind::Delivered { message } => (message, DeliveryState::Delivered),
+            EntryKind::Lost { message, why } if is_wanted(&message) => {
+                (message, DeliveryState::Lost(why, fault_behind(lab, &message, why, entry.number)))
+            }
+            _ => return None,
+        };
+        is_wanted(&message).then_some(Delivery { message, at: entry.at, state })
+    })
+}
+
+/// Returns the fault that caused the loss of a message in the entry `number`, if a fault caused it.
+fn fault_behind(lab: &Lab, message: &Envelope, loss: Loss, number: u64) -> Option<Fault> {
+    let is_link =
+        |from, to| message.from == Endpoint::Node(from) && message.to == Endpoint::Node(to);
+    let entry = last_intervention(lab, number, &|intervention| match (loss, intervention) {
+        (Loss::Cut, Intervention::Cut(links)) => links.iter().any(|&(from, to)| is_link(from, to)),
+        (Loss::Down, Intervention::Crash(node) | Intervention::Wipe(node)) => {
+            message.to == Endpoint::Node(*node)
+        }
+        (Loss::Chance, Intervention::LossyLink { from, to, .. }) => is_link(*from, *to),
+        _ => false,
+    })?;
+    let loss_share = match entry.kind {
+        // Without a share, the intervention has made the link normal again.
+        EntryKind::Intervention(Intervention::LossyLink { share, .. }) => Some(share?),
+        _ => None,
+    };
+    Some(Fault { since: entry.at, loss_share })
+}
+
+/// Returns the entry of the last intervention before the entry `before` that `is_wanted` accepts.
+fn last_intervention<'lab>(
+    lab: &'lab Lab,
+    before: u64,
+    is_wanted: &dyn Fn(&Intervention) -> bool,
+) -> Option<&'lab Entry> {
+    lab.interventions().rev().skip_while(|entry| entry.number >= before).find(|entry| {
+        matches!(&entry.kind, EntryKind::Intervention(intervention) if is_wanted(intervention))
+    })
+}

@@ -1,0 +1,238 @@
+//! The analysis of one operation: why it got its answer, as data without any text.
+//!
+//! The ring's caption, "Why?", the reasons of typed examples and Messages only word this analysis, or select from it.
+//! So they always name the same writes. The run's checker decides whether a read is stale, and this module finds the
+//! operations behind that finding.
+//!
+//! The caption asks for an analysis in every frame. The methods in this file therefore read only the short records of
+//! the key's latest operations. [`delivery`] follows single messages through the journal, for "Why?".
+
+pub(crate) mod delivery;
+mod surprises;
+
+use ringside_sim::{Entry, Outcome};
+use ringside_store::settings::Order;
+use ringside_store::version::{Siblings, Version};
+use ringside_store::{NodeId, RequestId};
+
+use crate::lab::Lab;
+use crate::observers::metrics::Write;
+use crate::observers::{Anomaly, OperationRecord, VersionRule};
+pub(crate) use surprises::{Disagreement, DroppedWrite, SeenWrite, Tiebreak};
+
+/// The number of other operations on the key that an analysis examines.
+const MAX_EXAMINED: usize = 200;
+
+/// An operation, with the other operations on its key that can explain its answer.
+pub(crate) struct OperationAnalysis<'run> {
+    pub(crate) operation: OperationRecord,
+    /// The nodes whose votes counted towards the quorum, in the order of their votes.
+    pub(crate) voters: Vec<NodeId>,
+    pub(crate) anomalies: &'run [Anomaly],
+    /// The latest other operations on the key that began before this operation ended, the latest first.
+    pub(crate) others: Vec<&'run OperationRecord>,
+}
+
+/// A write whose client has learned of its success.
+#[derive(Clone, Copy)]
+pub(crate) struct AcknowledgedWrite<'run> {
+    pub(crate) record: &'run OperationRecord,
+    pub(crate) version: &'run Version,
+}
+
+/// The reason why a write had no acknowledgement when a read returned its version.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Unconfirmed {
+    InProgress,
+    Failed,
+    /// The writer gave up without any reply.
+    NoReply,
+}
+
+impl<'run> OperationAnalysis<'run> {
+    /// Analyses an operation of a run that records details. Returns `None` if the operation's beginning is no longer
+    /// kept.
+    pub(crate) fn of(lab: &'run Lab, request: RequestId, voters: Vec<NodeId>) -> Option<Self> {
+        let log = &lab.observers.operation_log;
+        let operation = log.get(request).cloned().or_else(|| rebuild_record(lab, request))?;
+        Some(Self::among(lab, operation, voters, &mut log.records().iter().rev()))
+    }
+
+    /// Analyses an operation, given the records of the run's operations, the latest first.
+    pub(crate) fn among(
+        lab: &'run Lab,
+        operation: OperationRecord,
+        voters: Vec<NodeId>,
+        records: &mut dyn Iterator<Item = &'run OperationRecord>,
+    ) -> Self {
+        let end_number = operation.end_number();
+        let mut others = Vec::new();
+        let mut has_earlier_write = false;
+        for other in records {
+            if other.key != operation.key
+                || other.request == operation.request
+                || other.invoked.number > end_number
+            {
+                continue;
+            }
+            let is_earlier_write = other.acknowledged().is_some() && other.precedes(&operation);
+            // Many reads in a row must not hide the last write.
+            if others.len() < MAX_EXAMINED || is_earlier_write {
+                others.push(other);
+            }
+            has_earlier_write |= is_earlier_write;
+            if others.len() >= MAX_EXAMINED && has_earlier_write {
+                break;
+            }
+        }
+        let anomalies = lab.checker.anomalies.for_request(operation.request);
+        Self { operation, voters, anomalies, others }
+    }
+
+    /// Whether the key has more operations than the analysis examines.
+    pub(crate) const fn is_cut_short(&self) -> bool {
+        self.others.len() >= MAX_EXAMINED
+    }
+
+    /// Whether the operation is a read that the checker found to be stale.
+    pub(crate) fn is_stale(&self) -> bool {
+        self.anomalies.iter().any(Anomaly::is_stale)
+    }
+
+    /// Returns the write that was acknowledged last before the operation began.
+    pub(crate) fn last_write(&self) -> Option<AcknowledgedWrite<'run>> {
+        self.last_write_where(&|_| true)
+    }
+
+    /// Returns the write that a read missed: of the writes that were acknowledged before the read began and that its
+    /// result lacks, the one that was acknowledged last.
+    ///
+    /// A read that is not stale can still miss a write that is concurrent with its result. Such a write counts only if
+    /// its value is still current, because an empty replica is right about a value that was deleted or has expired.
+    pub(crate) fn missed_write(&self) -> Option<AcknowledgedWrite<'run>> {
+        let result = self.operation.found()?;
+        let is_stale = self.is_stale();
+        self.last_write_where(&|write| {
+            !self.result_includes(write.version, write.record.rule)
+                && (is_stale || (result.is_live() && self.is_current(write)))
+        })
+    }
+
+    /// Whether a write that a read missed is a sibling of all the returned versions, and replaces none of them.
+    pub(crate) fn is_sibling_of_result(&self, missed: AcknowledgedWrite<'_>) -> bool {
+        self.operation.found().is_some_and(|result| {
+            result.is_live()
+                && missed.version.state.is_none()
+                && missed.version.rank == 0
+                && !self.is_last_write_wins(missed.record.rule)
+                && !result.iter().any(|version| missed.version.past.contains(version.dot))
+        })
+    }
+
+    /// Returns the latest acknowledged version that all the siblings of a read replace.
+    pub(crate) fn parent(&self) -> Option<&'run Version> {
+        let siblings = self.operation.found().filter(|result| result.len() > 1)?;
+        let parent = self.last_write_where(&|write| {
+            let dot = write.version.dot;
+            !siblings.contains(dot) && siblings.iter().all(|sibling| sibling.past.contains(dot))
+        });
+        parent.map(|write| write.version)
+    }
+
+    /// Lists the writes whose versions a read returned, the latest first.
+    pub(crate) fn returned_writes(&self) -> impl Iterator<Item = &'run OperationRecord> {
+        let result = self.operation.found();
+        self.others.iter().copied().filter(move |write| {
+            result.zip(write.dot).is_some_and(|(result, dot)| result.contains(dot))
+        })
+    }
+
+    /// Returns a write whose version a read returned, although the writer had no acknowledgement when the read ended.
+    pub(crate) fn unconfirmed_write(&self) -> Option<(&'run OperationRecord, Unconfirmed)> {
+        self.returned_writes().find_map(|write| match write.outcome() {
+            _ if write.end_number() > self.operation.end_number() => {
+                Some((write, Unconfirmed::InProgress))
+            }
+            Some(Outcome::Silence) => Some((write, Unconfirmed::NoReply)),
+            _ => (!write.has_succeeded()).then_some((write, Unconfirmed::Failed)),
+        })
+    }
+
+    /// Returns the result of the client's previous operation on the key, if that operation was a successful read.
+    pub(crate) fn previous_read(&self) -> Option<&'run Siblings> {
+        let client = self.operation.client();
+        let mut earlier = self.others.iter().filter(|other| other.precedes(&self.operation));
+        earlier.find(|other| other.client() == client)?.found()
+    }
+
+    /// Lists the writes that were acknowledged before the operation began.
+    fn earlier_writes(&self) -> impl Iterator<Item = AcknowledgedWrite<'run>> {
+        self.others.iter().filter_map(|&record| {
+            let version = record.acknowledged()?;
+            record.precedes(&self.operation).then_some(AcknowledgedWrite { record, version })
+        })
+    }
+
+    /// Returns the write that was acknowledged last, among the earlier writes that `is_wanted` accepts.
+    fn last_write_where(
+        &self,
+        is_wanted: &dyn Fn(AcknowledgedWrite<'run>) -> bool,
+    ) -> Option<AcknowledgedWrite<'run>> {
+        let mut last: Option<AcknowledgedWrite<'run>> = None;
+        for write in self.earlier_writes() {
+            let is_later =
+                last.is_none_or(|last| write.record.end_number() > last.record.end_number());
+            if is_later && is_wanted(write) {
+                last = Some(write);
+            }
+        }
+        last
+    }
+
+    /// Whether a write's value had not been deleted, replaced or expired when the operation began.
+    fn is_current(&self, write: AcknowledgedWrite<'_>) -> bool {
+        let version = write.version;
+        let is_replaced = |other: AcknowledgedWrite<'_>| {
+            other.version.dot != version.dot
+                && self.includes(other.version, version, write.record.rule)
+        };
+        !version.is_tombstone()
+            && version.expires.is_none_or(|expiry| expiry > self.operation.invoked.at)
+            && !self.earlier_writes().any(is_replaced)
+    }
+
+    /// Whether the result of a read contains `version`, which was made under `rule`, or a version that replaces it.
+    fn result_includes(&self, version: &Version, rule: VersionRule) -> bool {
+        let result = self.operation.found();
+        result.is_some_and(|result| result.iter().any(|held| self.includes(held, version, rule)))
+    }
+
+    /// Whether `held` is `version`, which was made under `rule`, or replaces it. The checker uses the same relation.
+    fn includes(&self, held: &Version, version: &Version, rule: VersionRule) -> bool {
+        Write::new(version, self.is_last_write_wins(rule)).is_replaced_by(held)
+    }
+
+    /// Whether last write wins applied under `rule`, or when this operation began.
+    fn is_last_write_wins(&self, rule: VersionRule) -> bool {
+        rule.order == Order::LastWriteWins || self.operation.rule.order == Order::LastWriteWins
+    }
+}
+
+/// Lists the journal entries of an operation that are still kept, oldest first.
+pub(crate) fn entries_of(lab: &Lab, request: RequestId) -> Vec<&Entry> {
+    // The entries of the user's own operations are kept for longer than the journal.
+    if let Some(entries) = lab.observers.user_operations.get(request) {
+        return entries.iter().collect();
+    }
+    let first = lab.observers.operation_log.get(request).map_or(0, |record| record.invoked.number);
+    lab.journal(first..u64::MAX).filter(|entry| entry.kind.request() == Some(request)).collect()
+}
+
+/// Rebuilds the record of an operation that the log has dropped, from the operation's entries.
+fn rebuild_record(lab: &Lab, request: RequestId) -> Option<OperationRecord> {
+    let entries = entries_of(lab, request);
+    let rule = VersionRule::of(lab.cluster().settings());
+    let mut record = OperationRecord::begin(entries.first()?, rule)?;
+    entries.iter().for_each(|entry| record.observe(entry));
+    Some(record)
+}

@@ -1,0 +1,243 @@
+//! A short record of each recent operation, from which a key's history can be read without searching the journal.
+
+use std::sync::Arc;
+
+use ringside_sim::{ClientId, Cluster, Entry, EntryKind, Intervention, Outcome};
+use ringside_sorted::SortedSet;
+use ringside_store::settings::Order;
+use ringside_store::version::{Dot, Siblings, Version};
+use ringside_store::{
+    Event, Instant, Key, NodeId, Operation, RequestId, Response, Settings, Value,
+};
+
+use super::{Anomalies, Observer};
+
+/// The number of operations that are always kept. That is about as many as the journal holds with three replicas.
+const KEPT: usize = 1_500;
+/// The number of operations that a checkpoint keeps, to match its shorter journal.
+const KEPT_AT_CHECKPOINT: usize = 150;
+
+/// The place of a journal entry. Events at the same time are ordered by their entry numbers.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct EntryTime {
+    pub(crate) number: u64,
+    pub(crate) at: Instant,
+}
+
+impl EntryTime {
+    pub(crate) const fn of(entry: &Entry) -> Self {
+        Self { number: entry.number, at: entry.at }
+    }
+}
+
+/// The rule that decides which version replaces which.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct VersionRule {
+    pub(crate) order: Order,
+    /// Whether `order` alone decides. Truncated clocks and linearizable registers also affect the order.
+    is_sole_rule: bool,
+}
+
+impl VersionRule {
+    pub(crate) const fn of(settings: &Settings) -> Self {
+        let is_sole_rule = settings.versions.truncation.is_none() && !settings.quorum.register;
+        Self { order: settings.versions.order, is_sole_rule }
+    }
+
+    /// Whether `order` alone decides which version replaces which.
+    pub(crate) fn is_only(self, order: Order) -> bool {
+        self.is_sole_rule && self.order == order
+    }
+}
+
+/// A node's storing of a write.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Stored {
+    pub(crate) node: NodeId,
+    pub(crate) time: EntryTime,
+    /// Whether the node keeps the write as a hint for another node.
+    pub(crate) is_hint: bool,
+}
+
+/// The main events of one operation.
+#[derive(Clone, Debug)]
+pub(crate) struct OperationRecord {
+    pub(crate) request: RequestId,
+    pub(crate) operation: Operation,
+    pub(crate) key: Key,
+    /// The value of a put, or the amount or member of an update.
+    pub(crate) value: Option<Value>,
+    pub(crate) invoked: EntryTime,
+    /// The rule for versions when the operation began.
+    pub(crate) rule: VersionRule,
+    /// The dot of a write that a coordinator has accepted.
+    pub(crate) dot: Option<Dot>,
+    /// The nodes that have stored a write, the earliest first.
+    pub(crate) stored: Vec<Stored>,
+    /// The outcome, once the client has its answer or has given up.
+    pub(crate) returned: Option<(EntryTime, Outcome)>,
+}
+
+impl OperationRecord {
+    /// Creates the record of the operation that begins in `entry`. Returns `None` for any other entry.
+    pub(crate) fn begin(entry: &Entry, rule: VersionRule) -> Option<Self> {
+        let EntryKind::Invoked { request, operation, key, value, .. } = &entry.kind else {
+            return None;
+        };
+        Some(Self {
+            request: *request,
+            operation: *operation,
+            key: key.clone(),
+            value: value.clone(),
+            invoked: EntryTime::of(entry),
+            rule,
+            dot: None,
+            stored: Vec::new(),
+            returned: None,
+        })
+    }
+
+    /// Updates the record with a later entry of its operation.
+    pub(crate) fn observe(&mut self, entry: &Entry) {
+        let time = EntryTime::of(entry);
+        match &entry.kind {
+            EntryKind::Returned { outcome, .. } => self.returned = Some((time, outcome.clone())),
+            EntryKind::Node { event: Event::Coordinating { dot, .. }, .. } => self.dot = *dot,
+            EntryKind::Node {
+                node,
+                event: event @ (Event::Stored { .. } | Event::HintKept { .. }),
+            } => {
+                let is_hint = matches!(event, Event::HintKept { .. });
+                self.stored.push(Stored { node: *node, time, is_hint });
+            }
+            _ => {}
+        }
+    }
+
+    pub(crate) const fn client(&self) -> ClientId {
+        ClientId::of(self.request)
+    }
+
+    pub(crate) fn is_write(&self) -> bool {
+        self.operation != Operation::Get
+    }
+
+    pub(crate) fn outcome(&self) -> Option<&Outcome> {
+        self.returned.as_ref().map(|(_, outcome)| outcome)
+    }
+
+    /// Whether the client has learned that the operation reached its quorum.
+    pub(crate) fn has_succeeded(&self) -> bool {
+        self.outcome().is_some_and(Outcome::is_ok)
+    }
+
+    /// Returns the number of the entry that ended the operation, or `u64::MAX` while the client waits.
+    pub(crate) fn end_number(&self) -> u64 {
+        self.returned.as_ref().map_or(u64::MAX, |(time, _)| time.number)
+    }
+
+    /// Whether this operation had ended when `other` began.
+    pub(crate) fn precedes(&self, other: &Self) -> bool {
+        self.end_number() < other.invoked.number
+    }
+
+    /// Whether `node` had stored the write, or a hint for it, before the entry `before`.
+    pub(crate) fn had_reached(&self, node: NodeId, before: u64) -> bool {
+        self.stored.iter().any(|stored| stored.node == node && stored.time.number < before)
+    }
+
+    /// Lists the replicas that had stored the write before the entry `before`, in the order of their IDs.
+    pub(crate) fn stored_on(&self, before: u64) -> Vec<NodeId> {
+        let stored =
+            self.stored.iter().filter(|stored| !stored.is_hint && stored.time.number < before);
+        let nodes: SortedSet<NodeId> = stored.map(|stored| stored.node).collect();
+        nodes.into_iter().collect()
+    }
+
+    /// Returns the result of a successful read.
+    pub(crate) fn found(&self) -> Option<&Siblings> {
+        match self.outcome()? {
+            Outcome::Answered(Response::Found { siblings, .. }) => Some(siblings),
+            _ => None,
+        }
+    }
+
+    /// Returns the version of an acknowledged write.
+    pub(crate) fn acknowledged(&self) -> Option<&Arc<Version>> {
+        match self.outcome()? {
+            Outcome::Answered(Response::Stored { version }) => Some(version),
+            _ => None,
+        }
+    }
+}
+
+/// The records of the latest operations of all clients.
+#[derive(Clone, Debug)]
+pub(crate) struct OperationLog {
+    /// The records, in the order in which the operations began.
+    records: Vec<OperationRecord>,
+    /// The request of each record. This list is much quicker to search than the records.
+    requests: Vec<RequestId>,
+    rule: VersionRule,
+}
+
+impl OperationLog {
+    /// Returns the records, in the order in which the operations began.
+    pub(crate) fn records(&self) -> &[OperationRecord] {
+        &self.records
+    }
+
+    /// Returns the record of an operation, or `None` if it is no longer kept.
+    pub(crate) fn get(&self, request: RequestId) -> Option<&OperationRecord> {
+        Some(&self.records[self.index_of(request)?])
+    }
+
+    fn index_of(&self, request: RequestId) -> Option<usize> {
+        self.requests.iter().rposition(|other| *other == request)
+    }
+}
+
+impl Observer for OperationLog {
+    fn begin(cluster: &Cluster) -> Self {
+        let rule = VersionRule::of(cluster.settings());
+        Self { records: Vec::new(), requests: Vec::new(), rule }
+    }
+
+    fn observe(&mut self, entry: &Entry, _: &Anomalies) {
+        match &entry.kind {
+            EntryKind::Intervention(Intervention::Settings(settings)) => {
+                self.rule = VersionRule::of(settings);
+            }
+            EntryKind::Invoked { request, .. } => {
+                if self.records.len() == 2 * KEPT {
+                    self.records.drain(..KEPT);
+                    self.requests.drain(..KEPT);
+                }
+                self.records.extend(OperationRecord::begin(entry, self.rule));
+                self.requests.push(*request);
+            }
+            EntryKind::Returned { request, .. }
+            | EntryKind::Node {
+                event:
+                    Event::Coordinating { request, dot: Some(_), .. }
+                    | Event::Stored { request, .. }
+                    | Event::HintKept { request, .. },
+                ..
+            } => {
+                if let Some(index) = self.index_of(*request) {
+                    self.records[index].observe(entry);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn clone_for_checkpoint(&self) -> Self {
+        let first = self.records.len().saturating_sub(KEPT_AT_CHECKPOINT);
+        Self {
+            records: self.records[first..].to_vec(),
+            requests: self.requests[first..].to_vec(),
+            rule: self.rule,
+        }
+    }
+}

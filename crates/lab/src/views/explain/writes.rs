@@ -1,0 +1,281 @@
+//! The reasons for the outcome of a write, and of any operation that has not succeeded.
+
+use ringside_language::{count, text};
+use ringside_sim::{ClientId, Loss, Outcome};
+use ringside_store::settings::Order;
+use ringside_store::{NodeId, Operation, Response, UnavailableReason};
+
+use super::names::{operation_title, payload_name, write_name};
+use super::{Explainer, Explanation, sentences};
+use crate::analysis::delivery::{Arrival, Delivery, DeliveryState, arrivals};
+use crate::format::{capitalised, client_name};
+use crate::observers::{Anomaly, OperationRecord};
+use crate::views::frame::{OperationFrame, Vote};
+use crate::views::ring::list_nodes;
+
+impl Explainer<'_> {
+    /// Lists the reasons for a successful write, the most important first.
+    pub(super) fn write_reasons(&self) -> Vec<String> {
+        let write = &self.analysis.operation;
+        let mut reasons = vec![describe_write_quorum(write, &self.frame)];
+        reasons.extend(self.lost_write_reasons());
+        let (missing, slow): (Vec<_>, Vec<_>) =
+            self.arrivals_at_other_replicas().into_iter().partition(|(_, arrival)| {
+                matches!(
+                    arrival,
+                    Arrival::Hinted { .. }
+                        | Arrival::Undelivered(Delivery { state: DeliveryState::Lost(..), .. })
+                )
+            });
+        reasons.extend(describe_arrivals(&missing, write));
+        if !slow.is_empty() {
+            let nodes: Vec<NodeId> = slow.iter().map(|(node, _)| *node).collect();
+            let nodes = list_nodes(&nodes);
+            reasons.push(text!("The coordinator did not wait for {nodes}."));
+        }
+        reasons
+    }
+
+    /// Finds what has become of a write at the replicas whose votes did not count.
+    pub(super) fn arrivals_at_other_replicas(&self) -> Vec<(NodeId, Arrival)> {
+        let mut nodes = self.frame.nodes_with_vote(&|_| true);
+        // A replica that the coordinator suspects is not asked at all.
+        for hint in &self.frame.hints {
+            if !nodes.contains(&hint.target) {
+                nodes.push(hint.target);
+            }
+        }
+        // A fallback is sent a hint, and not the write itself.
+        nodes.retain(|node| !self.analysis.voters.contains(node) && !self.frame.is_fallback(*node));
+        arrivals(self.lab, &self.analysis.operation, nodes.into_iter().map(|node| (node, u64::MAX)))
+    }
+
+    /// Says how an acknowledged write was lost, if it was.
+    fn lost_write_reasons(&self) -> Vec<String> {
+        let write = &self.analysis.operation;
+        let what = payload_name(write);
+        let reasons = self.analysis.anomalies.iter().find_map(|anomaly| match anomaly {
+            Anomaly::Overwritten { by } => {
+                let who = capitalised(&client_name(ClientId::of(*by)));
+                Some(vec![
+                    text!("{who} had read the same version, and replaced it without having seen {what}."),
+                    text!("A key has only one version here, so one of the two updates is lost.")
+                        .to_owned(),
+                ])
+            }
+            Anomaly::Lost { .. } => {
+                let mut reasons =
+                    vec![text!("In the end, no replica kept {what}.")];
+                if write.rule.order == Order::LastWriteWins {
+                    let rule =
+                        text!("The write with the latest timestamp wins, whatever its writer had read.");
+                    reasons.push(rule.to_owned());
+                }
+                Some(reasons)
+            }
+            _ => None,
+        });
+        reasons.unwrap_or_default()
+    }
+
+    /// Lists the reasons why an operation has failed, has got no answer, or is still in progress.
+    pub(super) fn failure_reasons(&self) -> Vec<String> {
+        let record = &self.analysis.operation;
+        let mut reasons = vec![self.describe_failure()];
+        let lacks_votes = match record.outcome() {
+            Some(Outcome::Answered(Response::Unavailable { cause, .. })) => {
+                *cause == UnavailableReason::Timeout
+            }
+            _ => self.analysis.voters.len() < usize::from(self.frame.needed),
+        };
+        if lacks_votes {
+            reasons.extend(sentences::lost_votes(&self.frame, list_nodes));
+            let slow = self.frame.nodes_with_vote(&|vote| {
+                matches!(vote, Vote::Waiting | Vote::NoAnswerComing | Vote::Late(_))
+            });
+            let nodes = list_nodes(&slow);
+            if !slow.is_empty() {
+                reasons.push(if record.returned.is_some() {
+                    text!("No vote came from {nodes} in time.")
+                } else {
+                    text!("No vote has come from {nodes} yet.")
+                });
+            }
+        }
+        let stored = record.stored_on(u64::MAX);
+        if record.returned.is_some() && !stored.is_empty() {
+            reasons.truncate(Explanation::MAX_REASONS - 1);
+            reasons.push(text!(
+                "{nodes} stored {what} anyway, so a later read may see it.",
+                nodes = list_nodes(&stored),
+                what = payload_name(record)
+            ));
+        }
+        reasons
+    }
+
+    fn describe_failure(&self) -> String {
+        let record = &self.analysis.operation;
+        let operation = capitalised(&operation_title(record));
+        let needed = self.frame.needed;
+        let votes = self.frame.counted_votes.iter();
+        // Votes can still arrive after the client has given up.
+        let ended_at = self.frame.outcome.as_ref().map_or(self.lab.now(), |outcome| outcome.at);
+        let got = votes.filter(|vote| vote.at <= ended_at).count();
+        let too_few = |needed: u16, got: usize| {
+            count!(
+                needed,
+                "{operation} needed # vote, and got {got}.",
+                "{operation} needed # votes, and got {got}."
+            )
+        };
+        match record.outcome() {
+            Some(Outcome::Answered(Response::Unavailable { cause, answered, needed, .. })) => {
+                match cause {
+                    UnavailableReason::Timeout => too_few(*needed, usize::from(*answered)),
+                    UnavailableReason::TooFewNodes => count!(
+                        *needed,
+                        "{operation} needed # vote, but too few replicas could be asked.",
+                        "{operation} needed # votes, but too few replicas could be asked."
+                    ),
+                    UnavailableReason::Overloaded => {
+                        text!("The coordinator had too many operations in progress.").to_owned()
+                    }
+                    UnavailableReason::WrongType => text!("The key has another type.").to_owned(),
+                }
+            }
+            Some(Outcome::Refused) => {
+                text!("No node accepted it, so no replica was asked.").to_owned()
+            }
+            Some(_) if needed == 0 => text!("No node began to coordinate it in time.").to_owned(),
+            Some(_) if got < usize::from(needed) => too_few(needed, got),
+            Some(_) => text!(
+                "{operation} reached its quorum, but no reply reached {who} in time.",
+                who = client_name(record.client())
+            ),
+            None if needed == 0 => {
+                text!("No node has begun to coordinate the request yet.").to_owned()
+            }
+            None if got < usize::from(needed) => count!(
+                needed,
+                "{operation} needs # vote, and has {got} so far.",
+                "{operation} needs # votes, and has {got} so far."
+            ),
+            None => text!("{operation} has its quorum, but the reply has not arrived yet."),
+        }
+    }
+}
+
+/// Says which votes made a write succeed.
+pub(super) fn describe_write_quorum(record: &OperationRecord, frame: &OperationFrame) -> String {
+    let fallbacks = frame.voting_fallbacks();
+    if !fallbacks.is_empty() {
+        let write = capitalised(&write_name(record));
+        let nodes = list_nodes(&fallbacks);
+        return count!(
+            fallbacks.len() as u64,
+            "{write} succeeded with a sloppy quorum: the fallback {nodes} voted.",
+            "{write} succeeded with a sloppy quorum: the fallbacks {nodes} voted."
+        );
+    }
+    let nodes = list_nodes(&frame.voters());
+    let what = payload_name(record);
+    let write = operation_title(record);
+    match frame.level {
+        // A delete or an update has no value to name.
+        _ if record.operation != Operation::Put => text!(
+            "{write} needed W = {needed}, and {nodes} stored it.",
+            write = capitalised(&write),
+            needed = frame.needed
+        ),
+        Some(level) => text!("{nodes} stored {what}, so {write} succeeded at {level}."),
+        None => {
+            text!(
+                "{nodes} stored {what}, so {write} succeeded with W = {needed}.",
+                needed = frame.needed
+            )
+        }
+    }
+}
+
+/// Says why nodes lacked a write, with one sentence for all the nodes that have the same cause.
+pub(super) fn describe_arrivals(
+    arrivals: &[(NodeId, Arrival)],
+    write: &OperationRecord,
+) -> Vec<String> {
+    let what = payload_name(write);
+    let mut groups: Vec<(Cause, Vec<NodeId>)> = Vec::new();
+    for &(node, arrival) in arrivals {
+        let cause = Cause::of(arrival);
+        match groups.iter_mut().find(|(other, _)| *other == cause) {
+            Some((_, nodes)) => nodes.push(node),
+            None => groups.push((cause, vec![node])),
+        }
+    }
+    groups.iter().map(|(cause, nodes)| cause.describe(nodes, &what)).collect()
+}
+
+/// The reason why a node lacked a write, without its times.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Cause {
+    /// The write reached a voter of a read only after the voter had answered, if at all.
+    Late,
+    Lost(Loss),
+    Wiped,
+    Discarded,
+    Suspected,
+    NotAsked,
+    Unknown,
+}
+
+impl Cause {
+    const fn of(arrival: Arrival) -> Self {
+        match arrival {
+            Arrival::Undelivered(Delivery { state: DeliveryState::Lost(loss, _), .. }) => {
+                Self::Lost(loss)
+            }
+            Arrival::Undelivered(_) => Self::Late,
+            Arrival::Wiped { .. } => Self::Wiped,
+            Arrival::Stored(_) => Self::Discarded,
+            Arrival::Hinted { .. } => Self::Suspected,
+            Arrival::NotAsked => Self::NotAsked,
+            Arrival::Unknown => Self::Unknown,
+        }
+    }
+
+    fn describe(self, nodes: &[NodeId], what: &str) -> String {
+        let node_count = nodes.len() as u64;
+        let nodes = list_nodes(nodes);
+        match self {
+            Self::Late => text!("When {nodes} answered, {what} was still on its way there."),
+            Self::Lost(Loss::Cut) => text!("A partition kept {what} from reaching {nodes}."),
+            Self::Lost(Loss::Down) => count!(
+                node_count,
+                "{nodes} was down when {what} arrived.",
+                "{nodes} were down when {what} arrived."
+            ),
+            Self::Lost(Loss::Chance) => text!("The network lost {what} on its way to {nodes}."),
+            Self::Lost(Loss::Dropped) => {
+                text!("On its way to {nodes}, {what} was dropped on purpose.")
+            }
+            Self::Lost(Loss::Full) => count!(
+                node_count,
+                "{nodes} had a full mailbox when {what} arrived.",
+                "{nodes} had full mailboxes when {what} arrived."
+            ),
+            Self::Wiped => count!(
+                node_count,
+                "{nodes} had stored {what}, but then lost its disk.",
+                "{nodes} had stored {what}, but then lost their disks."
+            ),
+            Self::Discarded => text!("{nodes} had received {what}, but had not kept it."),
+            Self::Suspected => text!("{nodes} seemed to be down, so {what} was not sent there."),
+            Self::NotAsked => count!(
+                node_count,
+                "{nodes} was not among the replicas that {what} was sent to.",
+                "{nodes} were not among the replicas that {what} was sent to."
+            ),
+            Self::Unknown => text!("{nodes} did not have {what}."),
+        }
+    }
+}
