@@ -99,7 +99,7 @@ pub struct Snapshot {
     pub view_frame: ViewFrame,
     /// The description of the open view, from which the guide makes the view model's caption. It is the ring's caption
     /// unless the view has its own.
-    pub(crate) caption: Caption,
+    pub caption: Caption,
     /// The editor of a typed example, while it is open.
     pub example: Option<Rc<ExampleFrame>>,
     /// The open lesson.

@@ -19,15 +19,19 @@ fn merkle(tab: &Tab) -> Rc<MerkleFrame> {
     frame.clone()
 }
 
-/// Watches until the roots are equal again, and returns each caption with the real time at which it came.
+/// Watches until the roots are equal again, and returns each of the view's captions with the real time at which it
+/// came. While a story is told, the app shows the story's steps instead.
 fn watch_repair(tab: &mut Tab) -> Vec<(String, f64)> {
     let mut seen: Vec<(String, f64)> = Vec::new();
     for _ in 0..1_000 {
-        if seen.last().is_none_or(|(last, _)| *last != tab.caption()) {
-            seen.push((tab.caption(), tab.real_time_ms()));
-            assert_readable(tab, &tab.caption());
+        let model = tab.model();
+        let caption =
+            format!("{} {}", model.snapshot.caption.headline, model.snapshot.caption.detail);
+        if seen.last().is_none_or(|(last, _)| *last != caption) {
+            assert_readable(tab, &caption);
+            seen.push((caption.clone(), tab.real_time_ms()));
         }
-        if tab.caption().ends_with("Now both trees have the same root.") {
+        if caption.ends_with("Now both trees have the same root.") {
             return seen;
         }
         tab.frame();
