@@ -30,14 +30,13 @@ const SCENES = [
   { name: 'the scenario `healthy`', address: '#?scenario=healthy', limits: { 4: 40 } },
   { name: '10 nodes, with about 300 messages in flight', nodes: 10, rate: 480, limits: { 1: 5, 4: 12 } },
   { name: '100 nodes, with about 2,000 messages in flight', nodes: 100, rate: 3_200, limits: { 1: 12 } },
-  // Two seconds of this run are some 15,000 events.
-  { name: 'the zoomable diagram, 2 s of 10 nodes', nodes: 10, rate: 480, wider: 4, limits: { 1: 12 } },
+  { name: '"All messages", 10 nodes under load', nodes: 10, rate: 480, showsAllMessages: true, limits: { 1: 12 } },
 ];
 
 /** The views at real time: the key of each, the changes to the healthy scenario, the throttle, and the aim. */
 const VIEWS = [
   ...Object.entries({ Messages: 'd', Versions: 'v', 'Merkle trees': 'h', Staleness: 's', Compare: 'c', 'Hash ring': 'k', Gossip: 'g', Twins: 't' }).map(
-    ([name, key]) => ({ name, key, changes: { 'store.gossip.on': true, 'store.anti_entropy.on': true }, throttle: 4, aim: '25 ms' }),
+    ([name, key]) => ({ name, key, changes: { 'store.gossip.on': true, 'store.anti_entropy.on': true }, throttle: 4, aim: name === 'Messages' ? '16 ms' : '25 ms' }),
   ),
   { name: 'Staleness at 200 requests a second', key: 's', changes: { 'load.rate': 200 }, throttle: 4, aim: '50 frames a second' },
   { name: 'Messages with 10 nodes under load', key: 'd', crowd: { nodes: 10, rate: 480 }, throttle: 1, aim: '12 ms' },
@@ -123,10 +122,9 @@ async function traceFrames(browser, page) {
 /** Measures the frames of a scene. */
 async function frames(browser, base, scene, throttle) {
   const { page } = await open(browser, base, scene.address ?? crowded(scene), { throttle });
-  if (scene.wider) {
+  if (scene.showsAllMessages) {
     await page.getByRole('tab', { name: 'Messages', exact: true }).click();
-    await button(page, 'Details').click();
-    for (let step = 0; step < scene.wider; step += 1) await button(page, 'Wider window').click();
+    await button(page, 'All messages').click();
   }
   const work = await traceFrames(browser, page);
   await page.context().close();

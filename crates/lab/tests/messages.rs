@@ -1,10 +1,10 @@
 //! Sequences of messages, compared with what the simulator carries.
 
-use ringside_lab::messages::related_operations;
+use ringside_lab::messages::{Page, PagePosition, page_of, related_operations};
 use ringside_lab::pace::is_under_way;
 use ringside_lab::timeline::Timeline;
 use ringside_lab::{
-    Anomaly, BuiltIn, Contents, EntryKind, Focus, Instant, Lab, Operation, RequestId,
+    Anomaly, BuiltIn, Contents, EntryKind, Focus, Instant, Lab, MessageKind, Operation, RequestId,
 };
 
 fn open(name: &str) -> Timeline {
@@ -46,9 +46,10 @@ fn a_sequence_foresees_each_message_with_its_contents() {
                 for (flight, contents, _) in
                     flights.filter(|(flight, ..)| flight.request == request)
                 {
-                    let is_drawn = foreseen.messages.iter().any(|arrow| {
+                    let is_drawn = foreseen.arrows().any(|arrow| {
                         let is_unread = arrow.contents == Contents::Other;
-                        (arrow.from, arrow.to, arrow.sent) == (flight.from, flight.to, flight.sent)
+                        let sent = arrow.sent.map(|(_, at)| at);
+                        (arrow.from, arrow.to, sent) == (flight.from, flight.to, Some(flight.sent))
                             && (arrow.contents == contents || is_unread)
                     });
                     assert!(
@@ -59,7 +60,7 @@ fn a_sequence_foresees_each_message_with_its_contents() {
                 timeline.step();
             }
             let afterwards = timeline.messages(&[request]);
-            assert!(foreseen.messages.starts_with(&afterwards.messages), "{name}");
+            assert!(foreseen.steps.starts_with(&afterwards.steps), "{name}");
             assert_eq!(foreseen.operations[0].outcome, afterwards.operations[0].outcome, "{name}");
         }
     }
@@ -92,4 +93,41 @@ fn a_stale_read_comes_with_the_write_that_it_missed() {
     assert!(write.outcome.as_ref().is_some_and(|outcome| outcome.ok && outcome.at <= read.invoked));
     let returned = read.outcome.expect("it has ended").versions;
     assert!(returned.iter().all(|version| version.value != write.value));
+}
+
+#[test]
+fn the_pages_of_a_run_have_each_message_once_even_where_the_journal_has_forgotten_it() {
+    let is_wanted = |kind| kind == MessageKind::Repair || kind == MessageKind::HandOff;
+    let end = Instant::from_us(100_000_000);
+    let mut timeline = open("chaos");
+    let mut expected = Vec::new();
+    timeline.lab().clone().advance_with(end, u64::MAX, &mut |entry| {
+        if let EntryKind::Delivered { message } | EntryKind::Lost { message, .. } = &entry.kind
+            && is_wanted(message.kind)
+        {
+            expected.push(entry.number);
+        }
+    });
+    timeline.advance_to(end);
+    let oldest_entry = timeline.lab().journal(0..u64::MAX).next().expect("an entry").number;
+    assert!(expected.len() > 30 && expected[0] < oldest_entry, "{expected:?}, {oldest_entry}");
+    let messages = |page: &Page| -> Vec<u64> {
+        let steps = page.data.steps.iter().filter(|step| step.arrow().is_some());
+        steps.map(|step| step.entry_number).collect()
+    };
+
+    let mut page = page_of(&timeline, PagePosition::Latest, &is_wanted);
+    let mut found = messages(&page);
+    while let Some(position) = page.earlier {
+        page = page_of(&timeline, position, &is_wanted);
+        found.splice(..0, messages(&page));
+    }
+    assert_eq!(found, expected, "backwards");
+
+    let mut found = messages(&page);
+    while let Some(position) = page.later {
+        page = page_of(&timeline, position, &is_wanted);
+        found.extend(messages(&page));
+    }
+    assert_eq!(found, expected, "forwards");
 }

@@ -1,7 +1,7 @@
-//! Sequence diagrams that include messages which are still to come.
+//! The messages of a few operations, including those that are still to come.
 
-use ringside_sim::Entry;
-use ringside_store::{Duration, RequestId};
+use ringside_sim::{Entry, EntryKind};
+use ringside_store::{Duration, Event, RequestId};
 
 use super::Timeline;
 use crate::lab::Lab;
@@ -12,32 +12,109 @@ use crate::views::messages::{MessagesData, build};
 const MAX_LOOKAHEAD_ENTRIES: u64 = 30_000;
 /// The virtual time by which that copy advances in each step.
 const LOOKAHEAD_STEP: Duration = Duration::from_ms(20);
+/// The maximum number of handoffs and Merkle exchanges that are shown with the operations.
+const MAX_BACKGROUND_TASKS: usize = 4;
 
 impl Timeline {
-    /// Returns the sequence of some operations. It leaves out those whose beginnings the journal no longer has.
+    /// Returns the steps of some operations on one key, and the faults among them. It leaves out the operations whose
+    /// beginnings the journal no longer has. It adds the handoffs and Merkle exchanges that carry the key, up to the
+    /// key's next operation.
     ///
     /// If an operation is under way, a copy of the run goes on to its end. The run itself does not move.
     pub fn messages(&mut self, requests: &[RequestId]) -> MessagesData {
-        let mut entries: Vec<Vec<Entry>> =
-            requests.iter().map(|request| self.lab().entries_of(*request)).collect();
-        let is_under_way =
-            |lab: &Lab| requests.iter().any(|request| pace::is_under_way(lab, *request));
-        if is_under_way(self.lab()) {
-            let mut ahead = self.snapshot();
+        let mut tasks = operation_entries(self.lab(), requests);
+        let Some(EntryKind::Invoked { key, .. }) = tasks.first().map(|entries| &entries[0].kind)
+        else {
+            return MessagesData::default();
+        };
+        let beginnings = || tasks.iter().map(|entries| entries[0].number);
+        let start = beginnings().min().unwrap_or_default();
+        let last_beginning = beginnings().max().unwrap_or_default();
+        let entries = self.lab().journal(start..u64::MAX).take_while(|entry| {
+            entry.number <= last_beginning
+                || !matches!(&entry.kind, EntryKind::Invoked { key: other, .. } if other == key)
+        });
+        let background = entries.filter_map(|entry| match &entry.kind {
+            EntryKind::Node {
+                event:
+                    Event::HandingOff { cause: task, key: carried, .. }
+                    | Event::Exchanged { exchange: task, key: carried, changed: true, .. },
+                ..
+            } if carried == key => Some(*task),
+            _ => None,
+        });
+        let background = background_entries(self.lab(), background.collect());
+        tasks.extend(background);
+        self.foresee(tasks, start, start)
+    }
+
+    /// Returns the steps of some operations of a typed example, like [`Timeline::messages`]. The reader has typed each
+    /// fault and each Merkle exchange, so all of them up to the present moment are included.
+    pub fn example_messages(&mut self, requests: &[RequestId], key: &str) -> MessagesData {
+        let mut tasks = operation_entries(self.lab(), requests);
+        let start = tasks.iter().map(|entries| entries[0].number).min().unwrap_or_default();
+        let background = self.lab().journal(start..u64::MAX).filter_map(|entry| {
+            let EntryKind::Node { event, .. } = &entry.kind else { return None };
+            match event {
+                Event::HandingOff { cause, key: carried, .. } if carried.name() == key => {
+                    Some(*cause)
+                }
+                Event::ExchangeBegan { exchange, .. } => Some(*exchange),
+                _ => None,
+            }
+        });
+        tasks.extend(background_entries(self.lab(), background.collect()));
+        self.foresee(tasks, start, self.lab().entries_written())
+    }
+
+    /// Builds the steps of tasks up to their ends. Faults are included from the entry `start` up to the last step, or
+    /// up to the entry `least_end` if that is later.
+    fn foresee(&mut self, mut tasks: Vec<Vec<Entry>>, start: u64, least_end: u64) -> MessagesData {
+        let ids: Vec<RequestId> =
+            tasks.iter().filter_map(|entries| entries[0].kind.task()).collect();
+        let is_under_way = |lab: &Lab| ids.iter().any(|id| pace::is_under_way(lab, *id));
+        let mut ahead = is_under_way(self.lab()).then(|| self.snapshot());
+        if let Some(ahead) = &mut ahead {
             let stop = ahead.entries_written() + MAX_LOOKAHEAD_ENTRIES;
-            while is_under_way(&ahead) && ahead.entries_written() < stop {
+            while is_under_way(ahead) && ahead.entries_written() < stop {
                 ahead.advance_with(
                     ahead.now() + LOOKAHEAD_STEP,
                     MAX_LOOKAHEAD_ENTRIES,
                     &mut |entry| {
-                        let request = entry.kind.request();
-                        if let Some(index) = requests.iter().position(|own| Some(*own) == request) {
-                            entries[index].push(entry.clone());
+                        let task = entry.kind.task();
+                        if let Some(index) = ids.iter().position(|id| Some(*id) == task) {
+                            tasks[index].push(entry.clone());
                         }
                     },
                 );
             }
         }
-        build::messages_data(&entries)
+        let mut data = build::messages_data(self.lab(), &tasks);
+        let furthest = ahead.as_ref().unwrap_or(self.lab());
+        let last_step = data.steps.last().map_or(0, |step| step.entry_number);
+        data.add_anomalies(furthest);
+        data.add_faults(furthest, start..last_step.max(least_end));
+        data
     }
+}
+
+/// Lists the entries of each operation whose beginning is still known.
+fn operation_entries(lab: &Lab, requests: &[RequestId]) -> Vec<Vec<Entry>> {
+    let has_beginning = |entries: &Vec<Entry>| {
+        matches!(entries.first(), Some(Entry { kind: EntryKind::Invoked { .. }, .. }))
+    };
+    requests.iter().map(|request| lab.entries_of(*request)).filter(has_beginning).collect()
+}
+
+/// Lists the entries of each of the last few of some background tasks, all of which have entries in the journal.
+fn background_entries(lab: &Lab, mut tasks: Vec<RequestId>) -> Vec<Vec<Entry>> {
+    let mut found = Vec::new();
+    while found.len() < MAX_BACKGROUND_TASKS
+        && let Some(task) = tasks.pop()
+    {
+        tasks.retain(|other| *other != task);
+        let entries = lab.journal(0..u64::MAX).filter(|entry| entry.kind.task() == Some(task));
+        found.push(entries.cloned().collect());
+    }
+    found
 }

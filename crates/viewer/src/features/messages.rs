@@ -1,42 +1,68 @@
-//! The Messages view: a sequence diagram of the selected operation, together with the operations that explain its
-//! result.
+//! The Messages view: the messages of the selected operation and of those that explain its result, the messages of a
+//! typed example, or one page of all messages of the run.
 
-use std::convert::Infallible;
 use std::rc::Rc;
 
-use ringside_lab::answers::KeyHoldings;
-use ringside_lab::answers::holdings_of;
+use ringside_lab::answers::{KeyHoldings, holdings_of};
 use ringside_lab::frame::OperationFrame;
-use ringside_lab::messages::MessagesData;
-use ringside_lab::messages::related_operations;
+use ringside_lab::messages::{
+    MessagesData, Page, PagePosition, Step, StepKind, page_of, related_operations,
+};
 use ringside_lab::ring::Caption;
-use ringside_lab::{Anomaly, Contents, NodeId, Operation, RequestId};
+use ringside_lab::{Contents, Lab, MessageKind, NodeId, Operation, RequestId};
 use ringside_language::text;
 
 use super::{Feature, Snapshot, ViewFrame};
 use crate::format;
 use crate::guide::ExamplePosition;
+use crate::message::AllMessagesMessage;
 use crate::session::{Change, Session};
+use crate::state::family::{Family, FamilySet};
+use crate::state::layout::SidePanel;
 use crate::state::offer::Offer;
 use crate::state::view::ViewKind;
 
+/// The real time for which the latest page stands still while time runs, in milliseconds.
+const PAGE_INTERVAL_MS: f64 = 400.0;
+/// The size of a cluster up to which each node has a lane on every page, so that the lanes keep their places.
+const MAX_STEADY_LANES: usize = 10;
+
 /// The data that the Messages view draws.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct MessagesFrame {
-    /// The operations with their messages. There are none before the first request.
+    /// The steps. There are none before the first request.
     pub sequence: Rc<MessagesData>,
     /// The operation that the picture is about.
     pub selected_request: Option<RequestId>,
-    /// Whether the selected operation is a stale read.
-    pub is_selected_read_stale: bool,
     /// The previous and the next operation.
     pub neighbours: [Option<RequestId>; 2],
-    /// The replicas of the selected key. Normally a node gets a lane in the diagram only if it sends or receives a
-    /// message. There are two cases in which these replicas get lanes even without messages: in a typed example, and
-    /// when the diagram would otherwise have no nodes.
-    pub replicas: Vec<NodeId>,
-    /// In a typed example: the versions of the key that the nodes hold now, and the sides of any partition.
-    pub example_state: Option<(KeyHoldings, Vec<Vec<NodeId>>)>,
+    /// The nodes that get a lane even if they neither send nor receive a message.
+    pub idle_nodes: Vec<NodeId>,
+    /// In a typed example: the versions of the key that the nodes hold now.
+    pub holdings: Option<KeyHoldings>,
+    /// The state of the buttons of "All messages", if the steps are one of its pages.
+    pub paging: Option<Paging>,
+}
+
+/// The state of the buttons of "All messages".
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Paging {
+    /// The previous page, if there is one.
+    pub earlier: Option<PagePosition>,
+    /// The next page, if there is one.
+    pub later: Option<PagePosition>,
+    /// The families of messages that are shown.
+    pub families: FamilySet,
+}
+
+/// A page of "All messages" as it is shown.
+#[derive(Debug)]
+struct ShownPage {
+    frame: Rc<MessagesFrame>,
+    caption: Caption,
+    /// The length of the journal and the real time, in milliseconds, when the page was built.
+    entries_written: u64,
+    built_ms: f64,
 }
 
 /// The values that determine whether the cached `MessagesData` is still valid. The current time is not among them,
@@ -50,14 +76,23 @@ struct CacheKey {
     /// How many hints the operation has. A coordinator may create a hint long after the operation's other messages
     /// have arrived, and the hint adds messages.
     hint_count: usize,
+    /// How many messages have carried keys in the background. Some of them may belong in the picture.
+    background_count: u64,
 }
 
 /// The feature that builds the Messages view.
 #[derive(Debug, Default)]
 pub struct Messages {
     cached_sequence: Option<(CacheKey, Rc<MessagesData>)>,
-    /// The cached messages of a typed example, with the position in the example that they were built for.
-    cached_example_sequence: Option<(ExamplePosition, Rc<MessagesData>)>,
+    /// The cached messages of a typed example, with the position in the example and the progress of the run that they
+    /// were built for.
+    cached_example_sequence: Option<((ExamplePosition, u64), Rc<MessagesData>)>,
+    /// The page of "All messages", or `None` while the view shows operations.
+    page_position: Option<PagePosition>,
+    cached_page: Option<ShownPage>,
+    families: FamilySet,
+    /// Whether the card "Why?" was open at the last snapshot.
+    was_why_open: bool,
 }
 
 impl Messages {
@@ -69,6 +104,9 @@ impl Messages {
             has_ended: operation.outcome.is_some(),
             anomaly_count: operation.anomalies.len(),
             hint_count: operation.hints.len(),
+            background_count: message_event_count(session.lab(), |kind| {
+                matches!(kind, MessageKind::HandOff | MessageKind::TreeVersions)
+            }),
         };
         self.cached_sequence.take_if(|(cached_key, _)| *cached_key != cache_key);
         let (_, sequence) = self.cached_sequence.get_or_insert_with(|| {
@@ -87,42 +125,64 @@ impl Messages {
         position: ExamplePosition,
     ) {
         let Some(requests) = position.requests() else { return };
-        self.cached_example_sequence.take_if(|(cached_position, _)| *cached_position != position);
-        let (_, sequence) = self
-            .cached_example_sequence
-            .get_or_insert_with(|| (position, Rc::new(session.run.timeline.messages(&requests))));
-        // Give each value in the diagram its own colour and shape.
-        session.assign_value_marks(snapshot, &carried_values(sequence));
+        let key = session.selection.key.clone();
         let lab = session.lab();
-        let operation =
-            snapshot.frame.operation.as_ref().filter(|_| session.selection.operation.is_some());
-        let holdings = holdings_of(lab, &session.selection.key);
+        let progress = message_event_count(lab, |kind| Family::of(kind) != Family::Gossip)
+            + lab.interventions().next_back().map_or(0, |entry| entry.number + 1);
+        let cache_key = (position, progress);
+        self.cached_example_sequence.take_if(|(cached_key, _)| *cached_key != cache_key);
+        let (_, sequence) = self.cached_example_sequence.get_or_insert_with(|| {
+            let mut sequence = session.run.timeline.example_messages(&requests, &key);
+            add_hidden_requests(&mut sequence.steps, &cache_key.0);
+            (cache_key, Rc::new(sequence))
+        });
+        // Give each value in the picture its own colour and shape.
+        session.assign_value_marks(snapshot, &carried_values(sequence));
+        let holdings = holdings_of(session.lab(), &key);
+        let relevant = holdings.nodes.iter().filter(|held| holdings.is_relevant(held));
+        let hint_holders = holdings.hints.iter().map(|hint| hint.holder);
+        let idle_nodes = relevant.map(|held| held.node).chain(hint_holders);
         snapshot.view_frame = ViewFrame::Messages(Rc::new(MessagesFrame {
             sequence: sequence.clone(),
-            selected_request: operation.map(|operation| operation.request),
-            is_selected_read_stale: is_stale(operation),
-            neighbours: [None; 2],
-            replicas: holdings.replicas.clone(),
-            example_state: Some((holdings, lab.sides())),
+            selected_request: session.selection.operation,
+            idle_nodes: idle_nodes.filter(|node| node.person().is_none()).collect(),
+            holdings: Some(holdings),
+            ..MessagesFrame::default()
         }));
     }
-}
 
-impl Feature for Messages {
-    type Message = Infallible;
-
-    fn on_change(&mut self, _session: &mut Session, _change: Change) {
-        *self = Self::default();
+    /// Shows a page of "All messages". Only the latest page changes as the run goes on.
+    fn show_page(&mut self, session: &Session, snapshot: &mut Snapshot, position: PagePosition) {
+        let entries_written = session.lab().entries_written();
+        let now_ms = session.now_ms();
+        self.cached_page.take_if(|page| {
+            let is_due = !session.is_playing() || now_ms - page.built_ms >= PAGE_INTERVAL_MS;
+            position == PagePosition::Latest && page.entries_written != entries_written && is_due
+        });
+        let families = self.families;
+        let page = self.cached_page.get_or_insert_with(|| {
+            let is_wanted = |kind| families.contains(Family::of(kind));
+            let page = page_of(&session.run.timeline, position, &is_wanted);
+            if page.later.is_none() {
+                self.page_position = Some(PagePosition::Latest);
+            }
+            let nodes = &snapshot.frame.nodes;
+            let steady_nodes = if nodes.len() <= MAX_STEADY_LANES { &nodes[..] } else { &[] };
+            let caption = page_caption(&page);
+            let frame = Rc::new(MessagesFrame {
+                paging: Some(Paging { earlier: page.earlier, later: page.later, families }),
+                sequence: Rc::new(page.data),
+                idle_nodes: steady_nodes.iter().map(|node| node.id).collect(),
+                ..MessagesFrame::default()
+            });
+            ShownPage { frame, caption, entries_written, built_ms: now_ms }
+        });
+        snapshot.caption = page.caption.clone();
+        snapshot.view_frame = ViewFrame::Messages(page.frame.clone());
     }
 
-    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
-        if session.layout.view != ViewKind::Messages {
-            *self = Self::default();
-            return;
-        }
-        if let Some(position) = session.guide.example().cloned() {
-            return self.show_example(session, snapshot, position);
-        }
+    /// Shows the selected operation, or else the latest operation that was answered.
+    fn show_operation(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
         let latest_answered_operation =
             || session.run.operation(session.run.timeline.latest_answered(None)?);
         let operation = snapshot.frame.operation.clone().or_else(latest_answered_operation);
@@ -145,34 +205,86 @@ impl Feature for Messages {
         if operation.is_none() && key_frame.is_some() {
             session.add_offers(snapshot, vec![Offer::Write, Offer::Read]);
         }
+        let replicas = key_frame.iter().flat_map(|key_frame| &key_frame.replicas);
+        let has_messages = sequence.arrows().next().is_some();
         snapshot.view_frame = ViewFrame::Messages(Rc::new(MessagesFrame {
             sequence,
             selected_request: operation.as_ref().map(|operation| operation.request),
-            is_selected_read_stale: is_stale(operation.as_ref()),
-            neighbours: operation
-                .as_ref()
-                .map(|operation| operation.neighbours)
-                .unwrap_or_default(),
-            replicas: key_frame
-                .iter()
-                .flat_map(|key_frame| &key_frame.replicas)
-                .map(|replica| replica.node)
-                .collect(),
-            example_state: None,
+            neighbours: operation.map(|operation| operation.neighbours).unwrap_or_default(),
+            idle_nodes: if has_messages {
+                Vec::new()
+            } else {
+                replicas.map(|replica| replica.node).collect()
+            },
+            ..MessagesFrame::default()
         }));
     }
 }
 
-fn is_stale(operation: Option<&OperationFrame>) -> bool {
-    operation.is_some_and(|operation| {
-        operation.anomalies.iter().any(|anomaly| matches!(anomaly, Anomaly::Stale { .. }))
-    })
+impl Feature for Messages {
+    type Message = AllMessagesMessage;
+
+    fn handle(&mut self, _session: &mut Session, message: AllMessagesMessage) {
+        match message {
+            AllMessagesMessage::Show(shows_all) => {
+                self.page_position = shows_all.then_some(PagePosition::Latest);
+            }
+            AllMessagesMessage::TurnTo(position) => self.page_position = Some(position),
+            AllMessagesMessage::ToggleFamily(family) => {
+                self.families = self.families.toggled(family);
+            }
+        }
+        self.cached_page = None;
+    }
+
+    fn on_change(&mut self, _session: &mut Session, change: Change) {
+        self.cached_sequence = None;
+        self.cached_example_sequence = None;
+        self.cached_page = None;
+        let keeps_paging = self.page_position.is_some() && change != Change::Run;
+        self.page_position = keeps_paging.then_some(PagePosition::Latest);
+    }
+
+    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+        if session.layout.view != ViewKind::Messages {
+            *self = Self { families: self.families, ..Self::default() };
+            return;
+        }
+        // The card "Why?" opens beside the operation that it explains.
+        let is_why_open = session.layout.panel == Some(SidePanel::Why);
+        if is_why_open && !self.was_why_open {
+            self.page_position = None;
+        }
+        self.was_why_open = is_why_open;
+        match (session.guide.example().cloned(), self.page_position) {
+            (Some(position), _) => self.show_example(session, snapshot, position),
+            (None, Some(position)) => self.show_page(session, snapshot, position),
+            (None, None) => self.show_operation(session, snapshot),
+        }
+    }
+}
+
+/// Counts how often messages of some kinds have been sent, delivered or lost.
+fn message_event_count(lab: &Lab, is_counted: fn(MessageKind) -> bool) -> u64 {
+    let counts = lab.cluster().journal().messages();
+    let indices =
+        MessageKind::ALL.into_iter().filter(|kind| is_counted(*kind)).map(|kind| kind as usize);
+    indices.map(|index| counts.sent[index] + counts.delivered[index] + counts.lost[index]).sum()
+}
+
+/// Inserts a step for each request of an example whose answer is hidden.
+fn add_hidden_requests(steps: &mut Vec<Step>, position: &ExamplePosition) {
+    for &(at, request) in position.hidden_requests() {
+        let index = steps.partition_point(|step| step.at <= at);
+        let entry_number = steps[..index].last().map_or(0, |previous| previous.entry_number);
+        steps.insert(index, Step { entry_number, at, kind: StepKind::Hidden(request) });
+    }
 }
 
 /// Lists the values that the messages carry.
 fn carried_values(sequence: &MessagesData) -> Vec<&str> {
     let mut values = Vec::new();
-    for message in &sequence.messages {
+    for message in sequence.arrows() {
         match &message.contents {
             Contents::Value(value) => values.push(value.as_str()),
             Contents::Siblings(one, other) => values.extend([one.as_str(), other.as_str()]),
@@ -182,8 +294,21 @@ fn carried_values(sequence: &MessagesData) -> Vec<&str> {
     values
 }
 
+fn page_caption(page: &Page) -> Caption {
+    let [from, to] = page.times.map(format::moment);
+    if page.data.arrows().next().is_none() {
+        let headline = text!("No message of these kinds arrived from {from} to {to}.");
+        return Caption::new(headline, text!("Choose other kinds, or another page."));
+    }
+    Caption::new(text!("Messages from {from} to {to}."), reading_hint())
+}
+
+fn reading_hint() -> &'static str {
+    text!("Time runs to the right, and each arrow is one message.")
+}
+
 fn caption(operation: Option<&OperationFrame>) -> Caption {
-    let detail = text!("Time runs to the right, and each arrow is one message.");
+    let detail = reading_hint();
     let Some(operation) = operation else {
         return Caption::new(text!("No request has been made yet."), detail);
     };

@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use ringside_lab::RequestId;
 use ringside_lab::ring::Caption;
+use ringside_lab::{Instant, RequestId};
 
 use super::{Guide, State};
 
@@ -13,6 +13,7 @@ pub(crate) struct ExamplePosition {
     line: u32,
     is_presenting: bool,
     requests: Option<Rc<[RequestId]>>,
+    hidden_requests: Vec<(Instant, RequestId)>,
 }
 
 impl ExamplePosition {
@@ -31,6 +32,11 @@ impl ExamplePosition {
     pub(crate) fn requests(&self) -> Option<Rc<[RequestId]>> {
         self.requests.clone()
     }
+
+    /// Returns the requests that the Messages view draws as question marks, each with the last moment before it begins.
+    pub(crate) fn hidden_requests(&self) -> &[(Instant, RequestId)] {
+        &self.hidden_requests
+    }
 }
 
 impl Guide {
@@ -45,7 +51,8 @@ impl Guide {
     /// Opens a typed example before its first line. Any story must have been closed.
     pub(crate) fn begin_example(&mut self, is_presenting: bool) {
         debug_assert!(self.story().is_none(), "the story would not give the speed back");
-        let position = ExamplePosition { line: 0, is_presenting, requests: None };
+        let position =
+            ExamplePosition { line: 0, is_presenting, requests: None, hidden_requests: Vec::new() };
         self.state = State::Example(position, None);
     }
 
@@ -60,6 +67,13 @@ impl Guide {
         if let State::Example(position, _) = &mut self.state {
             position.line = line;
             position.requests = requests;
+        }
+    }
+
+    /// Sets the [`ExamplePosition::hidden_requests`] of the open example.
+    pub(crate) fn show_hidden_requests(&mut self, requests: Vec<(Instant, RequestId)>) {
+        if let State::Example(position, _) = &mut self.state {
+            position.hidden_requests = requests;
         }
     }
 

@@ -15,7 +15,8 @@ pub use advisor::{AdvisorMessage, Field, LatencySource};
 pub use guides::{ExampleMessage, LessonMessage, StoryMessage, StoryPosition};
 pub use runs::{FileMessage, FindMessage, ReadFileError, RunMessage, UrlMessage, WindowMessage};
 pub use views::{
-    CompareWith, GossipViewMessage, HashRingMessage, MerkleMessage, TwinsMessage, VersionsMessage,
+    AllMessagesMessage, CompareWith, GossipViewMessage, HashRingMessage, MerkleMessage,
+    TwinsMessage, VersionsMessage,
 };
 
 use std::convert::Infallible;
@@ -29,7 +30,6 @@ use crate::drawing::Point;
 use crate::effect::Timer;
 use crate::part::Part;
 use crate::state::disclosures::Disclosure;
-use crate::state::family::Family;
 use crate::state::key_settings::KeySettings;
 use crate::state::layout::{Dialog, SidePanel, StalenessChart};
 use crate::state::mechanism::Mechanism;
@@ -108,6 +108,8 @@ pub enum Message {
     Advisor(AdvisorMessage),
     /// Controls the second window.
     Window(WindowMessage),
+    /// Controls "All messages" in the Messages view.
+    AllMessages(AllMessagesMessage),
     /// Controls the Versions view.
     Versions(VersionsMessage),
     /// Controls the Merkle trees view.
@@ -151,6 +153,7 @@ impl_from_for_message!(
     Find(FindMessage),
     Advisor(AdvisorMessage),
     Window(WindowMessage),
+    AllMessages(AllMessagesMessage),
     Versions(VersionsMessage),
     Merkle(MerkleMessage),
     Gossip(GossipViewMessage),
@@ -193,6 +196,7 @@ impl_feature_message!(
     Find(FindMessage),
     Advisor(AdvisorMessage),
     Window(WindowMessage),
+    AllMessages(AllMessagesMessage),
     Versions(VersionsMessage),
     Merkle(MerkleMessage),
     Gossip(GossipViewMessage),
@@ -247,8 +251,6 @@ pub enum LayoutMessage {
     ShowAdvisor(bool),
     /// Opens or closes a collapsible section.
     ToggleDisclosure(Disclosure),
-    /// Shows or hides a group of network messages, such as gossip.
-    ToggleFamily(Family),
     /// Enters or leaves Stage, the mode for projectors.
     ToggleStage,
     /// Sets the colour theme.

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use ringside_lab::messages::PagePosition;
 use ringside_lab::timeline::Timeline;
 use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Instant, NodeId, Quorum, RequestId};
@@ -78,4 +79,15 @@ impl CompareWith {
     pub(crate) const fn exists_in_every_run(self) -> bool {
         matches!(self, Self::Setting(_))
     }
+}
+
+/// An action in "All messages".
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum AllMessagesMessage {
+    /// Shows the latest page of all messages (`true`), or returns to the selected operation.
+    Show(bool),
+    /// Shows another page.
+    TurnTo(PagePosition),
+    /// Shows or hides a family of messages.
+    ToggleFamily(Family),
 }

@@ -20,9 +20,6 @@ impl Session {
             LayoutMessage::ShowDialog(dialog) => self.layout.dialog = dialog,
             LayoutMessage::ShowAdvisor(is_open) => self.layout.is_advisor_open = is_open,
             LayoutMessage::ToggleDisclosure(disclosure) => self.toggle_disclosure(disclosure),
-            LayoutMessage::ToggleFamily(family) => {
-                self.layout.hidden_families = self.layout.hidden_families.toggled(family);
-            }
             LayoutMessage::ToggleStage => self.layout.is_stage_on = !self.layout.is_stage_on,
             LayoutMessage::SetTheme(theme) => {
                 self.layout.theme = theme;

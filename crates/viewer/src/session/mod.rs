@@ -207,6 +207,7 @@ impl Session {
                 return Some((Part::ModelCheckingResults, message));
             }
             Message::Window(_) => return Some((Part::SecondWindow, message)),
+            Message::AllMessages(_) => return Some((Part::View(ViewKind::Messages), message)),
             Message::Versions(_) => return Some((Part::View(ViewKind::Versions), message)),
             Message::Merkle(_) => return Some((Part::View(ViewKind::Merkle), message)),
             Message::Gossip(_) => return Some((Part::View(ViewKind::Gossip), message)),

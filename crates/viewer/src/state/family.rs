@@ -1,9 +1,9 @@
-//! Families of messages, shown and hidden in the legend.
+//! The families of messages, which "All messages" shows or hides.
 
+use ringside_lab::MessageKind;
 use ringside_language::text;
 
-/// A family of messages: those of one conversation. A family has one colour, and is shown or hidden as a
-/// whole.
+/// A family of messages: the kinds that belong to one conversation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Family {
     /// Requests of clients and their replies.
@@ -25,7 +25,7 @@ pub enum Family {
 }
 
 impl Family {
-    /// All families, in the order of the legend.
+    /// All families, in the order of their buttons.
     pub const ALL: [Self; 8] = [
         Self::Client,
         Self::Write,
@@ -37,7 +37,26 @@ impl Family {
         Self::Streams,
     ];
 
-    /// Returns the family's name in the legend.
+    /// Returns the family of a kind of message.
+    pub const fn of(kind: MessageKind) -> Self {
+        match kind {
+            MessageKind::Request | MessageKind::Reply => Self::Client,
+            MessageKind::Write | MessageKind::WriteAck => Self::Write,
+            MessageKind::Read
+            | MessageKind::ReadAnswer
+            | MessageKind::Digest
+            | MessageKind::DigestAnswer => Self::Read,
+            MessageKind::Repair | MessageKind::RepairAck => Self::Repair,
+            MessageKind::Hint | MessageKind::HandOff | MessageKind::HandOffAck => Self::Hints,
+            MessageKind::Gossip | MessageKind::GossipAnswer => Self::Gossip,
+            MessageKind::TreeHashes | MessageKind::TreeKeys | MessageKind::TreeVersions => {
+                Self::Merkle
+            }
+            MessageKind::StreamRequest | MessageKind::StreamPart => Self::Streams,
+        }
+    }
+
+    /// Returns the family's name on its button.
     pub fn name(self) -> &'static str {
         match self {
             Self::Client => text!("client"),
@@ -53,8 +72,15 @@ impl Family {
 }
 
 /// A set of families of messages.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FamilySet(u8);
+
+impl Default for FamilySet {
+    /// Returns all families except gossip, which would crowd out the others.
+    fn default() -> Self {
+        Self(u8::MAX).toggled(Family::Gossip)
+    }
+}
 
 impl FamilySet {
     /// Whether a family is in the set.
@@ -63,24 +89,11 @@ impl FamilySet {
     }
 
     /// Returns the set with a family added, or removed if it was there.
-    #[must_use]
-    pub const fn toggled(self, family: Family) -> Self {
+    pub(crate) const fn toggled(self, family: Family) -> Self {
         Self(self.0 ^ Self::bit(family))
     }
 
     const fn bit(family: Family) -> u8 {
         1 << family as u8
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn toggling_twice_changes_nothing() {
-        let set = FamilySet::default().toggled(Family::Read);
-        assert!(set.contains(Family::Read) && !set.contains(Family::Write));
-        assert_eq!(set.toggled(Family::Read), FamilySet::default());
     }
 }

@@ -8,7 +8,6 @@ use super::key_settings::KeySettings;
 use super::storage::{Storage, StorageKey};
 use super::theme::Theme;
 use super::view::ViewKind;
-use crate::state::family::FamilySet;
 
 /// The default for `Layout::selected_curve_time_ms`.
 const DEFAULT_CURVE_TIME_MS: f64 = 5.0;
@@ -29,8 +28,6 @@ pub struct Layout {
     pub dialog: Option<Dialog>,
     /// The collapsible sections that are open.
     pub disclosures: Disclosures,
-    /// The message families that are hidden. A family is a group of related messages, such as gossip or read repair.
-    pub hidden_families: FamilySet,
     /// Whether SLOs are evaluated over their full time windows, or over windows that are short enough to watch in a
     /// lecture.
     pub timescale: Timescale,
@@ -63,7 +60,6 @@ impl Layout {
             before_why: None,
             dialog: None,
             disclosures,
-            hidden_families: FamilySet::default(),
             timescale: Timescale::default(),
             selected_curve_time_ms: DEFAULT_CURVE_TIME_MS,
             staleness_chart: StalenessChart::OverTime,

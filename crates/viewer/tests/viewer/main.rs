@@ -18,6 +18,7 @@ mod lessons;
 mod loading;
 mod mechanisms;
 mod merkle;
+mod messages;
 mod partitions;
 mod pictures;
 mod random_user;

@@ -3,6 +3,7 @@
 mod gossip;
 mod hash_ring;
 mod merkle;
+mod messages;
 mod twins;
 mod versions;
 
@@ -21,6 +22,7 @@ const STYLES: &str = include_str!("../../../../static/styles/details.css");
 pub(crate) fn details_panel(runtime: &Runtime, model: &ViewModel) -> Html {
     styles::add(STYLES);
     let contents = match &model.snapshot.view_frame {
+        ViewFrame::Messages(frame) => messages::details(frame, model.snapshot.frame.now),
         ViewFrame::Versions(frame) => versions::details(runtime, frame),
         ViewFrame::States(frame) => versions::state_details(frame),
         ViewFrame::Merkle(frame) => merkle::details(runtime, frame),
@@ -28,10 +30,7 @@ pub(crate) fn details_panel(runtime: &Runtime, model: &ViewModel) -> Html {
         ViewFrame::Gossip(frame) => gossip::details(runtime, model, frame),
         ViewFrame::Twins(frame) => twins::details(runtime, frame, &model.snapshot.position),
         _ if model.layout.view == ViewKind::Compare => compare_details(model),
-        ViewFrame::Nothing
-        | ViewFrame::Messages(_)
-        | ViewFrame::Strips(_)
-        | ViewFrame::History(_) => Html::default(),
+        ViewFrame::Nothing | ViewFrame::Strips(_) | ViewFrame::History(_) => Html::default(),
     };
     html! { <Panel name="details" title={SidePanel::Details.title()}>{ contents }</Panel> }
 }

@@ -12,7 +12,7 @@ use crate::runtime::Runtime;
 
 const STYLES: &str = include_str!("../../../../static/styles/picture.css");
 
-/// A button above a picture.
+/// A button above or under a picture.
 pub(crate) struct Tool {
     label: String,
     /// What it sends, or `None` while it is disabled.
@@ -29,6 +29,18 @@ impl Tool {
     pub(crate) fn choice(label: &str, message: Message, is_chosen: bool) -> Self {
         Self { label: label.to_owned(), message: Some(message), is_chosen: Some(is_chosen) }
     }
+}
+
+/// Renders buttons. Each has its label as its key, so that it keeps the focus when its neighbours change.
+pub(super) fn buttons(runtime: &Runtime, tools: Vec<Tool>) -> Html {
+    let button = |Tool { label, message, is_chosen }| {
+        let key = label.clone();
+        html! {
+            <button {key} type="button" aria-pressed={is_chosen.map(|is_chosen| is_chosen.to_string())}
+                disabled={message.is_none()} onclick={message.map(|message| runtime.send_callback(message))}>{ label }</button>
+        }
+    };
+    tools.into_iter().map(button).collect()
 }
 
 /// Renders a view with its buttons. "Details" opens and closes a panel.
@@ -50,18 +62,12 @@ pub(crate) fn view_frame(
             }
         })
     };
-    let button = |Tool { label, message, is_chosen }| {
-        html! {
-            <button type="button" aria-pressed={is_chosen.map(|is_chosen| is_chosen.to_string())}
-                disabled={message.is_none()} onclick={message.map(|message| runtime.send_callback(message))}>{ label }</button>
-        }
-    };
     let is_open = model.layout.panel == Some(details);
     html! {
         <section class="view-frame" aria-labelledby="view-heading" onkeydown={on_key}>
             <h2 id="view-heading" class="visually-hidden">{ model.layout.view.title() }</h2>
             <div class="view-tools">
-                <>{ for tools.into_iter().map(button) }</>
+                { buttons(runtime, tools) }
                 // An embedded run has no panels, and a lesson needs their place.
                 if model.embedding.is_none() && !model.is_lesson_shown() {
                     <button type="button" class="view-details" aria-expanded={is_open.to_string()}

@@ -1,16 +1,20 @@
 //! The views that are a scene, each with its buttons.
 
 use ringside_lab::checker::ordering::Model;
+use ringside_lab::messages::PagePosition;
 use ringside_language::text;
 use ringside_viewer::features::example::ExampleMessage;
 use ringside_viewer::features::hash_ring::{HashRingFrame, HashRingMessage};
 use ringside_viewer::features::merkle::{MerkleFrame, MerkleMessage};
+use ringside_viewer::features::messages::{MessagesFrame, Paging};
 use ringside_viewer::features::twins::TwinsMessage;
+use ringside_viewer::message::AllMessagesMessage;
+use ringside_viewer::state::family::Family;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::{Message, SelectionMessage, ViewFrame, ViewModel};
 use yew::prelude::*;
 
-use super::frame::{Tool, view_frame};
+use super::frame::{Tool, buttons, view_frame};
 use super::scene::ScenePicture;
 use crate::runtime::Runtime;
 
@@ -29,15 +33,7 @@ pub(crate) fn scene_view(runtime: &Runtime, model: &ViewModel) -> Html {
             }))
         }
         ViewFrame::Messages(_) if model.snapshot.example.is_some() => Vec::new(),
-        ViewFrame::Messages(frame) => {
-            let [previous, next] = frame
-                .neighbours
-                .map(|request| Some(SelectionMessage::SelectOperation(request?).into()));
-            vec![
-                Tool::action(text!("Previous"), previous),
-                Tool::action(text!("Next operation"), next),
-            ]
-        }
+        ViewFrame::Messages(frame) => messages_tools(frame),
         ViewFrame::Merkle(frame) => merkle_tools(frame),
         ViewFrame::HashRing(frame) => hash_ring_tools(frame),
         ViewFrame::Twins(frame) => {
@@ -46,8 +42,54 @@ pub(crate) fn scene_view(runtime: &Runtime, model: &ViewModel) -> Html {
         }
         _ => Vec::new(),
     };
-    let picture = html! { <ScenePicture playing={model.playing} /> };
+    let paging = match &model.snapshot.view_frame {
+        ViewFrame::Messages(frame) => frame.paging,
+        _ => None,
+    };
+    let picture = html! {
+        <>
+            <ScenePicture playing={model.playing} />
+            { paging.map(|paging| paging_buttons(runtime, paging)) }
+        </>
+    };
     view_frame(runtime, model, tools, SidePanel::Details, picture)
+}
+
+fn messages_tools(frame: &MessagesFrame) -> Vec<Tool> {
+    let shows_all = frame.paging.is_some();
+    let toggle = AllMessagesMessage::Show(!shows_all).into();
+    let mut tools = vec![Tool::choice(text!("All messages"), toggle, shows_all)];
+    if !shows_all {
+        let [previous, next] = frame
+            .neighbours
+            .map(|request| Some(SelectionMessage::SelectOperation(request?).into()));
+        tools.push(Tool::action(text!("Previous"), previous));
+        tools.push(Tool::action(text!("Next operation"), next));
+    }
+    tools
+}
+
+/// Renders the buttons that turn the pages of "All messages", and those that choose the kinds of messages.
+fn paging_buttons(runtime: &Runtime, paging: Paging) -> Html {
+    let turn_to =
+        |position: Option<PagePosition>| Some(AllMessagesMessage::TurnTo(position?).into());
+    let pages = vec![
+        Tool::action(text!("Earlier"), turn_to(paging.earlier)),
+        Tool::action(text!("Later"), turn_to(paging.later)),
+        Tool::action(text!("Latest"), turn_to(paging.later.and(Some(PagePosition::Latest)))),
+    ];
+    let kinds = Family::ALL.map(|family| {
+        let toggle = AllMessagesMessage::ToggleFamily(family).into();
+        Tool::choice(family.name(), toggle, paging.families.contains(family))
+    });
+    html! {
+        <div class="view-paging">
+            <div class="view-tools" role="group" aria-label={text!("Pages")}>{ buttons(runtime, pages) }</div>
+            <div class="view-tools" role="group" aria-label={text!("Kinds of messages")}>
+                { buttons(runtime, kinds.into()) }
+            </div>
+        </div>
+    }
 }
 
 fn merkle_tools(frame: &MerkleFrame) -> Vec<Tool> {

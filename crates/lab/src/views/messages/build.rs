@@ -1,79 +1,126 @@
-//! Builds the data for the Messages view from the journal entries of operations.
+//! Builds the steps of the Messages view from the journal entries of tasks.
 
 use ringside_sim::{Contents, Endpoint, Entry, EntryKind, Envelope, MessageKind, Outcome};
 use ringside_sorted::sort_by_key;
 use ringside_store::{Event, NodeId, Operation, Response};
 
-use super::{Access, Arrow, MessageEnding, MessagesData};
+use super::{Arrow, MessageEnding, MessagesData, Step, StepKind};
+use crate::lab::Lab;
 use crate::views::frame::operation_frame;
 
-/// Builds the view's data from one list of entries for each operation.
-pub(crate) fn messages_data(operations: &[Vec<Entry>]) -> MessagesData {
+/// Builds the view's data, without faults and anomalies, from one list of entries for each task. No list may be empty.
+pub(crate) fn messages_data(lab: &Lab, tasks: &[Vec<Entry>]) -> MessagesData {
     let mut data = MessagesData::default();
-    for entries in operations {
-        let Some(frame) = operation_frame(entries) else { continue };
-        data.operations.push(frame);
-        let operation_entries = OperationEntries { entries };
-        for entry in entries {
-            data.messages.extend(operation_entries.arrow(entry));
-            data.accesses.extend(operation_entries.access(entry));
-        }
+    for entries in tasks {
+        data.operations.extend(operation_frame(entries));
+        let task = Task { lab, all_tasks: tasks, entries };
+        data.steps.extend(entries.iter().filter_map(|entry| {
+            Some(Step { entry_number: entry.number, at: entry.at, kind: task.step_kind(entry)? })
+        }));
     }
     sort_by_key(&mut data.operations, |operation| operation.invoked);
-    sort_by_key(&mut data.messages, |arrow| arrow.sent);
-    sort_by_key(&mut data.accesses, |access| access.at);
+    sort_by_key(&mut data.steps, |step| step.entry_number);
     data
 }
 
-/// The entries of one operation. The journal does not record a message's contents, so they are inferred from the
+impl MessagesData {
+    /// Adds the anomalies that a run has found in the operations.
+    pub(crate) fn add_anomalies(&mut self, lab: &Lab) {
+        for operation in &mut self.operations {
+            operation.anomalies = lab.checker.anomalies.for_request(operation.request).to_vec();
+        }
+    }
+}
+
+/// The entries of one task. The journal does not record a message's contents, so they are inferred from the
 /// surrounding events.
-struct OperationEntries<'journal> {
+struct Task<'journal> {
+    lab: &'journal Lab,
+    all_tasks: &'journal [Vec<Entry>],
     entries: &'journal [Entry],
 }
 
-impl OperationEntries<'_> {
-    fn arrow(&self, entry: &Entry) -> Option<Arrow> {
-        let EntryKind::Sent { message, arrives } = &entry.kind else { return None };
-        let end = self.entries.iter().find_map(|later| match &later.kind {
-            EntryKind::Delivered { message: delivered } if delivered.id == message.id => {
-                Some((later.at, MessageEnding::Delivered))
+impl Task<'_> {
+    fn step_kind(&self, entry: &Entry) -> Option<StepKind> {
+        match &entry.kind {
+            EntryKind::Invoked { request, .. } => Some(StepKind::Begin(*request)),
+            EntryKind::Returned { request, outcome } => {
+                let contents = if outcome.is_ok() { self.reply() } else { Contents::Failure };
+                Some(StepKind::End(*request, contents))
             }
-            EntryKind::Lost { message: lost, .. } if lost.id == message.id => {
-                Some((later.at, MessageEnding::Lost))
+            EntryKind::Delivered { message } => {
+                self.arrow(entry, message, MessageEnding::Delivered)
+            }
+            EntryKind::Lost { message, .. } => self.arrow(entry, message, MessageEnding::Lost),
+            EntryKind::Sent { message, .. } if !self.has_ended(message) => {
+                self.arrow(entry, message, MessageEnding::Stalled)
+            }
+            EntryKind::Node { node, event: Event::HintKept { request, target, .. } } => {
+                Some(StepKind::Hint {
+                    request: *request,
+                    holder: Endpoint::Node(*node).shown(),
+                    target: *target,
+                    contents: self.written(),
+                })
             }
             _ => None,
-        });
-        let (ended, ending) = end.unwrap_or((*arrives, MessageEnding::Stalled));
-        Some(Arrow {
-            request: message.request,
-            from: message.from.shown(),
-            to: message.to.shown(),
-            sent: entry.at,
-            ended,
-            ending,
-            contents: self.contents(message),
+        }
+    }
+
+    fn has_ended(&self, message: &Envelope) -> bool {
+        self.entries.iter().any(|entry| match &entry.kind {
+            EntryKind::Delivered { message: other } | EntryKind::Lost { message: other, .. } => {
+                other.id == message.id
+            }
+            _ => false,
         })
     }
 
-    fn access(&self, entry: &Entry) -> Option<Access> {
-        let (node, contents) = match &entry.kind {
-            EntryKind::Node { node, event } => match event {
-                _ if node.person().is_some() => return None,
-                Event::Stored { .. } | Event::HintKept { .. } => (*node, self.written()),
-                Event::Repaired { changed: true, .. } => (*node, self.repair_of(*node)),
-                // A coordinator answers itself without a message.
-                Event::Answered { from, siblings, .. } if from == node => {
-                    (*node, Contents::of(siblings))
-                }
-                _ => return None,
-            },
-            EntryKind::Sent {
-                message: Envelope { kind: MessageKind::ReadAnswer, from: Endpoint::Node(node), .. },
-                ..
-            } => (*node, self.answer_of(*node)),
-            _ => return None,
+    /// Returns the step of a message, or `None` for a message between a person and her own hidden node.
+    fn arrow(&self, end: &Entry, message: &Envelope, ending: MessageEnding) -> Option<StepKind> {
+        let from = message.from.shown();
+        let to = message.to.shown();
+        let is_answer = matches!(
+            message.kind,
+            MessageKind::WriteAck
+                | MessageKind::ReadAnswer
+                | MessageKind::DigestAnswer
+                | MessageKind::RepairAck
+        );
+        let is_decided = || {
+            let mut earlier = self.entries.iter().take_while(|entry| entry.number < end.number);
+            earlier.any(|entry| {
+                matches!(
+                    entry.kind,
+                    EntryKind::Node {
+                        event: Event::QuorumMet { .. } | Event::QuorumFailed { .. },
+                        ..
+                    }
+                )
+            })
         };
-        (contents != Contents::Other).then_some(Access { node, at: entry.at, contents })
+        (from != to).then(|| {
+            StepKind::Message(Arrow {
+                request: message.request,
+                kind: message.kind,
+                from,
+                to,
+                sent: self.sending_of(message).map(|entry| (entry.number, entry.at)),
+                ending,
+                contents: self.contents(message),
+                is_late_answer: is_answer && ending == MessageEnding::Delivered && is_decided(),
+            })
+        })
+    }
+
+    /// Returns the entry in which a message was sent. For a duplicate that the user made, it is that of the original.
+    fn sending_of(&self, message: &Envelope) -> Option<&Entry> {
+        self.entries.iter().rfind(|entry| match &entry.kind {
+            EntryKind::Sent { message: sent, .. } => {
+                sent.id <= message.id && Envelope { id: message.id, ..*sent } == *message
+            }
+            _ => false,
+        })
     }
 
     fn contents(&self, message: &Envelope) -> Contents {
@@ -85,10 +132,54 @@ impl OperationEntries<'_> {
             (MessageKind::ReadAnswer, Endpoint::Node(node), _) => self.answer_of(node),
             (MessageKind::Repair, _, Endpoint::Node(node)) => self.repair_of(node),
             (MessageKind::Reply, ..) => self.reply(),
-            (MessageKind::WriteAck | MessageKind::RepairAck | MessageKind::DigestAnswer, ..) => {
-                Contents::Acknowledgement
-            }
+            (MessageKind::HandOff, ..) => self.handed_off().unwrap_or(Contents::Other),
+            (MessageKind::TreeHashes | MessageKind::TreeKeys, ..) => Contents::Hashes,
+            (MessageKind::TreeVersions, _, Endpoint::Node(node)) => self.exchanged_keys(node),
+            (
+                MessageKind::WriteAck
+                | MessageKind::RepairAck
+                | MessageKind::DigestAnswer
+                | MessageKind::HandOffAck,
+                ..,
+            ) => Contents::Acknowledgement,
             _ => Contents::Other,
+        }
+    }
+
+    /// Returns what a handoff delivers: the last write that its sender has kept as a hint for the receiver.
+    fn handed_off(&self) -> Option<Contents> {
+        let start = &self.entries[0];
+        let EntryKind::Node {
+            node: holder,
+            event: Event::HandingOff { key, target, hint: true, .. },
+        } = &start.kind
+        else {
+            return None;
+        };
+        let entries = self.all_tasks.iter().flatten().chain(self.lab.journal(0..start.number));
+        let request = entries.rev().find_map(|entry| match &entry.kind {
+            EntryKind::Node {
+                node,
+                event: Event::HintKept { request, key: kept_key, target: kept_for, .. },
+            } if (node, kept_key, kept_for) == (holder, key, target)
+                && entry.number < start.number =>
+            {
+                Some(*request)
+            }
+            _ => None,
+        })?;
+        let entries = self.lab.entries_of(request);
+        (!entries.is_empty()).then(|| Task { entries: &entries, ..*self }.written())
+    }
+
+    /// Returns the number of keys that a node receives in a Merkle exchange.
+    fn exchanged_keys(&self, receiver: NodeId) -> Contents {
+        let exchanged = self.entries.iter().filter(|entry| {
+            matches!(entry.kind, EntryKind::Node { node, event: Event::Exchanged { .. } } if node == receiver)
+        });
+        match exchanged.count() {
+            0 => Contents::Other,
+            count => Contents::Keys(count as u32),
         }
     }
 
@@ -107,10 +198,9 @@ impl OperationEntries<'_> {
                 _ => Contents::Update,
             },
             EntryKind::Invoked { value: Some(value), .. } => Contents::Value(value.clone()),
-            _ if !self.is_read() => Contents::NoValue,
-            _ => Some(self.reply())
-                .filter(|reply| *reply != Contents::Failure)
-                .unwrap_or(Contents::Other),
+            EntryKind::Invoked { .. } if !self.is_read() => Contents::NoValue,
+            _ if self.is_read() && self.reply() != Contents::Failure => self.reply(),
+            _ => Contents::Other,
         }
     }
 

@@ -1,45 +1,120 @@
-//! Data for the Messages view: the messages of one operation, or of the few operations that explain an anomaly.
+//! Data for the Messages view: the steps of a few operations, or of one page of a whole run.
+//!
+//! A *step* is an event that the view draws, such as the arrival of a message or a crash. A *task* is a client's
+//! operation, or a piece of background work such as a handoff or a Merkle exchange.
 
 pub(crate) mod build;
+mod faults;
+mod page;
 mod related;
 
-use ringside_sim::{Contents, Endpoint, Entry};
-use ringside_store::{Instant, NodeId, RequestId};
+use ringside_sim::{Contents, Endpoint, Entry, MessageKind};
+use ringside_store::{Duration, Instant, NodeId, RequestId};
 
 use crate::lab::Lab;
 use crate::views::frame::OperationFrame;
+pub use faults::Fault;
+pub use page::{Page, PagePosition, page_of};
 pub use related::related_operations;
 
-/// Operations on one key with all their messages, including messages that have not been sent yet.
-///
-/// Including the future lets the view keep a fixed time axis while the operations proceed.
+/// Steps in the order in which they happen. Some may lie in the future, so that the view can keep its layout while an
+/// operation proceeds.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct MessagesData {
     /// The operations as they will end, in the order of their beginnings.
     pub operations: Vec<OperationFrame>,
-    /// The messages, in the order in which they are sent.
-    pub messages: Vec<Arrow>,
-    /// The values that nodes store or answer with, oldest first.
-    pub accesses: Vec<Access>,
+    /// The faults that began before the first step, and still last then.
+    pub earlier_faults: Vec<Fault>,
+    /// The steps, oldest first.
+    pub steps: Vec<Step>,
+}
+
+impl MessagesData {
+    /// Lists the messages, in the order in which they end.
+    pub fn arrows(&self) -> impl Iterator<Item = &Arrow> {
+        self.steps.iter().filter_map(Step::arrow)
+    }
+
+    /// Returns the operation of a request, or `None` if its beginning is unknown or the request is background work.
+    pub fn operation(&self, request: RequestId) -> Option<&OperationFrame> {
+        self.operations.iter().find(|operation| operation.request == request)
+    }
+}
+
+/// An event that the view draws.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Step {
+    /// The number of its journal entry, which orders steps that have the same time.
+    pub entry_number: u64,
+    /// The time.
+    pub at: Instant,
+    /// What happens.
+    pub kind: StepKind,
+}
+
+impl Step {
+    /// Returns the message that ends in this step, if there is one.
+    pub const fn arrow(&self) -> Option<&Arrow> {
+        if let StepKind::Message(arrow) = &self.kind { Some(arrow) } else { None }
+    }
+
+    /// Returns the time at which the step's message is sent, if there is a message and that time is known.
+    pub fn sent(&self) -> Option<Instant> {
+        Some(self.arrow()?.sent?.1)
+    }
+
+    /// Returns the time that the step's message takes, if it is delivered.
+    pub fn latency(&self) -> Option<Duration> {
+        let sent = self.sent()?;
+        (self.arrow()?.ending == MessageEnding::Delivered).then(|| self.at.since(sent))
+    }
+}
+
+/// What happens in a step.
+#[derive(Clone, Debug, PartialEq)]
+pub enum StepKind {
+    /// A client begins an operation.
+    Begin(RequestId),
+    /// A message arrives or is lost. For a stalled message, the step is the sending.
+    Message(Arrow),
+    /// A node keeps a write as a hint.
+    Hint {
+        /// The write.
+        request: RequestId,
+        /// The node that keeps the hint.
+        holder: Endpoint,
+        /// The replica that the hint is for.
+        target: NodeId,
+        /// What is written.
+        contents: Contents,
+    },
+    /// A client learns the outcome of its operation, or gives up.
+    End(RequestId, Contents),
+    /// A fault begins or ends.
+    Fault(Fault),
+    /// An operation of a typed example whose answer is hidden, together with all its messages.
+    Hidden(RequestId),
 }
 
 /// A message, which the view draws as an arrow.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Arrow {
-    /// The operation that the message belongs to.
+    /// The task that the message belongs to.
     pub request: RequestId,
+    /// The kind of message.
+    pub kind: MessageKind,
     /// The sender.
     pub from: Endpoint,
     /// The receiver.
     pub to: Endpoint,
-    /// The time at which the message is sent.
-    pub sent: Instant,
-    /// The time at which the message is handled, is lost, or stops because it is held.
-    pub ended: Instant,
+    /// The entry number and the time of the sending, or `None` if the journal no longer has that entry.
+    pub sent: Option<(u64, Instant)>,
     /// Whether the message is delivered, lost or stalled.
     pub ending: MessageEnding,
-    /// The contents of the message. An answer that came too late to be examined has [`Contents::Other`].
+    /// The contents of the message, or [`Contents::Other`] if the journal does not tell them.
     pub contents: Contents,
+    /// Whether this is a replica's answer that arrives after the coordinator has decided the outcome.
+    pub is_late_answer: bool,
 }
 
 /// The end of a message.
@@ -51,17 +126,6 @@ pub enum MessageEnding {
     Lost,
     /// The message is still held, or still waiting at its receiver, at the end of the recorded time.
     Stalled,
-}
-
-/// A value that a node stores, or answers a read with.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Access {
-    /// The node.
-    pub node: NodeId,
-    /// The time.
-    pub at: Instant,
-    /// The value.
-    pub contents: Contents,
 }
 
 impl Lab {

@@ -137,6 +137,7 @@ impl LinePlayer {
                 requests.insert(0, result.request);
             }
         }
+        let hidden_requests = key.map(|key| self.hidden_requests(key, &requests, now));
         // By default the selection follows the run, and so changes its key. Stop that, because the example chooses the
         // key.
         session.selection.stop_following();
@@ -152,7 +153,27 @@ impl LinePlayer {
             session.dismiss_operation();
         }
         session.guide.show_line(line, Some(requests.into()));
+        session.guide.show_hidden_requests(hidden_requests.unwrap_or_default());
         session.is_view_model_outdated = true;
+    }
+
+    /// Lists the requests for a key whose answers are hidden, from the first of the `shown` requests up to the current
+    /// line. Each comes with the last moment before it begins.
+    fn hidden_requests(
+        &self,
+        key: &str,
+        shown: &[RequestId],
+        now: Instant,
+    ) -> Vec<(Instant, RequestId)> {
+        let until = self.current_step().map_or(now, |step| step.start);
+        let answers = self.answers.iter().filter(|answer| answer.key == key && answer.at <= until);
+        let requests =
+            answers.filter_map(|answer| Some((answer.at, answer.request_result()?.request)));
+        requests
+            .skip_while(|(_, request)| shown.len() == MAX_SHOWN_REQUESTS && *request != shown[0])
+            .filter(|(at, _)| self.is_hidden(*at))
+            .map(|(at, request)| (Instant::from_us(at.as_us().saturating_sub(1)), request))
+            .collect()
     }
 
     /// Updates the current line after time has moved, for example because the user dragged the timeline.

@@ -196,37 +196,42 @@ impl Scene {
         }
     }
 
-    /// Adds the icon for a message's contents, unless the icon would cover something.
+    /// Adds the icon for a message's contents, unless the icon would cover something. The icons are the same as in the
+    /// Ring view.
     pub(crate) fn try_message_icon(
         &mut self,
         marks: &ValueMarks,
         contents: &Contents,
         centre: Point,
     ) {
-        if self.is_free(Rect::square(centre, 22.0)) {
-            self.message_icon(marks, contents, centre);
+        const SIZE: f64 = 22.0;
+        let area = Rect::square(centre, SIZE);
+        if self.is_free(area) {
+            if !matches!(contents, Contents::Value(_) | Contents::Siblings(..)) {
+                self.rect(Paint::Sign, area, SIZE / 2.0);
+            }
+            self.contents(marks, contents, centre, SIZE);
         }
     }
 
-    /// Adds the icon for a message's contents. The icons are the same as in the Ring view.
-    pub(crate) fn message_icon(&mut self, marks: &ValueMarks, contents: &Contents, centre: Point) {
-        const SIZE: f64 = 22.0;
+    /// Adds the shapes of a message's values, or the symbol for its other contents. `size` is that of a single value.
+    pub(crate) fn contents(
+        &mut self,
+        marks: &ValueMarks,
+        contents: &Contents,
+        centre: Point,
+        size: f64,
+    ) {
         let path_from_centre =
             |path_commands: &str| format!("M{}{path_commands}", svg_point(centre));
         match contents {
-            Contents::Value(value) => return self.value(marks, Some(value.as_str()), centre, SIZE),
+            Contents::Value(value) => self.value(marks, Some(value.as_str()), centre, size),
             Contents::Siblings(one, other) => {
-                return self.values(
-                    marks,
-                    &[Some(one.as_str()), Some(other.as_str())],
-                    centre,
-                    SIZE,
-                );
+                self.values(marks, &[Some(one.as_str()), Some(other.as_str())], centre, size);
             }
-            // All other contents get a circle, with a symbol in it that is added below.
-            _ => self.rect(Paint::Sign, Rect::square(centre, SIZE), SIZE / 2.0),
-        }
-        match contents {
+            Contents::Keys(count @ ..100) => {
+                self.text(Text::note(centre, count.to_string()).strong());
+            }
             Contents::Question => self.text(Text::note(centre, "?").strong()),
             Contents::Update => self.text(Text::note(centre, "\u{b1}").strong()),
             Contents::Hashes => self.text(Text::note(centre, "#").strong()),

@@ -32,6 +32,8 @@ pub enum Paint {
     Dashed,
     /// A red line.
     Bad,
+    /// A dashed red line: a partition, or the lane of a node that is down.
+    Broken,
     /// The mark beside a replica that has the write.
     Written,
     /// The mark beside a replica that has answered the read.
@@ -69,6 +71,7 @@ impl Paint {
             Self::Strong => "as-strong",
             Self::Dashed => "as-dashed",
             Self::Bad => "as-bad",
+            Self::Broken => "as-broken",
             Self::Written => "as-written",
             Self::Read => "as-read",
             Self::Band => "as-band",

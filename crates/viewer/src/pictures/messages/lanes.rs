@@ -1,0 +1,185 @@
+//! The lanes: who gets one, in which order, and at which height.
+
+use ringside_lab::messages::{Fault, MessagesData, StepKind};
+use ringside_lab::{ClientId, Endpoint, NodeId, Operation, Person};
+use ringside_language::text;
+use ringside_sorted::{SortedSet, sort_by_key};
+
+use crate::features::messages::MessagesFrame;
+use crate::format;
+use crate::pictures::Point;
+use crate::pictures::scene::{Align, Scene, Size, Text, TextStyle};
+
+/// The room above the first lane and below the last, for two rows of labels.
+const MARGIN: f64 = 62.0;
+/// The least and the most distance between two lanes. The least has room for the smallest marks.
+const MIN_SPACING: f64 = 25.0;
+const MAX_SPACING: f64 = 130.0;
+const MAX_NAME_WIDTH: f64 = 86.0;
+
+/// A horizontal line for one participant, or for several if there are too many.
+pub(super) struct Lane {
+    pub(super) endpoints: Vec<Endpoint>,
+    pub(super) y: f64,
+    name: String,
+}
+
+impl Lane {
+    /// Returns the node that has this lane to itself, if there is one.
+    pub(super) fn node(&self) -> Option<NodeId> {
+        if let [Endpoint::Node(node)] = self.endpoints[..] { Some(node) } else { None }
+    }
+}
+
+/// The lanes from top to bottom: the first client, the nodes, and the other clients.
+pub(super) struct Lanes {
+    pub(super) all: Vec<Lane>,
+    pub(super) spacing: f64,
+    /// The x coordinates at which the lanes begin and end.
+    pub(super) left: f64,
+    pub(super) right: f64,
+}
+
+impl Lanes {
+    pub(super) fn new(frame: &MessagesFrame, size: Size, right: f64) -> Self {
+        let room = (size.height - 2.0 * MARGIN).max(2.0 * MIN_SPACING);
+        let rows = rows(frame, (room / MIN_SPACING) as usize + 1);
+        let gap_count = (rows.len() - 1) as f64;
+        let spacing = (room / gap_count.max(1.0)).min(MAX_SPACING);
+        let top = (size.height - spacing * gap_count) / 2.0;
+        let lanes = rows.into_iter().enumerate().map(|(row, endpoints)| Lane {
+            name: TextStyle::Word.fit(&name(frame, &endpoints), MAX_NAME_WIDTH),
+            endpoints,
+            y: top + spacing * row as f64,
+        });
+        let all: Vec<Lane> = lanes.collect();
+        let name_widths = all.iter().map(|lane| TextStyle::Word.width(&lane.name));
+        Self { left: name_widths.fold(30.0, f64::max) + 8.0, right, spacing, all }
+    }
+
+    /// Returns the height of an endpoint's lane, or `None` if it has no lane.
+    pub(super) fn y(&self, endpoint: Endpoint) -> Option<f64> {
+        self.all.iter().find(|lane| lane.endpoints.contains(&endpoint)).map(|lane| lane.y)
+    }
+
+    pub(super) fn top(&self) -> f64 {
+        self.all[0].y
+    }
+
+    pub(super) fn bottom(&self) -> f64 {
+        self.all[self.all.len() - 1].y
+    }
+
+    pub(super) fn draw_names(&self, scene: &mut Scene) {
+        for lane in &self.all {
+            scene.text(Text::word(Point::new(2.0, lane.y), &lane.name).aligned(Align::Start));
+        }
+    }
+}
+
+/// Lists the endpoints of each lane. There is at least one lane, and there are at most `max_count`, which must be three
+/// or more.
+fn rows(frame: &MessagesFrame, max_count: usize) -> Vec<Vec<Endpoint>> {
+    let (mut clients, nodes) = participants(frame);
+    if clients.is_empty() && frame.paging.is_none() {
+        clients.push(ClientId::USER);
+    }
+    // People keep their lanes from one page or one line of an example to the next.
+    if frame.paging.is_some() || frame.holdings.is_some() {
+        sort_by_key(&mut clients, |client| client.person());
+    }
+    let mut client_rows: Vec<Vec<Endpoint>> = Vec::new();
+    for client in clients {
+        // On a page, the clients without names come first, and share one lane.
+        match client_rows.last_mut() {
+            Some(row) if frame.paging.is_some() && client.person().is_none() => {
+                row.push(Endpoint::Client(client));
+            }
+            _ => client_rows.push(vec![Endpoint::Client(client)]),
+        }
+    }
+    let mut node_rows: Vec<Vec<Endpoint>> =
+        nodes.into_iter().map(|node| vec![Endpoint::Node(node)]).collect();
+    while client_rows.len() + node_rows.len() > max_count {
+        let longer =
+            if node_rows.len() > client_rows.len() { &mut node_rows } else { &mut client_rows };
+        let shared = longer.split_off(longer.len() - 2).concat();
+        longer.push(shared);
+    }
+    let other_clients = client_rows.split_off(client_rows.len().min(1));
+    let rows = [client_rows, node_rows, other_clients].concat();
+    if rows.is_empty() { vec![vec![Endpoint::Client(ClientId::USER)]] } else { rows }
+}
+
+/// Lists the clients in the order in which they appear, and the nodes in the order of their lanes.
+fn participants(frame: &MessagesFrame) -> (Vec<ClientId>, Vec<NodeId>) {
+    let data = &*frame.sequence;
+    let mut endpoints = Vec::new();
+    for step in &data.steps {
+        match &step.kind {
+            StepKind::Begin(request) | StepKind::End(request, _) | StepKind::Hidden(request) => {
+                endpoints.push(Endpoint::Client(ClientId::of(*request)));
+            }
+            StepKind::Message(arrow) => endpoints.extend([arrow.from, arrow.to]),
+            StepKind::Hint { holder, target, .. } => {
+                endpoints.extend([*holder, Endpoint::Node(*target)]);
+            }
+            // Beside a few operations, the faults of nodes that take no part would only distract.
+            StepKind::Fault(fault) if frame.paging.is_some() => {
+                endpoints.extend(fault.node().map(|node| Endpoint::Node(node).shown()));
+            }
+            StepKind::Fault(_) => {}
+        }
+    }
+    let mut clients = Vec::new();
+    let mut nodes: SortedSet<NodeId> = frame.idle_nodes.iter().copied().collect();
+    for endpoint in endpoints {
+        match endpoint {
+            Endpoint::Client(client) if !clients.contains(&client) => clients.push(client),
+            Endpoint::Client(_) => {}
+            Endpoint::Node(node) => _ = nodes.insert(node),
+        }
+    }
+    let mut nodes: Vec<NodeId> = nodes.into_iter().collect();
+    // Keep the nodes of a side together, so that one line can divide the sides.
+    if let Some(sides) = last_sides(data) {
+        let in_order = nodes.clone();
+        let side_of = |node: &NodeId| sides.iter().position(|side| side.contains(node));
+        sort_by_key(&mut nodes, |node| {
+            in_order.iter().position(|other| side_of(other) == side_of(node))
+        });
+    }
+    (clients, nodes)
+}
+
+/// Returns the sides of the last partition in the picture.
+fn last_sides(data: &MessagesData) -> Option<&[Vec<NodeId>]> {
+    let later_faults = data.steps.iter().filter_map(|step| match &step.kind {
+        StepKind::Fault(fault) => Some(fault),
+        _ => None,
+    });
+    data.earlier_faults.iter().chain(later_faults).rev().find_map(|fault| match fault {
+        Fault::Partition(sides) if !sides.is_empty() => Some(sides.as_slice()),
+        _ => None,
+    })
+}
+
+/// Returns the name of a lane. A client without a name is called "writer", "reader" or "client".
+fn name(frame: &MessagesFrame, endpoints: &[Endpoint]) -> String {
+    let client = match *endpoints {
+        [Endpoint::Client(client)] => client,
+        [node] => return format::endpoint_name(node),
+        [Endpoint::Client(_), ..] => return text!("clients").to_owned(),
+        _ => return text!("others").to_owned(),
+    };
+    let operations =
+        || frame.sequence.operations.iter().filter(|operation| operation.client == client);
+    let read_count = operations().filter(|operation| operation.operation == Operation::Get).count();
+    match Person::of(client) {
+        Some(person) => person.name(),
+        None if frame.paging.is_some() => text!("client").to_owned(),
+        None if read_count == 0 => text!("writer").to_owned(),
+        None if read_count == operations().count() => text!("reader").to_owned(),
+        None => text!("client").to_owned(),
+    }
+}
