@@ -13,8 +13,8 @@ use crate::components::controls::{
 };
 use crate::components::invariants::InvariantsPanel;
 use crate::components::lessons::lesson_panel;
+use crate::components::log::{Counters, Lists};
 use crate::components::model_checking::Proof;
-use crate::components::operation::{Counters, Lists};
 use crate::components::shell::RunPanel;
 use crate::components::staleness::SloPanel;
 use crate::components::why::WhyCard;

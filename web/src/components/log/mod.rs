@@ -2,8 +2,8 @@
 
 mod counters;
 mod event_log;
-mod lists;
 mod log_row;
+mod panel;
 
 pub(crate) use counters::Counters;
-pub(crate) use lists::Lists;
+pub(crate) use panel::Lists;
