@@ -13,7 +13,7 @@ use crate::components::controls::{
 };
 use crate::components::invariants::InvariantsPanel;
 use crate::components::lessons::lesson_panel;
-use crate::components::log::{Counters, Lists};
+use crate::components::log::LogPanel;
 use crate::components::model_checking::Proof;
 use crate::components::shell::RunPanel;
 use crate::components::staleness::SloPanel;
@@ -47,13 +47,7 @@ pub(super) fn slos(_: &Runtime, model: &ViewModel) -> Html {
 }
 
 pub(super) fn log(_: &Runtime, model: &ViewModel) -> Html {
-    let frame = &model.snapshot.frame;
-    html! {
-        <>
-            <Lists snapshot={model.snapshot.clone()} />
-            <Counters totals={frame.totals.clone()} digest={frame.digest.clone()} />
-        </>
-    }
+    html! { <LogPanel snapshot={model.snapshot.clone()} /> }
 }
 
 pub(super) fn faults(_: &Runtime, model: &ViewModel) -> Html {

@@ -155,7 +155,7 @@ pub enum SidePanel {
     Measurements,
     /// Further details of the open view.
     Details,
-    /// The event log and the messages in flight.
+    /// The event log.
     Log,
     /// The faults of nodes and links.
     Faults,

@@ -6,6 +6,7 @@ use ringside_lab::checklist::Task;
 use ringside_language::text;
 use ringside_viewer::Snapshot;
 use ringside_viewer::state::checklist::Checklist;
+use ringside_viewer::state::layout::SidePanel;
 use yew::prelude::*;
 
 use super::task_entry::TaskEntry;
@@ -37,7 +38,7 @@ pub(crate) fn ChecklistPanel(props: &ChecklistPanelProps) -> Html {
     let done = checklist.count();
     let all = Task::ALL.len();
     html! {
-        <Panel name="checklist" title={text!("Things to try")}>
+        <Panel name="checklist" title={SidePanel::Checklist.title()}>
             <p class="empty">{ text!("{done} of {all} done") }</p>
             // A live region must be in the document before its text changes, or screen readers miss the change.
             <p class="visually-hidden" role="status">{ latest(checklist) }</p>

@@ -3,6 +3,7 @@
 use ringside_lab::frame::ClientReads;
 use ringside_lab::{Duration, NodeId, Person};
 use ringside_language::text;
+use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::request_form::{RequestForm, Verb};
 use ringside_viewer::{FormMessage, Message, SelectionMessage, format};
 use yew::prelude::*;
@@ -70,7 +71,7 @@ pub(crate) fn KeyForm(props: &KeyFormProps) -> Html {
     };
     let is_key_empty = key.is_empty();
     html! {
-        <Panel name="key-form" title={text!("Ask the store")}>
+        <Panel name="key-form" title={SidePanel::Request.title()}>
             <form onsubmit={on_submit} autocomplete="off">
                 <div class="key-field">
                     <TextField label={text!("Key")} term={Term::SelectedKey} text={key.clone()}

@@ -4,6 +4,7 @@ use ringside_lab::Command;
 use ringside_lab::pbs::Preset;
 use ringside_lab::scenario::{LatencyModel, Legs};
 use ringside_language::text;
+use ringside_viewer::state::layout::SidePanel;
 use yew::prelude::*;
 
 use super::latency::{LatencyForm, mean_ms, scaled_to};
@@ -79,7 +80,7 @@ pub(crate) fn NetworkPanel(props: &NetworkPanelProps) -> Html {
         Some(legs) => (text!("Others"), legs.describe()),
     };
     html! {
-        <Panel name="network" title={text!("Network")}>
+        <Panel name="network" title={SidePanel::Network.title()}>
             <Select label={text!("Latency")} term={Term::Latency} {choices} {value} {on_choose} />
             if !of_legs.is_empty() {
                 <p class="sentence">{ of_legs }</p>

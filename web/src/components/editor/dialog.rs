@@ -82,10 +82,7 @@ pub(crate) fn ScenarioEditor(props: &ScenarioEditorProps) -> Html {
     };
     html! {
         <>
-            <button type="button" class="icon-button" aria-label={text!("Edit scenario")}
-                title={text!("Edit scenario")} aria-haspopup="dialog" onclick={on_show}>
-                { icon(Picture::Pencil) }
-            </button>
+            <button type="button" aria-haspopup="dialog" onclick={on_show}>{ text!("Edit scenario") }</button>
             <dialog ref={dialog} class="editor" aria-labelledby="editor-heading">
                 { head(&close) }
                 <ShortForm text={text.clone()} on_edit={on_edit.clone()} />

@@ -5,8 +5,6 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use crate::components::widgets::{Picture, icon};
-
 /// The props of `SeedField`.
 #[derive(PartialEq, Properties)]
 pub(crate) struct SeedFieldProps {
@@ -72,9 +70,8 @@ pub(crate) fn SeedField(props: &SeedFieldProps) -> Html {
                 aria-invalid={wrong.is_some().to_string()}
                 title={text!("A whole number: the same seed gives the same run")} onchange={on_change} />
         </label>
-        <button type="button" class="icon-button" aria-label={text!("New seed")}
-            title={text!("The same scenario with another seed")} onclick={on_draw}>
-            { icon(Picture::Redraw) }
+        <button type="button" title={text!("The same scenario with another seed")} onclick={on_draw}>
+            { text!("New seed") }
         </button>
         </div>
     }

@@ -9,7 +9,7 @@ use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::state::notice::Notice;
 use ringside_viewer::state::view::ViewKind;
 use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlDialogElement, HtmlInputElement};
+use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
 use super::alert_rules::AlertRules;
@@ -19,7 +19,7 @@ use super::pictures::PictureExport;
 use super::record::HistoryExport;
 use super::{drop, notify_of_download};
 use crate::browser::files;
-use crate::components::widgets::{Picture, icon};
+use crate::components::widgets::{Picture, icon, use_modal};
 use crate::runtime::{Runtime, use_runtime};
 
 /// The props of `ExportDialog`.
@@ -36,16 +36,7 @@ pub(crate) struct ExportDialogProps {
 pub(crate) fn ExportDialog(props: &ExportDialogProps) -> Html {
     let runtime = use_runtime();
     let is_open = use_state(|| false);
-    let dialog = use_node_ref();
-    use_effect_with((dialog.clone(), *is_open), |(dialog, is_open)| {
-        let Some(dialog) = dialog.cast::<HtmlDialogElement>() else { return };
-        if *is_open && !dialog.open() {
-            // This fails only if the dialog is already open or not in the document, and neither is the case here.
-            let _ = dialog.show_modal();
-        } else if !*is_open && dialog.open() {
-            dialog.close();
-        }
-    });
+    let dialog = use_modal(*is_open);
     let open_setter = |value: bool| {
         let is_open = is_open.clone();
         move || is_open.set(value)
@@ -67,11 +58,10 @@ pub(crate) fn ExportDialog(props: &ExportDialogProps) -> Html {
     });
     html! {
         <>
-            <button type="button" class="export-button is-known" aria-haspopup="dialog" title={text!("Export")}
-                aria-label={text!("Export")} onclick={Callback::from(move |_: MouseEvent| on_open())}>
-                { icon(Picture::Export) }<span>{ text!("Export") }</span>
+            <button type="button" aria-haspopup="dialog" onclick={Callback::from(move |_: MouseEvent| on_open())}>
+                { text!("Export") }
             </button>
-            <dialog ref={dialog} class="ask export-dialog" aria-labelledby="export-heading" oncancel={on_cancel}>
+            <dialog ref={dialog} class="export-dialog" aria-labelledby="export-heading" oncancel={on_cancel}>
                 if *is_open {
                     <div class="export-head">
                         <h2 id="export-heading">{ text!("Export") }</h2>

@@ -8,6 +8,7 @@ use ringside_lab::model_checking::Question;
 use ringside_language::text;
 use ringside_viewer::features::find::FindMessage;
 use ringside_viewer::features::proofs::ProofAnswers;
+use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, SelectionMessage, TimeMessage, format};
 use yew::prelude::*;
@@ -39,18 +40,20 @@ pub(crate) fn InvariantsPanel(props: &InvariantsPanelProps) -> Html {
         list.iter().partition(|status| status.invariant.is_per_key());
     let on_find = runtime.send_callback(FindMessage::Open(None));
     html! {
-        <Panel name="invariants" title={text!("Invariants")}>
+        <Panel name="invariants" title={SidePanel::Guarantees.title()}>
             <div class="invariants-body">
-                { exceptions() }
+                if props.quorum.overlap() > 0 {
+                    { exceptions() }
+                }
                 <h3>{ text!("All keys, up to now") }</h3>
-                <ul aria-label={text!("Invariants of all keys")}>
+                <ul aria-label={text!("Guarantees for all keys")}>
                     { for of_all.into_iter().map(|status| row(&runtime, status, props)) }
                 </ul>
                 if of_key.is_empty() {
                     <p class="invariants-note">{ no_key(&props.selected) }</p>
                 } else {
                     <h3>{ text!("Key “") }{ client_text(&props.selected) }{ text!("”") }</h3>
-                    <ul aria-label={text!("Invariants of the selected key")}>
+                    <ul aria-label={text!("Guarantees for the selected key")}>
                         { for of_key.into_iter().map(|status| row(&runtime, status, props)) }
                     </ul>
                 }

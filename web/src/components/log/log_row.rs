@@ -50,7 +50,7 @@ pub(crate) fn LogRow(props: &LogRowProps) -> Html {
         None => html! { <span class="log-time">{ time }</span> },
     };
     html! {
-        <li class={classes!("log-row", tone, selected.then_some("is-in-hand"))}>
+        <li class={classes!("log-row", tone, selected.then_some("is-selected"))}>
             { time }
             <span class="log-mark" aria-hidden="true">{ mark }</span>
             <span class="log-text">
@@ -63,7 +63,7 @@ pub(crate) fn LogRow(props: &LogRowProps) -> Html {
 }
 
 /// Renders the button that explains the outcome of an operation, if the line is its end. Users of the keyboard
-/// select the operation instead, and press the button in its panel.
+/// select the operation instead, and click "Why?" below its answer.
 fn why(line: &LogLine, on_why: &Callback<RequestId>) -> Html {
     let ends = matches!(line.tone, Tone::Success | Tone::Anomaly | Tone::Failure);
     let Some(request) = line.request.filter(|_| ends) else { return Html::default() };

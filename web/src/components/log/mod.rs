@@ -1,9 +1,7 @@
-//! The panels about the selected key and operation: outcome, votes, replicas, log and counters.
+//! The panel "Log": one line for each event of the run.
 
-mod counters;
 mod event_log;
 mod log_row;
 mod panel;
 
-pub(crate) use counters::Counters;
-pub(crate) use panel::Lists;
+pub(crate) use panel::LogPanel;

@@ -4,24 +4,27 @@ use std::rc::Rc;
 
 use ringside_lab::RequestId;
 use ringside_language::text;
+use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::{Message, SelectionMessage, Snapshot};
 use yew::prelude::*;
 
 use super::event_log::EventLog;
+use crate::components::widgets::glossary::Term;
+use crate::components::widgets::{Explained, Panel};
 use crate::runtime::use_runtime;
 
-/// The props of `Lists`.
+/// The props of `LogPanel`.
 #[derive(PartialEq, Properties)]
-pub(crate) struct ListsProps {
+pub(crate) struct LogPanelProps {
     /// The latest snapshot.
     pub(crate) snapshot: Rc<Snapshot>,
 }
 
-/// The event log, with its heading.
+/// The event log, and the digest by which two runs can be compared.
 #[component]
-pub(crate) fn Lists(props: &ListsProps) -> Html {
+pub(crate) fn LogPanel(props: &LogPanelProps) -> Html {
     let runtime = use_runtime();
-    let ListsProps { snapshot } = props;
+    let LogPanelProps { snapshot } = props;
     let on_select = use_callback(runtime.clone(), |request: RequestId, runtime| {
         runtime.send(SelectionMessage::SelectOperation(request));
     });
@@ -33,11 +36,13 @@ pub(crate) fn Lists(props: &ListsProps) -> Html {
     });
     let selected = snapshot.frame.operation.as_ref().map(|operation| operation.request);
     html! {
-        <section class="panel lists" aria-labelledby="lists-heading">
-            <h2 id="lists-heading" class="visually-hidden">{ text!("Event log") }</h2>
-            <div class="tab-body">
-                <EventLog lines={snapshot.log.clone()} {selected} {on_why} {on_select} fetch_lines_up_to={on_more} />
-            </div>
-        </section>
+        <Panel name="log" title={SidePanel::Log.title()}>
+            <EventLog lines={snapshot.log.clone()} {selected} {on_why} {on_select} fetch_lines_up_to={on_more} />
+            // An output element is a live region by default, and this one changes with every event.
+            <p class="digest">
+                <span aria-hidden="true"><Explained of={Term::RunDigest}>{ text!("Equal runs have the same digest:") }</Explained></span>
+                { " " }<output aria-label={text!("Digest")} aria-live="off">{ &snapshot.frame.digest }</output>
+            </p>
+        </Panel>
     }
 }

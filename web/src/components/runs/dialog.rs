@@ -4,6 +4,7 @@ use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Simplified, simplified};
 use ringside_viewer::LayoutMessage;
 use ringside_viewer::features::find::FindMessage;
+use ringside_viewer::state::layout::SidePanel;
 use web_sys::{HtmlDialogElement, HtmlInputElement};
 use yew::prelude::*;
 
@@ -33,6 +34,10 @@ pub(crate) fn RunsDialog() -> Html {
         runtime.send(LayoutMessage::ShowDialog(None));
         runtime.send(FindMessage::Open(None));
     });
+    let on_try = runtime.callback(|runtime| {
+        runtime.send(LayoutMessage::ShowDialog(None));
+        runtime.send(LayoutMessage::ShowPanel(Some(SidePanel::Checklist)));
+    });
     let section = |(heading, cards): &(&'static str, Vec<Card>)| {
         let found: Vec<Html> = cards
             .iter()
@@ -58,6 +63,7 @@ pub(crate) fn RunsDialog() -> Html {
             </div>
             <p class="gallery-about">
                 <span role="status">if is_empty { { text!("No lesson or run matches these words.") }{ " " } }</span>
+                <button type="button" class="link" onclick={on_try}>{ SidePanel::Checklist.title() }</button>{ " \u{b7} " }
                 <button type="button" class="link" onclick={on_find}>{ text!("Find a run in which \u{2026}") }</button>
             </p>
             { for sections.iter().map(section) }

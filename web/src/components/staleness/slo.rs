@@ -28,6 +28,11 @@ pub(super) const fn of_alert(severity: Severity) -> Standing {
     }
 }
 
+/// Returns the name of a standing. Reports and alert rules call the worst one "page", which only operators know.
+pub(super) fn status_name(standing: Standing) -> &'static str {
+    if standing == Standing::Page { text!("urgent alert") } else { standing_name(standing) }
+}
+
 /// Renders a standing as a shape and a word.
 pub(super) fn badge(standing: Standing) -> Html {
     let picture = match standing {
@@ -39,7 +44,7 @@ pub(super) fn badge(standing: Standing) -> Html {
     };
     html! {
         <span class={classes!("slo-state", class(standing))}>
-            { icon(picture) }<span>{ standing_name(standing) }</span>
+            { icon(picture) }<span>{ status_name(standing) }</span>
         </span>
     }
 }
@@ -56,12 +61,15 @@ pub(super) fn value(status: &TargetStatus) -> Option<String> {
 /// Writes the remaining error budget.
 pub(super) fn budget(status: &TargetStatus) -> String {
     match status.budget_left {
-        None => text!("nothing measured in the window").to_owned(),
-        Some(_) if status.has_few_reads() => text!("too few reads for a budget").to_owned(),
+        None => text!("Nothing was measured in this time.").to_owned(),
+        Some(_) if status.has_few_reads() => text!("There are too few reads to tell.").to_owned(),
         Some(left) if left < 0.0 => {
-            text!("budget spent {times:.1} times", times = 1.0 - left)
+            text!(
+                "{times:.1} times as many were bad as the error budget allows.",
+                times = 1.0 - left
+            )
         }
-        Some(left) => text!("budget {share}", share = whole_percent(left)),
+        Some(left) => text!("{share} of the error budget is left.", share = whole_percent(left)),
     }
 }
 

@@ -2,17 +2,18 @@
 
 use std::rc::Rc;
 
-use ringside_lab::format::{indicator_name, indicator_value, severity_name};
+use ringside_lab::format::{indicator_name, indicator_value};
 use ringside_lab::slo::{AlertRule, Lasting, Severity, SloTarget, TargetStatus};
 use ringside_lab::staleness::Timescale;
 use ringside_language::text;
 use ringside_viewer::format::{capitalised, configured_duration_ms, moment_ms};
+use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::speed::Speed;
 use ringside_viewer::{LayoutMessage, Snapshot};
 use yew::prelude::*;
 
 use super::alerts::Alerts;
-use super::slo::{badge, budget, budget_bar, class, value};
+use super::slo::{badge, budget, budget_bar, class, of_alert, status_name, value};
 use crate::components::widgets::glossary::Term;
 use crate::components::widgets::{Panel, Switch};
 use crate::runtime::use_runtime;
@@ -39,16 +40,17 @@ pub(crate) fn SloPanel(props: &SloPanelProps) -> Html {
         let timescale = if compressed { Timescale::Compressed } else { Timescale::Full };
         runtime.send(LayoutMessage::SetTimescale(timescale));
     });
-    let aside = html! {
-        <span class="window-switch">
+    let window_switch = html! {
+        <p class="window-switch">
             <span aria-hidden="true">{ text!("Compressed window") }</span>
             <Switch label={text!("Compressed window")} on={compressed} described_by="window-words" {on_switch} />
-        </span>
+        </p>
     };
     let row =
         |(index, status): (usize, &TargetStatus)| slo_target(index, status, slo_status.compression);
     html! {
-        <Panel name="slos" title={text!("Service level objectives")} {aside}>
+        <Panel name="slos" title={SidePanel::Slos.title()}>
+            { window_switch }
             <p id="window-words" class="sentence">
                 { describe_window(slo_status.window_ms, slo_status.compression, *speed) }
             </p>
@@ -91,7 +93,7 @@ fn slo_target(index: usize, status: &TargetStatus, compression: f64) -> Html {
     let alert = if status.state == Severity::Fine {
         text!("no alert")
     } else {
-        severity_name(status.state)
+        status_name(of_alert(status.state))
     };
     html! {
         <li key={index} class={classes!("slo", class(standing))}>
@@ -115,8 +117,8 @@ fn slo_target(index: usize, status: &TargetStatus, compression: f64) -> Html {
             </p>
             <p class="slo-rules">
                 { rule(Severity::Warning, slo_target, slo_target.warning, compression) }
-                { "; " }
-                { rule(Severity::Page, slo_target, slo_target.page, compression) }
+                { ". " }
+                { rule(Severity::Page, slo_target, slo_target.page, compression) }{ "." }
             </p>
         </li>
     }
@@ -128,12 +130,16 @@ fn describe_budget(status: &TargetStatus) -> String {
     if status.events == 0 {
         return budget;
     }
-    text!("{budget}, {bad} of {events} bad", bad = status.bad, events = status.events)
+    text!(
+        "{bad} of {events} measurements were bad. {budget}",
+        bad = status.bad,
+        events = status.events
+    )
 }
 
 /// Describes when a rule is broken, with its durations on the timescale in force.
 fn rule(severity: Severity, slo_target: &SloTarget, rule: AlertRule, compression: f64) -> String {
-    let name = severity_name(severity);
+    let name = capitalised(status_name(of_alert(severity)));
     let limit = indicator_value(slo_target.indicator, rule.above);
     let lasting = |ms: f64| configured_duration_ms(ms / compression.max(1.0));
     match rule.lasting {

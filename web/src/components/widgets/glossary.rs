@@ -43,7 +43,6 @@ pub(crate) enum Term {
     Clock,
     LastWriteWins,
     RunDigest,
-    LostMessages,
     Slo,
     ErrorBudget,
     Verdict,
@@ -57,7 +56,7 @@ const EMPTY_BRACES_PLACEHOLDER: char = '\u{2205}';
 
 /// Each term with its name and its meaning. The entries must be in the same order as the variants of [`Term`], because
 /// a term's discriminant is used as the index.
-const ENTRIES: [(Term, Label, Label); 30] = [
+const ENTRIES: [(Term, Label, Label); 29] = [
     (
         Term::SelectedKey,
         label!("Selected key"),
@@ -234,14 +233,6 @@ const ENTRIES: [(Term, Label, Label); 30] = [
         label!(
             "A fingerprint of everything that has happened. Two runs with the same digest are \
              equal, event for event."
-        ),
-    ),
-    (
-        Term::LostMessages,
-        label!("Lost"),
-        label!(
-            "Messages that never arrived, because of a partition, a lossy link, or a receiver \
-             that was down or overloaded."
         ),
     ),
     (

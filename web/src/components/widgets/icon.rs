@@ -17,16 +17,12 @@ pub(crate) enum Picture {
     Reset,
     /// An arrow that turns back.
     Undo,
-    /// An arrow down into a tray.
-    Export,
     /// A cross.
     Close,
     /// A tick.
     Tick,
     /// A tombstone.
     Tombstone,
-    /// Two arrows in a circle.
-    Redraw,
     /// A tick in a circle.
     Fine,
     /// A triangle with a mark of exclamation.
@@ -41,8 +37,6 @@ pub(crate) enum Picture {
     Above,
     /// Three dots in a row.
     More,
-    /// A pencil.
-    Pencil,
 }
 
 impl Picture {
@@ -55,13 +49,9 @@ impl Picture {
             Self::Later => "M5.5 3l5 5-5 5",
             Self::Reset => "M13.4 9.2A5.6 5.6 0 1 1 12 4.1M12.6 1.5v3.2H9.4",
             Self::Undo => "M5.6 2.6L2.4 5.8l3.2 3.2M2.6 5.8h7.2a3.8 3.8 0 0 1 0 7.6H6.4",
-            Self::Export => "M8 2v8M4.6 6.8L8 10.2l3.4-3.4M2.5 11v2.8h11V11",
             Self::Close => "M3.5 3.5l9 9M12.5 3.5l-9 9",
             Self::Tick => "M3 8.5l3.5 3.5L13 4.5",
             Self::Tombstone => "M4 13.5V6.5a4 4 0 0 1 8 0v7M2 13.5h12M6.3 7h3.4M8 5.5v5",
-            Self::Redraw => {
-                "M13 6.5A5.2 5.2 0 0 0 3.4 5.4M3 9.5a5.2 5.2 0 0 0 9.6 1.1M3.2 2.4v3.2h3.2M12.8 13.6v-3.2H9.6"
-            }
             Self::Fine => "M8 1.8a6.2 6.2 0 1 0 0 12.4A6.2 6.2 0 0 0 8 1.8zM5.2 8.2l2 2 3.6-4.2",
             Self::Warning => "M8 1.8L15 14H1zM8 6.2v3.6M8 11.4v.8",
             Self::SevereAlert => {
@@ -74,7 +64,6 @@ impl Picture {
             Self::HeldWithoutGuarantee => "M8 1.8a6.2 6.2 0 1 0 0 12.4A6.2 6.2 0 0 0 8 1.8zM5 8h6",
             Self::Above => "M8 14.2V2M4.4 5.6L8 2l3.6 3.6M2 9h12",
             Self::More => "M2 6.8h2.4v2.4H2zM6.8 6.8h2.4v2.4H6.8zM11.6 6.8H14v2.4h-2.4z",
-            Self::Pencil => "M2.5 13.5l.7-3.2L10.8 2.7l2.5 2.5-7.6 7.6zM9.2 4.3l2.5 2.5",
         }
     }
 
@@ -84,15 +73,12 @@ impl Picture {
             | Self::Undo
             | Self::Earlier
             | Self::Later
-            | Self::Export
             | Self::Close
             | Self::Tick
             | Self::Tombstone
-            | Self::Redraw
             | Self::Fine
             | Self::Warning
             | Self::SevereAlert
-            | Self::Pencil
             | Self::Above
             | Self::HeldWithoutGuarantee
             | Self::Unknown => "icon lines",

@@ -5,6 +5,7 @@ use std::rc::Rc;
 use ringside_lab::{Command, Duration, NodeId};
 use ringside_language::text;
 use ringside_viewer::state::disclosures::Disclosure;
+use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::{LayoutMessage, SelectionMessage, Snapshot, format};
 use yew::prelude::*;
 
@@ -49,7 +50,7 @@ pub(crate) fn FaultsPanel(props: &FaultsPanelProps) -> Html {
         }
     };
     html! {
-        <Panel name="faults" title={text!("Faults")} {aside}>
+        <Panel name="faults" title={SidePanel::Faults.title()} {aside}>
             <p class="chosen" aria-live="polite">
                 if chosen.is_empty() {
                     { unselected(snapshot.partition_command.as_ref()) }

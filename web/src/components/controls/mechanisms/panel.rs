@@ -5,6 +5,7 @@ use std::rc::Rc;
 use ringside_language::text;
 use ringside_viewer::Snapshot;
 use ringside_viewer::state::disclosures::{Disclosure, Disclosures, MechanismGroup};
+use ringside_viewer::state::layout::SidePanel;
 use yew::prelude::*;
 
 use super::catalog::{GROUPS, spec_of};
@@ -37,7 +38,7 @@ pub(crate) fn MechanismsPanel(props: &MechanismsPanelProps) -> Html {
         }
     };
     html! {
-        <Panel name="mechanisms" title={text!("Mechanisms")}>
+        <Panel name="mechanisms" title={SidePanel::Mechanisms.title()}>
             <div class="mechanism-list">{ for GROUPS.into_iter().map(group) }</div>
         </Panel>
     }
