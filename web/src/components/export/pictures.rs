@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use ringside_lab::Scenario;
 use ringside_language::text;
+use ringside_viewer::ViewModel;
 use ringside_viewer::state::notice::Notice;
 use ringside_viewer::state::view::ViewKind;
 use wasm_bindgen::JsCast;
@@ -14,7 +15,7 @@ use yew::prelude::*;
 use crate::browser::files;
 use crate::components::shell::VIEW_BODY;
 use crate::components::widgets::{Choice, Select};
-use crate::graphics::svg;
+use crate::graphics::svg::{self, PictureTexts};
 use crate::runtime::{Runtime, use_runtime};
 
 /// The props of `PictureExport`.
@@ -86,7 +87,7 @@ pub(crate) fn save_view(runtime: &Runtime) {
 }
 
 fn save_picture(runtime: Runtime, element: &Element, as_png: bool, name: String) {
-    let svg = svg::export_svg(element);
+    let svg = svg::export_svg(element, &picture_texts(&runtime.model()));
     spawn_local(async move {
         let saved = if as_png {
             svg::svg_to_png(&svg).await.is_some_and(|blob| files::save(&name, &blob))
@@ -99,6 +100,21 @@ fn save_picture(runtime: Runtime, element: &Element, as_png: bool, name: String)
             Notice::refused(text!("The browser can\u{2019}t make this picture."))
         });
     });
+}
+
+/// Returns the caption that is on the screen, and N, R and W.
+fn picture_texts(model: &ViewModel) -> PictureTexts {
+    let snapshot = &model.snapshot;
+    let caption = snapshot.caption();
+    let quorum = snapshot.frame.quorum;
+    // A textbook history does not run on the store.
+    let is_history = snapshot.example.as_ref().is_some_and(|example| example.model.is_some());
+    let settings = if is_history {
+        String::new()
+    } else {
+        format!("N = {}, R = {}, W = {}", quorum.n(), quorum.r(), quorum.w())
+    };
+    PictureTexts { headline: caption.headline.clone(), detail: caption.detail.clone(), settings }
 }
 
 /// An element of which there can be a picture.

@@ -4,39 +4,45 @@
 //! position on the screen. An element's background and border become a rectangle, and a text node becomes SVG text. An
 //! SVG element is cloned with its styles inlined, and a canvas becomes an image.
 
+mod framing;
 mod inline;
+
+pub(crate) use framing::PictureTexts;
 
 use std::fmt::Write as _;
 
 use js_sys::{Function, Promise};
 use ringside_viewer::pictures::xml::escaped;
-use wasm_bindgen::JsCast;
+use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{
     Blob, CanvasRenderingContext2d, CssStyleDeclaration, DomRect, Element, HtmlCanvasElement,
     HtmlImageElement, Node,
 };
 
+use framing::{Drawing, framed};
+
 /// The number of PNG pixels per CSS pixel, in each direction.
 const PNG_SCALE: f64 = 2.0;
 
-/// Exports an element and its descendants as SVG.
-pub(crate) fn export_svg(element: &Element) -> String {
+/// Exports an element and its descendants as SVG, with a margin and the given texts.
+pub(crate) fn export_svg(element: &Element, texts: &PictureTexts) -> String {
     let bounds = element.get_bounding_client_rect();
     let width = bounds.width().max(1.0);
     let height = bounds.height().max(1.0);
-    // The CSS variable `--page` holds the background colour of the current theme.
-    let background =
-        computed_style(element).map_or_else(String::new, |style| property(&style, "--page"));
     let mut builder = SvgBuilder { bounds, markup: String::new() };
     builder.draw_element(element);
-    format!(
-        "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width:.0}\" height=\"{height:.0}\" \
-         viewBox=\"0 0 {width:.2} {height:.2}\">\n<rect width=\"100%\" height=\"100%\" \
-         fill=\"{}\"/>\n{}</svg>\n",
-        escaped(background.trim()),
-        builder.markup
-    )
+    let style = computed_style(element);
+    let token = |name| style.as_ref().map(|style| property(style, name)).unwrap_or_default();
+    let drawing = Drawing {
+        markup: builder.markup,
+        width,
+        height,
+        background: token("--page"),
+        ink: token("--ink"),
+        font_family: token("font-family"),
+    };
+    framed(&drawing, texts)
 }
 
 /// Converts an SVG picture to PNG. Returns `None` if the browser can't.
@@ -61,10 +67,11 @@ pub(crate) async fn svg_to_png(svg: &str) -> Option<Blob> {
             height * PNG_SCALE,
         )
         .ok()?;
-    let blob_future = Promise::new(&mut |resolve: Function, _| {
-        // `to_blob` passes the PNG to `resolve`. If `to_blob` fails, the error is ignored: `resolve` is then never
-        // called, and the export never finishes.
-        let _ = canvas.to_blob(&resolve);
+    let blob_future = Promise::new(&mut |resolve: Function, reject: Function| {
+        if let Err(error) = canvas.to_blob(&resolve) {
+            // A promise's `reject` function does not throw.
+            _ = reject.call1(&JsValue::NULL, &error);
+        }
     });
     JsFuture::from(blob_future).await.ok()?.dyn_into().ok()
 }
