@@ -26,7 +26,7 @@ async function* screens(ringside) {
     await ringside.viewIsComplete();
     yield name;
   }
-  const panels = ['Another value or key', 'Guarantees', 'SLOs and alerts', 'Workload', 'Network', 'Speed and steps', 'Things to try', 'Log'];
+  const panels = ['Another value or key', 'Guarantees', 'SLOs and alerts', 'Workload', 'Network', 'Log'];
   for (const name of panels) {
     await show(page, name);
     yield name;
@@ -34,9 +34,16 @@ async function* screens(ringside) {
   await show(page, 'Nodes and links');
   await ringside.click('More faults');
   yield 'More faults';
-  await show(page, null);
-  await ringside.click('Why?');
+  await ringside.explain();
+  await ringside.viewIsComplete();
   yield 'Why';
+  await ringside.click('Runs');
+  await ringside.click('Things to try');
+  await expect(page.getByRole('region', { name: 'Things to try' })).toBeVisible();
+  yield 'Things to try';
+  await page.getByRole('button', { name: /^Speed/ }).click();
+  yield 'Speed';
+  await page.keyboard.press('Escape');
   await ringside.showMechanisms();
   const groups = page.getByRole('region', { name: 'Mechanisms', exact: true });
   while ((await groups.locator('button[aria-expanded=false]').count()) > 0) {
@@ -54,7 +61,7 @@ async function* screens(ringside) {
     await expect(dialog).toBeHidden();
     await expect(openers.nth(opener)).toBeFocused();
   }
-  await ringside.click('To the start');
+  await ringside.rewindTo(0);
   await expect(ringside.clock).toHaveText(/^0\.000000/);
   await ringside.click('Write');
   await expect(ringside.button('Run 1')).toBeVisible();
@@ -215,7 +222,7 @@ test('steps are announced politely, and nothing is while time runs', async ({ pa
   await runUntilText(announced, 'Ann: write colour = blue');
   await ringside.stepToTheEnd();
   await runUntilText(announced, /Ann: ok, stored/);
-  await ringside.click('Back');
+  await ringside.clickInSpeedMenu('Step back');
   await runUntilText(announced, /^Back at \d/);
   await ringside.look('Staleness');
   await ringside.click('Step');
@@ -283,9 +290,8 @@ test('forced colours leave every state distinguishable', async ({ page }) => {
   await show(page, 'SLOs and alerts');
   await ringside.playUntil(() => runUntilVisible(page.locator('.budget').first(), { timeout: 20_000 }));
   for (const [what, panel, locator] of [
-    ['the moment', 'Speed and steps', page.getByRole('slider', { name: 'Time' })],
-    ['the speed', 'Speed and steps', ringside.speed],
-    ['the time of a vote', 'Votes', page.locator('.vote-bar').first()],
+    ['the timeline', null, ringside.timeline],
+    ['a slider', 'Workload', page.getByRole('slider', { name: 'Rate' })],
     ['a budget', 'SLOs and alerts', page.locator('.budget').first()],
     ['a switch', 'Workload', page.locator('.switch-track').first()],
   ]) {

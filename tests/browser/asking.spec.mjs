@@ -30,8 +30,8 @@ test('Space pauses after a click on Write, and writes nothing', async ({ page })
   await page.keyboard.press('Tab');
   await expect(time.button('Read')).toBeFocused();
   await page.keyboard.press('Enter');
-  await show(page, 'Votes');
-  await expect(time.operation).toContainText('read colour');
+  await expect(await time.explain()).toContainText('read colour');
+  await page.keyboard.press('Escape');
   await page.keyboard.press('Space');
   await expect(time.button('Pause')).toBeVisible();
   await page.keyboard.press('Space');
@@ -49,10 +49,12 @@ test('keys write, read, partition and heal', async ({ page }) => {
   const time = await Time.open(page);
   await page.getByRole('status', { name: 'What happens' }).click();
   await page.keyboard.press('p');
-  await expect(time.operation).toContainText('write colour = blue');
+  await expect(await time.explain()).toContainText('write colour = blue');
+  await show(page, null);
   await time.stepToTheEnd();
   await page.keyboard.press('e');
-  await expect(time.operation).toContainText('read colour');
+  await expect(await time.explain()).toContainText('read colour');
+  await show(page, null);
   // Without a selection, the partition splits the replicas of the key.
   await page.keyboard.press('x');
   await expect(time.ring).toHaveAccessibleName(/partitioned: A, B, E \| C, D/);
@@ -94,17 +96,19 @@ test('an empty value is visible, and one from right to left keeps its place', as
   const time = await Time.open(page);
   await time.ask('Write', { value: '' });
   await time.stepToTheEnd();
-  await expect(time.operation).toContainText('write colour = empty');
+  await expect(await time.explain()).toContainText('write colour = empty');
   await show(page, 'Log');
   await expect(time.log).toContainText('write colour = ""');
-  await show(page, 'Votes');
-  await expect(time.replicas).toContainText('empty');
+  await time.ask('Read');
+  await time.stepToTheEnd();
+  await expect((await time.explain()).getByRole('table')).toContainText('empty');
 
   const [key, value] = ['\u{645}\u{641}\u{62a}\u{627}\u{62d}', '\u{642}\u{64a}\u{645}\u{629} 123'];
   await time.ask('Write', { key, value });
   await time.stepToTheEnd();
   // What stands first in the text stands first on the screen.
-  const texts = [key, value].map((text) => time.operation.getByText(text, { exact: true }).first());
+  const votes = await time.explain();
+  const texts = [key, value].map((text) => votes.getByText(text, { exact: true }).first());
   const places = await Promise.all(texts.map(async (text) => (await text.boundingBox()).x));
   expect(places[0]).toBeLessThan(places[1]);
   await show(page, 'Log');

@@ -20,9 +20,9 @@ test('nodes name their data centres, and another consistency level acts at once'
   await expect(level('Reads')).toHaveValue('LOCAL_QUORUM');
   await expect(panel).toContainText('A read sees the last write from any data centre.');
   await ringside.ask('Write', { value: 'blue', through: 'A' });
-  expect((await ringside.stepToTheEnd()).words).toContain('enough replicas acknowledged for EACH_QUORUM');
-  await show(page, 'Votes');
-  await expect(ringside.operation).toContainText('A coordinates at EACH_QUORUM');
+  await ringside.stepToTheEnd();
+  expect(await ringside.outcome()).toContain('enough replicas acknowledged for EACH_QUORUM');
+  await expect(await ringside.explain()).toContainText('A coordinates at EACH_QUORUM');
 
   // A number of replicas ends the levels.
   await ringside.click('Increase R');
@@ -49,7 +49,8 @@ test('crash, restart and wipe act on the selected node', async ({ page }) => {
   await expect(node).toHaveAccessibleName(/down, 0 keys/);
   await ringside.click('Restart');
   await ringside.ask('Read', { through: first });
-  expect((await ringside.stepToTheEnd()).words).toContain('one version');
+  await ringside.stepToTheEnd();
+  expect(await ringside.outcome()).toContain('one version');
   await expect(node).toHaveAccessibleName(/up, 1 key/);
 });
 
@@ -100,7 +101,8 @@ test('a message can be held, dropped and delivered by keyboard', async ({ page }
   await expect(menu).toBeFocused();
   for (const key of ['Tab', 'Enter']) await page.keyboard.press(key);
   await expect(moving).toHaveCount(1);
-  expect((await ringside.stepToTheEnd()).words).toContain('ok: 2 of 3');
+  await ringside.stepToTheEnd();
+  expect(await ringside.outcome()).toContain('ok: 2 of 3');
 });
 
 test('Space plays and pauses, but not while typing', async ({ page }) => {
@@ -126,10 +128,9 @@ test('a whole operation can be done by keyboard', async ({ page }) => {
   await page.keyboard.press('Tab');
   await page.keyboard.type('plum');
   await page.keyboard.press('Enter');
-  await show(page, 'Votes');
-  await expect(ringside.operation).toContainText('write fruit = plum');
+  await expect(await ringside.explain()).toContainText('write fruit = plum');
   await ringside.button('Step').focus();
-  for (let step = 0; step < 60 && !(await ringside.outcome()); step += 1) {
+  for (let step = 0; step < 60 && !(await ringside.votes.innerText()).includes('Result:'); step += 1) {
     await page.keyboard.press('Enter');
   }
   expect(await ringside.outcome()).toContain('ok: 2 of 3');

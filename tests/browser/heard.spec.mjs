@@ -1,6 +1,5 @@
 // The app as a screen reader has it, as text. `--update-snapshots` rewrites the texts: read them before you keep them.
 import { expect, runUntilText, test } from './clock.mjs';
-import { show } from './ringside.mjs';
 import { Time } from './time.mjs';
 
 /** Opens the app with its text beside it, and returns the text without what differs from run to run. */
@@ -48,7 +47,6 @@ test('letters work with Alt, also when single keys are switched off', async ({ p
   await page.keyboard.press('Alt+g');
   await expect(page.getByRole('tab', { name: 'Gossip', selected: true })).toBeVisible();
   await page.keyboard.press('Alt+p');
-  await show(page, 'Votes');
-  await expect(time.operation).toContainText('write colour');
+  await expect(await time.explain()).toContainText('write colour');
   await expect(time.button('Write')).toHaveAttribute('aria-keyshortcuts', 'Alt+P P');
 });

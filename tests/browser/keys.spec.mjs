@@ -22,7 +22,7 @@ async function state(ringside) {
     await page.getByRole('dialog').allInnerTexts(),
     await page.locator('.line-runs').innerText(),
     await page.getByText(/^cut: /).count(),
-    await role('region', { name: 'Selected operation' }).allInnerTexts(),
+    await role('region', { name: 'Your requests' }).textContent(),
     await role('status', { name: 'What happens' }).innerText(),
   ]);
 }
@@ -57,7 +57,6 @@ test('the listed keys reach the app, and none does when switched off', async ({ 
 
   await ringside.ask('Write', { value: 'blue' });
   await ringside.step(6);
-  const last = await ringside.us();
   /** A part of the run lies ahead and a part behind, and a node is chosen. */
   const started = async () => {
     await page.keyboard.press('Escape');
@@ -65,7 +64,8 @@ test('the listed keys reach the app, and none does when switched off', async ({ 
     await ringside.pause();
     await ringside.showMechanisms(false);
     await ringside.look('Ring');
-    await ringside.scrubTo(Math.round(last / 2));
+    await ringside.rewindTo(0);
+    await ringside.step(3);
     await ringside.choose('E');
     await page.getByRole('status', { name: 'What happens' }).click();
   };

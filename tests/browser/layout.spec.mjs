@@ -26,13 +26,13 @@ async function readWithRepair(ringside) {
   await ringside.click('Heal');
   await ringside.ask('Read', { through: first });
   await ringside.stepToTheEnd();
-  await show(ringside.page, 'Votes');
-  const caused = ringside.operation.getByRole('list', { name: 'Hints and repairs it caused' });
+  const caused = (await ringside.explain()).getByRole('list', { name: 'Hints and repairs it caused' });
   for (let steps = 0; steps < 60 && (await caused.count()) === 0; steps += 1) await ringside.click('Step');
-  await expect(caused).toContainText('Repair');
+  await expect(caused).toContainText('Read repair');
+  await show(ringside.page, null);
 }
 
-test('the ring, Write and the votes are on one screen, above the time controls', async ({ page }) => {
+test('the ring, Write and the answer are on one screen, above the time controls', async ({ page }) => {
   const ringside = await Ringside.open(page);
   await ringside.ask('Write', { value: 'blue' });
   await ringside.stepToTheEnd();
@@ -41,9 +41,7 @@ test('the ring, Write and the votes are on one screen, above the time controls',
       await page.setViewportSize({ width, height });
       const edge = await box(bar(page));
       expect(edge.bottom).toBeLessThanOrEqual(height);
-      await show(page, 'Votes');
-      const votes = ringside.operation.getByRole('table', { name: 'The replicas that were asked' });
-      for (const part of [page.getByRole('img', { name: /^A ring of/ }), ringside.button('Write'), votes]) {
+      for (const part of [page.getByRole('img', { name: /^A ring of/ }), ringside.button('Write'), ringside.button('Why?')]) {
         const { left, top, right, bottom } = await box(part);
         expect(top).toBeGreaterThanOrEqual(0);
         expect(left).toBeGreaterThanOrEqual(0);

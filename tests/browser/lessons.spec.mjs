@@ -86,7 +86,7 @@ test('a lesson is found in the list, and axe finds nothing on any of its screens
   await runUntilText(lesson.next, /^Continue$/, { timeout: 30_000 });
   await check();
   await page.getByRole('button', { name: 'Why?', exact: true }).first().click();
-  await expect(page.getByRole('region', { name: 'Why', exact: true })).toBeVisible();
+  await expect(page.getByRole('group', { name: 'Why?', exact: true })).toBeVisible();
   await page.keyboard.press('Escape');
   await page.getByRole('button', { name: 'End the lesson' }).click();
   await expect(lesson.panel).toBeHidden();

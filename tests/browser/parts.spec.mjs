@@ -1,6 +1,6 @@
 // The parts of the app: a first visit loads few of them, and one that does not arrive can be asked for again.
 import { expect, runUntilText, settle, test } from './clock.mjs';
-import { Ringside, show } from './ringside.mjs';
+import { Ringside } from './ringside.mjs';
 
 /** The names of the program's parts that the app asks for, in that order. */
 function asked(page) {
@@ -24,10 +24,9 @@ test.describe('on a first visit', () => {
     await settle(page);
     expect(names).toEqual([]);
     await ringside.click('Write');
-    await show(page, 'Votes');
-    await expect(ringside.operation).toContainText('write colour');
+    await expect(await ringside.explain()).toContainText('write colour');
     await expect.poll(() => names).toContain('operation');
-    expect(names.filter((name) => !['input', 'prover', 'operation'].includes(name))).toEqual([]);
+    expect(names.filter((name) => !['input', 'prover', 'operation', 'views'].includes(name))).toEqual([]);
   });
 });
 
@@ -38,7 +37,7 @@ test('a view that does not arrive says so in its place, and can be asked for aga
   await expect(page.getByRole('alert')).toContainText('could not be loaded');
   // The rest of the app goes on.
   await ringside.ask('Write', { value: 'blue' });
-  await expect(ringside.operation).toContainText('write colour');
+  await expect(ringside.sentence).toContainText('Ann writes blue');
   await page.unroute('**/split_views.wasm');
   await ringside.click('Try again');
   await expect(ringside.picture).toHaveAccessibleName(/^The Merkle trees of/);

@@ -43,7 +43,7 @@ test('the second window shows the same run, also after commands and in the past'
   await time.node('B').click();
   await time.click('Crash');
   await screenShows(screen.getByRole('button', { name: /^Node B, down/, disabled: true }));
-  await time.scrubTo(1_000_000);
+  await time.rewindTo(0.5);
   await same();
   await expect(screen.getByRole('button', { disabled: false })).toHaveCount(0);
 });

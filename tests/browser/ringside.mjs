@@ -3,7 +3,7 @@ import { expect } from '@playwright/test';
 import { idle, runFor, runUntil, settle } from './clock.mjs';
 import { ringside as command } from './command.mjs';
 
-/** What the speed control shows at its notches, from the slowest one up to ten times real time. */
+/** The fixed speeds, from the slowest one up to ten times real time. */
 const SPEEDS = [
   ...['1/1000×', '1/500×', '1/300×', '1/200×', '1/100×', '1/50×', '1/30×', '1/20×', '1/10×'],
   ...['1/5×', '1/3×', '1/2×', '1×', '2×', '3×', '5×', '10×'],
@@ -15,9 +15,7 @@ export const VIEWS = ['Messages', 'Versions', 'Merkle trees', 'Staleness', 'Comp
 /** The panels that have these buttons. */
 const PANELS = {
   'Another value or key': /^Delete$/,
-  Votes: /^((Write|Read) through \w+|Follow|Back to mine|(Previous|Next) operation)$/,
   'Nodes and links': /^(Crash|Restart|Wipe|Partition|Heal|More faults|Deselect all|Join \w+|Leave|Remove)$/,
-  'Speed and steps': /^(Back|Faster|Slower|To the start|(Previous|Next) mark)$/,
   'This run': /^(Export|Edit scenario|Tell the story)$/,
 };
 
@@ -31,8 +29,8 @@ const IN_MENU = /^(Shortcuts|(Dark|Light) colours|Deutsch|Second window|Keep for
 export async function show(page, name) {
   const before = await page.locator('.side').evaluate((side, name) => {
     const before = side.querySelector('.side-panel[role=group]')?.ariaLabel ?? null;
-    const buttons = [...document.querySelectorAll('#more-menu button, .picks button, .view-details')];
-    const opener = buttons.find((button) => (button.ariaLabel ?? button.textContent) === name);
+    const buttons = [...document.querySelectorAll('#more-menu button, .picks button, .answer button, .view-details, .bar-title')];
+    const opener = buttons.find((button) => [button.ariaLabel, button.textContent, button.title].includes(name));
     if (before !== name) (name ? opener : side.querySelector('.panel-close')).click();
     return before;
   }, name);
@@ -73,8 +71,8 @@ async function quietLink() {
 export class Ringside {
   constructor(page) {
     this.page = page;
-    this.operation = page.getByRole('region', { name: 'Selected operation' });
-    this.replicas = page.getByRole('table', { name: 'What each replica holds' });
+    this.why = page.getByRole('group', { name: 'Why?', exact: true });
+    this.votes = this.why.getByRole('region', { name: 'Votes' });
     this.sentence = page.getByRole('status', { name: 'What happens' });
     this.ring = page.getByRole('img', { name: /^A ring of/ });
     this.picture = page.locator('.scene').getByRole('img').first();
@@ -84,7 +82,8 @@ export class Ringside {
     this.digest = page.getByRole('status', { name: 'Digest' });
     this.clock = page.getByRole('timer', { name: 'Virtual time' });
     this.workload = page.getByRole('switch', { name: 'Workload' });
-    this.speed = page.getByRole('slider', { name: 'Speed', exact: true });
+    this.speedMenu = page.getByRole('group', { name: 'Speed', exact: true });
+    this.timeline = page.getByRole('slider', { name: 'Operations', exact: true });
   }
 
   /** Opens the healthy cluster paused, or else opens `fragment`. With `quiet`, the healthy cluster has no workload. */
@@ -96,7 +95,7 @@ export class Ringside {
     await expect(page.getByRole('main')).toBeVisible({ timeout: 30_000 });
     if (!isLinked) await runFor(page, LEAD_IN_MS);
     if (!quiet && !fragment) await ringside.pause();
-    await show(page, 'Votes');
+    await idle(page);
     return ringside;
   }
 
@@ -167,7 +166,7 @@ export class Ringside {
 
   /** Shows or hides the panel of all mechanisms. */
   async showMechanisms(shown = true) {
-    await show(this.page, shown ? 'Mechanisms' : 'Votes');
+    await show(this.page, shown ? 'Mechanisms' : null);
   }
 
   /** Opens a group of mechanisms and returns it. */
@@ -187,30 +186,39 @@ export class Ringside {
     });
   }
 
-  /** Moves the speed control to a notch, and takes the focus from it, since keys would move it on. */
-  async #turnTo(notch) {
-    await within(this.page, 'Speed and steps', async () => {
-      await this.speed.fill(String(notch));
-      await this.speed.blur();
-    });
+  /** Opens the menu at the clock, clicks one of its buttons so many times, and closes the menu. */
+  async clickInSpeedMenu(name, times = 1) {
+    await this.page.locator('.line-speed').click();
+    await this.speedMenu.getByRole('button', { name, exact: true }).evaluate((button, times) => {
+      for (let click = 0; click < times; click += 1) button.click();
+      button.closest('[popover]').hidePopover();
+    }, times);
+    await idle(this.page);
   }
 
-  /** Sets a fixed speed, by what its control shows. */
-  async setSpeed(shown) {
-    await within(this.page, 'Speed and steps', async () => {
-      await this.#turnTo(SPEEDS.indexOf(shown));
-      await expect(this.page.getByText(shown, { exact: true })).toBeVisible();
-    });
+  /** Sets a fixed speed, by its label. */
+  async setSpeed(label) {
+    const notches = SPEEDS.indexOf(label) - SPEEDS.indexOf('1×');
+    await this.clickInSpeedMenu('Real time');
+    await this.clickInSpeedMenu(notches > 0 ? 'Faster' : 'Slower', Math.abs(notches));
+    await expect(this.button(`Speed ${label}`)).toBeVisible();
   }
 
   /** Plays at a speed `faster` notches higher while `runClock` runs the app's clock, and then pauses. */
   async playUntil(runClock, { faster = 9 } = {}) {
-    const before = Number(await within(this.page, 'Speed and steps', () => this.speed.inputValue()));
-    await this.#turnTo(before + faster);
+    await this.clickInSpeedMenu('Faster', faster);
     await this.click('Play');
     await runClock();
     await this.click('Pause');
-    await this.#turnTo(before);
+    await this.clickInSpeedMenu('Slower', faster);
+  }
+
+  /** Moves the timeline to a share of its length, from 0 to 1. */
+  async rewindTo(share) {
+    const columns = Number(await this.timeline.getAttribute('max'));
+    await this.timeline.fill(String(Math.floor(columns * share)));
+    await this.timeline.blur();
+    await idle(this.page);
   }
 
   /** Runs the app's clock until the virtual time is past `seconds`. The run must be playing. */
@@ -242,38 +250,41 @@ export class Ringside {
     await this.click(what);
   }
 
-  /** The outcome of the selected operation, or undefined while it is in progress. */
-  async outcome() {
-    return within(this.page, 'Votes', async () => {
-      const words = this.operation.getByText(/^(ok|failed|no answer)\b/);
-      return (await words.count()) > 0 ? words.first().innerText() : undefined;
-    });
+  /** Opens "Why?" for the selected operation, unfolds its evidence, and returns the votes. */
+  async explain() {
+    await show(this.page, 'Why?');
+    const unfold = this.why.getByRole('button', { name: /^Times, clocks/, expanded: false });
+    if (await unfold.isVisible()) await unfold.click();
+    await expect(this.votes).toBeVisible();
+    return this.votes;
   }
 
-  /** Steps until the selected operation has ended; returns its outcome and the counts of votes on the way. */
+  /** The outcome of the selected operation, or undefined while it is in progress. */
+  async outcome() {
+    const text = await within(this.page, 'Why?', async () => (await this.explain()).innerText());
+    return text.match(/^Result: (.*)/m)?.[1];
+  }
+
+  /** Steps until the selected operation has ended. */
   async stepToTheEnd() {
-    const before = await show(this.page, 'Votes');
     // A script takes the steps, because each click of a test takes longer than ten steps.
-    const votes = await this.page.locator('.line-step').evaluate(async (step) => {
-      const operation = document.querySelector('[aria-labelledby=operation-heading]');
-      const seen = [];
+    const hasEnded = await this.page.locator('.line-step').evaluate(async (step) => {
       for (let steps = 0; steps < 400; steps += 1) {
-        const counted = operation.querySelectorAll('.counted-vote.is-lit').length;
-        if (seen.at(-1) !== counted) seen.push(counted);
-        if (operation.querySelector('.outcome:not(.is-open)')) break;
+        if (!document.querySelector('.answer strong').textContent.startsWith('On its way')) return true;
         step.click();
         await globalThis.testClock.idle();
       }
-      return seen;
+      return false;
     });
-    const words = await this.outcome();
-    if (words === undefined) throw new Error('The operation has not ended after 400 steps.');
-    await show(this.page, before);
-    return { words, votes };
+    if (!hasEnded) throw new Error('The operation has not ended after 400 steps.');
   }
 
   /** The letters of the replicas of the selected key, in ring order. */
   async replicasOfTheKey() {
-    return within(this.page, 'Votes', () => this.replicas.getByRole('rowheader').allInnerTexts());
+    const replicas = this.page.getByRole('button', { name: /replica of the selected key/ });
+    await expect(replicas.first()).toBeVisible();
+    const names = await replicas.evaluateAll((nodes) => nodes.map((node) => node.ariaLabel));
+    const rank = (name) => Number(name.match(/(\d+)\w* replica of/)[1]);
+    return names.toSorted((one, other) => rank(one) - rank(other)).map((name) => name.match(/^Node (\w+)/)[1]);
   }
 }

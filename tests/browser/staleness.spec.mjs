@@ -76,7 +76,7 @@ test('the SLOs are drawn, and a partition raises an alert with a runbook', async
   // Nothing was measured yet, which is not the same as fine.
   await expect(values).toHaveText([/no data/, /no data/, /no data/]);
   for (const value of await values.all()) await expect(value).not.toContainText(/fine|%/);
-  const panel = page.getByRole('region', { name: 'Service level objectives' });
+  const panel = page.getByRole('region', { name: 'SLOs and alerts' });
   await expect(page.getByRole('switch', { name: 'Compressed window' })).toHaveAttribute(
     'aria-checked',
     'true',
@@ -84,7 +84,7 @@ test('the SLOs are drawn, and a partition raises an alert with a runbook', async
   await expect(panel).toContainText('1 min of the run represents 1 h (60×)');
   await expect(panel).toContainText('None yet');
   await runTo(page, 8);
-  await expect(values.last()).toContainText(/warning|page/);
+  await expect(values.last()).toContainText(/warning|urgent alert/);
   await expect(panel.locator('.slo-budget')).toHaveCount(4);
   await expect(panel.locator('.slo-budget').first()).toContainText(/\d%/);
   const alert = page
@@ -92,7 +92,7 @@ test('the SLOs are drawn, and a partition raises an alert with a runbook', async
     .getByRole('listitem')
     .filter({ hasText: 'Convergence' })
     .first();
-  await expect(alert).toContainText(/warning|page/);
+  await expect(alert).toContainText(/warning|urgent alert/);
   await expect(alert).toContainText('Check');
   await expect(alert).toContainText('Cut links');
   await expect(new Ringside(page).sentence).toContainText(/(An alert is|Alerts are) firing/);

@@ -37,6 +37,9 @@ test('controls explain their terms with the focus, and keys lead to all others',
   const ringside = await Ringside.open(page);
   await ringside.click('Write');
   await ringside.stepToTheEnd();
+  await ringside.click('Read');
+  await ringside.stepToTheEnd();
+  await ringside.explain();
   const r = page.getByRole('spinbutton', { name: 'R', exact: true });
   await page.getByRole('button', { name: 'Decrease R' }).focus();
   await page.keyboard.press('Tab');
@@ -55,7 +58,7 @@ test('controls explain their terms with the focus, and keys lead to all others',
     seen.add(await tip(page).locator('strong').innerText());
     await page.keyboard.press('ArrowRight');
   }
-  for (const name of ['Version', 'Quorum votes', 'Agreement']) expect([...seen]).toContain(name);
+  for (const name of ['Version', 'Quorum votes', 'Preference list']) expect([...seen]).toContain(name);
   await expectSound(page);
   // They are no stops of the Tab key.
   expect(await page.locator('[data-term][tabindex="0"]').count()).toBe(0);
@@ -71,10 +74,12 @@ test.describe('on a phone', () => {
     const ringside = await Ringside.open(page);
     await ringside.click('Write');
     await ringside.stepToTheEnd();
-    await ringside.replicas.getByRole('listitem').first().tap();
+    await ringside.click('Read');
+    await ringside.stepToTheEnd();
+    await (await ringside.explain()).getByRole('listitem').first().tap();
     await expect(tip(page)).toContainText(/The writer of \w1 had read no version/);
     await expectSound(page);
-    await page.getByRole('heading', { name: /on its replicas/ }).tap();
+    await ringside.why.getByRole('heading', { level: 2 }).tap();
     await expect(tip(page)).toHaveCount(0);
     // The label of a control is explained without using the control.
     await show(page, 'Workload');

@@ -12,7 +12,7 @@ test('commands in the past begin one branch, and none while nothing lies ahead',
   await time.click('Decrease R');
   await expect(others).toHaveCount(0);
   const last = await time.now();
-  await time.scrubTo(0);
+  await time.rewindTo(0);
   await time.choose('A', 'B');
   await time.click('Crash');
   for (const letter of 'AB') await expect(time.node(letter)).toHaveAccessibleName(/down/);
@@ -22,8 +22,7 @@ test('commands in the past begin one branch, and none while nothing lies ahead',
   await others.click();
   await expect(time.node('A')).toHaveAccessibleName(/up/);
   await expect(others).toHaveText(['Run 2']);
-  await show(page, 'Speed and steps');
-  await time.toEnd.click();
+  await page.keyboard.press('End');
   await expect.poll(() => time.now()).toEqual(last);
 });
 
@@ -49,13 +48,11 @@ test('keys go back and forth as well, but not while typing', async ({ page }) =>
   await expect.poll(() => time.us()).toBe(0);
   await page.keyboard.press('Shift+ArrowRight');
   await expect(page.getByText(/^Fault at/)).toBeVisible();
-  await expect(time.button('What changed?')).toBeVisible();
   await expect(time.node('E')).toHaveAccessibleName(/down/);
   await page.keyboard.press('Shift+ArrowLeft');
   await expect(page.getByText('No earlier marks.')).toBeVisible();
   await page.keyboard.press('End');
-  await show(page, 'Speed and steps');
-  await expect(time.toEnd).toContainText('newest');
+  await expect.poll(() => time.now()).toEqual(last);
 
   const stays = await time.now();
   await show(page, 'Another value or key');
@@ -70,12 +67,14 @@ test('axe finds nothing in a jump, an explanation and a branch', async ({ page }
   await time.stepToTheEnd();
   await time.choose('E');
   await time.click('Crash');
-  await time.operation.getByRole('button', { name: 'Why?' }).click();
-  await time.click('To the start');
-  await time.click('Next mark');
+  await time.explain();
+  await expectNoViolations(page, 'the explanation');
+  await show(page, null);
+  await time.rewindTo(0);
+  await page.keyboard.press('Shift+ArrowRight');
   await expect(page.getByText(/^Fault at/)).toBeVisible();
-  await expectNoViolations(page, 'the jump and the explanation');
-  await time.click('To the start');
+  await expectNoViolations(page, 'the jump');
+  await time.rewindTo(0);
   await expect(time.node('E')).toHaveAccessibleName(/up/);
   await time.click('Crash');
   await expect(time.button('Run 1')).toBeVisible();

@@ -1,6 +1,6 @@
 // Two runs side by side that differ in one setting, and their first difference.
 import { expect, runUntilText, test } from './clock.mjs';
-import { Ringside, show } from './ringside.mjs';
+import { Ringside } from './ringside.mjs';
 
 test('R = 1 beside R = 2: the details have the figures of both, and lead to the first difference', async ({ page }) => {
   test.slow();
@@ -21,8 +21,7 @@ test('R = 1 beside R = 2: the details have the figures of both, and lead to the 
 
   const [, key] = (await ringside.details.innerText()).match(/First differen.*: Client \d+: (?:read|write) (\w+)/);
   await ringside.click('Go there');
-  await show(page, 'Votes');
-  await expect(ringside.operation).toContainText(key);
+  await expect(await ringside.explain()).toContainText(key);
   await expect(ringside.button('Play')).toBeVisible();
 });
 

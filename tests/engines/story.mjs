@@ -27,9 +27,6 @@ const STEPS = 400;
 /** The steps from the partition to the look at each view. */
 const STEPS_AFTER_PARTITION = 10;
 
-/** The notches by which the speed is raised to play. */
-const NOTCHES = 9;
-
 /** Plays the story; returns what was seen at its moments, and the link to the last of them. */
 export async function play(driver, address) {
   const app = new App(driver);
@@ -38,7 +35,7 @@ export async function play(driver, address) {
 
   // These words differ from the defaults of the fields.
   await driver.click('button', 'Another value or key');
-  await app.shows('region', 'Ask the store', /Key/);
+  await app.shows('region', 'Another value or key', /Key/);
   await driver.type('textbox', 'Key', 'fruit');
   await driver.type('textbox', 'Value', 'green pear');
   await driver.click('button', 'Write');
@@ -48,7 +45,7 @@ export async function play(driver, address) {
 
   await driver.click('button', 'Read');
   const read = await app.outcome(/read fruit/);
-  expect(read).toMatch(/ok: [23] of 3[^]*green pear/);
+  expect(read).toMatch(/green pear[^]*ok: [23] of 3/);
   moments.push({ read: compact(read), ...(await app.moment()) });
 
   await driver.click('button', { starts: 'Node B,' });
@@ -95,7 +92,6 @@ class App {
     await this.#driver.open(`${address}#?scenario=healthy&speed=1-30`);
     await this.shows('button', 'A healthy cluster', /./);
     await this.#pause();
-    await this.more('Speed and steps');
     await this.shows('button', 'Reset', /./);
     await this.#driver.click('button', 'Reset');
     await expect.poll(() => this.#now(), LIMIT).toBe(0);
@@ -122,21 +118,25 @@ class App {
     return { us: await this.#now(), digest };
   }
 
-  /** Steps until the selected operation has ended; returns its text. */
+  /** Opens "Why?" in place of the open panel, and steps until the operation has ended. Returns the text of its votes. */
   async outcome(request) {
-    await this.more('Votes');
-    let text = await this.shows('region', 'Selected operation', request);
-    for (let step = 0; step < STEPS && text.includes('in progress'); step += 1) {
+    await this.#driver.click('button', 'Close the panel');
+    await this.#driver.click('button', 'Why?');
+    const unfold = { starts: 'Times, clocks' };
+    await this.shows('button', unfold, /./);
+    await this.#driver.click('button', unfold);
+    let text = await this.shows('region', 'Votes', request);
+    for (let step = 0; step < STEPS && !text.includes('Result:'); step += 1) {
       await this.#driver.click('button', 'Step');
-      text = await this.#driver.text('region', 'Selected operation');
+      text = await this.#driver.text('region', 'Votes');
     }
     return text;
   }
 
-  /** Plays, faster than at first, until the virtual time is past `second`. */
+  /** Plays in real time until the virtual time is past `second`. */
   async playTo(second) {
-    await this.more('Speed and steps');
-    for (let notch = 0; notch < NOTCHES; notch += 1) await this.#driver.click('button', 'Faster');
+    await this.#driver.click('button', { starts: 'Speed' });
+    await this.#driver.click('button', 'Real time');
     await this.#driver.click('button', 'Play');
     await expect.poll(() => this.#now(), { timeout: 60_000 }).toBeGreaterThan(second * 1e6);
     await this.#pause();
