@@ -89,12 +89,7 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
                 <Background arrangement={arrangement.clone()} />
             }
             if may_show_hint && link_labels.is_empty() {
-                <small class="ring-hint">
-                    <span>{ text!("Click a message to hold it.") }</span>{ " " }
-                    if frame.cuts.is_empty() {
-                        <span>{ text!("Drag a line to partition the ring.") }</span>
-                    }
-                </small>
+                { hint(frame.cuts.is_empty()) }
             }
             <div class="ring-box">
                 <RingDrawing arrangement={arrangement.clone()} ring={snapshot.ring.clone()} {nodes} {partition_text} {blocked_links} {link_labels}
@@ -111,6 +106,18 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
                 { menu }
             }
         </section>
+    }
+}
+
+/// Renders what the user can do with the pointer, below the ring.
+fn hint(can_partition: bool) -> Html {
+    html! {
+        <small class="ring-hint">
+            <span>{ text!("Click a message to hold it.") }</span>{ " " }
+            if can_partition {
+                <span>{ text!("Drag a line to partition the ring.") }</span>
+            }
+        </small>
     }
 }
 
