@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use ringside_language::text;
 use ringside_viewer::Snapshot;
 use ringside_viewer::state::disclosures::{Disclosure, Disclosures, MechanismGroup};
 use ringside_viewer::state::layout::SidePanel;
