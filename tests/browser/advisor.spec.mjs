@@ -66,7 +66,7 @@ test('a log that is dropped leads to the cheapest choice, whose run does what wa
     expect(measured).toBeGreaterThan(predicted * 0.6);
     expect(measured).toBeLessThan(predicted * 1.4);
   }
-  expect(seen['right after a write stale reads'][1]).toMatch(/^of all reads: \d.*%$/);
+  expect(seen['stale reads right after a write'][1]).toMatch(/^of all reads: \d.*%$/);
 
   // The measured figures stay when another choice runs, and the two can be compared.
   const other = choices(page).locator('tbody tr').nth(1);

@@ -72,13 +72,13 @@ pub(crate) fn sizes(quorum: Quorum) -> String {
 
 /// Lists the heads of [`common_cells`].
 pub(crate) fn common_heads() -> [Head; 6] {
-    let down = text!("replicas that may be down");
+    let down = text!("replicas may fail");
     let slowest = text!("slowest 1%");
     [
-        Head::new(text!("right after a write"), text!("stale reads")),
+        Head::new(text!("stale reads"), text!("right after a write")),
         Head::new(down, text!("for a read")),
         Head::new(down, text!("for a write")),
-        Head::new(text!("disks that may fail"), text!("without losing a write")),
+        Head::new(text!("disks may fail"), text!("without a lost write")),
         Head::new(slowest, text!("of reads")),
         Head::new(slowest, text!("of writes")),
     ]

@@ -45,8 +45,8 @@ pub(super) fn full_table(runtime: &Runtime, model: &ViewModel) -> Html {
             cells,
         }
     };
-    let guarantee_head = Head::new(text!("a read sees"), text!("the last write"));
-    let model_check_group = text!("shortest run, in messages: one write, no faults");
+    let guarantee_head = Head::new(text!("a read"), text!("sees the last write"));
+    let model_check_group = text!("fewest steps to");
     let model_check_heads = [
         Head::new(model_check_group, text!("a stale read")),
         Head::new(model_check_group, text!("new, then stale")),
