@@ -3,7 +3,9 @@
 use std::hash::Hasher;
 use std::hint::black_box;
 
-use ringside_lab::orders::{Inquiry, Limits, Next, Outcomes, Question, Setting};
+use ringside_lab::model_checking::{
+    Inquiry, Limits, ModelSetup, OutcomeSearch, Question, SearchProgress,
+};
 use ringside_store::Key;
 use ringside_tests::throughput;
 use stateright::{Checker, Model};
@@ -63,20 +65,22 @@ pub(crate) fn comparisons() -> Vec<Comparison> {
     ]
 }
 
-fn setting(r: u16, w: u16) -> Setting {
-    Setting::plain(3, r, w).expect("the sizes are possible")
+fn setup(r: u16, w: u16) -> ModelSetup {
+    ModelSetup::with_defaults(3, r, w).expect("the sizes are possible")
 }
 
 fn ask(r: u16, w: u16, question: Question) -> Option<bool> {
-    Inquiry::new(&setting(r, w), question, Limits::default()).finish().is_possible()
+    Inquiry::new(&setup(r, w), question, Limits::default()).finish().is_possible()
 }
 
 /// Explores all interleavings, replays each outcome, and returns the number of steps.
 fn our_steps() -> u64 {
-    let mut outcomes =
-        Outcomes::new(&setting(3, 1), Question::BackwardRead.script(), Limits::default());
-    while !matches!(outcomes.advance(u32::MAX).expect("each run repeats"), Next::Exhausted) {}
-    outcomes.moves()
+    let mut search =
+        OutcomeSearch::new(&setup(3, 1), Question::BackwardRead.script(), Limits::default());
+    while !matches!(search.advance(u32::MAX).expect("each run repeats"), SearchProgress::Exhausted)
+    {
+    }
+    search.steps_tried()
 }
 
 fn peer_steps() -> u64 {
