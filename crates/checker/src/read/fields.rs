@@ -56,8 +56,8 @@ pub(super) enum KeyLocation {
     Value,
     /// The event has no key field, and its value does not have any of the forms that contain a key.
     NotInValue,
-    /// The event is a read or a delete with neither a key field nor a value. This shows that the file does not keep its
-    /// keys inside the values, because in such a file even a read has the value `[key nil]`.
+    /// The event is a read or a delete with neither a key field nor a value. So the file's keys are not inside
+    /// its values. If they were, even a read would have the value `[key nil]`.
     NoValue,
 }
 

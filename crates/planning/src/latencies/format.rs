@@ -134,9 +134,8 @@ impl Format {
     fn detect_table(sheet: &Sheet) -> Vec<Self> {
         let delay_header = sheet.header(delay_table::is_header);
         let operation_header = sheet.header(operation_table::is_header);
-        // A row with the single word `ms` is a valid header for a table of delays. But directly below the header of a
-        // table of operations, such a row only gives a column's unit, and `operation_header` includes it as its last
-        // line. This case shows in both headers having the same `rows_before_data`.
+        // A row that holds only `ms` is a valid header for a table of delays. Directly below the header of a table of
+        // operations, however, it is that header's row of units. The data then begins at the same row for both headers.
         let is_unit_row = |header: &SheetHeader| {
             operation_header.as_ref().is_some_and(|above| {
                 above.line < header.line && above.rows_before_data == header.rows_before_data

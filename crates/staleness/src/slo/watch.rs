@@ -27,7 +27,7 @@ use crate::sli::Bins;
 /// ```
 #[derive(Clone, Debug)]
 pub(crate) struct SloWatch {
-    /// The number of parts, the length of each, and the compression factor.
+    /// The number of parts, the length of each, and the factor by which the SLO's durations are shortened.
     part_layout: WindowParts,
     /// The time at which the open part ends, in seconds.
     open_part_end_s: u64,
