@@ -153,8 +153,8 @@ fn fact_lines(facts: &QuorumFacts, is_sloppy: bool) -> Vec<String> {
         r,
         w,
         overlap,
-        max_down_for_reads: reads_survive,
-        max_down_for_writes: writes_survive,
+        max_down_for_reads,
+        max_down_for_writes,
         p_miss,
         writes_overlap,
         ..
@@ -175,8 +175,8 @@ fn fact_lines(facts: &QuorumFacts, is_sloppy: bool) -> Vec<String> {
             "two writes overlap           {}",
             if writes_overlap && !is_sloppy { "always" } else { "not always" }
         ),
-        format!("reads tolerate               {} down", count(reads_survive, "replica")),
-        format!("writes tolerate              {} down", count(writes_survive, "replica")),
+        format!("reads tolerate               {} down", count(max_down_for_reads, "replica")),
+        format!("writes tolerate              {} down", count(max_down_for_writes, "replica")),
         format!(
             "chance to miss the write     {} if both choose replicas at random",
             percent(p_miss)

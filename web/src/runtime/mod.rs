@@ -1,4 +1,6 @@
 //! The runtime passes messages to the viewer, carries out the viewer's effects, and hands each new view model to Yew.
+//!
+//! The *viewer* is the whole app as a state machine, without a browser.
 
 mod effects;
 mod start;

@@ -196,15 +196,7 @@ impl HistoryBuilder {
         key: Option<Datum>,
         value: Option<Datum>,
     ) -> Result<(), String> {
-        let EventFields {
-            line,
-            process,
-            function,
-            id,
-            preceding_read_id: file_id_of_read,
-            time,
-            ..
-        } = fields;
+        let EventFields { line, process, function, id, preceding_read_id, time, .. } = fields;
         let process = self.process_number(process);
         // Operations without a key all use the key `nil`.
         let key = key.unwrap_or_default();
@@ -230,7 +222,7 @@ impl HistoryBuilder {
             preceding_invocation: self.latest_ended_invocation.clone(),
         });
         self.invocation_lines.push(line);
-        if let Some(read_id) = file_id_of_read {
+        if let Some(read_id) = preceding_read_id {
             self.link_to_read(operation, &read_id)?;
         }
         self.operations_by_file_id.extend(file_id_to_record.map(|id| (id, operation)));
@@ -265,7 +257,7 @@ impl HistoryBuilder {
             phase,
             function,
             id,
-            has_tombstone_sibling: is_partial,
+            has_tombstone_sibling,
             is_unordered,
             time,
             ..
@@ -293,7 +285,7 @@ impl HistoryBuilder {
         }
         // A read is *partial* if it found a tombstone beside the value that it returned. An operation is *unordered* if
         // the version that it read or wrote may not include everything that its process had seen.
-        if is_partial {
+        if has_tombstone_sibling {
             self.history.partial(operation);
         }
         if is_unordered {

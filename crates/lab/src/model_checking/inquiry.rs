@@ -305,7 +305,7 @@ impl ShortestRun {
         story_steps
             .push(Step { stop: true, ..story_step(self.at, format!("{}.", question.describe())) });
         story_steps[0].caption = self.first_caption(&story_steps[0].caption);
-        // The first held messages are in the picture when the second step begins.
+        // The second caption explains held messages, because the app first shows them when that step begins.
         let holding = text!("Messages between nodes are held until a step delivers them.");
         story_steps[1].caption = format!("{} {holding}", story_steps[1].caption);
         // A story's `rules` are its conclusions: a sentence or two for the reader to remember.

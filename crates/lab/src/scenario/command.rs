@@ -25,8 +25,7 @@ use crate::scenario::ScenarioError;
 ///
 /// In files a command is written as `{"crash": "A"}` or `"heal"`.
 ///
-/// A link in this file is the network connection from one node to another. A person is a named client, such as Ann in a
-/// typed example.
+/// A link in this file is the network connection from one node to another. A person is a named client, such as Ann.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, IntoStaticStr)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 #[strum(serialize_all = "snake_case")]
@@ -132,7 +131,7 @@ pub enum Command {
         /// The time from each step to the next.
         every: Duration,
     },
-    /// Set the rate of random faults: 1 means one fault a second. 0 means none, and also ends the active random faults.
+    /// Set the rate of random faults, from 0 to 1 per second. A rate of 0 also ends the active random faults.
     Chaos(f64),
     /// Set the skew and drift of a node's wall clock.
     Clock(Clock),
@@ -242,7 +241,7 @@ pub enum Command {
     Request(Box<DetailedRequest>),
     /// Send a person's last request again, as a new request and without its faults.
     Retry(Person),
-    /// Give a key a starting value, which all its replicas hold and all people have read. It takes no time.
+    /// Give a key a starting value, which all its replicas hold and all people have read. No virtual time passes.
     Preload {
         /// The key.
         key: String,

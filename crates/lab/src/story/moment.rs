@@ -337,6 +337,7 @@ const fn change_of(intervention: &Intervention) -> Option<ClusterChange> {
         Intervention::Quorum(_) | Intervention::Levels { .. } => ClusterChange::Quorum,
         Intervention::Settings(_) => ClusterChange::Settings,
         Intervention::Load(_) => ClusterChange::Workload,
+        // `Legs` sets separate delays for writes, their acknowledgements, reads and their answers.
         Intervention::Latency(_) | Intervention::Legs(_) | Intervention::Regions(_) => {
             ClusterChange::Latency
         }

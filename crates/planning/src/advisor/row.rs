@@ -13,8 +13,8 @@ pub struct AdviceRow {
     pub facts: QuorumFacts,
     /// The predicted figures with all replicas up.
     pub all_up: Figures,
-    /// The predicted figures while some replicas are down; [`Advice::replicas_down`](super::Advice::replicas_down) says how many. `None`
-    /// if that number is zero, or if reads or writes would then fail.
+    /// The predicted figures while [`Advice::replicas_down`](super::Advice::replicas_down) replicas are down. `None` if
+    /// that number is zero, or if reads or writes would then fail.
     #[serde(rename = "degraded")]
     pub with_nodes_down: Option<Figures>,
     /// The number of messages between nodes for one read and for one write.

@@ -148,12 +148,12 @@ impl Distribution {
 
     /// Returns a lower and an upper bound, in milliseconds, for the time at `quantile`, which is from 0 to 1. Returns
     /// `None` above the highest known quantile, or if the time has no upper bound.
-    pub fn quantile_bounds_ms(&self, quantile_bounds_ms: f64) -> Option<(f64, f64)> {
-        if !(0.0..=self.max_known_quantile + EPSILON).contains(&quantile_bounds_ms) {
+    pub fn quantile_bounds_ms(&self, quantile: f64) -> Option<(f64, f64)> {
+        if !(0.0..=self.max_known_quantile + EPSILON).contains(&quantile) {
             return None;
         }
         let slack = EPSILON * self.total_weight;
-        let rank = quantile_bounds_ms * self.total_weight - slack;
+        let rank = quantile * self.total_weight - slack;
         let mut cumulative = 0.0;
         let mut buckets = self.buckets.iter().peekable();
         while let Some(bucket) = buckets.next() {

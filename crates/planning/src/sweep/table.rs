@@ -156,7 +156,7 @@ impl Sweep {
             columns.push("seed".into());
         }
         let mut rows = Vec::new();
-        // The runs of one combination have consecutive numbers.
+        // `self.rows()` lists the combinations. The runs of one combination have consecutive numbers.
         for (index, combination) in self.rows().iter().enumerate() {
             let first_run_number = index as u64 * seed_count;
             let runs_of_combination: Vec<Cell> = (first_run_number..first_run_number + seed_count)

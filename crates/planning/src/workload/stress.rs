@@ -108,11 +108,11 @@ pub(super) fn read(
 }
 
 /// Returns whether an operation in the mix reads, writes or deletes. The operation is either built into
-/// cassandra-stress, or one of the profile's `queries`.
+/// cassandra-stress, or one of the profile's `queries`. `mix_line` is the number of the line that gives the mix.
 fn classify_operation(
     operation: &str,
     queries: &SortedMap<&str, Query<'_>>,
-    command_line_number: u32,
+    mix_line: u32,
 ) -> Result<StatementKind, WorkloadError> {
     match operation {
         "insert" | "write" | "counter_write" => return Ok(StatementKind::Write),
@@ -120,8 +120,9 @@ fn classify_operation(
         _ => {}
     }
     let Some(Query { line, cql }) = queries.get(operation) else {
-        return Err(WorkloadProblem::UnknownQuery { operation: operation.to_owned() }
-            .at_line(command_line_number));
+        return Err(
+            WorkloadProblem::UnknownQuery { operation: operation.to_owned() }.at_line(mix_line)
+        );
     };
     let cql = cql.unwrap_or_default();
     match cql.split_whitespace().next().unwrap_or_default().to_lowercase().as_str() {

@@ -38,8 +38,8 @@ pub(super) struct Host {
 pub(super) struct Hosts {
     /// The nodes of the cluster, former members included.
     pub(super) members: Vec<Host>,
-    /// The hidden nodes that belong to people, such as Ann in a typed example. Each coordinates one person's requests
-    /// and stores no keys.
+    /// The hidden nodes that belong to people, who are named clients such as Ann. Each node coordinates one person's
+    /// requests and stores no keys.
     pub(super) people: Vec<Host>,
 }
 
@@ -54,7 +54,7 @@ impl Hosts {
         self.members.get_mut(id.index()).or_else(|| self.people.get_mut(id.person()?))
     }
 
-    /// Lists the ids of all nodes: first the members, then the people's own nodes.
+    /// Lists the ids of all nodes: first the members, then the people's hidden nodes.
     pub(super) fn ids(&self) -> Vec<NodeId> {
         let people = (0..self.people.len()).map(NodeId::of_person);
         (0..self.members.len() as u16).map(NodeId).chain(people).collect()

@@ -1,7 +1,7 @@
 //! The simulated cluster: nodes, clients and the network under one virtual clock.
 //!
-//! A *person*, such as Ann in a typed example, is a client that can have a hidden node of its own. That node
-//! coordinates the person's requests and stores no keys. An *intervention* is a change from outside, such as a crash.
+//! A *person*, such as Ann, is a named client that can have a hidden node of its own. That node coordinates the
+//! person's requests and stores no keys. An *intervention* is a change from outside, such as a crash.
 
 mod chaos;
 mod clients;
@@ -117,7 +117,7 @@ pub struct Cluster {
     /// The messages that are held back, either by an intervention or because their link is clogged (blocked without
     /// loss).
     held_messages: SortedMap<MessageId, Packet>,
-    /// The special settings of individual requests, such as a request's own quorum size or "lost to C".
+    /// The special settings of individual requests, such as a request's own quorum size or a scripted message loss.
     request_handlings: SortedMap<RequestId, Handling>,
     /// The number of messages sent so far, which is also the id of the next message.
     messages_sent: u64,
@@ -165,6 +165,7 @@ impl Cluster {
             request_timeout: config.request_timeout,
             settings: Arc::new(config.settings),
             rings: Rings::default(),
+            // Nodes deliver their hints by themselves, without waiting for `Node::deliver_hints`.
             holds_hints: false,
             seed: seed.child(purpose::NODES).draws().bits(),
         };

@@ -140,9 +140,9 @@ impl Cluster {
     /// Sends a coordinator's response to the client that asked.
     pub(super) fn reply(&mut self, from: NodeId, request: RequestId, response: Response) {
         if from.person().is_some() {
-            // The coordinator is the hidden node of a person, such as Ann in a typed example. That node stands for the
-            // client itself, so the client learns the outcome without a message. The example can still script the loss
-            // of the reply, and `handlings` holds such scripts by request.
+            // The coordinator is the hidden node of a person, a named client such as Ann. That node stands for the
+            // client itself, so the client learns the outcome without a message. The request's `Handling` (its special
+            // settings) can still say that the reply is lost.
             let is_lost =
                 self.request_handlings.get(&request).is_some_and(|handling| handling.loses_reply);
             return self.finish_operation(
@@ -189,7 +189,7 @@ impl Cluster {
         let mut planned_loss = fate.lost.then_some(Loss::Chance);
         let mut delay = fate.delay;
         let mut is_held = false;
-        // A `Handling` scripts the fate of a request's messages, as in a typed example, and overrides the random fate.
+        // A `Handling` scripts the fate of a request's messages, and overrides the random fate.
         // The messages that write an initial value (a preload) are not lost at random.
         if let Some(handling) = self.request_handlings.get(&request) {
             if handling.loses(&identity) {

@@ -28,8 +28,8 @@ const REPLICA_LAG_BUCKETS: usize = 8;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Totals {
     /// The counts that can be summed over runs. The gauge fields are left empty here, and only the result of
-    /// `tallies()` has them filled in. The histograms of age, lag and convergence exclude zeros. The next three
-    /// fields count those zeros.
+    /// `tallies()` has them filled in. The histograms of age, version lag and convergence exclude zeros. The next
+    /// three fields count those zeros.
     tallies: Tallies,
     age_zeros_and_max: ZerosAndMax,
     lag_zeros_and_max: ZerosAndMax,
@@ -138,6 +138,7 @@ impl Totals {
                 tallies.lost += 1;
                 self.lost_later += u64::from(*had_converged);
             }
+            // A merge at a replica has increased its number of siblings to `branches`.
             Finding::Merged { branches } => {
                 tallies.conflict_merges += 1;
                 tallies.conflict_versions += u64::from(*branches);

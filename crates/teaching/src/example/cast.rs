@@ -1,5 +1,7 @@
 //! The cast of a typed example: the nodes, people and keys that it mentions. People, such as Ann, make the requests.
 //!
+//! A typed example is a short script that the user types, with lines such as `Ann reads x`.
+//!
 //! Names are case-insensitive, and keep the spelling of their first mention. A `Token` is a word of the example's text.
 
 use std::collections::BTreeMap;

@@ -77,16 +77,16 @@ impl Figure {
         self.into()
     }
 
-    /// Returns the figure's current value, or `None` if nothing was measured. `initial_placement` is the placement of
-    /// replicas at the time when the lesson asked its question. Only [`Figure::RingMoved`] uses it.
-    pub(super) fn value(self, lab: &Lab, initial_placement: &Placement) -> Option<f64> {
+    /// Returns the figure's current value, or `None` if nothing was measured. `placement_at_question` is the placement
+    /// of replicas at the time when the lesson asked its question. Only [`Figure::RingMoved`] uses it.
+    pub(super) fn value(self, lab: &Lab, placement_at_question: &Placement) -> Option<f64> {
         let count = |number: u64| Some(number as f64);
         match self {
             Self::ReadP50Ms => lab.summary().report().reads.latency_ms.p50,
             Self::ReadP99Ms => lab.summary().report().reads.latency_ms.p99,
             Self::WriteP50Ms => lab.summary().report().writes.latency_ms.p50,
             Self::WriteP99Ms => lab.summary().report().writes.latency_ms.p99,
-            Self::RingMoved => Some(initial_placement.moved_share(&Placement::from_lab(lab))),
+            Self::RingMoved => Some(placement_at_question.moved_share(&Placement::from_lab(lab))),
             Self::RingImbalance => Some(1.0 / Placement::balance_efficiency(lab)),
             Self::Messages => count(lab.cluster().journal().messages().sent.iter().sum()),
             _ => {

@@ -68,7 +68,7 @@ fn version_row(lineage: &Lineage, index: usize) -> Vec<String> {
         .map(|(actor, entry)| format!("{actor}:{entry}"));
     let mut holder_names = Vec::new();
     for holder in &lineage.holders {
-        // `holds` lists indices into `lineage.versions`.
+        // A holder is a node. Its `versions`, and those of its hints, are indices into `lineage.versions`.
         holder_names.extend(holder.versions.contains(&index).then(|| holder.node.to_string()));
         for hint in holder.hints.iter().filter(|hint| hint.versions.contains(&index)) {
             holder_names.push(text!(
