@@ -102,11 +102,11 @@ pub(crate) enum ArrivalKind {
 /// reads a key that may not exist yet.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct InsertedKeys {
-    /// The number of inserts that have begun, which is also the number that the next inserted key gets.
+    /// The number of inserts that have begun, which is also the index of the next inserted key.
     begun_count: u32,
     /// The inserts that have not ended. Each entry maps an insert's ordinal (its position among the workload's
-    /// operations) to the number of the key that it inserts. Inserted keys are numbered from 0 in the order in which
-    /// their inserts begin, so the first entry has the lowest key number.
+    /// operations) to the index of the key that it inserts. Inserted keys are indexed from 0 in the order in which
+    /// their inserts begin, so the first entry has the lowest index.
     unfinished: BTreeMap<u64, u32>,
 }
 
@@ -162,7 +162,7 @@ impl InsertedKeys {
 
     /// Returns the number of inserted keys that are visible to clients: all keys before the first unfinished insert.
     fn visible_count(&self) -> u32 {
-        self.unfinished.first_key_value().map_or(self.begun_count, |(_, key_number)| *key_number)
+        self.unfinished.first_key_value().map_or(self.begun_count, |(_, key_index)| *key_index)
     }
 }
 
@@ -307,7 +307,7 @@ impl Arrivals {
             self.key_cache.resize(index + 1, None);
         }
         let create_key = || match number.checked_sub(initial_key_count) {
-            Some(inserted_number) => Key::new(&format!("n{inserted_number}")),
+            Some(inserted_index) => Key::new(&format!("n{inserted_index}")),
             None => Workload::key(number),
         };
         self.key_cache[index].get_or_insert_with(create_key).clone()

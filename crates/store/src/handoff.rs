@@ -20,7 +20,7 @@ struct PendingHandoff {
     target: NodeId,
     key: Key,
     siblings: Siblings,
-    /// Whether the versions were kept as a hint. Otherwise the key is misplaced, and the target is one of its owners.
+    /// Whether the versions were kept as a hint. If not, the key is misplaced, and the target is one of its owners.
     is_hint: bool,
     /// The time at which the message counts as lost, and the key may be sent again.
     deadline: Instant,
@@ -120,6 +120,7 @@ impl Node {
             is_waiting
         });
         self.handoffs.debug_assert_consistent();
+        // `holds_hints` means that hints are held back until the code that drives the node calls `deliver_hints`.
         if self.config.settings.hints.on && !self.config.holds_hints {
             self.deliver_hints(now);
         }

@@ -300,6 +300,7 @@ impl Node {
             }
         };
         keep_earlier(self.speculation_deadlines.next());
+        // A collection expires values and drops old tombstones.
         keep_earlier(self.next_collection());
         keep_earlier(self.cluster_view.next_round_at());
         keep_earlier(self.handoffs.next_check());

@@ -100,6 +100,7 @@ impl Node {
                 self.streams.jobs.insert(missing_range, job);
             }
         }
+        // Forget the stored progress of the fetches that are no longer planned.
         self.replica.disk.progress.retain(|range, _| self.streams.jobs.contains_key(range));
         self.replica.disk.held_positions = Some(held);
         self.streams.own_positions = Some(own_positions);

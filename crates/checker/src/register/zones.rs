@@ -28,7 +28,7 @@ use ringside_sorted::{sort_by_key, sort_few_by_key};
 
 use super::problem::{Effect, INITIAL, RegisterOp, ValueId, count_values};
 
-/// A contradiction between a few operations.
+/// A *conflict*: a contradiction between a few operations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ZoneConflict {
     /// A read of a value that was never written.

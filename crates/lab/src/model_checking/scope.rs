@@ -172,6 +172,7 @@ fn describe_starting_states(setup: &ModelSetup, script: &Script) -> Vec<String> 
         Some(_) => text!("all replicas hold an old value, which the clients have seen"),
         None => text!("the key is new"),
     }];
+    // `uses_scenario_nodes` means that the search uses a scenario's nodes, and not just as many nodes as it needs.
     if setup.has_skew() && setup.uses_scenario_nodes {
         clauses.push(text!(
             "all writes are closer together than the clocks differ, or all are further apart"

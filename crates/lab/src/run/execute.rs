@@ -37,6 +37,7 @@ impl Run {
             }
             // A request can have a fault that holds some of its messages back. `Deliver` releases such messages.
             Command::Deliver(receivers) => cluster.deliver_late(receivers),
+            // After `HoldHints`, nodes deliver their hints only on `DeliverHints`.
             Command::HoldHints => cluster.hold_hints(),
             Command::DeliverHints => cluster.deliver_hints(),
             Command::Sync(node, peer) => cluster.sync(*node, *peer)?,
@@ -73,7 +74,7 @@ impl Run {
             Command::Clock(clock) => cluster.set_clock(clock.node, clock.to_sim())?,
             Command::Join(node) => cluster.join(*node)?,
             Command::Leave(node) => cluster.leave(*node)?,
-            Command::Remove { node, notified_node: by } => cluster.remove(*node, *by)?,
+            Command::Remove { node, notified_node } => cluster.remove(*node, *notified_node)?,
             Command::Partition(side) => cluster.partition(side)?,
             Command::Isolate(node) => cluster.isolate(*node)?,
             Command::Heal => cluster.heal(),
@@ -97,7 +98,7 @@ impl Run {
         Ok(None)
     }
 
-    /// Sends the client request that `command` describes. If the client is a person, such as Ann in a typed example,
+    /// Sends the client request that `command` describes. If the client is a person (a named client such as Ann),
     /// also remembers the command for [`Command::Retry`].
     fn start_request(&mut self, command: &Command) -> Result<RequestId, CommandError> {
         let Some(UserRequest { client, operation, key, value, through, ttl }) = command.request()

@@ -23,7 +23,7 @@ use ringside_sorted::sort_by_key;
 pub const MAX_KEY_BYTES: usize = 256;
 /// The maximum length of a value, in bytes.
 pub const MAX_VALUE_BYTES: usize = 4_096;
-/// The maximum length of a typed example, in bytes.
+/// The maximum length of a typed example (a text from which a scenario is compiled), in bytes.
 pub const MAX_EXAMPLE_BYTES: usize = 500_000;
 /// The maximum length of a title or description, in bytes.
 const MAX_TEXT_BYTES: usize = 2_000;

@@ -219,6 +219,7 @@ impl<S: StoreModel> KeyState<S> {
         self.overwrites.acknowledge(guarded_write, versions);
         // Fast path: the write has already converged, so it never becomes pending.
         if earliest_vanishing == NEVER && self.is_settled() && self.is_everywhere(write.write, at) {
+            // `leave_pending` tells `overwrites` that the write has reached all replicas.
             self.overwrites.leave_pending(write.write);
             ledger.converged_at_once();
             return;
@@ -423,7 +424,7 @@ impl<S: StoreModel> KeyState<S> {
             self.chains.iter_mut().for_each(WriteChain::equalize_prefix_lengths);
         }
         self.remove_converged(at, ledger);
-        // Only a write that no intended replica has (an *unheld* write) can be lost.
+        // Only a write that no intended replica has can be lost.
         self.chains.iter().any(WriteChain::has_writes_on_no_replica) && self.remove_lost(ledger)
     }
 
@@ -513,13 +514,13 @@ impl<S: StoreModel> KeyState<S> {
     /// that write back. The write is reported as lost, unless its value has vanished anyway. Returns whether any write
     /// was removed.
     fn forget_unrecoverable(&mut self, at: u64, ledger: &mut Ledger) -> bool {
-        let Self { holders, hints, frontier, has_unrecovered_loss: is_lost, .. } = self;
+        let Self { holders, hints, frontier, has_unrecovered_loss, .. } = self;
         let is_gone = |write, has_vanished| {
             (has_vanished || !is_hinted::<S>(hints, write))
                 && !holders.iter().any(|holder| S::has(&holder.versions, write))
         };
         frontier.remove_gone(at, is_gone, |request| {
-            *is_lost = true;
+            *has_unrecovered_loss = true;
             ledger.lost_after_converging(request);
         })
     }

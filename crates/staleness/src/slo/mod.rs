@@ -115,7 +115,7 @@ pub enum Lasting {
         /// The time in milliseconds.
         ms: f64,
     },
-    /// A running (unbroken) time. The alert is raised once the indicator has been above the limit for longer than `ms`
+    /// A continuous time. The alert is raised once the indicator has been above the limit for longer than `ms`
     /// without interruption. The indicator is measured for each part of the window.
     Running {
         /// The time in milliseconds.

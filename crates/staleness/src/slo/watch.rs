@@ -1,12 +1,12 @@
 //! The evaluation of an SLO over a sliding window.
 //!
 //! Each target of the SLO limits one *indicator*, such as the share of stale reads. A target has two alert rules: rule
-//! 0 warns, and rule 1 pages the operator. The input consists of *findings*, which an observer of the run reports for
-//! each read and write. The reads or writes that count towards a target are its *events*. An acknowledged write is
-//! *pending* until all its replicas have it.
+//! 0 warns, and rule 1 pages the operator. A rule is *broken* while its condition for an alert holds. The input
+//! consists of *findings*, which an observer of the run reports for each read and write. The reads or writes that count
+//! towards a target are its *events*. An acknowledged write is *pending* until all its replicas have it.
 //!
-//! A target's *meter* ([`TargetMeter`]) turns findings into counts. A *span* ([`SpanMeasurements`]) holds a target's measurements
-//! over some period: either one part of the window, or the whole window.
+//! A target's *meter* ([`TargetMeter`]) turns findings into counts. A *span* ([`SpanMeasurements`]) holds a target's
+//! measurements over some period: either one part of the window, or the whole window.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -199,7 +199,7 @@ impl SloWatch {
                 let is_quiet =
                     tracker.total_parts_above == [0; RULE_COUNT] && tracker.counts.events == 0;
                 // All pending writes exceed every limit, and have done so for long enough to break any rule.
-                // `over_limit` has one count for the target's own limit, followed by one for each rule's limit.
+                // `over_limit` has one count for the target value, followed by one for each rule's limit.
                 let is_stuck = tracker.counts.over_limit == [pending_count; 1 + RULE_COUNT]
                     && tracker.consecutive_parts_above.iter().all(|streak| *streak > part_count);
                 *counts == TargetCounts::default()
@@ -283,7 +283,7 @@ impl TargetTracker {
         let rules =
             [(self.slo_target.warning, Severity::Warning), (self.slo_target.page, Severity::Page)];
         for (rule_index, (rule, severity)) in rules.into_iter().enumerate() {
-            // `Within` requires a total time above the limit, and `Running` an unbroken time. `are_enough` returns
+            // `Within` requires a total time above the limit, and `Running` a continuous time. `are_enough` returns
             // whether the given number of parts covers that time.
             let is_broken = match rule.lasting {
                 Lasting::AtOnce => has_enough_events && window_span.exceeds_rule_limit(rule_index),
@@ -347,7 +347,7 @@ impl TargetTracker {
     /// Returns the target's status. `open_events` is the number of events that are not in a closed part yet. The status
     /// calls them `unjudged`.
     fn status(&self, open_events: u64) -> TargetStatus {
-        // An event is bad if it exceeds the target's own limit, which comes first in `over_limit`.
+        // An event is bad if it exceeds the target value, whose count comes first in `over_limit`.
         let TargetCounts { events, over_limit: [bad, ..] } = self.counts;
         let allowed_bad = self.meter.error_budget() * events as f64;
         TargetStatus {

@@ -33,8 +33,8 @@ impl Node {
         self.replica.respond(request_id, options.forwarder, response);
     }
 
-    /// Starts the timeout of a new operation. If the request has the option `postpones_timeout`, the caller must call
-    /// [`Node::start_timeout`] later instead.
+    /// Starts the timeout of a new operation. If the request has the option `postpones_timeout`, the code that drives
+    /// the node must call [`Node::start_timeout`] later instead.
     pub(super) fn start_timeout_unless_postponed(
         &mut self,
         now: Instant,

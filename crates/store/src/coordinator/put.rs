@@ -87,8 +87,9 @@ impl Node {
         let mut operation = Coordination::new(now, request, key, options, needed, Core::Put(put));
         self.begin_reading(now, &mut operation, &asked);
         if !operation.is_over {
+            let digest_only = false;
             for to in asked {
-                self.read_replica(now, &mut operation, to, false);
+                self.read_replica(now, &mut operation, to, digest_only);
             }
         }
         self.keep_if_unfinished(Box::new(operation));

@@ -263,6 +263,8 @@ impl super::LessonRun {
             );
             return Err(ScenarioError::new("questions", reason));
         }
+        // Errors use the field names of lesson files: `after` for `asked_after_step`, `shown_by` for `answer_step`, and
+        // `explains` for `explained_choice_id`.
         for (index, question) in self.questions.iter().enumerate() {
             let within_question =
                 |error: ScenarioError| error.within(format!("questions[{index}]"));

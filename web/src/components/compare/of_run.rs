@@ -20,7 +20,6 @@ use crate::runtime::Runtime;
 /// results. Clicking a row applies its N, R and W to the run.
 pub(super) fn full_table(runtime: &Runtime, model: &ViewModel) -> Html {
     let details = model.snapshot.staleness_readings.details.as_ref();
-    // `proofs` holds the results of model checking.
     let model_checks = &model.snapshot.model_check_results;
     let current_quorum = model.snapshot.frame.quorum;
     let guarantee_for = |quorum| details.and_then(|details| details.guarantee(quorum));
@@ -151,7 +150,7 @@ fn model_check_cell(result: Option<&ModelCheckResult>) -> Cell {
     }
 }
 
-/// Returns the predicted figures of a choice.
+/// Returns the predicted figures for one choice of N, R and W.
 pub(super) fn predicted_figures(model: &ViewModel, quorum: Quorum) -> Figures<'static> {
     let details = model.snapshot.staleness_readings.details.as_ref();
     let strength =

@@ -176,7 +176,7 @@ impl ExchangeRecord {
     pub(crate) fn add_differing_key(&mut self, at: Instant, differing_key: DifferingKey) {
         self.differing_key_count += 1;
         if self.differing_keys.len() < MAX_DIFFERING_KEYS {
-            // `ends` are the two nodes of the exchange, and the first of them found the difference.
+            // Here `ends` is the node that found the difference, followed by its peer.
             let DifferingKey { ends: [by, _], key, held, .. } = differing_key;
             self.differing_keys.push(KeyDifference {
                 at,

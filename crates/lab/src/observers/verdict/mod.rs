@@ -198,7 +198,7 @@ impl Histories {
     }
 
     /// Returns a number that grows whenever the key's history changes: the count of its records plus the count of its
-    /// left-out operations. As long as this number stays the same, an earlier verdict on the key is still valid.
+    /// unrecorded operations. As long as this number stays the same, an earlier verdict on the key is still valid.
     pub(crate) fn revision(&self, key: &Key) -> u64 {
         let key_state =
             self.key_indices.get(key).map(|&key_index| &self.key_states[key_index as usize]);

@@ -60,7 +60,7 @@ pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Latenc
                 continue;
             };
             // A unit in the cell takes precedence. Next comes a unit in the header, and last the unit that the user
-            // chose.
+            // chose. For the user's unit, `record_unit` replaces the source `Header` with `User`.
             let (unit, source) = match (sheet::unit_of(cell), column.unit.or(options.unit)) {
                 (Some(cell_unit), _) => (cell_unit, UnitSource::Cells),
                 (None, Some(unit)) => (unit, UnitSource::Header),
