@@ -263,8 +263,7 @@ fn differing_keys(lab: &Lab, record: &ExchangeRecord) -> Vec<DifferingKeyFrame> 
     let setup = &record.header;
     let keys = record.differing_keys.iter().filter_map(|differing_key| {
         let position = differing_key.key.position();
-        let range_index =
-            setup.ranges.iter().position(|range| range.contains(position))?;
+        let range_index = setup.ranges.iter().position(|range| range.contains(position))?;
         let mut held = [0, 1].map(|end| version_frames(&differing_key.versions[end]));
         // `held` starts with the versions of the node that found the difference, `differing_key.by`. The frame
         // must start with the initiator's versions.
