@@ -137,8 +137,8 @@ impl ChosenLatencies {
         }
     }
 
-    /// Puts a data centre's `tag` in front of the text that describes each model's assumption, so that the user can tell
-    /// the data centres apart in the output.
+    /// Puts a data centre's `tag` in front of the text that describes each model's assumption, so that the user can
+    /// tell the data centres apart in the output.
     fn tagged_with_centre(mut self, tag: &str) -> Self {
         for assumption in self.models.all.iter_mut().map(|model| &mut model.assumption) {
             *assumption =

@@ -1,5 +1,7 @@
 //! Prints the summary of a run, as a text table or as JSON. This module also has the helpers with which other commands
 //! print links, JSON and CSV cells.
+//!
+//! A *typed example* is a scenario written as a few lines of text, such as `Ann writes x = v1`.
 
 use anyhow::Result;
 use ringside_lab::answers::{Answer, Recorder};

@@ -155,7 +155,8 @@ impl Node {
         exchange_id: RequestId,
         members: &[Member],
     ) {
-        // The peer counts as informed only if it answers our latest gossip, and no status has changed since that gossip.
+        // The peer counts as informed only if it answers our latest gossip, and no status has changed since that
+        // gossip.
         let answers_latest_gossip =
             self.cluster_view.last_gossip == Some((exchange_id, self.cluster_view.change_count));
         self.merge_members(now, members);
@@ -237,8 +238,8 @@ impl Node {
     }
 
     /// Begins to leave the cluster, on an administrator's command. The leave is complete once other nodes have fetched
-    /// this node's keys. The last node cannot leave. A node that is still joining leaves at once, because it has no keys
-    /// to hand over.
+    /// this node's keys. The last node cannot leave. A node that is still joining leaves at once, because it has no
+    /// keys to hand over.
     pub fn leave(&mut self, now: Instant) {
         let id = self.replica.id;
         let normal_nodes = self.replica.disk.membership.nodes(|status| status == Status::Normal);

@@ -29,7 +29,7 @@ pub enum Partitioning {
         /// The position of each node's token, indexed by node number. A node without an entry takes a random position.
         positions: Vec<Position>,
     },
-    /// Another strategy plus extra tokens. A typed example that names a key's replicas uses extra tokens to put the key
+    /// Another strategy plus extra tokens. If a worked example names a key's replicas, extra tokens put the key
     /// on those nodes.
     WithExtraTokens {
         /// The strategy of the other tokens.
@@ -43,15 +43,16 @@ impl Partitioning {
     /// The largest number of equal partitions.
     pub const PARTITIONS_MAX: u32 = 4_096;
 
-    /// Creates the ring of a set of nodes. The ring depends only on the strategy and on that set. So two nodes that know
-    /// the same members compute the same ring, in whatever order they learned of the members.
+    /// Creates the ring of a set of nodes. The ring depends only on the strategy and on that set. So two nodes that
+    /// know the same members compute the same ring, in whatever order they learned of the members.
     ///
     /// The number of equal partitions is clamped to `1..=PARTITIONS_MAX`.
     pub fn ring(&self, nodes: impl IntoIterator<Item = NodeId>) -> Ring {
         self.ring_of(nodes.into_iter().collect())
     }
 
-    /// The body of [`Self::ring`]. It takes a `Vec`, so that it is not generic and can call itself for a `base` strategy.
+    /// The body of [`Self::ring`]. It takes a `Vec`, so that it is not generic and can call itself for a `base`
+    /// strategy.
     fn ring_of(&self, nodes: Vec<NodeId>) -> Ring {
         match self {
             Self::WithExtraTokens { base, extra } => Ring::assemble(nodes, |nodes| {

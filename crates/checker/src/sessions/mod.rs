@@ -287,6 +287,8 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
                     without_version_order::find_cycle(&key_ops, &key_ops.ops, guarantee).is_none()
                 };
                 let is_value_repeated = matches!(ambiguity, Ambiguity::RepeatedValue(_));
+                // Assume that each ambiguous read saw the latest of its possible writes: the last write that began
+                // before the read returned, or the last write that ended before the read began.
                 let holds = is_value_repeated
                     && (holds_assuming(SourceAssumption::LastBegun)
                         || holds_assuming(SourceAssumption::LastEnded))

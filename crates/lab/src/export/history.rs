@@ -221,7 +221,8 @@ impl Transcript {
     ) -> bool {
         let keeps_only_latest = self.keeps_only_latest;
         let is_included_or_replaced = |older: &Arc<Version>| {
-            // `SeenWrite` pairs `older` with the rule that decides which versions replace it.
+            // `SeenWrite` pairs `older` with the rule that decides which versions replace it. `is_replaced_by` is also
+            // true for the same version.
             let older = SeenWrite::new(older, keeps_only_latest);
             versions.iter().any(|version| older.is_replaced_by(version))
         };

@@ -180,6 +180,7 @@ impl OutcomeSearch {
             client: client_index(scripted.client),
             operation: scripted.operation,
             value: scripted.value.as_deref().map(Value::new),
+            // The nodes that may coordinate the operation.
             through: scripted.through,
             waits: scripted.waits_for_others,
         });

@@ -166,7 +166,7 @@ pub struct MailboxCounters {
 /// asks an extra replica.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct ReadStrategyCounters {
-    /// Answers that contained only a digest, and that the coordinator counted.
+    /// Answers that contained only a digest, except those that the coordinator ignored.
     pub digests: u64,
     /// Reads in which the replicas' digests differed.
     pub digest_mismatches: u64,

@@ -107,6 +107,7 @@ impl<'de> Visitor<'de> for ScenarioVisitor {
             names,
             keys,
             example,
+            // A link omits the story, because the story does not affect the run.
             story: None,
         })
     }

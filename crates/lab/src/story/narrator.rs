@@ -154,8 +154,8 @@ fn stretch_after_step(shown_step: &TimedStep, is_caption_read: bool, lab: &Lab) 
         }
         None => {
             let stretch = pace(lab, Attention::Messages);
-            // `stretch.is_skipping` is set if no message is moving. Pause in that case, instead of skipping ahead while the
-            // user reads the caption.
+            // `stretch.is_skipping` is set if no message is moving. Pause in that case, instead of skipping ahead while
+            // the user reads the caption.
             Some(if stretch.is_skipping { Stretch::paused(lab.now()) } else { stretch })
         }
     }

@@ -184,15 +184,15 @@ fn nodes_and_regions(legs: &pbs::Legs, n: u16, preferred_nodes: u16) -> (u16, Op
     if legs.remote_ms <= 0.0 {
         return (preferred_nodes, None);
     }
-    let apart = duration(legs.remote_ms);
+    let extra_delay = duration(legs.remote_ms);
     let node_regions = legs.layouts.iter().flat_map(|layout| &layout.regions);
     if let Some(last_region) = node_regions.max() {
         // The delays have layouts, which list the region of each node. Such delays come from a scenario file, so reuse
         // that scenario's numbers of nodes and regions.
         let nodes = legs.layouts.iter().map(|layout| layout.regions.len() as u16).max();
-        return (nodes.unwrap_or(n), Some(Regions { count: last_region + 1, apart }));
+        return (nodes.unwrap_or(n), Some(Regions { count: last_region + 1, apart: extra_delay }));
     }
     // Without layouts, each of the `n` replicas gets its own region. All regions have the same number of nodes. That
     // number is at least two, so that each region has a node that is not a replica and can coordinate.
-    ((preferred_nodes / n).max(2) * n, Some(Regions { count: n, apart }))
+    ((preferred_nodes / n).max(2) * n, Some(Regions { count: n, apart: extra_delay }))
 }

@@ -15,6 +15,7 @@ use ringside_lab::guarantees::QuorumFacts;
 /// The JSON form of an [`AdviceRow`]. The fields of `facts` and `all_up` appear directly in the row's object.
 #[derive(Serialize)]
 struct JsonRow<'a> {
+    /// N, R and W, and the properties that do not depend on delays, such as the quorum overlap.
     #[serde(flatten)]
     facts: QuorumFacts,
     /// Whether the choice meets the SLO.

@@ -247,7 +247,8 @@ impl BucketCounts {
         non_empty.try_for_each(|(index, amount)| self.add_to_bucket(index, amount, bucket_budget))
     }
 
-    /// Adds `amount` to a bucket's count. Returns `None` if there is no such bucket, or if `bucket_budget` is exhausted.
+    /// Adds `amount` to a bucket's count. Returns `None` if there is no such bucket, or if `bucket_budget` is
+    /// exhausted.
     #[inline]
     fn add_to_bucket(
         &mut self,

@@ -4,9 +4,9 @@
 //! measured times, such as `READ` and `UPDATE`. The user selects series with a *tag*, which is a series name or a part
 //! of that name.
 //!
-//! A PBS prediction needs the four one-way delays, or *legs*, of the WARS model: write, acknowledgement, read and
-//! answer. A measured round trip can be divided into legs in several ways, so [`Latencies::models`] returns one model
-//! for each way. [`predict`] gives the range of the results over these models.
+//! A PBS prediction needs the four one-way delays, or *legs*, of the WARS model: write (W), acknowledgement (A), read
+//! (R) and answer (S). A measured round trip can be divided into legs in several ways, so [`Latencies::models`] returns
+//! one model for each way. [`predict`] gives the range of the results over these models.
 //!
 //! ```
 //! use ringside_planning::latencies::{self, Options, Setup};

@@ -23,8 +23,8 @@ enum Undo {
     Resume(NodeId),
     /// Heal the links that the fault cut.
     Heal(Vec<Link>),
-    /// The fault set the node's extra delay to `delay`. Restore `previous`, unless an intervention has changed the delay
-    /// since.
+    /// The fault set the node's extra delay to `delay`. Restore `previous`, unless an intervention has changed the
+    /// delay since.
     Slow { node: NodeId, previous: Duration, delay: Duration },
     /// Let messages flow again on the clogged link. The fields are the link's sender and receiver.
     Unclog(NodeId, NodeId),

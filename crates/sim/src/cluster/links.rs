@@ -1,4 +1,5 @@
 //! The changes that the simulator's caller can make to the network: to single links between nodes, or to all links.
+//! The journal records each change as an *intervention*.
 //!
 //! A link has one direction. A *cut* link loses all its messages. A *clogged* link holds its messages back until
 //! the link is unclogged. An *impaired* link has an extra delay or its own loss rate.

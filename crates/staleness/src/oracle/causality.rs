@@ -157,8 +157,8 @@ impl<S: StoreModel> Causality<S> {
         self.ids_by_name.get(&S::announced(write)).copied().filter(|id| *id >= self.first_id)
     }
 
-    /// Returns the causal past of `versions`, searching back as far as the vertex `oldest_searched_id`. That vertex must
-    /// still be in the graph. The cost is linear in the number of writes since that vertex.
+    /// Returns the causal past of `versions`, searching back as far as the vertex `oldest_searched_id`. That vertex
+    /// must still be in the graph. The cost is linear in the number of writes since that vertex.
     pub(super) fn past(&self, versions: &S::Copy, oldest_searched_id: u64) -> Past {
         let skipped_count = (oldest_searched_id - self.first_id) as usize;
         let mut is_in_past = vec![false; self.vertices.len() - skipped_count];

@@ -35,8 +35,8 @@
 //!
 //! - The *frontier* of a key is the set of its acknowledged writes that no other acknowledged write replaces.
 //! - An acknowledged write is *pending* until all intended replicas have it at the same time. It has then *converged*.
-//!   An empty replica counts as having any write V that has vanished. It also counts as having a write X that V replaces,
-//!   provided that V was acknowledged after X, or that V was in the frontier when X was acknowledged.
+//!   An empty replica counts as having any write V that has vanished. It also counts as having a write X that V
+//!   replaces, provided that V was acknowledged after X, or that V was in the frontier when X was acknowledged.
 //! - A pair of key and intended replica *diverges* while the replica lacks a write of the frontier. The divergent pairs
 //!   are the *repair backlog*. A pair is *written off* when it leaves the backlog although the replica received
 //!   nothing, for example because no node and no hint has the missing write any more.
@@ -467,6 +467,7 @@ impl<S: StoreModel> Oracle<S> {
             latency_us: at.saturating_sub(*start),
             age_us: missed.map_or(0, |missed| start.saturating_sub(missed.since)),
             lag: missed.map_or(0, |missed| missed.version_lag),
+            // The number of versions in the answer.
             branches: S::branches(answer),
             since_commit_us: newest.map(|write| coordinated_at.saturating_sub(write.committed_at)),
             went_back,
@@ -515,6 +516,7 @@ impl<S: StoreModel> Oracle<S> {
         let key_index = self.key_indices.index_or_insert(key);
         if key_index as usize == self.keys.len() {
             let mut state = KeyState::new(key_index, &S::replicas(&self.ring, key));
+            // `S::merges` is true for a counter or a set.
             state.updates = S::merges(key).then(Box::default);
             self.keys.push(state);
         }

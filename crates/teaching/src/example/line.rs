@@ -1,5 +1,5 @@
 //! Splits the lines of a typed example into tokens, and strips the formatting that slides, emails and word processors
-//! add.
+//! add. A *typed example* is a scenario written as a few lines of text, such as `Ann writes x = v1`.
 
 use ringside_lab::scenario::MAX_EXAMPLE_BYTES;
 use ringside_language::text;

@@ -158,7 +158,7 @@ impl RangeBand {
 }
 
 /// Lays out the nodes inside the band. Each node is placed at the angle of its token if every node has one token, there
-/// is no partition, and the nodes would not overlap. Otherwise they are spaced evenly.
+/// is no network partition, and the nodes would not overlap. Otherwise they are spaced evenly.
 fn lay_out_nodes(
     frame: &HashRingFrame,
     snapshot: &Snapshot,
@@ -167,6 +167,7 @@ fn lay_out_nodes(
 ) -> InnerRing {
     let arrangement_input = ArrangementInput {
         grouped_nodes: &snapshot.grouped_nodes,
+        // The layout draws its `holders` large, with a radius of up to `HOLDER_RADIUS`.
         holders: large_nodes,
         is_partitioned: !snapshot.sides.is_empty(),
         drawn_line: snapshot.drawn_line,

@@ -108,7 +108,7 @@ enum PackedKind<'text> {
         operation: Operation,
         value: Option<&'text str>,
         has_ttl: bool,
-        /// Whether the store resolved conflicts by last write wins at the time of the request.
+        /// The record's `is_last_write_wins`: whether a key kept only its latest version at the time of the request.
         latest_wins: bool,
     },
     TtlAdded(OperationRef),
@@ -366,12 +366,12 @@ impl DeltaCodec {
         requested_value: Option<&Value>,
         version_ref: VersionRef,
     ) -> Arc<Version> {
-        let (dot, past, rank, written_offset_us, ttl_us, value) = match version_ref {
+        let (dot, context, rank, written_offset_us, ttl_us, value) = match version_ref {
             VersionRef::Recent(distance) => {
                 return Arc::clone(&self.versions[self.versions.len() - 1 - distance as usize]);
             }
-            VersionRef::New { dot, context: past, rank, written_offset_us, ttl_us, value } => {
-                (dot, past, rank, written_offset_us, ttl_us, value)
+            VersionRef::New { dot, context, rank, written_offset_us, ttl_us, value } => {
+                (dot, context, rank, written_offset_us, ttl_us, value)
             }
         };
         let written_us = at.as_us().wrapping_add_signed(written_offset_us);
@@ -384,7 +384,7 @@ impl DeltaCodec {
             // Only counters and sets have a `state`, and their operations are not recorded.
             state: None,
             dot,
-            past: match past {
+            past: match context {
                 PackedContext::Deltas(deltas) => Context::from_vector(self.apply_deltas(&deltas)),
                 PackedContext::Other(context) => context,
             },

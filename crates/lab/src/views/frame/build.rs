@@ -46,9 +46,11 @@ impl Lab {
             quorum,
             levels: cluster.levels(),
             placement: cluster.placement().cloned(),
+            // The guarantees across data centres.
             centres_guarantee: centres_guarantee(self),
             read_guarantee: guarantee(self),
             latency: self.run.latency.clone(),
+            // The legs are a write, its acknowledgement, a read and its answer. Each can have its own delay.
             legs: self.run.legs.clone(),
             regions: cluster.channels().regions,
             loss: cluster.channels().loss,
@@ -194,7 +196,7 @@ fn build_operation_frame(lab: &Lab, request: Option<RequestId>) -> Option<Operat
     }?;
     frame.neighbours = neighbours(lab, request);
     frame.anomalies = lab.checker.anomalies.for_request(request).to_vec();
-    frame.deadline = time_limit(lab, request);
+    frame.deadline = next_deadline(lab, request);
     let key = lab.key(&frame.key);
     for hint in &mut frame.hints {
         hint.stage = current_hint_stage(lab, &key, hint);
@@ -202,8 +204,8 @@ fn build_operation_frame(lab: &Lab, request: Option<RequestId>) -> Option<Operat
     Some(frame)
 }
 
-/// Returns the next time limit of an operation in progress: either the coordinator's timeout or the client's.
-fn time_limit(lab: &Lab, request: RequestId) -> Option<OperationDeadline> {
+/// Returns the next deadline of an operation in progress: either the coordinator's timeout or the client's.
+fn next_deadline(lab: &Lab, request: RequestId) -> Option<OperationDeadline> {
     let (waiter, at) = lab.run.cluster.deadline(request)?;
     let timeout = match waiter {
         Endpoint::Node(_) => lab.run.scenario.cluster.request_timeout,
@@ -230,7 +232,7 @@ fn neighbours(lab: &Lab, request: RequestId) -> [Option<RequestId>; 2] {
 }
 
 /// Returns what has become of a hint. The write's own journal entries end when the hint is stored, so this checks
-/// whether the hint has since been delivered or dropped.
+/// whether its holder, the node that stored it, has since delivered or dropped the hint.
 fn current_hint_stage(lab: &Lab, key: &Key, hint: &HintFrame) -> HintStage {
     let HintStage::Kept(since) = hint.stage else { return hint.stage };
     let view = lab.run.cluster.nodes().find(|view| view.id == hint.holder);

@@ -1,6 +1,7 @@
 //! Builds an [`OperationFrame`], the snapshot of one client operation that the views draw, from its journal entries.
 //!
-//! A replica's *vote* is its answer to a read, or its acknowledgement of a write.
+//! A replica's *vote* is its answer to a read, or its acknowledgement of a write. The *holder* of a hint is the node
+//! that keeps the hint for an unavailable replica, the hint's *target*.
 
 use ringside_language::{count, text};
 use ringside_sim::{
@@ -399,9 +400,9 @@ impl OperationFrame {
                     }
                 }
             }
-            // `Silence` means that the client got no answer in time. In a typed example, the coordinator can be a hidden
-            // node that belongs to the person who made the request. The app shows that node as the client, so the text
-            // does not mention a separate client that timed out.
+            // `Silence` means that the client got no answer in time. In a scenario that was typed as lines of text, the
+            // coordinator can be a hidden node that belongs to the person who made the request. The app shows that node
+            // as the client, so the text does not mention a separate client that timed out.
             Outcome::Silence if self.coordinator.is_some_and(|node| node.person().is_some()) => {
                 text!("no answer: the outcome is unknown").to_owned()
             }

@@ -60,7 +60,7 @@ impl Siblings {
     /// Merges `other` into this set. A version of `other` is added unless this set already has it or has a version that
     /// replaces it. Any version that an added version replaces is dropped. Returns whether anything changed.
     ///
-    /// The running time grows with the sizes of the two sets and their clocks, and not with the number of pairs of versions.
+    /// The running time grows with the sizes of the two sets and their clocks, not with the number of version pairs.
     pub fn merge(&mut self, other: &Self, order: Order) -> bool {
         // `with_state` returns the single version of a CRDT, which is merged regardless of `order`.
         if let Some(theirs) = other.with_state() {
@@ -333,8 +333,8 @@ impl Siblings {
         self.iter().find(is_ordered).map(|sibling| sibling.dot)
     }
 
-    /// Returns the dot of a version in `older` that a version in `newer` replaces. Only versions that are also in `self`
-    /// are considered.
+    /// Returns the dot of a version in `older` that a version in `newer` replaces. Only versions that are also in
+    /// `self` are considered.
     fn find_replaced(&self, older: &Self, newer: &Self) -> Option<Dot> {
         let older = older.filtered(|_, version| self.contains(version.dot));
         let newer = newer.filtered(|_, version| self.contains(version.dot));
@@ -402,8 +402,8 @@ impl Siblings {
         self.has_write(version) || self.versions.iter().any(|held| held.supersedes(version))
     }
 
-    /// Whether the set has the write with the dot of `version`. If `version` has expired into a tombstone, the result is
-    /// `true` only if the stored version is a tombstone too.
+    /// Whether the set has the write with the dot of `version`. If `version` has expired into a tombstone, the result
+    /// is `true` only if the stored version is a tombstone too.
     fn has_write(&self, version: &Version) -> bool {
         let held = self.search_dot(version.dot).ok().map(|index| &self.versions[index]);
         held.is_some_and(|held| held.is_tombstone() || !version.is_tombstone())

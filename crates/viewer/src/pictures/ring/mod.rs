@@ -184,8 +184,8 @@ impl Arrangement {
 
     /// Returns the path of a message between the edges of two circles, or `None` if a node is not in the picture.
     pub fn message_path(&self, from: Endpoint, to: Endpoint) -> Option<MessagePath> {
-        // In a typed example, a hidden node coordinates each person's requests. `shown` replaces such a node with the
-        // person's client.
+        // In a scenario that was typed as lines of text, a hidden node coordinates each person's requests. `shown`
+        // replaces such a node with the person's client.
         let from = from.shown();
         let to = to.shown();
         // Returns the centre and radius of the circle at `end`. If `end` is a client, its circle is the seat on the

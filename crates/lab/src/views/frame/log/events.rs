@@ -151,7 +151,8 @@ fn describe_extra_step(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     })
 }
 
-/// Describes the events of a new hint: a coordinator asks a node to keep the hint, and that node keeps or refuses it.
+/// Describes the events of a new hint: a coordinator asks `holder` to keep a hint for the unavailable replica `target`,
+/// and `holder` keeps or refuses the hint.
 fn describe_hint(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     Some(match event {
         Event::Hinting { key, target, holder, why, .. } => {
