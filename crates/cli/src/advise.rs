@@ -25,7 +25,7 @@ use crate::terminal::{note, print, print_wrapped};
 use crate::values;
 
 /// The largest N that is considered if `-n` is not given.
-const MAX_REPLICAS: u16 = 7;
+const DEFAULT_MAX_N: u16 = 7;
 /// The maximum number of choices in the text table.
 const MAX_TABLE_ROWS: usize = 20;
 /// The assumed width of a terminal, in characters.
@@ -108,10 +108,10 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode> {
     let latency_labels: Vec<String> = latency_labels.collect();
     let mut deployment = Deployment::new(latencies.models);
     (deployment.write_every, deployment.nodes) = (arguments.write_every, arguments.cluster.nodes);
-    // `through` says which node coordinates a read: the same node as for the preceding write, or any node.
+    // `through` says which node coordinates a read: the node of the preceding write, another node, or any node.
     deployment.coordinator_relation = arguments.cluster.through();
     deployment.value_bytes = arguments.value_bytes;
-    let max_replicas = deployment.max_replicas().clamp(1, MAX_REPLICAS);
+    let max_replicas = deployment.max_replicas().clamp(1, DEFAULT_MAX_N);
     let n_range = arguments.n.clone().unwrap_or(1..=max_replicas);
     let slo = read_slo(&arguments.slo)?;
     let advisor = Advisor::new(deployment, slo, n_range, arguments.down, arguments.seed);

@@ -41,7 +41,7 @@ pub struct Lab {
     pub(crate) observers: Observers,
     /// The fraction of the ring that each node owns.
     pub(crate) shares: Shares,
-    /// The number of entries that the observers have read.
+    /// The number of journal entries that the checker and the observers have read.
     observed_entries: u64,
     /// How much detail the caller wants to have recorded.
     interest: Interest,
@@ -147,8 +147,8 @@ impl Lab {
         &self.run.latency
     }
 
-    /// Returns the delays of the four legs: a write, its acknowledgement, a read and its answer. Returns `None` if these
-    /// messages use the general latency model.
+    /// Returns the delays of the four legs: a write, its acknowledgement, a read and its answer. Returns `None` if
+    /// these messages use the general latency model.
     pub const fn legs(&self) -> Option<&Legs> {
         self.run.legs.as_ref()
     }
@@ -318,7 +318,8 @@ impl Lab {
     }
 
     /// Removes and returns the marks that were made since the last call, oldest first. A mark is a notable event that
-    /// the timeline shows, such as a fault or a stale read. Of more than 10,000 marks, the oldest may have been dropped.
+    /// the timeline shows, such as a fault or a stale read. Of more than 10,000 marks, the oldest may have been
+    /// dropped.
     pub fn take_marks(&mut self) -> Vec<Mark> {
         self.checker.take_marks()
     }
@@ -361,8 +362,8 @@ impl Lab {
         }
     }
 
-    /// Passes the new journal entries and observations to the observers, and drops old entries. An observation is a
-    /// fact from the simulator that is not in the journal.
+    /// Passes the new journal entries and observations to the checker and the observers, and drops old entries. An
+    /// observation is a fact from the simulator that is not in the journal.
     fn observe(&mut self, sink: &mut dyn FnMut(&Entry)) {
         // Take the journal out of the run, so that the observers can be mutated while the journal is borrowed.
         let mut journal = std::mem::take(self.run.cluster.journal_mut());

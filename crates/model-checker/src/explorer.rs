@@ -280,8 +280,8 @@ impl Explorer {
                 Some(*message_ref)
             };
             steps.extend(match step {
-                CompactStep::Begin(operation, through) => {
-                    Some(RunStep::Begin { operation: operation.into(), through })
+                CompactStep::Begin(operation, coordinator) => {
+                    Some(RunStep::Begin { operation: operation.into(), through: coordinator })
                 }
                 CompactStep::Deliver(message) => {
                     take_in_flight(message, false).map(RunStep::Deliver)

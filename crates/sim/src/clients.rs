@@ -236,6 +236,7 @@ impl Clients {
 
 /// Adds the writes in a response to a context.
 pub(crate) fn add_response_writes(context: &mut Context, response: &Response) {
+    // A version's `dot` identifies its own write, and its `past` is the writes that its writer had seen.
     let mut add = |version: &Version| {
         context.merge(&version.past);
         context.insert(version.dot);

@@ -9,8 +9,8 @@ use crate::Names;
 
 /// The number of a node.
 ///
-/// Most nodes are members of the cluster. In addition, each person in a typed example (such as Ann or Ben) can have a
-/// hidden node, which stores no keys and only coordinates that person's requests.
+/// Most nodes are members of the cluster. In addition, each *person* (a named client, such as Ann) can have a hidden
+/// node, which stores no keys and only coordinates that person's requests.
 ///
 /// A `NodeId` is displayed as the node's [name](Names). The default names are letters, counted like the columns of a
 /// spreadsheet: A to Z, then AA.

@@ -2,8 +2,8 @@
 //!
 //! A dot identifies a write of a key. It consists of an actor, which is the node that coordinated the write, and a
 //! *dot counter*, which numbers that actor's writes to the key. Elsewhere, "a counter or a set" refers to a key's data
-//! type. A key is *live* if it has a value to read, and *dead* if it has only tombstones. A parameter called `wall` is a
-//! time on this node's wall clock.
+//! type. A key is *live* if it has a value to read, and *dead* if it has only tombstones. A parameter called `wall` is
+//! a time on this node's wall clock.
 
 use std::collections::BTreeSet;
 use std::hash::{Hash, Hasher};
@@ -95,16 +95,16 @@ impl Storage {
         record.newest_dot(actor, key)
     }
 
-    /// Like [`Storage::next_dot`], but the new dot's counter is also greater than `clock_counter`. Callers pass the actor's
-    /// entry in the key's vector clock, which may be ahead of `last_dot_counter`.
+    /// Like [`Storage::next_dot`], but the new dot's counter is also greater than `clock_counter`. Callers pass the
+    /// actor's entry in the key's vector clock, which may be ahead of `last_dot_counter`.
     pub(crate) fn next_dot_above(&mut self, actor: Actor, key: &Key, clock_counter: u64) -> Dot {
         let record = self.record_or_insert(key);
         record.last_dot_counter = record.last_dot_counter.max(clock_counter) + 1;
         record.newest_dot(actor, key)
     }
 
-    /// Returns the state to which this node applies its next update of a counter or a set. That state is the merge of the
-    /// stored state and the result of this node's previous update.
+    /// Returns the state to which this node applies its next update of a counter or a set. That state is the merge of
+    /// the stored state and the result of this node's previous update.
     pub(crate) fn state_to_update(&self, key: &Key) -> Siblings {
         let Some(record) = self.records.get(key) else { return Siblings::new() };
         let mut state = record.last_update.clone().map(Siblings::of).unwrap_or_default();

@@ -153,11 +153,11 @@ fn list_constraints(ops: &[SessionOp], guarantee: Guarantee) -> Vec<Constraint> 
 
 /// Returns the shortest cycle whose first constraint comes from `guarantee`. A cycle without such a constraint would
 /// not show that this guarantee is broken.
-fn shortest_cycle<'edges>(
+fn shortest_cycle<'a>(
     key_ops: &KeyOps,
-    constraints: &'edges [Constraint],
+    constraints: &'a [Constraint],
     guarantee: Guarantee,
-) -> Vec<&'edges Constraint> {
+) -> Vec<&'a Constraint> {
     let is_from_guarantee = |constraint: &&Constraint| {
         let rule = OrderingRule::Session(guarantee);
         matches!(constraint.reason, Reason::OrderingRule(other_rule, ..) if other_rule == rule)

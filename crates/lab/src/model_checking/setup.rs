@@ -91,8 +91,8 @@ impl ModelSetup {
             tokens: scenario_cluster.tokens.clone(),
             partitions: scenario_cluster.partitions,
             clocks: driftless_clocks
-                // Keep only the skewed clocks of cluster members. A node with a `person` is not a member: it is a hidden
-                // node that only coordinates that person's requests.
+                // Keep only the skewed clocks of cluster members. A node with a `person` is not a member: it is a
+                // hidden node that only coordinates that person's requests.
                 .filter(|clock| clock.skew.0 != 0 && clock.node.person().is_none())
                 .collect(),
             ..setup.cluster

@@ -7,6 +7,8 @@
 //! - A *user command* is executed as soon as the user gives it, and is recorded with its time. After the user *rewinds*
 //!   (goes back to an earlier time) or opens a link, the recorded commands are *replayed* as their times are reached.
 //!
+//! A *link* in this file is a URL that shares a run, not a network link.
+//!
 //! Observers only read a run, so they cannot change it. The same scenario, seed and commands give the same journal,
 //! however the time is divided into steps.
 

@@ -1,4 +1,6 @@
 //! Scenarios: the initial state and the schedule of a run, as a readable and versioned file.
+//!
+//! A scenario can be made from a *typed example*: a short script that the user types, with lines such as `Ann reads x`.
 
 pub mod bounds;
 mod built_in;

@@ -93,7 +93,8 @@ impl Companion {
     /// caught up and nothing is left to compare; call again otherwise.
     pub fn follow(&mut self, shown: &Timeline) -> bool {
         self.sync_commands(shown);
-        // `seek_slice` moves the companion a bounded distance towards `shown.now()`, and returns whether it has arrived.
+        // `seek_slice` moves the companion a bounded distance towards `shown.now()`, and returns whether it has
+        // arrived.
         let has_caught_up = self.timeline.seek_slice(shown.now());
         let Self { timeline, readers, comparison, compared_until, .. } = self;
         let mut has_read_all = true;

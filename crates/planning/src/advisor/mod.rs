@@ -72,7 +72,7 @@ pub struct Advisor {
     slo: AdvisorSlo,
     replicas_down: u16,
     /// Several sets of one-way delays can explain the same measurements. The advisor predicts for each set in
-    /// `range_plan.legs`, and reports each figure as a range from the lowest to the highest result.
+    /// `range_plan.leg_sets`, and reports each figure as a range from the lowest to the highest result.
     range_plan: RangePlan,
     /// The times after a write at which the chance of a fresh read is predicted.
     times_ms: Vec<f64>,
@@ -80,7 +80,7 @@ pub struct Advisor {
 }
 
 /// The predictions for one N. A [`QuorumGrid`] holds the predictions for every pair of R and W, for one set of one-way
-/// delays. Each list has one grid for each entry of [`RangePlan::legs`].
+/// delays. Each list has one grid for each entry of [`RangePlan::leg_sets`].
 #[derive(Clone, Debug)]
 struct GridsForN {
     n: u16,

@@ -112,6 +112,7 @@ pub(super) fn read(
         }
     }
     if series.is_empty() {
+        // No usable column has measurements, as on a node that has served no requests.
         return Err(LatencyProblem::IdleNode.into());
     }
     let table_count_text = count!(tables.len() as u64, "# table", "# tables");

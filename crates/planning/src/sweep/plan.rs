@@ -2,8 +2,8 @@
 //!
 //! A sweep runs one scenario with many settings and seeds. A *combination* is one value for each varied field of the
 //! scenario, and the *grid* is all combinations. A combination is *impossible* if it makes the scenario invalid, for
-//! example because R exceeds N. Each possible combination is a *row* of the results. A *cell* is a single run (not a cell
-//! of a table): one combination with one seed.
+//! example because R exceeds N. Each possible combination is a *row* of the results. A *cell* is a single run (not a
+//! cell of a table): one combination with one seed.
 //!
 //! The cells can be divided into *shards* that run separately. A *shard file* has a header line with the plan, followed
 //! by a line for each finished cell.

@@ -1,7 +1,7 @@
 //! Client operations, from the request through retries to the response or timeout, and the workload.
 //!
 //! Besides the workload's clients, there are the *user's clients*: [`ClientId::USER`], one client at each node, and one
-//! client for each *person*, such as Ann in a typed example. A person can have a hidden node of their own, which
+//! client for each *person*, such as Ann or Ben. A person can have a hidden node of their own, which
 //! coordinates their requests and stores no keys.
 //!
 //! A client's *session* holds a *context* for each key: the writes that the client has seen, and that its next write
@@ -35,7 +35,7 @@ struct ClientOperation {
     /// The versions that a write replaces, or `None` to replace every version that its client has seen.
     replaced_versions: Option<Siblings>,
     /// For the get of a read-modify-write, the put that follows.
-    modification: Option<FollowUpPut>,
+    follow_up_put: Option<FollowUpPut>,
     /// The only node to ask, or `None` to choose a coordinator.
     coordinator: Option<NodeId>,
 }
@@ -111,7 +111,7 @@ impl Cluster {
             value,
             ttl,
             replaced_versions: None,
-            modification: None,
+            follow_up_put: None,
             coordinator,
         });
         Ok(id)
@@ -201,8 +201,8 @@ impl Cluster {
     }
 
     /// Tells one of the user's clients about the writes to `key` that the user's other clients have seen. The informed
-    /// client is the one at `client_node`, or [`ClientId::USER`] if `client_node` is `None`. It does not learn of a write
-    /// that another client saw while a cut link separated the two clients.
+    /// client is the one at `client_node`, or [`ClientId::USER`] if `client_node` is `None`. It does not learn of a
+    /// write that another client saw while a cut link separated the two clients.
     ///
     /// This lets one user write through several nodes without creating siblings. Versions then conflict only if they
     /// were written at the same time or on two sides of a partition.
@@ -311,7 +311,7 @@ impl Cluster {
             return;
         };
         // A blind write carries an empty context, as if its client had seen no version.
-        let Arrival { client, kind, key_number, is_blind: blind } =
+        let Arrival { client, kind, key_number, is_blind } =
             workload.arrival(operation_number, &self.inserted_keys);
         let key = workload.key(key_number);
         let ttl = workload.workload().ttl;
@@ -336,7 +336,7 @@ impl Cluster {
                 value: Some(value),
                 ttl: None,
                 replaced_versions: None,
-                modification: None,
+                follow_up_put: None,
                 coordinator: None,
             });
         }
@@ -348,8 +348,8 @@ impl Cluster {
             // Values are unique, so that a checker can tell which write a read returned.
             value: is_put.then(|| Workload::value(operation_number)),
             ttl: ttl.filter(|_| is_put),
-            replaced_versions: blind.then(Siblings::new),
-            modification: (kind == ArrivalKind::Modify).then_some(FollowUpPut { ttl }),
+            replaced_versions: is_blind.then(Siblings::new),
+            follow_up_put: (kind == ArrivalKind::Modify).then_some(FollowUpPut { ttl }),
             coordinator: None,
         });
     }
@@ -363,7 +363,7 @@ impl Cluster {
             value,
             ttl,
             replaced_versions,
-            modification,
+            follow_up_put,
             coordinator,
         } = client_operation;
         let context = || match &replaced_versions {
@@ -391,7 +391,7 @@ impl Cluster {
             // Tell the observers which versions this write replaces.
             self.observe_client(ObservationKind::Basis { request: id, siblings });
         }
-        self.clients.add_pending(id, request, candidates, modification);
+        self.clients.add_pending(id, request, candidates, follow_up_put);
         // If the request's handling holds messages back, the timeout starts only when they are released.
         if !self.options_of(id).postpones_timeout {
             self.start_client_timeout(id);
@@ -486,8 +486,8 @@ impl Cluster {
         let Some(pending) = self.clients.remove_pending(id) else { return };
         self.inserted_keys.end(id);
         let put = match (pending.follow_up_put, &outcome) {
-            (Some(modification), Outcome::Answered(Response::Found { siblings, .. })) => {
-                Some(modifying_put(id, pending.request.key(), siblings, modification))
+            (Some(follow_up_put), Outcome::Answered(Response::Found { siblings, .. })) => {
+                Some(modifying_put(id, pending.request.key(), siblings, follow_up_put))
             }
             _ => None,
         };
@@ -546,7 +546,7 @@ fn modifying_put(
         value: Some(Workload::modified_value(ClientId::ordinal(read_id), siblings)),
         ttl,
         replaced_versions: Some(siblings.clone()),
-        modification: None,
+        follow_up_put: None,
         coordinator: None,
     }
 }

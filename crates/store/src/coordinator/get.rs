@@ -5,8 +5,8 @@
 //! replicas that lack it, and replies only when enough replicas hold it.
 //!
 //! An operation's `tally` records which replicas were asked and which have answered, and `tally.have()` counts those
-//! answers. The operation's `core` is the state that is specific to a get or to a put. `self.replica` is the part of this
-//! node that stores keys and sends messages, and its `order` is the rule for which version replaces which.
+//! answers. The operation's `core` is the state that is specific to a get or to a put. `self.replica` is the part of
+//! this node that stores keys and sends messages, and its `order` is the rule for which version replaces which.
 
 use super::get_core::GetCore;
 use super::{Coordination, Core};
@@ -87,7 +87,7 @@ impl Node {
             (node != self.replica.id, !self.cluster_view.believes_up(node))
         });
         let mut still_needed = needed.clone();
-        // Ask a node first if its data centre still needs an answer. The other nodes are spare.
+        // The get asks the nodes whose data centres still need an answer. The other nodes are spare.
         candidates.into_iter().partition(|node| still_needed.require_one_fewer(*node))
     }
 
@@ -230,6 +230,7 @@ impl Node {
             Core::Get(get) if !operation.is_over => get,
             _ => return self.replica.emit(Event::Ignored { request, from }),
         };
+        // `holders` is the tally of the replicas that hold the result.
         let Some(holders) = get.add_holder(from) else { return };
         let holder_count = holders.have();
         let needed = holders.needed();

@@ -50,12 +50,13 @@ pub struct Versions {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Order {
-    /// Dotted version vectors (Preguiça et al., 2012): a version replaces exactly the versions that its writer had seen.
+    /// Dotted version vectors (Preguiça et al., 2012): a version replaces exactly the versions that its writer had
+    /// seen.
     #[default]
     Dotted,
     /// Plain version vectors with an entry per coordinator, as in early Riak. All siblings of a key share one vector.
-    /// This is cheap, but the vector cannot tell which of the siblings a writer had seen. A write can therefore become a
-    /// sibling of a version that it should have replaced.
+    /// This is cheap, but the vector cannot tell which of the siblings a writer had seen. A write can therefore become
+    /// a sibling of a version that it should have replaced.
     Plain,
     /// The version with the latest timestamp wins, as in Cassandra. The timestamp comes from the wall clock of the
     /// write's coordinator. A key never has siblings, because all other versions are discarded.
@@ -221,7 +222,8 @@ impl Default for Gossip {
     fn default() -> Self {
         Self {
             on: false,
-            // Cassandra gossips once a second. Gossiping five times as often lets students see sooner that a node has failed.
+            // Cassandra gossips once a second. Gossiping five times as often lets students see sooner that a node has
+            // failed.
             period: Duration::from_ms(200),
             detection: Detection::PhiAccrual { threshold: 8.0 },
         }

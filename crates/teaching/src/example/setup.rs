@@ -1,7 +1,8 @@
 //! The cluster that a typed example begins with: its nodes, its ring, its quorum and its mechanisms.
 //!
-//! The first lines of an example are its setup, such as `nodes A B C` or `x = v0`. The remaining lines are its actions,
-//! such as `Ann reads x`. The `Cast` holds the names of the example's nodes, people and keys.
+//! A *typed example* is a short script that the user types. Its first lines are its setup, such as `nodes A B C` or
+//! `x = v0`. The remaining lines are its actions, such as `Ann reads x`. The `Cast` holds the names of the example's
+//! nodes, people and keys.
 //!
 //! The type `Token` is a word of a line. To avoid confusion, a node's position on the ring is always called a *ring
 //! token* in this file.
@@ -346,8 +347,8 @@ impl RingLayout {
         })
     }
 
-    /// Spaces the initial nodes evenly. Each node that joins later is placed in the middle of the longest arc. If several
-    /// arcs are equally long, the last one clockwise from position 0 is split.
+    /// Spaces the initial nodes evenly. Each node that joins later is placed in the middle of the longest arc. If
+    /// several arcs are equally long, the last one clockwise from position 0 is split.
     fn evenly_spaced(cast: &Cast) -> Self {
         let ring_size = NODE_SPACING * u32::from(cast.initial_node_count);
         let mut ring_tokens = PlacedTokens {

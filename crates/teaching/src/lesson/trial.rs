@@ -243,14 +243,14 @@ impl Trial {
         Finding::new(holds, at)
     }
 
-    /// Returns the time at which the run violated an invariant, or `None` if the invariant holds. If the checker could not
-    /// decide, the invariant counts as violated at the end of the trial.
+    /// Returns the time at which the run violated an invariant, or `None` if the invariant holds. If the checker could
+    /// not decide, the invariant counts as violated at the end of the trial.
     fn violation_time(&self, invariant: Invariant, key: &str) -> Option<Instant> {
         let verdict = self.lab.verdict(key)?;
         let statuses = invariants(&self.lab, Some(&verdict));
         match &statuses.iter().find(|status| status.invariant == invariant)?.finding {
             guarantees::Finding::Holds => None,
-            guarantees::Finding::Broken(evidence) => Some(evidence.at),
+            guarantees::Finding::Broken(violation) => Some(violation.at),
             _ => Some(self.until),
         }
     }
@@ -282,6 +282,7 @@ impl Leaf {
         {
             self.evidence_at = Some(entry.at);
         }
+        // `expected_read.through` is the node that must coordinate the read, or `None` for any node.
         if let (Condition::Returns(expected_read), EntryKind::Returned { outcome, .. }) =
             (&self.condition, &entry.kind)
             && let (Some(request), Some(operation)) = (request, operation)

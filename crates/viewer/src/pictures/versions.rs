@@ -64,6 +64,7 @@ pub(super) fn draw(frame: &VersionsFrame, marks: &ValueMarks, size: Size) -> Sce
     }
     scene.begin_group("notes".to_owned(), Point::default(), false);
     cards.draw_hidden_counts(&mut scene);
+    // `compares_clocks` is off while a lesson asks a question.
     if frame.compares_clocks {
         for pair in frame.newest().windows(2) {
             cards.draw_comparison(&mut scene, pair[0], pair[1]);
@@ -308,8 +309,8 @@ impl<'frame> Cards<'frame> {
             scene.describe(&format!("{more}."));
             scene.text(Text::word(below, more).aligned(Align::End));
         }
-        // `past` lists the writes that a version replaces. If it is `None`, only the version's name (its dot) is known,
-        // and the version is not counted.
+        // `context` lists the writes that a version replaces. If it is `None`, only the version's name (its dot) is
+        // known, and the version is not counted.
         let known_count =
             lineage.versions.iter().filter(|version| version.context.is_some()).count();
         let earlier_count = (known_count + lineage.omitted_count)

@@ -323,8 +323,8 @@ fn key_shares(workload: &Workload) -> Vec<f64> {
         Distribution::Zipf { exponent } | Distribution::Latest { exponent } => {
             Popularity::zipf(weighted_key_count, exponent)
         }
-        Distribution::Hotspot { key_share: hot_key_share, operation_share: operations } => {
-            Popularity::hotspot(workload.keys.max(1), hot_key_share, operations)
+        Distribution::Hotspot { key_share: hot_key_share, operation_share } => {
+            Popularity::hotspot(workload.keys.max(1), hot_key_share, operation_share)
         }
     };
     popularity.map_or_else(

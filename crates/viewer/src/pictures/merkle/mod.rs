@@ -109,6 +109,7 @@ impl Trees<'_> {
         for placed in &self.nodes {
             let at = self.position(side, placed.at);
             let hashes = self.frame.hashes(&placed.node);
+            // During an exchange, `is_compared` is set once the root hashes have arrived.
             let differs = hashes[0] != hashes[1] && self.frame.is_compared;
             // `parent` is the nearest ancestor that is drawn. `skipped_levels` is the number of levels in between,
             // which were left out to save room.
