@@ -32,8 +32,8 @@ const EXIT_NOT_FOUND: u8 = 1;
 /// The exit status if model checking cannot decide.
 const EXIT_UNDECIDED: u8 = 3;
 
-/// A run is simulated in slices of this many journal entries. After each slice, the search checks whether it should
-/// stop.
+/// A run is simulated in slices of this many journal entries (simulated events). After each slice, the search checks
+/// whether it should stop.
 const ENTRIES_PER_SLICE: u64 = 20_000;
 
 /// The maximum number of slices that `simulation_shows_anomaly` simulates.

@@ -1,4 +1,6 @@
 //! Opens the scenario, typed example or link that the command line names, and applies `--set` to it.
+//!
+//! A *typed example* is a short script with lines such as `Ann writes x = v1`. A *link* is a URL that encodes a run.
 
 use std::path::Path;
 
@@ -60,8 +62,8 @@ impl Source<'_> {
 
     /// Returns the text if it is a link, whether it came from the command line or from a file.
     pub(crate) fn link(&self) -> Option<&str> {
-        // `has_link` also accepts a damaged link, so that the user gets an error about the link. Typed examples must be
-        // excluded there, because the `#` of a comment in an example looks like the start of a link's fragment.
+        // `has_link` also accepts a damaged link, so that the user gets an error about the link. But `has_link` can
+        // mistake a typed example for a link, because the `#` of a comment looks like the start of a link's fragment.
         let is_link = !is_json_object(&self.text)
             && (self.is_argument
                 || Lab::open_link(&self.text).is_ok()

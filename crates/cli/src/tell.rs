@@ -73,7 +73,8 @@ struct StepOutput<'a> {
 pub(crate) fn tell(arguments: &Tell) -> Result<ExitCode> {
     let ChosenRun { scenario: name, seed, .. } = &arguments.chosen;
     let source = arguments.chosen.source()?;
-    // `BuiltIn::of` finds the built-in scenario that equals the link's scenario, if there is one.
+    // The source may be a link, which is a URL that encodes a run. `BuiltIn::of` finds the built-in scenario that
+    // equals the link's scenario, if there is one.
     let (mut scenario, built_in) = if let Some((lab, _)) = source.open_link()? {
         (lab.scenario().clone(), BuiltIn::of(lab.scenario()))
     } else {

@@ -8,8 +8,8 @@ use serde::{Deserialize, Serialize};
 
 /// The ID of a client. The range of the number says what kind of client it is.
 ///
-/// Client 0 is the user, and the workload's clients count up from 1. A *person* is a named client, such as Ben in a
-/// typed example. The user is person 0, and the other people count down from `0x3FFF`.
+/// Client 0 is the user, and the workload's clients count up from 1. A *person* is a named client, such as Ben in the
+/// example line `Ben reads x`. The user is person 0, and the IDs of the other people count down from `0x3FFF`.
 ///
 /// `0x4000 + n` stands for the background work of node `n`. `0x8000 + n` is the *client at* node `n`, through which the
 /// user sends requests to that node only.

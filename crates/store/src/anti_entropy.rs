@@ -208,7 +208,7 @@ impl Node {
             self.replica.id
         );
         let range_count = trees.len() as u32;
-        // `allocate_task_id` allocates a new id, which identifies the exchange in all its messages.
+        // An exchange is a background task. The task's id identifies the exchange in all its messages.
         let exchange = self.replica.allocate_task_id();
         let deadline = now + progress_timeout(self.config.request_timeout);
         self.exchanges.active.insert(exchange, Exchange { peer, deadline });

@@ -3,8 +3,9 @@
 //! A *dot* is the unique name of a write: an *actor* (the node that numbered the write) and a counter. An *exchange* is
 //! one comparison of Merkle trees between two replicas. A *stream* transfers a range of keys to its new owner.
 //!
-//! Field names are part of the journal's format. Where an event counts answers, `have` is the count so far and `needed`
-//! is the quorum. `siblings` is either a set of versions or the number of versions, as each field's comment says.
+//! Field names are part of the format of the journal, which records a run's events. Where an event counts answers,
+//! `have` is the count so far and `needed` is the quorum. `siblings` is either a set of versions or the number of
+//! versions, as each field's comment says.
 
 use serde::{Serialize, Serializer};
 
@@ -131,7 +132,7 @@ pub enum Event {
         /// The actors that were dropped from the clock.
         dropped: Vec<Actor>,
     },
-    /// The node, as a coordinator, received a replica's digest.
+    /// The node, as a coordinator, received a replica's digest: a hash of its versions.
     DigestAnswered {
         /// The request.
         request: RequestId,
@@ -275,7 +276,7 @@ pub enum Event {
         key: Key,
         /// The node that receives the key.
         target: NodeId,
-        /// Whether the versions were kept as a hint. Otherwise they are handed over because the target now owns the
+        /// Whether the versions were kept as a hint. If `false`, they are handed over because the target now owns the
         /// key.
         hint: bool,
     },
@@ -363,7 +364,7 @@ pub enum Event {
         exchange: RequestId,
         /// The peer.
         peer: NodeId,
-        /// Whether the exchange was completed. Otherwise the peer stopped answering.
+        /// Whether the exchange was completed. If `false`, the peer stopped answering.
         complete: bool,
     },
     /// The node begins to suspect that a peer is down.

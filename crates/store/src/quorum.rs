@@ -312,7 +312,8 @@ impl Tally {
     }
 
     /// Whether a new answer from this replica would count. With a quorum per data centre, it counts only while the
-    /// replica's data centre has given too few answers. With [`Needed::Any`] it always counts, even after the quorum is met.
+    /// replica's data centre has given too few answers. With [`Needed::Any`] it always counts, even after the quorum is
+    /// met.
     pub fn would_count(&self, replica: NodeId) -> bool {
         let Needed::OfCentres(needed) = &self.needed else { return true };
         let centre = self.needed.group_of(replica);

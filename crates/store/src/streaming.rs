@@ -230,7 +230,8 @@ impl Node {
         }
     }
 
-    /// Stores a part that a source has sent, and requests the next part. `last` says that this part completes the range.
+    /// Stores a part that a source has sent, and requests the next part. `last` says that this part completes the
+    /// range.
     pub(crate) fn handle_stream_part(
         &mut self,
         now: Instant,
@@ -317,7 +318,8 @@ impl Node {
         }
         self.send_ready_parts(now);
         if self.streams.part_requests.iter().any(is_same_fetch) {
-            // The request could not be answered yet. Send an empty part, so that the requester knows that this node is up.
+            // The request could not be answered yet. Send an empty part, so that the requester knows that this node is
+            // up.
             let keep_alive = Message::StreamPart { stream, step, items: Vec::new(), last: false };
             self.replica.send(from, keep_alive);
         }
@@ -365,8 +367,8 @@ impl Node {
     fn is_ready(&self, request: &PartRequest) -> bool {
         let range = request.range;
         let n = self.config.quorum.n();
+        // The ring positions whose data this node has. `None` means that the ring has never changed.
         let held_positions = self.replica.disk.held_positions.as_ref();
-        // These are the positions whose data this node has. `None` means that the ring has never changed.
         held_positions.is_none_or(|held_positions| held_positions.covers(range))
             || self.cluster_view.ring().preference_list(range.end, n).contains(&request.from)
             || !self

@@ -180,7 +180,8 @@ fn model_error(error: &WarsError, arguments: &Predict, latency_name: &str) -> an
     }
 }
 
-/// Returns the mean delay of each leg, as text.
+/// Returns the mean delay of each leg, as text. The legs are the write (`w`), its acknowledgement (`a`), the read (`r`)
+/// and its response (`s`).
 fn describe_mean_delays(legs: &Legs) -> String {
     let legs = [("w", &legs.w), ("a", &legs.a), ("r", &legs.r), ("s", &legs.s)];
     let describe_mean = |(name, leg): (&str, &Delay)| match leg.mean_ms() {

@@ -1,9 +1,8 @@
 //! Formats a prediction as a text table.
 //!
-//! An operation has four one-way delays, called *legs*: the write (W), its acknowledgement (A), the read (R) and its
-//! answer (S). Measured round trips can be split into these legs in several ways. Each way is called an *assumption*.
-//! The table has one column for each assumption. Its last column is a range that covers the confidence intervals of all
-//! assumptions.
+//! An operation has four one-way delays, called *legs*: the write, its acknowledgement, the read and its answer.
+//! Measured round trips can be split into these legs in several ways. Each way is called an *assumption*. The table has
+//! one column for each assumption. Its last column is a range that covers the confidence intervals of all assumptions.
 
 use ringside_lab::pbs::{self, CONFIDENCE, KStaleness, Point, Quantile};
 use ringside_planning::latencies;

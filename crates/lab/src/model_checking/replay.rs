@@ -190,6 +190,7 @@ impl Replay {
                 *answer_dots = Some(dots(&response.map_or(Answer::Failed, Answer::from)));
             }
         };
+        // `advance_with` returns `true` once the run has reached `until`.
         while !self.lab.advance_with(until, u64::MAX, &mut record_answer) {}
     }
 

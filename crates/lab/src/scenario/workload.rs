@@ -1,4 +1,4 @@
-//! The workload of a scenario, its validation, and its encoding in links.
+//! The workload of a scenario, its validation, and its encoding in links (URLs that describe a run).
 
 use std::fmt;
 
@@ -43,7 +43,7 @@ pub struct Workload {
     /// The share of the puts that are blind writes, from 0 to 1. A blind write replaces no version, as if its client
     /// had never read the key.
     pub blind: f64,
-    /// Whether every client may write every key. Otherwise each key is written by one client only.
+    /// Whether every client may write every key. If `false`, each key is written by one client only.
     pub shared_keys: bool,
     /// The time to live of the written values, or `None` to use the default from the store's settings.
     pub ttl: Option<Duration>,
@@ -140,8 +140,8 @@ impl Workload {
             Distribution::Latest { exponent } => {
                 (Popularity::latest(1, exponent), "latest.exponent")
             }
-            Distribution::Hotspot { key_share: keys, operation_share: operations } => {
-                (Popularity::hotspot(1, keys, operations), "hotspot")
+            Distribution::Hotspot { key_share, operation_share } => {
+                (Popularity::hotspot(1, key_share, operation_share), "hotspot")
             }
         };
         let to_scenario_error = |error: PopularityError| {
@@ -156,8 +156,8 @@ impl Workload {
             Distribution::Uniform => (0.0, PopularKeys::First),
             Distribution::Zipf { exponent } => (exponent, PopularKeys::First),
             Distribution::Latest { exponent } => (exponent, PopularKeys::Newest),
-            Distribution::Hotspot { key_share: keys, operation_share: operations } => {
-                (0.0, PopularKeys::Hotspot { keys, operations })
+            Distribution::Hotspot { key_share, operation_share } => {
+                (0.0, PopularKeys::Hotspot { keys: key_share, operations: operation_share })
             }
         };
         let Self { rate, read_share, clients, keys, modify_share, insert_share, .. } = *self;

@@ -89,8 +89,8 @@ impl<S: StoreModel> WriteChain<S> {
         self.writes.push_back(write);
     }
 
-    /// Records that the writes that `versions` has vanish at the time `at`. From then on, an empty replica counts as
-    /// having those writes.
+    /// Records that some writes vanish at the time `at`, namely the writes that `versions` has. From then on, an empty
+    /// replica counts as having those writes.
     pub(super) fn schedule_vanishing(&mut self, versions: &S::Copy, at: u64) {
         let prefix_len = self.writes.partition_point(|pending| S::has(versions, pending.write));
         let Some(last) = prefix_len.checked_sub(1) else { return };
@@ -127,8 +127,8 @@ impl<S: StoreModel> WriteChain<S> {
     }
 
     /// Recounts the writes that the intended replica at `replica_index` has, given its current `versions`. `is_merge`
-    /// is whether these versions are the result of a merge. If so, `is_dropped` is set on the writes that the replica no
-    /// longer has.
+    /// is whether these versions are the result of a merge. If so, `is_dropped` is set on the writes that the replica
+    /// no longer has.
     pub(super) fn update_replica(
         &mut self,
         replica_index: usize,

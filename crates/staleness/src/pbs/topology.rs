@@ -143,6 +143,7 @@ impl KeyLayout {
 impl Topology {
     /// Builds the topology from the settings of a prediction (`wars`), which `Wars::new` has already validated.
     pub(super) fn new(wars: &Wars, seed: Seed) -> Self {
+        // `legs` holds the message delays, and also the layouts.
         let legs = wars.legs();
         let n = wars.n();
         let client_regions = wars.clients();

@@ -150,7 +150,7 @@ impl Meters {
             return;
         }
         let now_s = at_us / SECOND_US;
-        // The number of seconds that passed without any finding after the current one.
+        // The number of whole seconds between `current_second` and `now_s`. They had no findings.
         let idle_s = now_s - self.current_second - 1;
         self.totals.close_second(&self.second_tally, idle_s, gauges);
         self.series.close(&self.second_tally, now_s, gauges);

@@ -1,8 +1,9 @@
 //! Runs the actions of a typed example: turns each action into commands for the cluster, and waits for it to finish.
 //!
-//! The actions are the lines after the setup, such as `Ann reads x` or `crash C`. They run in groups: a group is one
-//! line together with the `meanwhile` lines after it, which start at the same time. A `Token` is a word of a line. Each
-//! person has a *hidden node*, which stores no keys, and coordinates that person's requests by default.
+//! A *typed example* is a short script that a user types. Its actions are the lines that follow its setup, for example
+//! `Ann reads x` or `crash C`. They run in groups: a group is one line together with the `meanwhile` lines after it,
+//! which start at the same time. A `Token` is a word of a line. Each person has a *hidden node*, which stores no keys,
+//! and coordinates that person's requests by default.
 
 use ringside_lab::format::{configured_duration, first_few, list};
 use ringside_lab::scenario::{Clock, DetailedRequest, Skew};
@@ -32,7 +33,7 @@ impl<'script> ActionRunner<'script> {
         Self { cast, quorum_sizes, last_coordinators: [None; NodeId::MAX_PEOPLE] }
     }
 
-    /// Waits until the failure detectors are up to date on the nodes that `group` will use. These nodes are the
+    /// Waits until each node that `group` will use has an up-to-date failure detector. These nodes are the
     /// coordinators of its requests, or all nodes if it delivers hints.
     pub(super) fn wait_for_detectors(
         &self,
@@ -57,8 +58,8 @@ impl<'script> ActionRunner<'script> {
         scheduler.wait_for_detectors(nodes)
     }
 
-    /// Issues the commands of a line, and returns a sentence that describes what the line does. The sentence is empty for
-    /// a request or a `show` line, because the user sees the answer instead.
+    /// Issues the commands of a line, and returns a sentence that describes what the line does. The sentence is empty
+    /// for a request or a `show` line, because the user sees the answer instead.
     pub(super) fn start(
         &mut self,
         scheduler: &mut Scheduler<'_>,

@@ -1,4 +1,5 @@
-//! A cursor that reads the tokens (words and punctuation) of one line of a typed example, from left to right.
+//! A cursor that reads the tokens (words and punctuation) of one line of a typed example, from left to right. A typed
+//! example is a short script that a user types, with lines such as `Ann writes x = v1`.
 
 use ringside_lab::Duration;
 use ringside_lab::scenario::Skew;
@@ -231,8 +232,9 @@ impl<'line> TokenCursor<'line> {
             .unwrap_or_else(|| self.line.error_with_correction(&rest_of_line, reason, "")))
     }
 
-    /// Builds the error for a value of several words without quotes, as in `x = hello world`. `value` is the first word,
-    /// which has already been read. If no further word can belong to the value, the next token is reported as unexpected.
+    /// Builds the error for a value of several words without quotes, as in `x = hello world`. `value` is the first
+    /// word, which has already been read. If no further word can belong to the value, the next token is reported as
+    /// unexpected.
     pub(super) fn missing_quotes_error(&self, value: &Token) -> ExampleError {
         let following_tokens = self.tokens.iter().take_while(|token| {
             !token.is_any_keyword(RESERVED_WORDS) || token.is_any_keyword("and")
@@ -244,8 +246,8 @@ impl<'line> TokenCursor<'line> {
         if value.kind == TokenKind::Quoted || end == value.end {
             return self.unexpected_word_error("");
         }
-        // The error shows the value's second word, but the suggested fix replaces the whole value, from `value.start` to
-        // `end`.
+        // The error shows the value's second word, but the suggested fix replaces the whole value, from `value.start`
+        // to `end`.
         let second_word = Token {
             end,
             ..self.peek(0).filter(|token| token.is_text()).or(self.peek(1)).unwrap_or(value).clone()

@@ -1,7 +1,8 @@
 //! Assigns times to the lines of a typed example. Each line starts when the previous line has ended. The only way to
 //! know when a line ends is to simulate it, so this module runs the whole example and records the time of each command.
 //!
-//! An example begins with setup lines, such as `nodes A B C` and `x = v0`. The lines after the setup are its actions.
+//! A *typed example* is a short script that a user types. It begins with setup lines, such as `nodes A B C` and
+//! `x = v0`. The lines after the setup are its actions.
 
 use ringside_lab::format::capitalised;
 use ringside_lab::scenario::{Event, ExampleText, MAX_EVENTS};
@@ -24,7 +25,8 @@ const LINE_GAP: Duration = Duration::from_us(200);
 const POLL_INTERVAL: Duration = Duration::from_ms(100);
 /// The time after which `wait_until` gives up.
 const WAIT_TIMEOUT: Duration = Duration::from_secs(120);
-/// The maximum number of journal entries in an example's run. Only gossip during long waits comes near this limit.
+/// The maximum number of journal entries (simulated events) in an example's run. Only gossip during long waits comes
+/// near this limit.
 const MAX_ENTRIES: u64 = 3_000_000;
 
 /// Runs an example in a simulated cluster, and records each command with its time and its source line.
@@ -73,7 +75,8 @@ pub(super) fn schedule(
         }
     }
     // Under last write wins, a write whose coordinator's clock is behind could lose against a starting value. So wait
-    // for as long as the slowest clock is behind. Every later write then has a newer timestamp than the starting values.
+    // for as long as the slowest clock is behind. Every later write then has a newer timestamp than the starting
+    // values.
     let clock_lags_us = lines.iter().map(|parsed| match parsed.statement {
         Statement::Clock(_, skew) if setup.store.versions.order == Order::LastWriteWins => {
             skew.0.min(0).unsigned_abs()
@@ -198,8 +201,8 @@ impl Scheduler<'_> {
             flight.held.is_none()
                 && !matches!(flight.kind, MessageKind::Gossip | MessageKind::GossipAnswer)
         });
-        // A coordinator creates hints for silent replicas only when the request times out, which may be after the client
-        // has its answer. So with hints, a request is in progress for as long as any node still coordinates it.
+        // A coordinator creates hints for silent replicas only when the request times out, which may be after the
+        // client has its answer. So with hints, a request is in progress for as long as any node still coordinates it.
         let may_create_hints = |request: RequestId| {
             cluster.settings().hints.on
                 && cluster

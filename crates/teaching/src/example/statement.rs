@@ -1,4 +1,4 @@
-//! Parses the statements of a typed example. Each line has one statement.
+//! Parses the statements of a typed example, which is a short script that a user types. Each line has one statement.
 //!
 //! An example begins with setup statements, such as `nodes A B C`. The statements after the setup are the example's
 //! actions, such as `Ann reads x`.
@@ -304,6 +304,7 @@ fn parse_statement(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleErr
         let subject = if second_word.is_some_and(|token| token.is_any_keyword("on at")) {
             cursor.take_key()?
         } else {
+            // The subject is a person, whose name is read like the name of a node.
             cursor.take_node_name()?
         };
         return Ok(if cursor.take_any_keyword("on").is_some() {
@@ -529,7 +530,8 @@ fn parse_mechanisms(cursor: &mut TokenCursor<'_>) -> Result<Vec<Mechanism>, Exam
         |text: &str| text.to_lowercase().replace([' ', '-'], "").trim_end_matches('s').to_owned();
     let mut mechanisms = Vec::new();
     while mechanisms.is_empty() || cursor.peek(0).is_some() {
-        // Look for an unsupported feature now, before its name is consumed. The error is used only if no mechanism matches.
+        // Look for an unsupported feature now, before its name is consumed. The error is used only if no mechanism
+        // matches.
         let unsupported_error = cursor.unsupported_feature_error();
         let mut phrase = cursor.take_text(text!("The name of a mechanism is missing."))?;
         let find_mechanism = |phrase: &Token| {

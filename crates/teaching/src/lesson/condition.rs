@@ -109,7 +109,8 @@ pub struct Bounds {
     pub max: Option<f64>,
 }
 
-/// A combination of N, R and W, with the properties that it is expected to have. Properties that are `None` are not checked.
+/// A combination of N, R and W, with the properties that it is expected to have. Properties that are `None` are not
+/// checked.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct QuorumClaim {

@@ -1,4 +1,4 @@
-//! The details panel of the Merkle view. An *exchange* is one round of anti-entropy, in which two nodes compare their
+//! The details panel of the Merkle view. An *exchange* is one anti-entropy session, in which two nodes compare their
 //! Merkle trees for each range of keys that they share. The panel has selectors for an exchange and a range, and tables
 //! of the keys that differ and of the exchange's messages.
 
@@ -55,6 +55,7 @@ fn exchange_details(runtime: &Runtime, frame: &ExchangeFrame) -> Html {
     let range_options = (0..frame.ranges.len())
         .filter(is_listed)
         .map(|index| (range_label(index), MerkleMessage::ChooseRange(index).into()));
+    // `ends` are the two nodes of the exchange.
     let [first_heading, second_heading] = frame.ends.map(|node| text!("{node} held"));
     let key_headings = [text!("Key"), &first_heading, &second_heading, text!("Afterwards")];
     let message_headings =

@@ -209,9 +209,9 @@ fn describe_missing_prerequisite(twins: &TwinsFrame, setting: TwinSetting) -> St
         .map_or_else(String::new, |dependency| format!(" {}", dependency.reason))
 }
 
-/// Describes the operations that are not compared, because only one of the runs has answered them. Each `UnpairedCounts` is
-/// about the operations that one run has answered: `in_progress` counts those that the other run still has in progress, and
-/// `never_requested` counts those that the other run never requested.
+/// Describes the operations that are not compared, because only one of the runs has answered them. Each
+/// `UnpairedCounts` is about the operations that one run has answered: `in_progress` counts those that the other run
+/// still has in progress, and `never_requested` counts those that the other run never requested.
 fn describe_unpaired([shown_run, twin_run]: [UnpairedCounts; 2], twin_name: &str) -> String {
     let mut parts = Vec::new();
     let mut add_if_nonzero =

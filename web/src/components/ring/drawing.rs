@@ -61,7 +61,7 @@ pub(super) fn RingDrawing(props: &RingDrawingProps) -> Html {
         ring,
         nodes,
         partition_text,
-        blocked_links: links,
+        blocked_links,
         link_labels,
         key_name,
         ..
@@ -107,7 +107,7 @@ pub(super) fn RingDrawing(props: &RingDrawingProps) -> Html {
             if partition_text.is_some() {
                 { path("severed", arrangement.gaps.clone()) }
             }
-            { path("severed is-link", links.iter().filter_map(link_path).collect()) }
+            { path("severed is-link", blocked_links.iter().filter_map(link_path).collect()) }
             if let Some(spot) = coordinator.and_then(|node| arrangement.spot(node)) {
                 // The line from the client to its coordinator.
                 { path("wire is-used", format!("M{}L{}", svg_point(arrangement.seats[arrangement.seat_of(spot.node)].centre), svg_point(spot.centre))) }
@@ -283,7 +283,8 @@ pub(super) fn value_marks(values: &[Option<String>], y: f64, max_length: usize) 
     }
 }
 
-/// Renders the marks of up to three values side by side at height `y`, followed by a plus sign if there are more values.
+/// Renders the marks of up to three values side by side at height `y`, followed by a plus sign if there are more
+/// values.
 fn marks(values: &[Option<String>], y: f64) -> Html {
     let slot_count = values.len().min(4) as f64;
     let size = match values.len() {

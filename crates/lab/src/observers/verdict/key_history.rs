@@ -47,8 +47,8 @@ pub(crate) struct KeyOperation<'log> {
     pub(crate) is_last_write_wins: bool,
     pub(crate) invoked: Instant,
     pub(crate) returned: Option<Instant>,
-    /// The number of the journal entry that ended the operation. While the operation is in progress, this is the number
-    /// of the entry that began it.
+    /// The number of the entry in the run's journal (its list of events) that ended the operation. While the operation
+    /// is in progress, this is the number of the entry that began it.
     pub(crate) entry_number: u64,
     pub(crate) result: OperationResult<'log>,
 }
@@ -145,12 +145,8 @@ impl<'log> KeyHistory<'log> {
         operation_indices: &mut BTreeMap<RequestId, usize>,
     ) {
         let HistoryRecord { at, request, .. } = *record;
-        if let RecordKind::Requested {
-            operation,
-            value,
-            has_ttl,
-            is_last_write_wins: latest_wins,
-        } = &record.kind
+        if let RecordKind::Requested { operation, value, has_ttl, is_last_write_wins } =
+            &record.kind
         {
             let index = self.operations.len();
             operation_indices.insert(request, index);
@@ -161,7 +157,7 @@ impl<'log> KeyHistory<'log> {
                 value: value.as_ref(),
                 dot: None,
                 has_ttl: *has_ttl,
-                is_last_write_wins: *latest_wins,
+                is_last_write_wins: *is_last_write_wins,
                 invoked: at,
                 returned: None,
                 entry_number,

@@ -39,7 +39,7 @@ use crate::views::guarantees::{CentresGuarantee, ReadGuarantee};
 pub struct Frame {
     /// The virtual time.
     pub now: Instant,
-    /// The journal's digest so far, as 32 hexadecimal digits.
+    /// A hash of the journal (the record of the run's events) so far, as 32 hexadecimal digits.
     pub digest: String,
     /// The current N, R and W. With consistency levels, R and W are the numbers of answers that the levels need.
     pub quorum: Quorum,

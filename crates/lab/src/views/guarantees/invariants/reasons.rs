@@ -1,6 +1,6 @@
 //! The reasons why an invariant is not guaranteed.
 //!
-//! Each `why_*` method returns a sentence for the user, or `None` if its problem cannot occur in this run.
+//! Each `why_*` function returns a sentence for the user, or `None` if its problem cannot occur in this run.
 //!
 //! In *register* mode, a write reads a quorum first, and a read writes its result back to a quorum before it replies.
 
@@ -82,7 +82,7 @@ fn why_writes_can_be_lost(lab: &Lab, guarantee: &ReadGuarantee) -> Option<String
         );
         return Some(reason.to_owned());
     }
-    // Truncated clocks forget which versions a writer had seen, so the store can misorder versions.
+    // Truncated vector clocks forget which versions a writer had seen, so the store can misorder versions.
     if settings.versions.truncation.is_some() {
         return why_contexts_are_incomplete(lab);
     }
@@ -157,6 +157,7 @@ fn why_reads_can_be_stale(lab: &Lab, guarantee: &ReadGuarantee) -> Option<String
         Strength::Broken => guarantee.reason(),
         // The quorums are too small to always overlap.
         Strength::Absent => {
+            // With consistency levels, `centres.reads()` says in a sentence which writes a read finds.
             if let Some(centres) = centres_guarantee(lab).filter(|_| guarantee.has_levels) {
                 return Some(centres.reads().to_owned());
             }
