@@ -125,6 +125,6 @@ impl<S: StoreModel> Monitor<S> {
             self.meters.record(at, &finding);
         }
         let (backlog, hints) = self.oracle.levels();
-        self.meters.note_levels(backlog, hints);
+        self.meters.update_peaks(backlog, hints);
     }
 }

@@ -260,9 +260,9 @@ impl Node {
         if their_trees.is_empty() {
             return self.end_exchange(now, exchange, true);
         }
-        // `exchange.own_work()` returns the node that began the exchange. If this node began the exchange, but the
+        // `exchange.background_node()` returns the node that began the exchange. If this node began the exchange, but the
         // exchange is no longer active, the message is a late answer. Ignore it.
-        if exchange.own_work() == Some(self.replica.id) && !is_active_initiator {
+        if exchange.background_node() == Some(self.replica.id) && !is_active_initiator {
             return;
         }
         let mut compared = Vec::new();
@@ -341,7 +341,7 @@ impl Node {
     ) {
         let is_active_initiator = self.extend_deadline(now, exchange);
         // Ignore a late answer to an exchange that this node began and has abandoned.
-        if exchange.own_work() == Some(self.replica.id) && !is_active_initiator {
+        if exchange.background_node() == Some(self.replica.id) && !is_active_initiator {
             return;
         }
         let mut to_send = Vec::new();

@@ -72,9 +72,9 @@ impl NodeId {
 
 impl fmt::Display for NodeId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // There are two sets of node names. `Names::of_texts` gives the names that this thread shows to the user.
-        // `Names::of_file` gives the names in the file that is being read or written, for serialization and parsing.
-        f.pad(&Names::of_texts(|names| names.of(*self)))
+        // There are two sets of node names. `Names::with_shown_names` gives the names that this thread shows to the user.
+        // `Names::with_file_names` gives the names in the file that is being read or written, for serialization and parsing.
+        f.pad(&Names::with_shown_names(|names| names.of(*self)))
     }
 }
 
@@ -113,7 +113,7 @@ impl FromStr for NodeId {
     fn from_str(text: &str) -> Result<Self, ParseNodeIdError> {
         // Look the text up among the node names of the file that is being read or written. Outside a file, only the
         // default names apply.
-        Names::of_file(|names| {
+        Names::with_file_names(|names| {
             names.find(text).ok_or_else(|| ParseNodeIdError {
                 text: text.chars().take(40).collect(),
                 first_names: [0, 1, 2].map(|number| names.of(Self(number))),
@@ -125,7 +125,7 @@ impl FromStr for NodeId {
 impl Serialize for NodeId {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         if serializer.is_human_readable() {
-            serializer.serialize_str(&Names::of_file(|names| names.of(*self)))
+            serializer.serialize_str(&Names::with_file_names(|names| names.of(*self)))
         } else {
             serializer.serialize_u16(self.0)
         }
@@ -166,15 +166,21 @@ impl RequestId {
         Self(upper_bits << 48 | (generation as u64) << 32 | (task_number & 0xFFFF_FFFF))
     }
 
-    /// If this id belongs to a background task (a node's *own work*), returns the node that began the task. Returns
+    /// If this id belongs to a background task, returns the node that began the task. Returns
     /// `None` if the id belongs to a client's request.
-    pub const fn own_work(self) -> Option<NodeId> {
+    pub const fn background_node(self) -> Option<NodeId> {
         let upper_bits = (self.0 >> 48) as u16;
         // Compare the top two bits.
         match upper_bits & 0xC000 {
             Self::BACKGROUND => Some(NodeId(upper_bits & !Self::BACKGROUND)),
             _ => None,
         }
+    }
+
+    /// The former name of [`Self::background_node`].
+    #[deprecated(note = "renamed to `background_node`")]
+    pub const fn own_work(self) -> Option<NodeId> {
+        self.background_node()
     }
 }
 

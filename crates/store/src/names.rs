@@ -68,14 +68,20 @@ impl Names {
         IN_USE.replace(InUse { names: self.clone(), is_in_file })
     }
 
-    /// Calls a function with the names of texts.
-    pub(crate) fn of_texts<T>(call: impl FnOnce(&Self) -> T) -> T {
+    /// Calls a function with the names that this thread shows to the user.
+    pub(crate) fn with_shown_names<T>(call: impl FnOnce(&Self) -> T) -> T {
         IN_USE.with_borrow(|in_use| call(&in_use.names))
     }
 
     /// Calls a function with the names of the file that is being read or written. Outside a file there are none.
-    pub fn of_file<T>(call: impl FnOnce(&Self) -> T) -> T {
+    pub fn with_file_names<T>(call: impl FnOnce(&Self) -> T) -> T {
         IN_USE.with_borrow(|in_use| call(if in_use.is_in_file { &in_use.names } else { &NO_NAMES }))
+    }
+
+    /// The former name of [`Self::with_file_names`].
+    #[deprecated(note = "renamed to `with_file_names`")]
+    pub fn of_file<T>(call: impl FnOnce(&Self) -> T) -> T {
+        Self::with_file_names(call)
     }
 
     /// Returns the name of a node. If its default name was given to another node, a 2 is appended.
@@ -125,7 +131,7 @@ mod tests {
     #[test]
     fn names_hold_only_during_their_call_and_reach_files_only_on_request() {
         let names = Names { nodes: vec!["M1".to_owned()], people: Vec::new() };
-        let both = || (NodeId(0).to_string(), Names::of_file(|names| names.of(NodeId(0))));
+        let both = || (NodeId(0).to_string(), Names::with_file_names(|names| names.of(NodeId(0))));
         assert_eq!(names.in_texts(both), ("M1".to_owned(), "A".to_owned()));
         assert_eq!(names.in_file(both), ("M1".to_owned(), "M1".to_owned()));
         assert_eq!(both(), ("A".to_owned(), "A".to_owned()));

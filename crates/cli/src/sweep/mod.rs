@@ -18,7 +18,7 @@ use std::thread;
 use anyhow::{Result, anyhow, bail};
 use ringside_lab::{Instant, Scenario};
 use ringside_planning::sweep::{
-    FinishedCells, PlanError, RowMode, Sweep as PlannedSweep, SweepPlan,
+    FinishedRuns, PlanError, RowMode, Sweep as PlannedSweep, SweepPlan,
 };
 
 use crate::identity::check_no_overwrite;
@@ -45,21 +45,21 @@ pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode> {
     for skipped in sweep.skipped() {
         note(&format!("skipped: {}: {}", skipped.combination, skipped.reason));
     }
-    let mut finished_cells = FinishedCells::default();
+    let mut finished_runs = FinishedRuns::default();
     let mut shard_file = match &arguments.out {
         None => None,
         Some(out) => {
-            Some(ShardFile::open(&out.shard_path(), &sweep, &mut finished_cells, arguments.shard)?)
+            Some(ShardFile::open(&out.shard_path(), &sweep, &mut finished_runs, arguments.shard)?)
         }
     };
-    let previously_finished = finished_cells.count();
+    let previously_finished = finished_runs.count();
     if previously_finished > 0 {
         note(&format!("{previously_finished} of {} runs are already finished", sweep.cell_count()));
     }
-    let mut remaining_cells = finished_cells.missing_cells(&sweep);
+    let mut remaining_cells = finished_runs.missing_cells(&sweep);
     remaining_cells
         .retain(|cell_number| arguments.shard.is_none_or(|shard| shard.contains(*cell_number)));
-    let mut program_versions = finished_cells.program_versions();
+    let mut program_versions = finished_runs.program_versions();
     if !remaining_cells.is_empty() {
         program_versions.insert(sweep.program_version().to_owned());
     }
@@ -70,7 +70,7 @@ pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode> {
     let mut runs_with_refusals = 0_u64;
     workers::run(&sweep, &remaining_cells, jobs, &stop, &mut |cell_number, cell_result| {
         runs_with_refusals += u64::from(cell_result.refused > 0);
-        let line = finished_cells.add(&sweep, cell_number, cell_result)?;
+        let line = finished_runs.add(&sweep, cell_number, cell_result)?;
         shard_file.as_mut().map_or(Ok(()), |shard_file| shard_file.append(line))
     })?;
     if runs_with_refusals > 0 {
@@ -81,11 +81,11 @@ pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode> {
         ));
     }
     let has_run_all_remaining =
-        remaining_cells.iter().all(|cell_number| finished_cells.contains(*cell_number));
+        remaining_cells.iter().all(|cell_number| finished_runs.contains(*cell_number));
     output_results(
         arguments,
         &sweep,
-        &finished_cells,
+        &finished_runs,
         shard_file,
         previously_finished,
         has_run_all_remaining,
@@ -141,17 +141,17 @@ fn plan_sweep(arguments: &Sweep) -> Result<PlannedSweep> {
 fn output_results(
     arguments: &Sweep,
     sweep: &PlannedSweep,
-    finished_cells: &FinishedCells,
+    finished_runs: &FinishedRuns,
     shard_file: Option<ShardFile>,
     previously_finished: u64,
     has_run_all_remaining: bool,
 ) -> Result<()> {
     let mut summary =
-        SweepSummary::new(sweep, finished_cells, finished_cells.count() - previously_finished);
+        SweepSummary::new(sweep, finished_runs, finished_runs.count() - previously_finished);
     summary.out = arguments.out.as_ref().map(Out::to_string);
-    let progress_text = format!("{} of {} runs", finished_cells.count(), sweep.cell_count());
+    let progress_text = format!("{} of {} runs", finished_runs.count(), sweep.cell_count());
     if let Some(out @ Out::ShardFile(_)) = &arguments.out {
-        shard_file.map_or(Ok(()), |shard_file| shard_file.put_in_order(sweep, finished_cells))?;
+        shard_file.map_or(Ok(()), |shard_file| shard_file.put_in_order(sweep, finished_runs))?;
         if !has_run_all_remaining {
             note(&format!("interrupted: run the same command to continue from {out}"));
         }
@@ -163,8 +163,8 @@ fn output_results(
     }
     let row_mode =
         if arguments.each_seed { RowMode::EachRun } else { RowMode::FinishedCombinations };
-    let table = sweep.table(finished_cells, row_mode);
-    let is_sweep_complete = finished_cells.count() == sweep.cell_count();
+    let table = sweep.table(finished_runs, row_mode);
+    let is_sweep_complete = finished_runs.count() == sweep.cell_count();
     if let (Some(out), Some(shard_file)) = (&arguments.out, shard_file) {
         // If no row is complete yet, keep any existing file instead of overwriting it with an empty table.
         if !table.rows.is_empty() {

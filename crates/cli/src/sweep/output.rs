@@ -1,12 +1,11 @@
 //! Formats the results of a sweep as CSV, as a text table or as JSON.
 //!
-//! A sweep runs a scenario with many combinations of settings, and runs each combination with several seeds. The runs
-//! form a grid of combinations and seeds, so names such as `FinishedCells` call a run a *cell*.
+//! A sweep runs a scenario with many combinations of settings, and runs each combination with several seeds.
 
 use std::collections::BTreeSet;
 
 use anyhow::Result;
-use ringside_planning::sweep::{Field, FinishedCells, ImpossibleCombination, Sweep, SweepTable};
+use ringside_planning::sweep::{Field, FinishedRuns, ImpossibleCombination, Sweep, SweepTable};
 use serde::Serialize;
 
 use crate::output::spreadsheet_text;
@@ -47,13 +46,12 @@ pub(super) struct RunCounts {
 
 impl<'a> SweepSummary<'a> {
     /// Creates a summary without an output file or a table.
-    pub(super) fn new(
-        sweep: &'a Sweep,
-        finished_runs: &FinishedCells,
-        newly_finished: u64,
-    ) -> Self {
+    pub(super) fn new(sweep: &'a Sweep, finished_runs: &FinishedRuns, newly_finished: u64) -> Self {
         Self {
-            title: sweep.rows().first().map_or("", |combination| combination.title.as_str()),
+            title: sweep
+                .combinations()
+                .first()
+                .map_or("", |combination| combination.title.as_str()),
             out: None,
             first_seed: sweep.first_seed(),
             seeds: sweep.seed_count(),

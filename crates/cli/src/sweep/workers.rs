@@ -7,7 +7,7 @@ use std::thread;
 
 use anyhow::{Context as _, Result};
 use indicatif::{ProgressBar, ProgressStyle};
-use ringside_planning::sweep::{Cell, Sweep};
+use ringside_planning::sweep::{RunResult, Sweep};
 
 use crate::stop::Stop;
 
@@ -18,10 +18,10 @@ pub(super) fn run(
     cells: &[u64],
     jobs: NonZero<usize>,
     stop: &Stop,
-    keep: &mut dyn FnMut(u64, Cell) -> Result<()>,
+    keep: &mut dyn FnMut(u64, RunResult) -> Result<()>,
 ) -> Result<()> {
     let next = AtomicUsize::new(0);
-    let work = |sender: &mpsc::Sender<Result<(u64, Cell)>>| {
+    let work = |sender: &mpsc::Sender<Result<(u64, RunResult)>>| {
         while let Some(&number) = cells.get(next.fetch_add(1, Ordering::Relaxed)) {
             let result = match sweep.run(number, &|| stop.is_requested()) {
                 Ok(Some(cell)) => Ok((number, cell)),

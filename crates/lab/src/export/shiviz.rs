@@ -116,7 +116,8 @@ fn name(end: Endpoint) -> String {
         Endpoint::Client(id) => match id.node() {
             Some(node) => format!("you@{node}"),
             None if let Some(person) = Person::of(id)
-                && (id.person() > Some(1) || Names::of_file(|names| !names.people.is_empty())) =>
+                && (id.person() > Some(1)
+                    || Names::with_file_names(|names| !names.people.is_empty())) =>
             {
                 person.name()
             }

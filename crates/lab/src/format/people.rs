@@ -53,7 +53,7 @@ impl Serialize for Person {
             return serializer.serialize_u8(self.0);
         }
         match UNNAMED.get(usize::from(self.0)) {
-            Some(word) if Names::of_file(|names| names.people.is_empty()) => {
+            Some(word) if Names::with_file_names(|names| names.people.is_empty()) => {
                 serializer.serialize_str(word)
             }
             _ => self.node().serialize(serializer),

@@ -16,7 +16,7 @@ const ENTRIES_PER_SLICE: u64 = 20_000;
 /// The results of one run of a sweep.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Cell {
+pub struct RunResult {
     /// The number of the combination in the grid.
     pub combination: u32,
     /// The seed.
@@ -52,7 +52,11 @@ impl Sweep {
     /// # Panics
     ///
     /// Panics if the sweep has no cell of this number.
-    pub fn run(&self, cell: u64, stop: &dyn Fn() -> bool) -> Result<Option<Cell>, ScenarioError> {
+    pub fn run(
+        &self,
+        cell: u64,
+        stop: &dyn Fn() -> bool,
+    ) -> Result<Option<RunResult>, ScenarioError> {
         let (row, seed) = self.row_and_seed(cell);
         let combination = row.grid_index;
         let mut scenario = self.scenario(combination)?;
@@ -72,7 +76,7 @@ impl Sweep {
                 return Ok(None);
             }
         }
-        Ok(Some(Cell {
+        Ok(Some(RunResult {
             combination,
             seed,
             virtual_us: lab.now().as_us(),

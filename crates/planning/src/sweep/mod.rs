@@ -23,11 +23,11 @@ mod shard;
 mod table;
 
 pub use axis::{Axis, AxisError};
-pub use cell::Cell;
+pub use cell::RunResult;
 pub use grid::{Grid, GridError};
 pub use plan::{
     HeaderError, ImpossibleCombination, PlanError, SHARD_FORMAT, Sweep, SweepCombination, SweepPlan,
 };
 pub use predicted::{SweepFigures, SweepPrediction};
-pub use shard::{FinishedCells, Shard, ShardError, ShardFileError, ShardLineError};
+pub use shard::{FinishedRuns, Shard, ShardError, ShardFileError, ShardLineError};
 pub use table::{Field, RowMode, SweepTable};

@@ -355,7 +355,7 @@ impl Sweep {
     }
 
     /// Lists the possible combinations.
-    pub fn rows(&self) -> &[SweepCombination] {
+    pub fn combinations(&self) -> &[SweepCombination] {
         &self.rows
     }
 

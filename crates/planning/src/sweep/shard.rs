@@ -13,7 +13,7 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
 
-use super::cell::Cell;
+use super::cell::RunResult;
 use super::plan::{HeaderError, Sweep, SweepHeader};
 
 /// One of several equal shares of a sweep's cells. For example, `2/4` is every fourth cell, starting with the second.
@@ -100,12 +100,12 @@ enum Line {
     /// A shard that was assigned to the process that wrote the file.
     Shard(Shard),
     /// A finished cell.
-    Cell(Box<Cell>),
+    Cell(Box<RunResult>),
 }
 
 /// The finished cells of one sweep, each stored as its line in a shard file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct FinishedCells {
+pub struct FinishedRuns {
     /// Maps each header line to the cells that followed that header. The inner map goes from a cell's number to its
     /// line. There are several headers if different versions of the program ran the cells.
     lines_by_header: BTreeMap<String, BTreeMap<u64, String>>,
@@ -168,7 +168,7 @@ fn describe_versions([first, second]: &[String; 2]) -> String {
     if first == second { String::new() } else { format!(", from ringside {first} and {second}") }
 }
 
-impl FinishedCells {
+impl FinishedRuns {
     /// Adds the cells in the text of a shard file, which must include its header.
     ///
     /// Several shard files may be concatenated, and empty lines are skipped. A last line without a line feed is
@@ -268,7 +268,12 @@ impl FinishedCells {
     /// # Errors
     ///
     /// Fails only if the cell cannot be serialised, which does not happen in practice.
-    pub fn add(&mut self, sweep: &Sweep, cell_number: u64, cell: Cell) -> serde_json::Result<&str> {
+    pub fn add(
+        &mut self,
+        sweep: &Sweep,
+        cell_number: u64,
+        cell: RunResult,
+    ) -> serde_json::Result<&str> {
         let line = serde_json::to_string(&Line::Cell(Box::new(cell)))?;
         let lines = self.lines_by_header.entry(sweep.header_line().to_owned()).or_default();
         Ok(lines.entry(cell_number).insert_entry(line).into_mut())
@@ -295,7 +300,7 @@ impl FinishedCells {
     }
 
     /// Returns a cell by its number, or `None` if the cell is not finished.
-    pub(super) fn get(&self, cell_number: u64) -> Option<Cell> {
+    pub(super) fn get(&self, cell_number: u64) -> Option<RunResult> {
         // Parsing succeeds, because every stored line was read or written as a cell.
         parse_cell(self.header_and_line(cell_number)?.1)
     }
@@ -345,7 +350,7 @@ impl FinishedCells {
 }
 
 /// Parses the line of a cell.
-fn parse_cell(line: &str) -> Option<Cell> {
+fn parse_cell(line: &str) -> Option<RunResult> {
     match serde_json::from_str(line) {
         Ok(Line::Cell(cell)) => Some(*cell),
         _ => None,

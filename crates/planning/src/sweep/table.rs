@@ -2,9 +2,6 @@
 //!
 //! A sweep runs a scenario with every *combination* of values of some varied settings, and with several seeds. The
 //! table has one row for each combination, or one row for each run, and its entries are called [`Field`]s.
-//!
-//! The type [`Cell`] is not a cell of the table. It holds the results of one run, and is named after the run's place in
-//! the grid of combinations and seeds.
 
 use std::fmt;
 
@@ -13,10 +10,10 @@ use serde::ser::SerializeMap;
 use serde::{Serialize, Serializer};
 use serde_json::Value;
 
-use super::cell::Cell;
+use super::cell::RunResult;
 use super::plan::{Sweep, SweepCombination};
 use super::predicted::{SweepFigures, SweepPrediction};
-use super::shard::FinishedCells;
+use super::shard::FinishedRuns;
 
 /// The names of the columns, and rows with one field per column.
 #[derive(Clone, Debug, PartialEq)]
@@ -127,7 +124,7 @@ struct CombinedRuns {
 }
 
 impl CombinedRuns {
-    fn add(&mut self, run: &Cell) {
+    fn add(&mut self, run: &RunResult) {
         self.run_count += 1;
         self.virtual_us = self.virtual_us.saturating_add(run.virtual_us);
         self.tallies.merge(&run.tallies);
@@ -147,7 +144,7 @@ pub enum RowMode {
 
 impl Sweep {
     /// Makes the table of the finished runs.
-    pub fn table(&self, finished_runs: &FinishedCells, mode: RowMode) -> SweepTable {
+    pub fn table(&self, finished_runs: &FinishedRuns, mode: RowMode) -> SweepTable {
         let seed_count = u64::from(self.seed_count());
         let axes = self.grid().axes();
         let mut columns: Vec<String> = axes.iter().map(|axis| axis.field.clone()).collect();
@@ -156,10 +153,11 @@ impl Sweep {
             columns.push("seed".into());
         }
         let mut rows = Vec::new();
-        // `self.rows()` lists the combinations. The runs of one combination have consecutive numbers.
-        for (index, combination) in self.rows().iter().enumerate() {
+        // The runs of one combination have consecutive numbers.
+        for (index, combination) in self.combinations().iter().enumerate() {
             let first_run_number = index as u64 * seed_count;
-            let runs_of_combination: Vec<Cell> = (first_run_number..first_run_number + seed_count)
+            let runs_of_combination: Vec<RunResult> = (first_run_number
+                ..first_run_number + seed_count)
                 .filter_map(|number| finished_runs.get(number))
                 .collect();
             // Only one run of each combination holds the PBS prediction.
@@ -202,7 +200,7 @@ impl Sweep {
     }
 }
 
-fn combine<'a>(runs: impl IntoIterator<Item = &'a Cell>) -> CombinedRuns {
+fn combine<'a>(runs: impl IntoIterator<Item = &'a RunResult>) -> CombinedRuns {
     let mut combined = CombinedRuns::default();
     runs.into_iter().for_each(|run| combined.add(run));
     combined

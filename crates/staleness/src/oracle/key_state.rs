@@ -219,8 +219,8 @@ impl<S: StoreModel> KeyState<S> {
         self.overwrites.acknowledge(guarded_write, versions);
         // Fast path: the write has already converged, so it never becomes pending.
         if earliest_vanishing == NEVER && self.is_settled() && self.is_everywhere(write.write, at) {
-            // `leave_pending` tells `overwrites` that the write has reached all replicas.
-            self.overwrites.leave_pending(write.write);
+            // `end_pending` tells `overwrites` that the write has reached all replicas.
+            self.overwrites.end_pending(write.write);
             ledger.converged_at_once();
             return;
         }
@@ -286,7 +286,7 @@ impl<S: StoreModel> KeyState<S> {
             let mut chain = self.chains.remove(oldest_index);
             while let Some(pending) = chain.oldest_number().and_then(|number| chain.remove(number))
             {
-                self.overwrites.leave_pending(pending.write);
+                self.overwrites.end_pending(pending.write);
                 ledger.give_up(&pending);
             }
         }
@@ -344,7 +344,7 @@ impl<S: StoreModel> KeyState<S> {
     /// Stops tracking the pending write with this number, because the oracle has too many pending writes.
     pub(super) fn give_up(&mut self, write_number: u64, ledger: &mut Ledger) {
         if let Some(pending) = self.chains.iter_mut().find_map(|chain| chain.remove(write_number)) {
-            self.overwrites.leave_pending(pending.write);
+            self.overwrites.end_pending(pending.write);
             ledger.give_up(&pending);
         }
         self.drop_empty_chains();
@@ -460,7 +460,7 @@ impl<S: StoreModel> KeyState<S> {
                 } else {
                     ledger.converged(at, &pending);
                 }
-                overwrites.leave_pending(pending.write);
+                overwrites.end_pending(pending.write);
             }
         }
         self.drop_empty_chains();

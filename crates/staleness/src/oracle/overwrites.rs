@@ -78,7 +78,7 @@ impl<S: StoreModel> Overwrites<S> {
 
     /// Records that a write is no longer pending: it has reached all replicas, or is no longer tracked. The graph may
     /// then forget the write, unless its order is `Causal`, in which case the write stays guarded.
-    pub(super) fn leave_pending(&mut self, write: S::Write) {
+    pub(super) fn end_pending(&mut self, write: S::Write) {
         if S::order(write) != WriteOrder::Causal {
             self.causality.close_acknowledged_write(write);
         }

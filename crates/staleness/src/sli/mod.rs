@@ -128,8 +128,14 @@ impl Meters {
     /// Records the current values of two gauges: the size of the repair backlog (the pairs of key and replica that need
     /// a repair) and the number of hints. Call this after each event, so that the reported maxima include peaks within
     /// a second.
-    pub fn note_levels(&mut self, backlog: u64, hints: u64) {
+    pub fn update_peaks(&mut self, backlog: u64, hints: u64) {
         self.totals.update_peaks(backlog, hints);
+    }
+
+    /// The former name of [`Self::update_peaks`].
+    #[deprecated(note = "renamed to `update_peaks`")]
+    pub fn note_levels(&mut self, backlog: u64, hints: u64) {
+        self.update_peaks(backlog, hints);
     }
 
     /// Whether the current second has ended by `at_us`, so that [`advance_to`](Self::advance_to) must be called.
