@@ -119,7 +119,7 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode> {
     // without a field is about the latencies.
     let advisor = advisor.map_err(|error| match error.field() {
         None => anyhow!("--latency {}: {error}", latencies.name),
-        Some(path) => anyhow!("--{}: {}", path.replace('_', "-"), error.reason),
+        Some(field) => anyhow!("--{}: {}", field.replace('_', "-"), error.reason),
     })?;
     let threads = thread::available_parallelism().unwrap_or(NonZero::<usize>::MIN);
     let advisor = predict::run_trials(advisor, arguments.trials, threads)?;

@@ -188,6 +188,7 @@ fn read_for_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<Chose
     if let [only_name] = &sources[..]
         && let Ok(preset) = only_name.parse::<Preset>()
     {
+        // A preset's `legs` are its one-way delays.
         let models = Models { reads_to: reads_to.unwrap_or_default(), ..preset.legs().into() };
         let mut ignored_flags = options.given_flags();
         // `--reads-to` is the only option that also applies to a preset.

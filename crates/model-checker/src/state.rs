@@ -191,7 +191,9 @@ impl StateSpace {
     /// Passes an input to a node, and updates `state` with the node's new state, the messages that the node sends,
     /// and the answers that the node gives to clients.
     fn apply_input(&mut self, state: &mut State, node: NodeId, input: Input) {
+        // A client's context is the versions that the client has seen.
         let contexts = &self.histories.clients(state.history_id).contexts;
+        // `effect` passes the input to the node only if no result is cached for this key.
         let cache_key = (state.node_state_ids[node.index()], input, state.elapsed_us);
         let effect = self.interner.effect(&self.plan, contexts, cache_key);
         state.node_state_ids[node.index()] = effect.node_state_id;

@@ -203,6 +203,7 @@ impl Clients {
         if let (Request::Update { update: Update::Add(member), .. }, Response::Stored { version }) =
             (request, response)
         {
+            // For a set, `version.past` is the set's clock, which includes this add.
             match session.added_members.iter_mut().find(|(added, _)| added == member) {
                 Some((_, clock)) => clock.merge(version.past.vector()),
                 None => session.added_members.push((member.clone(), version.past.to_vector())),

@@ -84,7 +84,7 @@ impl Exchanges {
         shared.map_or(&[], Vec::as_slice)
     }
 
-    /// Returns the time of the next round or of the earliest deadline of an exchange.
+    /// Returns the earliest time at which a round begins or an exchange times out.
     pub(crate) fn next_timeout(&self) -> Option<Instant> {
         if self.active.is_empty() {
             return self.next_round;
@@ -260,8 +260,8 @@ impl Node {
         if their_trees.is_empty() {
             return self.end_exchange(now, exchange, true);
         }
-        // `exchange.background_node()` returns the node that began the exchange. If this node began the exchange, but the
-        // exchange is no longer active, the message is a late answer. Ignore it.
+        // `exchange.background_node()` returns the node that began the exchange. If this node began the exchange, but
+        // the exchange is no longer active, the message is a late answer. Ignore it.
         if exchange.background_node() == Some(self.replica.id) && !is_active_initiator {
             return;
         }

@@ -10,11 +10,13 @@
 //! ```
 //!
 //! Two concurrent transitions could make two nodes fetch from the same replica. So transitions run one at a time, which
-//! is also what Cassandra asks of its operators. If the joining or leaving node crashes, the next transition waits until
-//! that node has restarted or has been removed.
+//! is also what Cassandra asks of its operators. If the joining or leaving node crashes, the next transition waits
+//! until that node has restarted or has been removed.
 //!
 //! Fetching starts only when all running nodes have heard of the transition. Until then, some coordinators would not
 //! send their writes to the node that gains the range.
+//!
+//! A range, also called an arc, is an interval of ring positions. A `RangeSet` is any set of such positions.
 
 use crate::membership::Status;
 use crate::node::Node;
@@ -115,7 +117,8 @@ impl Node {
         !(self.streams.jobs.is_empty() && self.cluster_view.transitions().is_empty())
     }
 
-    /// Continues to fetch and send ranges, if any such work is due. A range is streamed in several messages, called parts.
+    /// Continues to fetch and send ranges, if any such work is due. A range is streamed in several messages, called
+    /// parts.
     pub(crate) fn advance_streams(&mut self, now: Instant) {
         self.streams.last_active_at = now;
         self.send_ready_parts(now);
@@ -181,9 +184,9 @@ impl Node {
         }
     }
 
-    /// Whether this leaving node has handed over all its ranges: every future replica of each range has reported that it
-    /// has the range. A node that was already a replica on the old ring must report too, because it may still be fetching
-    /// the range after an earlier removal of another node.
+    /// Whether this leaving node has handed over all its ranges: every future replica of each range has reported that
+    /// it has the range. A node that was already a replica on the old ring must report too, because it may still be
+    /// fetching the range after an earlier removal of another node.
     fn has_handed_over_all_ranges(&self) -> bool {
         self.current_changes().into_iter().all(|OwnershipChange { range, before, after }| {
             let has_fetched = |node: &NodeId| {

@@ -163,8 +163,8 @@ impl Sub for Duration {
 }
 
 impl fmt::Display for Duration {
-    /// Writes the duration as a whole number of the largest possible unit, such as `250ms`. Parsing the text returns the
-    /// same duration.
+    /// Writes the duration as a whole number of the largest possible unit, such as `250ms`. Parsing the text returns
+    /// the same duration.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.0 == 0 {
             return f.write_str("0s");

@@ -89,8 +89,8 @@ enum ClockMistake {
 }
 
 impl Clocks {
-    /// Parses two clocks such as `A:2,B:7`. Braces and brackets around a clock are ignored. Counters without a name belong
-    /// to A, B, C and so on, as in `(2,7)`. The notation of the Dynamo paper also works: `[(A,2),(B,7)]`.
+    /// Parses two clocks such as `A:2,B:7`. Braces and brackets around a clock are ignored. Counters without a name
+    /// belong to A, B, C and so on, as in `(2,7)`. The notation of the Dynamo paper also works: `[(A,2),(B,7)]`.
     ///
     /// # Errors
     ///
@@ -123,9 +123,9 @@ impl Clocks {
         merged.iter().map(|(actor, counter)| (name(actor), counter)).collect()
     }
 
-    /// Returns a Lamport timestamp for each clock: the sum of its counters. That is the timestamp that the version would
-    /// have if the writes in its clock were made one after another. Unlike the clocks, the timestamps cannot show whether
-    /// the two versions are concurrent.
+    /// Returns a Lamport timestamp for each clock: the sum of its counters. That is the timestamp that the version
+    /// would have if the writes in its clock were made one after another. Unlike the clocks, the timestamps cannot show
+    /// whether the two versions are concurrent.
     pub fn lamport_timestamps(&self) -> [u64; 2] {
         let timestamp = |vector: &VersionVector| {
             vector.iter().fold(0_u64, |sum, (_, counter)| sum.saturating_add(counter))

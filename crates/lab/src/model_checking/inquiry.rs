@@ -61,7 +61,7 @@ pub struct ShortestRun {
     pub key: String,
     /// The operation that shows the anomaly, or `None` if that operation is not known.
     pub request: Option<RequestId>,
-    /// The value that Ann writes and Ben reads before the first step, or `None` if the key is new.
+    /// The value that the client Ann writes and the client Ben reads before the first step, or `None` for a new key.
     pub initial_value: Option<String>,
     /// Sentences that describe the run's starting state. Empty for the default starting state.
     pub start_description: Vec<String>,
@@ -290,6 +290,7 @@ impl ShortestRun {
     /// Fails if the link is damaged.
     pub fn scenario(&self, question: Question) -> Result<Scenario, LinkError> {
         let scenario = Lab::open_link(&self.link)?.0.scenario().clone();
+        // A `Step` is a step of the story, and not of the interleaving.
         let story_step = |at: Instant, caption: String| Step {
             when: Trigger::At(at.since(Instant::ZERO)),
             caption,

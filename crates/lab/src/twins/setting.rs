@@ -214,6 +214,7 @@ impl TwinSetting {
         let cluster = &mut scenario.cluster;
         match self {
             Self::N(n) => cluster.n = n,
+            // Clear the consistency level, such as QUORUM, because it would override R or W.
             Self::R(r) => (cluster.r, cluster.read_level) = (r, None),
             Self::W(w) => (cluster.w, cluster.write_level) = (w, None),
             Self::Latency(preset) => scenario.network.legs = preset.map(Legs::Preset),

@@ -147,6 +147,7 @@ impl Sweep {
     pub fn table(&self, finished_runs: &FinishedRuns, mode: RowMode) -> SweepTable {
         let seed_count = u64::from(self.seed_count());
         let axes = self.grid().axes();
+        // An axis is one varied setting. Its `field` is the setting's path in the scenario, such as `cluster.r`.
         let mut columns: Vec<String> = axes.iter().map(|axis| axis.field.clone()).collect();
         let varied_count = columns.len();
         if mode == RowMode::EachRun {

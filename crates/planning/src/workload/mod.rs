@@ -30,7 +30,8 @@ pub use stress::required_profile_path;
 pub struct ImportedWorkload {
     /// The name of the preset or the file.
     pub name: String,
-    /// The settings. Anything that the benchmark does not specify has its default value; see [`ImportedWorkload::apply_to`].
+    /// The settings. Anything that the benchmark does not specify has its default value; see
+    /// [`ImportedWorkload::apply_to`].
     pub settings: Workload,
     /// Sentences for the user about benchmark properties that Ringside ignores or treats differently.
     pub notes: Vec<String>,

@@ -127,6 +127,7 @@ impl Cluster {
     /// Sends a message from one node to another.
     pub(super) fn send_between(&mut self, from: NodeId, to: NodeId, message: Message) {
         let request = message.cause();
+        // `step` tells apart messages with the same request, kind, sender and receiver.
         let sequence_number = message.step();
         self.send(
             request,

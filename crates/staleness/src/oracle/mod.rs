@@ -197,8 +197,8 @@ impl<S: StoreModel> Oracle<S> {
         self.finish_call();
     }
 
-    /// Records that a client has invoked an operation. `vanishes` is whether the operation is a delete, or writes a
-    /// value that expires.
+    /// Records that a client has invoked an operation. `vanishes` is true for a delete, and for a write of a value
+    /// that expires.
     pub fn invoked(
         &mut self,
         at: u64,

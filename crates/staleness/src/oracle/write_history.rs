@@ -1,8 +1,9 @@
 //! The acknowledged writes of one key, numbered from 1 in the order of their acknowledgement. The answer to a read is
 //! compared with these writes, to find the ones that the read missed.
 //!
-//! An answer (of type `S::Copy`) *has* a write if it contains the write or a version that replaces it. A write *vanishes*
-//! when its value is deleted or expires. To bound the memory, old writes are *forgotten*. Times are in microseconds.
+//! An answer (of type `S::Copy`) *has* a write if it contains the write or a version that replaces it. A write
+//! *vanishes* when its value is deleted or expires. To bound the memory, old writes are *forgotten*. Times are in
+//! microseconds.
 
 use smallvec::SmallVec;
 
@@ -345,8 +346,8 @@ impl<S: StoreModel> WriteHistory<S> {
         highest_remembered.unwrap_or(highest_forgotten.min(newest.number - 1))
     }
 
-    /// Among the remembered writes numbered up to `limit`, finds the newest that the answer has, and returns its number.
-    /// If the answer has none of these writes, returns the number of the newest forgotten write, or 0.
+    /// Among the remembered writes numbered up to `limit`, finds the newest that the answer has, and returns its
+    /// number. If the answer has none of these writes, returns the number of the newest forgotten write, or 0.
     fn highest_included_write(&mut self, answer: &S::Copy, limit: u64) -> u64 {
         let forgotten_count = self.forgotten_count();
         // Search the most recent `UNCACHED_DEPTH` writes directly, because most answers have one of them.
@@ -406,7 +407,8 @@ impl<S: StoreModel> WriteHistory<S> {
     /// Describes the missed writes from number `first_missed` to `newest`.
     ///
     /// The staleness counts from the acknowledgement of the first missed write. If that write is forgotten and is not
-    /// write 1, the time is unknown. The acknowledgement time of `newest` is then used, which understates the staleness.
+    /// write 1, the time is unknown. The acknowledgement time of `newest` is then used, which understates the
+    /// staleness.
     fn missed_from(&self, first_missed: u64, newest: &NewestWrite<S::Write>) -> MissedWrites {
         let since = match self.get(first_missed) {
             Some(write) => write.acknowledged_at,

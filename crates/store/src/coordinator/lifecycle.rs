@@ -58,6 +58,7 @@ impl Node {
     /// Returns how many answers a request needs: the quorum in its options, or else the configured quorum or
     /// consistency level.
     pub(super) fn needed_answers(&self, kind: Operation, options: RequestOptions) -> Needed {
+        // `Needed::Any(count)` means `count` answers from any replicas, whatever their data centres.
         options.quorum.map_or_else(|| self.config.needed(kind, self.replica.id), Needed::Any)
     }
 

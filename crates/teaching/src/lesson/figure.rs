@@ -99,6 +99,7 @@ impl Figure {
                     Self::Succeeded => count(measured.quorums.met),
                     Self::FailedReads => count(measured.quorums.failed_reads),
                     Self::FailedWrites => count(measured.quorums.failed_writes),
+                    // Despite the name `convergence_ms`, its fields `lost` and `pending` are numbers of writes.
                     Self::LostWrites => count(measured.convergence_ms.lost),
                     Self::PendingWrites => count(measured.convergence_ms.pending),
                     Self::Conflicts => count(measured.conflicts.reads),
@@ -181,8 +182,8 @@ impl Placement {
     /// Returns the share of the ring, from 0 to 1, whose replicas differ between this placement and `other`.
     fn moved_share(&self, other: &Self) -> f64 {
         let (Some(ring), Some(other_ring)) = (&self.ring, &other.ring) else { return 0.0 };
-        // The tokens of both rings together divide the ring into arcs. All keys in one such arc have the same replicas, so
-        // it is enough to compare the replicas at the end of each arc.
+        // The tokens of both rings together divide the ring into arcs. All keys in one such arc have the same replicas,
+        // so it is enough to compare the replicas at the end of each arc.
         let mut positions: Vec<u64> =
             ring.tokens().iter().chain(other_ring.tokens()).map(|token| token.position).collect();
         ringside_sorted::sort_few(&mut positions);

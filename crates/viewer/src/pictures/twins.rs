@@ -99,7 +99,7 @@ fn draw_ring(
             scene.line(Paint::Line, client_centre, holder_centre);
         }
     }
-    // A spot is the position and size of one node.
+    // A spot is the position and size of one node. Only a spot with `is_large` has room to show values.
     for spot in &ring.arrangement.spots {
         let at = ring.to_scene(spot.centre);
         let radius = spot.radius * ring.scale;

@@ -34,6 +34,7 @@ pub fn figures(entry: RunbookEntry, frame: &Frame, measured: &Measured) -> Strin
         RunbookEntry::RepairThrottle => repair_throttle(frame, measured),
         RunbookEntry::Partitions => partitions(frame),
         RunbookEntry::StuckReplica => stuck_replica(frame),
+        // `convergence_ms.lost` is a number of writes, and not a time.
         RunbookEntry::LostDisks => count!(
             measured.convergence_ms.lost,
             "# acknowledged write is lost, W = {w}",
