@@ -125,7 +125,8 @@ impl Identity {
     /// Derives this message's seed from `base_seed`. Callers pass a different base seed for each purpose, such as
     /// network delays or service times.
     pub(crate) const fn seed(&self, base_seed: Seed) -> Seed {
-        // Pack the kind, the sender and the receiver into one label, with 20 bits for each endpoint.
+        // Pack the kind, the sender and the receiver into one label. An endpoint's `identity()` is a number, which
+        // gets 20 bits.
         let kind_and_endpoints =
             (self.kind.number() as u64) << 40 | self.from.identity() << 20 | self.to.identity();
         let mut seed = base_seed.child(self.request.0).child(kind_and_endpoints);

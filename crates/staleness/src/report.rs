@@ -4,8 +4,8 @@
 //!
 //! The measurements come from the *oracle*, an observer that sees every node's data and every client's operations. An
 //! acknowledged write is *pending* until all replicas of its key have it, and has then *converged*. A pair of key and
-//! replica is *divergent* while the replica lacks an acknowledged write of the key that no later write has replaced. The
-//! divergent pairs are the *repair backlog*.
+//! replica is *divergent* while the replica lacks an acknowledged write of the key that no later write has replaced.
+//! The divergent pairs are the *repair backlog*.
 //!
 //! The field names are also the names in output files, so some keep an older financial metaphor: `debt` is the repair
 //! backlog, `accrued` pairs have entered it, `paid` pairs were repaired, and `written_off` pairs left it unrepaired.

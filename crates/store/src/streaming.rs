@@ -201,7 +201,8 @@ impl Node {
     }
 
     /// Starts streams for the waiting ranges, until [`CONCURRENT_FETCHES_MAX`] streams are running. Does nothing if
-    /// streaming is off, or if some running node has not heard of the transition yet.
+    /// streaming is off, or if the transition is not settled yet: a peer that is up may not have heard of it, or may
+    /// still be working on an operation from before it.
     pub(crate) fn start_streams(&mut self, now: Instant) {
         if !self.config.settings.streaming.on || !self.cluster_view.is_settled(now) {
             return;

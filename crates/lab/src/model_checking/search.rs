@@ -110,8 +110,8 @@ impl OutcomeSearch {
     ///
     /// Returns the reason if the cluster can't be set up, or if a replay does not reproduce the outcome that was found.
     pub fn advance(&mut self, max_states: u32) -> Result<SearchProgress, ModelCheckError> {
-        // Do the setup in small pieces too. The first call lists the starting states, and each of the next calls
-        // creates one explorer.
+        // The preparation is spread over several calls too. The first call lists the starting states, and each of the
+        // next calls creates one explorer.
         let Some(pending_starts) = &mut self.pending_starts else {
             let starts = StartState::all(&self.setup, &self.script)?;
             self.pending_starts = Some(starts.into_iter().rev().collect());

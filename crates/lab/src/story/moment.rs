@@ -333,6 +333,7 @@ const fn change_of(intervention: &Intervention) -> Option<ClusterChange> {
         Intervention::Pause(_) => ClusterChange::Pause,
         Intervention::Resume(_) => ClusterChange::Resume,
         Intervention::Cut(_) => ClusterChange::Cut,
+        // `Heal` heals all links, and `Mend` heals only some.
         Intervention::Heal | Intervention::Mend(_) => ClusterChange::Heal,
         Intervention::Quorum(_) | Intervention::Levels { .. } => ClusterChange::Quorum,
         Intervention::Settings(_) => ClusterChange::Settings,

@@ -225,7 +225,7 @@ pub(super) fn read(
         ));
     }
     let is_used = |column: usize| {
-        !is_not_latency(column)
+        latency_columns.contains(&column)
             || operation_column == Some(column)
             || outcome_columns.contains(&column)
     };

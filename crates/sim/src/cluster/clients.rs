@@ -294,8 +294,8 @@ impl Cluster {
 
     /// Queues the arrival of the workload's next operation.
     fn schedule_arrival(&mut self) {
-        if let Some(workload) = &self.workload {
-            let at = self.now + workload.gap(self.workload_operation_count);
+        if let Some(arrivals) = &self.workload {
+            let at = self.now + arrivals.gap(self.workload_operation_count);
             self.queue.push(at, QueuedEvent::WorkloadOperation { epoch: self.workload_epoch });
         }
     }
@@ -303,7 +303,7 @@ impl Cluster {
     /// Starts the workload's next operation.
     pub(super) fn start_next_operation(&mut self) {
         let operation_number = self.workload_operation_count;
-        let Some(workload) = &mut self.workload else {
+        let Some(arrivals) = &mut self.workload else {
             debug_assert!(
                 false,
                 "no operation may arrive while the workload is off, but number {operation_number} does"
@@ -312,9 +312,9 @@ impl Cluster {
         };
         // A blind write carries an empty context, as if its client had seen no version.
         let Arrival { client, kind, key_number, is_blind } =
-            workload.arrival(operation_number, &self.inserted_keys);
-        let key = workload.key(key_number);
-        let ttl = workload.workload().ttl;
+            arrivals.arrival(operation_number, &self.inserted_keys);
+        let key = arrivals.key(key_number);
+        let ttl = arrivals.workload().ttl;
         // The scenario may have declared a type or a ring position for a key of this name.
         let key = if self.declared_keys.is_empty() { key } else { self.key(key.name()) };
         let id = client.request(operation_number);

@@ -173,6 +173,7 @@ impl Cluster {
             // The 0 is the disk's generation, which increases when a node loses its disk.
             let disk = Disk::new(id, 0, ids.clone());
             let mut node = Node::new(node_config.clone(), disk, Instant::ZERO);
+            // `since` turns a skew into a wall clock that has this skew from the given time on.
             let clock = config.clocks.get(&id).map(|skew| skew.since(Instant::ZERO));
             if let Some(clock) = clock {
                 node.set_clock(clock);

@@ -148,6 +148,7 @@ impl Cluster {
             Observations { pending, detector, keys_visited, ring: Arc::clone(&ring), n };
         observations.push(self.journal.written(), self.now, ObservationKind::Ring { ring, n });
         self.observations = Some(observations);
+        // `people` are the hidden nodes that coordinate the requests of named clients, such as Ann.
         for host in self.hosts.members.iter_mut().chain(&mut self.hosts.people) {
             if let State::Up(node) = &mut host.state {
                 node.record_changes();

@@ -138,7 +138,7 @@ fn guarantee_cell(strength: Option<Strength>) -> Cell {
     }
 }
 
-/// Returns the cell for a model checking result. It shows the number of messages in the shortest run that has the
+/// Returns the cell for a model checking result. It shows the number of steps in the shortest run that has the
 /// anomaly, or "never", or "not decided".
 fn model_check_cell(result: Option<&ModelCheckResult>) -> Cell {
     // The large sort keys put "not decided" after all counts, and "never" last.

@@ -62,7 +62,7 @@ pub struct Verdict {
     pub unknown_reason: Option<String>,
     /// The operations that prove that the key is not linearizable, or `None` if no violation was found.
     pub witness: Option<WitnessFrame>,
-    /// The client's answer that first made the history non-linearizable, or `None` if no violation was found. A
+    /// The answer from the store that first made the history non-linearizable, or `None` if no violation was found. A
     /// [`Breach`] locates an answer in the run.
     pub broken_by: Option<Breach>,
     /// The verdicts on the session guarantees. Empty if the key's history was not kept.

@@ -151,6 +151,7 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
     let mut catalog = VersionCatalog::default();
     events.iter().for_each(|event| catalog.record_event(event));
     let node_states = collect_node_states(lab, key);
+    // The key's current versions: those that remain when all stored versions and hints are merged.
     let mut merged = Siblings::new();
     for state in &node_states {
         let hinted = state.hints.iter().map(|(_, siblings, _)| *siblings);
