@@ -23,6 +23,7 @@ use crate::terminal::{coloured, note, print, print_wrapped, warn};
 struct RunSummary<'a> {
     title: &'a str,
     seed: u64,
+    /// A hash of the run's events.
     digest: String,
     virtual_time_ms: f64,
     /// The counts of events, operations and messages, and the latencies of the operations.
@@ -339,6 +340,7 @@ fn slo_lines(lab: &Lab) -> Vec<String> {
         let budget_left = target_status.budget_left.filter(|_| !target_status.has_few_reads());
         let budget = match budget_left {
             None => "-".to_owned(),
+            // `false` marks the word as bad news, which is shown in red.
             Some(..0.0) => coloured("   exceeded", false),
             Some(share) => format!("{}%", fixed(100.0 * share, 0)),
         };

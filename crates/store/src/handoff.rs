@@ -146,8 +146,8 @@ impl Node {
     }
 
     fn deliver_hints_to(&mut self, now: Instant, target: NodeId) {
-        let window = self.config.settings.hints.window;
-        let dropped = self.replica.disk.hints.drop_expired(target, window, now);
+        let hint_lifetime = self.config.settings.hints.window;
+        let dropped = self.replica.disk.hints.drop_expired(target, hint_lifetime, now);
         if dropped > 0 {
             let hint_count = self.replica.disk.hints.len();
             self.replica.emit(Event::HintsExpired { target, dropped, held: hint_count });
@@ -197,11 +197,12 @@ impl Node {
         );
     }
 
-    /// Hands over keys that other nodes own now, as fast as the rate limit permits. This node drops a key only after one
-    /// of the key's owners has acknowledged the handoff.
+    /// Hands over keys that other nodes own now, as fast as the rate limit permits. This node drops a key only after
+    /// one of the key's owners has acknowledged the handoff.
     fn hand_over_misplaced_keys(&mut self, now: Instant) {
         let n = self.config.quorum.n();
         let own_id = self.replica.id;
+        // `own_positions` holds the parts of the ring that this node replicates, or soon will.
         if self.streams.own_positions.is_none() {
             // `own_positions` is normally computed when the ring changes, so it is missing if the ring has never
             // changed. Misplaced keys can exist even then, because a read repair with a sloppy quorum can leave keys on

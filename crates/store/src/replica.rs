@@ -46,8 +46,8 @@ impl Replica {
         }
     }
 
-    /// Returns all versions of a key that this node knows. With a sloppy quorum, the result includes the versions in the
-    /// hints that this node keeps for other replicas. Expired values are returned as tombstones.
+    /// Returns all versions of a key that this node knows. With a sloppy quorum, the result includes the versions in
+    /// the hints that this node keeps for other replicas. Expired values are returned as tombstones.
     pub(crate) fn read(&self, now: Instant, key: &Key) -> Siblings {
         let mut versions = self.disk.get(key).cloned().unwrap_or_default();
         if self.settings.quorum.sloppy && !self.disk.hints.is_empty() {
@@ -79,6 +79,7 @@ impl Replica {
         if self.is_past_grace(now, versions) && self.disk.get(key).is_none() {
             return Change::default();
         }
+        // Truncation drops the oldest entries of a vector clock, so it needs the time of each entry's latest write.
         if self.settings.versions.truncation.is_some() {
             self.disk.storage.note_write_times(key, versions);
         }
@@ -138,7 +139,8 @@ impl Replica {
         self.emit(Event::Repaired { request, key, changed, siblings: sibling_count });
     }
 
-    /// Sends the response to a request. It goes to `forwarder` if a node forwarded the request, and otherwise to the client.
+    /// Sends the response to a request. It goes to `forwarder` if a node forwarded the request, and otherwise to the
+    /// client.
     pub(crate) fn respond(
         &mut self,
         request: RequestId,
@@ -163,7 +165,8 @@ impl Replica {
         self.clock.wall(now)
     }
 
-    /// Whether all versions are tombstones whose grace period has passed. Always `false` if tombstones are kept forever.
+    /// Whether all versions are tombstones whose grace period has passed. Always `false` if tombstones are kept
+    /// forever.
     fn is_past_grace(&self, now: Instant, versions: &Siblings) -> bool {
         let Some(grace) = self.settings.deletes.grace else { return false };
         !versions.is_live() && self.are_tombstones_older_than(versions, grace, now)

@@ -228,7 +228,8 @@ impl<K: PartialEq, V: Ord + Display> WitnessExplainer<'_, K, V> {
             let why = format!("no order explains these {} operations", ops.len());
             return (Contradiction::NoOrder { order: Vec::new(), stuck: None }, why);
         };
-        // `furthest.position` is the position in the history of the return that the search could not get past.
+        // The search could not get past one operation's return. `furthest.position` is where that return is in the
+        // history.
         let stuck = ops.iter().find(|op| op.returned == furthest.position).map(|op| op.id);
         let order: Vec<OperationId> = furthest.order.iter().map(|op| op.id).collect();
         let last_written = order.iter().rev().find_map(|id| self.history.get(*id)?.call.written());

@@ -49,6 +49,7 @@ struct PredictionSummary<'a> {
     /// The options for data centres and consistency levels.
     #[serde(flatten)]
     centres: &'a Centres,
+    /// Whether a read is sent to all replicas or only to a quorum.
     reads_to: pbs::ReadsTo,
     coordinator: pbs::Coordinator,
     /// Whether a read uses the same coordinator as the write before it. `None` without `--nodes`.
@@ -97,6 +98,7 @@ impl Results {
 
 /// Predicts how stale reads will be and prints the prediction.
 pub(crate) fn predict(arguments: &Predict) -> Result<()> {
+    // `Apart` means that the coordinator is not a replica of the key.
     let coordinator = match arguments.coordinator {
         Coordinator::Apart => pbs::Coordinator::Apart,
         Coordinator::Replica => pbs::Coordinator::Replica,

@@ -56,6 +56,7 @@ impl<'a> SweepSummary<'a> {
             first_seed: sweep.first_seed(),
             seeds: sweep.seed_count(),
             runs: RunCounts {
+                // A cell is one run: one combination with one seed.
                 all: sweep.cell_count(),
                 finished: finished_runs.count(),
                 newly_finished,

@@ -41,7 +41,7 @@ const EXPIRY_PROCESS: u64 = 1 << 16;
 ///   nor replace. If a write got no answer, its version is unknown, so the write counts as `unordered` if its client
 ///   had seen any version of the key.
 ///
-/// A `Transcript` is only the writer. It keeps the state that it needs for later lines, but not the written lines.
+/// A `Transcript` keeps the state that it needs for later lines, but not the lines that it has already written.
 #[derive(Clone, Debug)]
 pub struct Transcript {
     next_operation_id: u32,

@@ -255,6 +255,7 @@ impl Mechanisms {
             Event::DigestMismatch { .. } => self.read_strategies.digest_mismatches += 1,
             Event::Speculating { .. } => self.read_strategies.speculated += 1,
             Event::SpeculationWon { .. } => self.read_strategies.speculations_won += 1,
+            // A read delays its reply until enough replicas hold the result.
             Event::WritingBack { .. } => self.read_repair.waited += 1,
             Event::Repairing { .. } => self.read_repair.sent += 1,
             Event::Repaired { changed, siblings, .. } => {
@@ -275,6 +276,7 @@ impl Mechanisms {
         match event {
             Event::HintsExpired { dropped, .. } => self.hints.expired += u64::from(*dropped),
             Event::HandedOff { hint: true, .. } => self.hints.delivered += 1,
+            // A handoff that is not a hint moves a key to its new owner.
             Event::HandedOff { hint: false, .. } => self.streaming.keys_handed_over += 1,
             Event::ExchangeBegan { .. } => self.anti_entropy.begun += 1,
             Event::HashesCompared { hashes, .. } => {

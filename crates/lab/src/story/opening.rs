@@ -187,6 +187,7 @@ impl Opening {
 fn pace_for_remaining_messages(lab: &Lab) -> Option<Stretch> {
     /// The playback speed, in virtual microseconds per real millisecond: a tenth of real-time speed.
     const SLOW_SPEED_US_PER_MS: f64 = 100.0;
+    // A message with `held` set is being held back and is not moving, so do not wait for it.
     let remaining_messages = lab
         .in_flight()
         .filter(|message| message.held.is_none() && ClientId::of(message.request).is_user());

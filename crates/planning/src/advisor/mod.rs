@@ -1,7 +1,11 @@
 //! The advisor finds the N, R and W that meet an SLO with measured latencies.
 //!
-//! A choice is one combination of N, R and W. For every choice, PBS predicts how stale reads are and how long
-//! operations take. The number of replicas that may be down follows directly from N, R and W.
+//! A choice is one combination of N, R and W. For every choice, PBS (probabilistically bounded staleness) predicts
+//! how stale reads are and how long operations take. The number of replicas that may be down follows directly from N,
+//! R and W.
+//!
+//! A [`Failure`] is a reason why a choice misses the SLO. It is *undecided* if the measurements are not enough to tell
+//! whether the requirement is met.
 //!
 //! Choices that meet the SLO are ranked first, with the cheapest at the top. Cost is compared first by the number of
 //! messages for one read plus one write, then by N, and then by the sum of the p99 read and write latencies.

@@ -170,19 +170,15 @@ fn parse_requirement(text: &str) -> Result<Vec<Requirement>, RequirementProblem>
             let percentile = parse_percentile(percentile_text)?;
             let within = parse_duration(duration_text)?;
             // Keep only the limit on reads if the text mentions only reads, and likewise for writes. If the text
-            // mentions both or neither, keep both limits. So each limit is paired with a flag that says
-            // whether the text mentions the opposite kind of operation.
-            let candidates = [
-                (mentions_writes, Requirement::ReadLatency { percentile, within }),
-                (mentions_reads, Requirement::WriteLatency { percentile, within }),
-            ];
-            candidates
-                .into_iter()
-                .filter(|(mentions_other_kind, _)| {
-                    !mentions_other_kind || mentions_reads == mentions_writes
-                })
-                .map(|candidate| candidate.1)
-                .collect()
+            // mentions both or neither, keep both limits.
+            let mut requirements = Vec::new();
+            if mentions_reads || !mentions_writes {
+                requirements.push(Requirement::ReadLatency { percentile, within });
+            }
+            if mentions_writes || !mentions_reads {
+                requirements.push(Requirement::WriteLatency { percentile, within });
+            }
+            requirements
         }
         _ => return Err(RequirementProblem::UnknownForm),
     })

@@ -2,7 +2,7 @@
 //!
 //! A prediction needs four one-way delays, called legs: a write (W), its acknowledgement (A), a read (R) and its answer
 //! (S). Most files have only the times of whole round trips, which can be divided into legs in several ways. Each way
-//! gives one [`Model`].
+//! gives one [`Model`]. A *series* holds a file's times for one kind of operation.
 
 use ringside_lab::format::percent;
 use ringside_language::text;

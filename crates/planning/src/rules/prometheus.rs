@@ -12,8 +12,8 @@ use super::sli::{EventCount, Sli};
 use super::store::{SCYLLA_READS, SCYLLA_REPAIRS};
 use super::yaml::{Yaml, comment};
 
-/// The lines of the generated file's opening comment that describe the `ringside_*` metrics. No real store exports these
-/// metrics yet, so they are a *template* for adding such metrics to a store.
+/// The lines of the generated file's opening comment that describe the `ringside_*` metrics. No real store exports
+/// these metrics yet, so they are a *template* for adding such metrics to a store.
 const TEMPLATE_METRICS: [&str; 11] = [
     "  ringside_reads_total            counter: reads that met their quorum",
     "  ringside_reads_stale_total      counter: those that missed an acknowledged write",
@@ -205,14 +205,14 @@ fn alert_rules(plan: &RulesPlan, target: &ExportedTarget, condition: &AlertCondi
         }
         Lasting::AtOnce => (format!("{}\n> {limit}", series.bad_share_query(over_window)), None),
         Lasting::Running { .. } => {
-            // `Running` means that the share must exceed the limit in `parts_needed` consecutive parts. Prometheus starts
-            // the `for` timer at the end of the first such part, so the timer covers only the remaining parts.
+            // `Running` means that the share must exceed the limit in `parts_needed` consecutive parts. Prometheus
+            // starts the `for` timer at the end of the first such part, so the timer covers only the remaining parts.
             let held_for_ms = (condition.parts_needed - 1) * plan.part_ms();
             (part_exceeds_query(&limit), (held_for_ms > 0).then(|| duration(held_for_ms)))
         }
         Lasting::Within { .. } => {
-            // `Within` means that the share must exceed the limit in `parts_needed` parts anywhere in the window. Record
-            // 1 for each such part and 0 for any other part, and sum the recorded values.
+            // `Within` means that the share must exceed the limit in `parts_needed` parts anywhere in the window.
+            // Record 1 for each such part and 0 for any other part, and sum the recorded values.
             rules.push(Yaml::Map(vec![
                 ("record", Yaml::text("ringside:is_above_limit:bool")),
                 ("expr", Yaml::Block(part_exceeds_query(&format!("bool {limit}")))),
@@ -245,6 +245,7 @@ pub(super) fn alert(
     // An indicator has a `proxy_caveat` only if it uses a real store's metrics instead of the `ringside_*` metrics.
     let source = if condition.sli.proxy_caveat.is_some() { plan.store.id() } else { "ringside" };
     let mut annotations = vec![("summary", Yaml::text(plan.describe(condition)))];
+    // `check_first` is a sentence that tells the operator what to check first.
     annotations
         .extend(target.check_first.iter().map(|advice| ("description", Yaml::text(&**advice))));
     Alert {

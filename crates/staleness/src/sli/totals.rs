@@ -4,6 +4,8 @@
 //! are current values such as the number of hints. A write has *converged* when all its replicas have it. The *backlog*
 //! (`debt` in the gauges and reports) is the number of pairs of key and replica that need a repair. In the findings and
 //! reports, a pair is *accrued* when it enters the backlog, and *paid* when it is repaired.
+//!
+//! In names, a plain `lag` is the version lag of a read, and not the replica lag of a write.
 
 use std::collections::VecDeque;
 

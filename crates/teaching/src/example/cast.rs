@@ -18,7 +18,8 @@ use super::error::{ExampleError, closest_match};
 use super::line::{Line, Token};
 use super::statement::{NewNode, ParsedLine, Statement};
 
-/// The number of nodes if the example has no `nodes` line. If such an example sets a greater N, the cluster has N nodes.
+/// The number of nodes if the example has no `nodes` line. If such an example sets a greater N, the cluster has N
+/// nodes.
 const DEFAULT_NODE_COUNT: u32 = 3;
 
 /// The nodes, people and keys that an example mentions.
@@ -30,8 +31,8 @@ pub(super) struct Cast {
     pub(super) initial_node_count: u16,
     /// The first spelling of each key, indexed by the lowercase key.
     key_spellings: BTreeMap<String, String>,
-    /// The ID of each node and person, indexed by the lowercase name. A person has a `NodeId` too, because each person has
-    /// a hidden node that coordinates their requests.
+    /// The ID of each node and person, indexed by the lowercase name. A person has a `NodeId` too, because each person
+    /// has a hidden node that coordinates their requests.
     ids_by_name: BTreeMap<String, NodeId>,
 }
 

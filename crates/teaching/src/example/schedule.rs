@@ -209,6 +209,7 @@ impl Scheduler<'_> {
                     .nodes_and_people()
                     .any(|view| view.node.is_some_and(|node| node.is_coordinating(request)))
         };
+        // A request has a deadline only until it ends.
         let is_open = |request: &RequestId| {
             !cluster.is_waiting_for_delivery(*request)
                 && (cluster.deadline(*request).is_some() || may_create_hints(*request))

@@ -4,7 +4,8 @@
 //! actions, such as `Ann reads x`.
 //!
 //! A `Token` is a word or a punctuation mark. While a statement is parsed, `cursor.sample_line` holds a valid line of
-//! the same kind. Error messages show this sample to the user.
+//! the same kind. Error messages show this sample to the user. A set of alternative keywords is written as one
+//! space-separated string, such as `"counter set"`.
 
 use ringside_lab::Duration;
 use ringside_lab::crdt::DataType;

@@ -1,8 +1,8 @@
 //! Validates lessons: their fields, their texts, and whether their runs show what the texts explain.
 //!
-//! A lesson is a series of runs. Each run has a story, which is a list of captioned steps, and multiple-choice questions
-//! that are asked after certain steps. The correct choice is not stored, but found by simulating the run. A lesson may
-//! end with a challenge, in which the student gives commands to meet some goals.
+//! A lesson is a series of runs. Each run has a story, which is a list of captioned steps, and multiple-choice
+//! questions that are asked after certain steps. The correct choice is not stored, but found by simulating the run. A
+//! lesson may end with a challenge, in which the student gives commands to meet some goals.
 
 use std::sync::Arc;
 
@@ -206,7 +206,8 @@ impl Lesson {
 
     /// Returns a flaw for each text that is missing, too long or unused.
     fn text_flaws(&self) -> Vec<Flaw> {
-        // Every lesson needs a title, a goal, a rule to remember, a suggestion of what to try, and a note for the teacher.
+        // Every lesson needs a title, a goal, a rule to remember, a suggestion of what to try, and a note for the
+        // teacher.
         let mut required_keys: SortedSet<String> =
             ["title", "goal", "rule.1", "try", "note.1"].map(str::to_owned).into_iter().collect();
         for run in &self.runs {

@@ -180,8 +180,8 @@ impl Grader {
 
     /// Returns the result of the grading. Call this after [`Self::advance`] has returned `true`.
     ///
-    /// The criteria are, in order: only allowed commands were used (if the challenge restricts them), the run lasted long
-    /// enough, and each goal of the challenge is met.
+    /// The criteria are, in order: only allowed commands were used (if the challenge restricts them), the run lasted
+    /// long enough, and each goal of the challenge is met.
     pub fn grading(&self) -> Grading {
         let Self { lesson, link_time, trial } = self;
         let Some(challenge) = &lesson.challenge else {

@@ -186,9 +186,9 @@ impl ValueMarks {
         let marks = || self.assigned_marks.iter().map(|(_, mark)| mark);
         let lowercase_value = value.trim().to_lowercase();
         let is_colour_name = NAMED_COLOURS.iter().any(|named| named.0 == lowercase_value);
-        // The request form proposes the values "blue", "yellow" and "green". The user may write one of them at any time,
-        // and that value should then get its usual shape. So these three shapes are reserved: a value that is not a
-        // colour's name gets a reserved shape only if no other shape is free.
+        // The request form proposes the values "blue", "yellow" and "green". The user may write one of them at any
+        // time, and that value should then get its usual shape. So these three shapes are reserved: a value that is not
+        // a colour's name gets a reserved shape only if no other shape is free.
         let is_reserved = |outline| {
             !is_colour_name
                 && PROPOSED_VALUES

@@ -309,7 +309,7 @@ impl<'frame> Cards<'frame> {
             scene.describe(&format!("{more}."));
             scene.text(Text::word(below, more).aligned(Align::End));
         }
-        // `context` lists the writes that a version replaces. If it is `None`, only the version's name (its dot) is
+        // `context` lists the writes that a version replaces. If it is `None`, only the version's ID (its dot) is
         // known, and the version is not counted.
         let known_count =
             lineage.versions.iter().filter(|version| version.context.is_some()).count();
@@ -415,7 +415,7 @@ fn comparison_sign(one: &ClockEntry, other: &ClockEntry) -> &'static str {
     }
 }
 
-/// Lists the nodes that hold a version, as a replica or as a hint, sorted by name.
+/// Lists the nodes that hold a version, as a replica or as a hint, sorted by ID.
 fn holders(lineage: &Lineage, version: usize) -> Vec<ringside_lab::NodeId> {
     let matching_holders = lineage.holders.iter().filter(|holder| {
         holder.versions.contains(&version)

@@ -67,7 +67,7 @@ impl<'log> OperationVersions<'log> {
 ///
 /// A linearizable history keeps all four guarantees, even if the store's clocks leave two writes unordered. So a
 /// guarantee for writes can count as broken only once the history is no longer linearizable. `linearizability_breach`
-/// is the answer that first made the history non-linearizable.
+/// is the answer that first made the history non-linearizable. `linearizable` is `None` if linearizability is unknown.
 pub(super) fn check(
     history: &KeyHistory,
     linearizable: Option<bool>,
