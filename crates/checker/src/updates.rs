@@ -127,9 +127,9 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
                 };
             let earlier_end = operations[earlier_write.0 as usize].returned();
             report.conflicting += 1;
-            let later_end = earlier_end.max(operations[write.0 as usize].returned());
+            let both_ended = earlier_end.max(operations[write.0 as usize].returned());
             report.is_lost |= !report.keeps_siblings
-                && last_single_value_read_start.is_some_and(|invoked| invoked > later_end);
+                && last_single_value_read_start.is_some_and(|invoked| invoked > both_ended);
             if report.witness.is_none() {
                 let outcome = match (report.keeps_siblings, report.is_lost) {
                     (true, _) => "so the store has two versions",

@@ -80,8 +80,8 @@ impl Node {
         self.cluster_view.next_round_at = Some(now + gossip.period);
         match self.replica.disk.membership.get_mut(self.replica.id) {
             Some(own) => own.heartbeat += 1,
-            // A hidden node that only coordinates one person's requests is not a member, so it has no heartbeat. It
-            // still gossips, to learn the members' heartbeats from the answers.
+            // A hidden node that only coordinates the requests of one person (a named client) is not a member, so it
+            // has no heartbeat. It still gossips, to learn the members' heartbeats from the answers.
             None if self.replica.id.person().is_some() => {}
             // Any other node that was never a member has nothing to gossip.
             None => return,
@@ -171,9 +171,10 @@ impl Node {
         self.settle_if_changes_have_spread(now);
     }
 
-    /// Checks whether all peers that are up have heard of all status changes. If so, no new read will use a past ring,
-    /// so the past rings are dropped. The changes then *settle* one request timeout later (`settles_at`). Key ranges
-    /// may start to move at that time, because the operations that are now in progress have ended by then.
+    /// Checks whether all peers that are up have heard of all status changes. If so, no new read will use a ring from
+    /// before the changes, so `past_rings` is cleared. The changes then *settle* one request timeout later
+    /// (`settles_at`). Key ranges may start to move at that time, because the operations that are now in progress have
+    /// ended by then.
     fn settle_if_changes_have_spread(&mut self, now: Instant) {
         if self.cluster_view.settles_at.is_none() && self.cluster_view.has_spread() {
             self.cluster_view.settles_at = Some(now + self.config.request_timeout);

@@ -177,8 +177,9 @@ impl Node {
 
     /// Accepts a message from another node.
     pub fn handle_message(&mut self, now: Instant, from: NodeId, message: Message) {
-        // Several messages have these fields: `ack` asks for an acknowledgement, `cause` identifies the background task
-        // that the message belongs to, and `step` numbers the messages within an exchange or a stream.
+        // Several messages have these fields: `request` is the ID of a client's request, `ack` asks for an
+        // acknowledgement, `cause` identifies the background task that the message belongs to, and `step` numbers the
+        // messages within an exchange or a stream.
         let replica = &mut self.replica;
         match message {
             Message::Write { request, key, dot, siblings } => {
@@ -186,9 +187,9 @@ impl Node {
                 replica.send(from, Message::WriteAck { request });
             }
             Message::WriteAck { request } => self.handle_write_ack(now, request, from),
-            Message::Read { request, key, digest } => {
+            Message::Read { request, key, digest: digest_only } => {
                 let siblings = replica.read(now, &key);
-                let answer = if digest {
+                let answer = if digest_only {
                     Message::DigestAnswer { request, digest: siblings.digest(replica.order) }
                 } else {
                     Message::ReadAnswer { request, siblings }

@@ -26,8 +26,8 @@ use crate::wars;
 /// The environment variable from which proptest takes its random seed. `.cargo/config.toml` gives it a fixed value.
 const PROPTEST_SEED_VARIABLE: &str = "PROPTEST_RNG_SEED";
 
-/// The environment variable that makes the viewer's random tests, which simulate a user, run a thousand cases each
-/// instead of a few.
+/// The environment variable that makes the random tests in `crates/viewer`, which simulate a user, run a thousand cases
+/// each instead of a few.
 const THOROUGH_VARIABLE: &str = "RINGSIDE_THOROUGH";
 
 /// The name of the cargo profile in which the tests are compiled.

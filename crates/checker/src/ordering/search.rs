@@ -25,7 +25,7 @@ struct Prefix<'search> {
     /// The unplaced steps whose predecessors are all placed. Each entry holds the time at which the step returned, and
     /// the step's index. The set is thus sorted by that time, and the search prefers the steps that returned earliest.
     ready: BTreeSet<(u32, usize)>,
-    /// For each value, the number of unplaced steps that are required and must read this value (see `unplaced_required`).
+    /// For each value, the number of unplaced steps that must read it and are required (see `unplaced_required`).
     unplaced_reads: Vec<u32>,
     /// For each value, the number of unplaced steps that write this value.
     unplaced_writes: Vec<u32>,

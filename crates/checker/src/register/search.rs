@@ -281,7 +281,7 @@ impl<'ops> Search<'ops> {
             && (self.ops[op_index].is_certain() || self.remaining.is_observed(written))
     }
 
-    /// Whether an operation is a successful write that replaces one unobserved value with another unobserved value.
+    /// Whether an operation is a certain write that replaces one unobserved value with another unobserved value.
     fn is_unobserved_write(&self, op: RegisterOp) -> bool {
         let is_unobserved = |value: ValueId| !self.remaining.is_observed(value);
         match op.effect {

@@ -64,9 +64,9 @@ impl ModelSetup {
         }
         // Round the skews to whole milliseconds. Otherwise a drifting clock would give a different setup in every
         // frame.
-        let round_up_to_whole_ms = |us: i64| us.signum() * (us.abs() + 999) / 1_000 * 1_000;
+        let round_away_from_zero = |us: i64| us.signum() * (us.abs() + 999) / 1_000 * 1_000;
         let skews: Vec<i64> =
-            frame.nodes.iter().map(|node| round_up_to_whole_ms(node.skew_us)).collect();
+            frame.nodes.iter().map(|node| round_away_from_zero(node.skew_us)).collect();
         Self::new(quorum, &frame.settings, &skews)
     }
 
@@ -89,6 +89,7 @@ impl ModelSetup {
         let cluster = Cluster {
             nodes: scenario_cluster.nodes,
             tokens: scenario_cluster.tokens.clone(),
+            // These are equal ranges of the ring, not network partitions.
             partitions: scenario_cluster.partitions,
             clocks: driftless_clocks
                 // Keep only the skewed clocks of cluster members. A node with a `person` is not a member: it is a

@@ -131,7 +131,8 @@ pub enum Command {
         /// The time from each step to the next.
         every: Duration,
     },
-    /// Set the rate of random faults, from 0 to 1 per second. A rate of 0 also ends the active random faults.
+    /// Set the intensity of random faults, from 0 to 1 (about one fault a second). Zero also ends the active random
+    /// faults.
     Chaos(f64),
     /// Set the skew and drift of a node's wall clock.
     Clock(Clock),
@@ -440,8 +441,8 @@ impl Command {
             Self::Reordering(share) => {
                 text!("reorder {share:.1}% of messages", share = share * 100.0)
             }
-            Self::Chaos(fault_rate) if *fault_rate > 0.0 => {
-                text!("set chaos to {dial}", dial = number(&fault_rate.to_string()))
+            Self::Chaos(intensity) if *intensity > 0.0 => {
+                text!("set chaos to {dial}", dial = number(&intensity.to_string()))
             }
             Self::Chaos(_) => text!("end chaos").to_owned(),
             Self::Crash(node) => text!("crash {node}"),

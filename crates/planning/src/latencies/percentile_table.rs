@@ -105,7 +105,7 @@ fn is_wide(headers: &[String]) -> bool {
     headers
         .iter()
         .filter_map(|name| percentile_in_name(name))
-        .filter(|percentile| percentile.0 > 0.0 && percentile.0 < 1.0)
+        .filter(|(quantile, _)| *quantile > 0.0 && *quantile < 1.0)
         .count()
         > 1
 }

@@ -170,7 +170,7 @@ impl ExportedTarget {
         let proxy = store.and_then(|store| store.proxy_sli(indicator));
         let sli_with_limit =
             |limit| proxy.clone().unwrap_or_else(|| Sli::from_template(indicator, limit));
-        // `rule.above` is the limit above which the alert is raised.
+        // `rule.above` is the limit above which the alert is raised. `slo_target.target` is the target's own limit.
         let condition = |rule: AlertRule, severity| AlertCondition {
             severity,
             sli: sli_with_limit(rule.above),
@@ -192,6 +192,7 @@ impl ExportedTarget {
             && warning.lasting == page.lasting;
         let conditions =
             if store.is_some() && has_equal_conditions { vec![page] } else { vec![warning, page] };
+        // `look_at` is the runbook: the things to check first after an alert.
         let runbook_texts = slo_target
             .look_at
             .iter()

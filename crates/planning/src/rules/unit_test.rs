@@ -44,7 +44,7 @@ pub struct RulesTest {
     /// The replay of the run.
     lab: Lab,
     plan: RulesPlan,
-    /// The histogram bucket limits for staleness age, and for convergence time.
+    /// The limits (upper bounds) of the histogram buckets for staleness age, and for convergence time.
     bucket_limits_ms: [Vec<f64>; 2],
     /// The length of the run in whole seconds.
     duration_s: u64,

@@ -243,6 +243,7 @@ impl Prediction {
         };
         // For each k, report the probability that a read returns one of the last k versions. The formula assumes plain
         // R and W, so nothing is reported if a consistency level counts answers by data centre.
+        // `k_staleness` returns the opposite probability: that a read misses all k versions.
         let k_staleness_for = |k| KStaleness { k, within: 1.0 - k_staleness(n, r, w, k) };
         let k_values = if self.wars.counts_by_data_centre() { &[][..] } else { &[1, 2, 3, 5, 10] };
         PredictionReport {

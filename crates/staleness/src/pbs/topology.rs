@@ -88,7 +88,8 @@ struct KeyLayout {
 }
 
 impl KeyLayout {
-    /// Prepares a layout. `node_regions` has the region number of each node, and must list at least N nodes.
+    /// Prepares a layout. `node_regions` has the region number of each node, and must list at least N nodes. `wars` has
+    /// the settings of the prediction.
     fn new(node_regions: &[u16], cumulative_share: f64, wars: &Wars) -> Self {
         let n = usize::from(wars.n());
         let replica_regions = &node_regions[..n];
@@ -155,6 +156,7 @@ impl Topology {
         });
         let layouts = layouts.collect();
         let candidate_count = wars.coordinator().candidate_count(n);
+        // `needed` lists the read first, whereas the other pairs in this file list the write first.
         let [is_read_local, is_write_local] = wars.needed().map(Needed::is_local);
         // If the write and the read come from the same region and either needs a local replica, then both coordinators
         // must be in a region that has a replica.

@@ -70,8 +70,8 @@ const fn bin_of(us: u64) -> usize {
 
 /// Returns the midpoint of a bin, in microseconds.
 const fn midpoint_us(bin: usize) -> u64 {
-    // Undo `bin_of`: restore the shift and the leading bits, which give the bin's lower bound. Then add half of the
-    // bin's width, which is `1 << shift`.
+    // Undo `bin_of`: restore the shift and the leading bits, which give the bin's lower bound. The bin is
+    // `1 << shift` wide, so add half of that.
     let shift = (bin / BINS_PER_OCTAVE).saturating_sub(1);
     let leading_bits = (bin - shift * BINS_PER_OCTAVE) as u64;
     (leading_bits << shift) + ((1 << shift) >> 1)

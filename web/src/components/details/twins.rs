@@ -101,6 +101,7 @@ fn comparison_selects(runtime: &Runtime, twins: &TwinsFrame, position: &Timeline
     let mut comparison_options: Vec<_> = settings
         .map(|setting| option(setting.display_name().to_owned(), CompareWith::Setting(*setting)))
         .collect();
+    // Each branch of the timeline is a run, and `short` returns its name, such as "Run 2".
     let branches =
         position.runs.iter().enumerate().filter(|(index, _)| *index != position.shown_run);
     comparison_options
@@ -201,6 +202,7 @@ fn describe_missing_prerequisite(twins: &TwinsFrame, setting: TwinSetting) -> St
         _ => return String::new(),
     };
     let Some([_, twin]) = &twins.runs else { return String::new() };
+    // `centres_guarantee` says how reads and writes overlap across data centres, if there are any.
     let mut unmet =
         unmet_dependencies(&twin.frame.settings, twin.frame.quorum, twin.frame.centres_guarantee)
             .into_iter();

@@ -114,6 +114,7 @@ pub(super) fn RingDrawing(props: &RingDrawingProps) -> Html {
             }
             <g>{ for nodes.iter().filter_map(render_node) }</g>
             <g>{ for (0..arrangement.seats.len()).map(|seat| client(arrangement, seat, ring.answer.as_ref(), props.person)) }</g>
+            // With `is-right`, a text extends to the right of its position.
             <g class="is-right">{ for link_labels.iter().zip(0..).map(link_label) }</g>
             if let Some(key) = key_name {
                 <g class="is-right key-name">

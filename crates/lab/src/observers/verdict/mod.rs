@@ -50,7 +50,7 @@ const MAX_KEYS: usize = 20_000;
 pub(crate) struct Histories {
     /// The index of each key in `key_states`. Records refer to their key by this index.
     key_indices: HashTable<Key, u32>,
-    /// The counters of each key's history, by the key's index.
+    /// The size and the first violations of each key's history, by the key's index.
     key_states: Vec<KeyState>,
     /// Whether some keys have no history, because there were too many keys.
     has_skipped_keys: bool,

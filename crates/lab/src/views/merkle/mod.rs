@@ -155,15 +155,16 @@ pub fn exchange(
     requested_range: Option<usize>,
 ) -> Option<ExchangeFrame> {
     let record = lab.observers.exchanges.find(exchange)?;
-    let setup = &record.header;
+    // The header has what was known when the exchange began: its ends, ranges and depth.
+    let header = &record.header;
     // The bucket sizes are normally recorded when an exchange begins. If that was skipped because it was too
     // expensive, measure them now.
-    let (bucket_sizes, measured_at) = match &setup.bucket_sizes {
+    let (bucket_sizes, measured_at) = match &header.bucket_sizes {
         Some(bucket_sizes) => (bucket_sizes.clone(), record.began_at),
-        None => (bucket_sizes(lab, setup.ends, &setup.ranges, setup.depth), lab.now()),
+        None => (bucket_sizes(lab, header.ends, &header.ranges, header.depth), lab.now()),
     };
     let keys = differing_keys(lab, record);
-    let ranges = setup.ranges.iter().enumerate().map(|(index, range)| {
+    let ranges = header.ranges.iter().enumerate().map(|(index, range)| {
         // `compared` maps the number of each compared tree node to its hashes at both ends. Number 1 is the root.
         let roots_differ = record.compared(*range).get(&1).map(|[a, b]| a != b);
         range_summary(*range, index, &bucket_sizes, roots_differ, &keys)
@@ -171,12 +172,12 @@ pub fn exchange(
     let ranges: Vec<RangeSummary> = ranges.collect();
     let selected = select_range(&ranges, requested_range);
     let trees = selected.map(|index| {
-        let compared = record.compared(setup.ranges[index]);
+        let compared = record.compared(header.ranges[index]);
         let selected_bucket_sizes = [&bucket_sizes[0][index][..], &bucket_sizes[1][index][..]];
-        let current_trees = trees_at(lab, setup.ends, setup.ranges[index], setup.depth);
+        let current_trees = trees_at(lab, header.ends, header.ranges[index], header.depth);
         TreesFrame::new(
             index,
-            setup.depth,
+            header.depth,
             &compared,
             selected_bucket_sizes,
             [&current_trees[0], &current_trees[1]],
@@ -184,8 +185,8 @@ pub fn exchange(
     });
     Some(ExchangeFrame {
         summary: Some(exchange_summary(record)),
-        ends: setup.ends,
-        depth: setup.depth,
+        ends: header.ends,
+        depth: header.depth,
         trees,
         ranges,
         messages: exchange_messages(record),
@@ -260,23 +261,23 @@ fn bytes_frame(sent: u64, bucket_sizes: &BucketSizesByEnd, measured_at: Instant)
 }
 
 fn differing_keys(lab: &Lab, record: &ExchangeRecord) -> Vec<DifferingKeyFrame> {
-    let setup = &record.header;
+    let header = &record.header;
     let keys = record.differing_keys.iter().filter_map(|differing_key| {
         let position = differing_key.key.position();
-        let range_index = setup.ranges.iter().position(|range| range.contains(position))?;
+        let range_index = header.ranges.iter().position(|range| range.contains(position))?;
         let mut held = [0, 1].map(|end| version_frames(&differing_key.versions[end]));
         // `held` starts with the versions of the node that found the difference, `differing_key.by`. The frame
         // must start with the initiator's versions.
-        if differing_key.by != setup.ends[0] {
+        if differing_key.by != header.ends[0] {
             held.swap(0, 1);
         }
         Some(DifferingKeyFrame {
             key: differing_key.key.name().to_owned(),
             range_index,
-            leaf: Tree::new(setup.ranges[range_index], setup.depth).leaf_at(position),
+            leaf: Tree::new(header.ranges[range_index], header.depth).leaf_at(position),
             at: differing_key.at,
             held_when_compared: held,
-            held_now: held_at(lab, setup.ends, &differing_key.key),
+            held_now: held_at(lab, header.ends, &differing_key.key),
             deliveries: differing_key.transfers.clone(),
         })
     });

@@ -267,6 +267,7 @@ impl<'text> LogReader<'text> {
             Some(STRESS_COMMENT) => {
                 self.options.resolve_unit_or(Unit::Nanoseconds, unscaled.as_ref())
             }
+            // The only other program is jHiccup.
             Some(_) => self.options.resolve_unit_or(Unit::Nanoseconds, None),
             None => self.options.resolve_unit(None, unscaled.as_ref()),
         }?;
