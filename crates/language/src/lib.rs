@@ -134,7 +134,7 @@ pub fn fill(english: &str, translation: &str, values: &[&dyn Display]) -> String
             positional_count += 1;
             placeholder_names(english)
                 .enumerate()
-                .filter(|(_, name)| name.is_empty())
+                .filter(|(_, english_name)| english_name.is_empty())
                 .nth(positional_count - 1)
                 .map(|(index, _)| index)
         } else {

@@ -27,7 +27,7 @@ use crate::register::limits::SearchBudget;
 /// reported to the user as a [`Precedence`].
 pub(super) struct Constraints<'problem> {
     pub(super) problem: &'problem Problem,
-    /// For each step, the write that it read from, if that is known.
+    /// For each step, the write that it read from, if that is known or the caller has guessed it.
     sources: &'problem [Option<Source>],
     /// The process whose reads must return the latest write, or `None` if this applies to all processes.
     checked_process: Option<u64>,

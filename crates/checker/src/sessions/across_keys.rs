@@ -118,11 +118,11 @@ impl<'keys, K: Display + Clone> AcrossKeysChecker<'keys, K> {
         sort_by_key(&mut read_events, |(position, ..)| *position);
         // For each reading session and each writing session, the latest writes that the reader has seen, on up to two
         // different keys. Two are enough: whichever key is read next, one of the two writes is on a different key.
-        let mut seen_by_reader: BTreeMap<u64, BTreeMap<u64, Vec<SeenWrite>>> = BTreeMap::new();
+        let mut seen_per_reader: BTreeMap<u64, BTreeMap<u64, Vec<SeenWrite>>> = BTreeMap::new();
         for (position, key_index, op) in read_events {
-            let seen_by_writer = seen_by_reader.entry(op.process).or_default();
+            let seen_per_writer = seen_per_reader.entry(op.process).or_default();
             if position == op.invoked {
-                let writes_on_other_keys = seen_by_writer
+                let writes_on_other_keys = seen_per_writer
                     .values()
                     .flatten()
                     .filter(|seen_write| seen_write.key_index != key_index);
@@ -142,7 +142,7 @@ impl<'keys, K: Display + Clone> AcrossKeysChecker<'keys, K> {
             }
             let write = op.read.and_then(|version| self.writes_by_version[key_index].get(&version));
             if let Some(&write) = write.filter(|write| write.process != op.process) {
-                let seen_writes = seen_by_writer.entry(write.process).or_default();
+                let seen_writes = seen_per_writer.entry(write.process).or_default();
                 seen_writes.push(SeenWrite { key_index, write, read: op.id });
                 // Keep the newest write, and the newest write on any other key.
                 sort_by_key(seen_writes, |seen_write| std::cmp::Reverse(seen_write.write.invoked));

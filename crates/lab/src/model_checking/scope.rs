@@ -212,6 +212,7 @@ fn describe_omissions(setup: &ModelSetup, script: &Script, question: Question) -
         ),
         (setup.is_sloppy(), text!("a partition that begins or heals between the operations")),
         (
+            // `is_sloppy` also requires gossip.
             store.quorum.sloppy && !setup.is_sloppy(),
             text!("the sloppy quorum, which has no effect without gossip"),
         ),

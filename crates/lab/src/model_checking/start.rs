@@ -72,6 +72,7 @@ impl StartState {
     pub(super) fn all(setup: &ModelSetup, script: &Script) -> Result<Vec<Self>, ModelCheckError> {
         let baseline = Self::baseline(setup, script)?;
         let mut starts = vec![baseline.clone()];
+        // `uses_scenario_nodes` means that the search uses a scenario's nodes, and not just as many nodes as it needs.
         if setup.has_skew() && setup.uses_scenario_nodes {
             // If the time between writes exceeds the skew, the skew has no effect. That is the same as having no skew.
             let mut exact_clocks = baseline.clone();
@@ -287,6 +288,7 @@ impl StartState {
             ];
             for (client, operation, value) in operations {
                 lab.command(script.command(client, operation, value, self.initial_writer()))?;
+                // Allow enough message delays for the operation to end.
                 wait(&mut lab, 8 * self.message_delay().as_us());
             }
         }

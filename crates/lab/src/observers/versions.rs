@@ -97,8 +97,8 @@ impl EventLog {
 
 /// The recent history of the versions of all keys.
 ///
-/// Each key that the user has sent requests for has its own log, so that a fast workload cannot push that key's events
-/// out of the history.
+/// The latest keys that the user has sent requests for each have their own log, so that a fast workload cannot push
+/// their events out of the history.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct VersionLogs {
     shared_log: EventLog,

@@ -21,6 +21,7 @@ impl Run {
     pub(crate) fn execute(&mut self, command: &Command) -> Result<Option<RequestId>, CommandError> {
         let cluster = &mut self.cluster;
         match command {
+            // `Ask` is a read or write by a person, a named client such as Ann.
             Command::Put { .. }
             | Command::Get { .. }
             | Command::Delete { .. }
@@ -32,6 +33,7 @@ impl Run {
                     .start_request(&last_request.ok_or(CommandError::NothingToRetry(*person))?)
                     .map(Some);
             }
+            // Gives the key a starting value on all its replicas.
             Command::Preload { key, value } => {
                 _ = cluster.preload(&cluster.key(key), Value::new(value))?;
             }
@@ -40,12 +42,12 @@ impl Run {
             // After `HoldHints`, nodes deliver their hints only on `DeliverHints`.
             Command::HoldHints => cluster.hold_hints(),
             Command::DeliverHints => cluster.deliver_hints(),
+            // Begins one anti-entropy exchange between the two nodes.
             Command::Sync(node, peer) => cluster.sync(*node, *peer)?,
             // These commands only ask for output. They do not change the cluster.
             Command::Show(_) | Command::ShowClocks(_) => {}
             // Both commands let clients learn of the key's versions without a read, so that their next writes replace
-            // those versions. `Inform` tells one of the user's clients. `InformPeople` tells every person, that is, every
-            // named client such as Ann.
+            // those versions. `Inform` tells one of the user's clients. `InformPeople` tells every person.
             Command::Inform { key, through } => cluster.inform(&cluster.key(key), *through)?,
             Command::InformPeople { key } => cluster.inform_people(&cluster.key(key)),
             Command::Quorum { n, r, w } => {

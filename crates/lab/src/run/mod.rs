@@ -254,6 +254,7 @@ impl Run {
 
     /// Records that a command was refused, both in the journal and in the schedule's list of refusals.
     fn record_refusal(&mut self, command: &Command, error: &CommandError) {
+        // The journal gets the error in English, and the list gets it in the user's language.
         self.cluster.note_refusal(&self.journal_translations.record(|| error.to_string()));
         let reason = error.to_string();
         let at = self.now();

@@ -190,6 +190,7 @@ pub(crate) fn check_settings(settings: &Settings) -> CheckResult {
 
 impl Clock {
     pub(crate) fn check(&self, node_count: u16) -> CheckResult {
+        // The clock may belong to a person, a named client such as Ann, who has a hidden node.
         check_node_or_person("node", self.node, node_count)?;
         check_max_duration("skew", Duration::from_us(self.skew.0.unsigned_abs()))?;
         check_range("drift_ppm", self.drift_ppm, -MAX_DRIFT_PPM..=MAX_DRIFT_PPM)

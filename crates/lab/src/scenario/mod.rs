@@ -189,7 +189,8 @@ pub struct Network {
     pub loss: f64,
     /// The share of messages between nodes that arrive twice, from 0 to 1.
     pub duplication: f64,
-    /// The share of messages between nodes that are delayed twice, so that later messages overtake them, from 0 to 1.
+    /// The share of messages between nodes that get an extra delay, so that later messages can overtake them, from 0
+    /// to 1.
     pub reordering: f64,
     /// The network links that have their own latency model or loss rate.
     pub links: Vec<Link>,

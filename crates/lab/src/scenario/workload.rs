@@ -183,7 +183,7 @@ const fn is_on_by_default() -> bool {
     true
 }
 
-/// Whether a share is zero. It takes a reference because serde requires that.
+/// Whether a share is zero.
 #[allow(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
 fn is_zero(share: &f64) -> bool {
     *share == 0.0

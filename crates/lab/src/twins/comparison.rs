@@ -66,10 +66,10 @@ struct EndedOperation {
     finding: Option<Finding>,
 }
 
-/// A summary of how two runs differ in the operations that both have answered.
+/// A summary of how two runs differ in the operations that have ended in both.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct ComparisonSummary {
-    /// The number of operations that both runs have answered.
+    /// The number of operations that have ended in both runs.
     pub compared: u64,
     /// The number of operations that got different answers.
     pub different: u64,
@@ -79,7 +79,7 @@ pub struct ComparisonSummary {
     pub first_answer_difference: Option<Difference>,
 }
 
-/// The operations that one run has answered and the other has not.
+/// The operations that have ended in one run but not in the other.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct UnpairedCounts {
     /// The number of these operations that are still in progress in the other run.

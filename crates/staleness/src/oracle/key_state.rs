@@ -5,7 +5,7 @@
 //!   `S::branches` counts the siblings among these versions.
 //! - The *intended replicas* are the N nodes that should store the key. A *slot* is an index into `KeyState::holders`.
 //! - An acknowledged write is *pending* until all intended replicas have it. It has then *converged*. Pending writes
-//!   are kept in *chains*, in which each write replaces the previous write.
+//!   are kept in *chains*, in which each write replaces the previous write. A replica has a *prefix* of each chain.
 //! - The *frontier* is the set of acknowledged writes that no other acknowledged write replaces. An intended replica
 //!   *diverges* while it lacks a write of the frontier. The *backlog* counts the divergent replicas of all keys.
 //! - A value *vanishes* when it is deleted or expires. From then on, an empty replica counts as having the write of
@@ -225,6 +225,7 @@ impl<S: StoreModel> KeyState<S> {
             return;
         }
         let chain_index = self.find_or_start_chain(versions, ledger);
+        // This slot is a position in the ledger's list of pending writes, not an index into `holders`.
         let pending_list_slot = ledger.track_pending(PendingEntry {
             key_index: self.key_index,
             number: write_number,

@@ -3,6 +3,7 @@
 //! A *version set* (`S::Copy`) is what one node holds of a key. `contains` tests whether the set has the write's own
 //! version. `S::has` is also true if, by the store's clocks, the set has a version that replaces the write. The clocks
 //! can be wrong, so this module checks them against [`Causality`], a graph of what each client really received.
+//! *Closing* a write allows the graph to forget it.
 //!
 //! [`WriteOrder`] is the rule by which the store may replace a write. With `WriteOrder::Causal`, concurrent writes must
 //! stay as siblings. A write with this order is *guarded*, which means that it is checked after every change. It is

@@ -95,7 +95,7 @@ pub struct Wars {
     reads_to: ReadsTo,
     coordinator: Coordinator,
     through: Through,
-    /// Whether the requests of a read arrive in the order in which they were sent.
+    /// Whether a read reaches its replicas in the order in which the coordinator asked them.
     #[serde(rename = "in_order")]
     reads_arrive_in_order: bool,
     clients: Clients,
@@ -250,7 +250,7 @@ impl Wars {
         self.through
     }
 
-    /// Whether the requests of a read arrive in the order in which they were sent.
+    /// Whether a read reaches its replicas in the order in which the coordinator asked them.
     pub(super) const fn reads_arrive_in_order(&self) -> bool {
         self.reads_arrive_in_order
     }

@@ -195,14 +195,14 @@ impl SloWatch {
         let part_count = self.part_layout.count;
         let is_full = self.closed_parts.len() as u64 == part_count;
         is_full
-            && self.trackers.iter().zip(&self.window_totals.counts).all(|(tracker, counts)| {
+            && self.trackers.iter().zip(&self.window_totals.counts).all(|(tracker, totals)| {
                 let is_quiet =
                     tracker.total_parts_above == [0; RULE_COUNT] && tracker.counts.events == 0;
                 // All pending writes exceed every limit, and have done so for long enough to break any rule.
                 // `over_limit` has one count for the target value, followed by one for each rule's limit.
                 let is_stuck = tracker.counts.over_limit == [pending_count; 1 + RULE_COUNT]
                     && tracker.consecutive_parts_above.iter().all(|streak| *streak > part_count);
-                *counts == TargetCounts::default()
+                *totals == TargetCounts::default()
                     && (is_quiet || (tracker.meter.includes_pending_writes() && is_stuck))
             })
     }

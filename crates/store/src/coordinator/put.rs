@@ -111,11 +111,11 @@ impl Node {
         operation.tally = Tally::new(needed);
         operation.tally.ask(&asked);
         // A fallback outside its target's data centre does not count, because reads do not ask that fallback.
-        let counts_towards_quorum = |fallback: &Fallback| {
+        let is_counted = |fallback: &Fallback| {
             hints_count_towards_quorum
                 && self.config.are_in_same_centre(fallback.target, fallback.holder)
         };
-        for fallback in fallbacks.iter().filter(|fallback| counts_towards_quorum(fallback)) {
+        for fallback in fallbacks.iter().filter(|fallback| is_counted(fallback)) {
             operation.tally.ask(&[fallback.holder]);
         }
         if let Core::Put(put) = &mut operation.core {
@@ -199,7 +199,7 @@ impl Node {
             unreachable!("only a put makes a version")
         };
         let request = *request;
-        // An update of a counter or a set already has its version.
+        // `put.operation` is the kind of write. An update of a counter or a set already has its version.
         if put.operation.is_update() {
             return put.to_write(request, key);
         }

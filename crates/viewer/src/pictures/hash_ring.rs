@@ -46,6 +46,7 @@ pub(super) fn draw(frame: &HashRingFrame, snapshot: &Snapshot, size: Size) -> Sc
     let nodes = count!(snapshot.grouped_nodes.len() as u64, "# node", "# nodes");
     let ranges = count!(frame.ranges.len() as u64, "# range", "# ranges");
     scene.describe(&text!("A hash ring of {nodes} with {ranges}."));
+    // `frame` holds this view's own data, and `snapshot.frame` holds the cluster and the selected key.
     let key = snapshot.frame.key.as_ref();
     // The ranges to highlight, and the nodes to draw large: the node that joins or leaves, or else the key's replicas.
     let (highlighted_ranges, large_nodes): (Vec<Range>, Vec<NodeId>) = match (&frame.handover, key)
@@ -170,6 +171,7 @@ fn lay_out_nodes(
         // The layout draws its `holders` large, with a radius of up to `HOLDER_RADIUS`.
         holders: large_nodes,
         is_partitioned: !snapshot.sides.is_empty(),
+        // The line that the user drew to partition the nodes, if any.
         drawn_line: snapshot.drawn_line,
     };
     let mut node_ring =

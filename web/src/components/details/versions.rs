@@ -34,7 +34,7 @@ pub(super) fn details(runtime: &Runtime, frame: &VersionsFrame) -> Html {
 }
 
 /// Renders the details panel for a counter or a set: a table with the full state that each replica holds, followed by
-/// the result of merging these states.
+/// the result of merging these states, and the *true value* that results from all acknowledged updates.
 pub(super) fn state_details(frame: &StatesFrame) -> Html {
     let to_table_row = |row: &StatesRow| {
         let cells = frame
@@ -78,12 +78,8 @@ fn version_row(lineage: &Lineage, index: usize) -> Vec<String> {
             ));
         }
     }
-    let writer_and_time = version.writer.map(|writer_and_time| {
-        format!(
-            "{}, {}",
-            format::client_name(writer_and_time.client),
-            format::moment(writer_and_time.at)
-        )
+    let writer_and_time = version.writer.map(|writer| {
+        format!("{}, {}", format::client_name(writer.client), format::moment(writer.at))
     });
     let outcome = match version.outcome {
         _ if version.expired => text!("expired"),

@@ -150,6 +150,7 @@ impl MetricsObserver {
 
     /// Counts the read-modify-writes, and records an anomaly for each lost update.
     fn observe_updates(&mut self, entry: &Entry) {
+        // `has_one_version` means that the store keeps no siblings, so one of two concurrent writes is lost.
         let lost_update =
             self.update_meter.observe(&entry.kind, self.oracle_rules.has_one_version());
         if let Some(LostUpdate { lost, by }) = lost_update {
