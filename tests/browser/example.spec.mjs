@@ -81,3 +81,22 @@ test('on a phone, a history is typed and decided', async ({ page }) => {
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(390);
   expect(await violations(page)).toEqual([]);
 });
+
+test('a saved picture shows a hidden answer only if the user says so', async ({ page }) => {
+  const ringside = await openEditor(page);
+  await area(page).fill(TEXT);
+  const save = async (withAnswers) => {
+    await expect(ringside.sentence).toContainText('What is the answer?');
+    await ringside.click('Save picture');
+    if (withAnswers) {
+      await ringside.switch('Show hidden answers').click();
+      await runUntilText(ringside.picture, /Tom reads/);
+    }
+    expect(await violations(page)).toEqual([]);
+    const download = page.waitForEvent('download');
+    await ringside.click('Save as SVG');
+    return readFileSync(await (await download).path(), 'utf8');
+  };
+  expect(await save(true)).not.toContain('answer hidden');
+  expect(await save(false)).toContain('answer hidden');
+});

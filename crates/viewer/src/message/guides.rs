@@ -66,6 +66,8 @@ pub enum ExampleMessage {
     ApplyCorrection,
     /// Chooses the consistency model whose verdict is shown for a textbook history.
     ShowModel(Model),
+    /// Shows (`true`) the hidden answers so that a picture can be saved with them, or hides them again.
+    ShowAllAnswers(bool),
     /// Begins (`true`) or ends the presentation, in which a teacher steps through the lines on a projector.
     Present(bool),
     /// Reveals the hidden answer if there is one, and otherwise goes to the next line.

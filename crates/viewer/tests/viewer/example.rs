@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use ringside_teaching::example::STARTERS;
 use ringside_viewer::ViewFrame;
-use ringside_viewer::features::example::{ExampleFrame, ExampleMessage};
+use ringside_viewer::features::example::{ExampleFrame, ExampleMessage, OpenQuestions};
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::view::ViewKind;
 
@@ -150,4 +150,23 @@ fn every_view_and_panel_shows_every_line_and_the_run_goes_on_by_hand() {
         assert!(tab.model().snapshot.example.is_none(), "the answers would no longer be true");
         tab.outcome();
     }
+}
+
+#[test]
+fn hidden_answers_are_shown_for_a_picture_and_then_hidden_again() {
+    let mut tab = typed(TEXT);
+    let question = tab.caption();
+    assert_eq!(editor(&tab).open_questions, OpenQuestions::AnswersHidden);
+    tab.send(ExampleMessage::ShowAllAnswers(true));
+    assert!(editor(&tab).answers.iter().all(|answer| answer.text != "hidden"));
+    assert_ne!(tab.caption(), question);
+    tab.send(ExampleMessage::ShowAllAnswers(false));
+    assert_eq!(tab.caption(), question);
+    assert!(editor(&tab).is_answer_hidden);
+    tab.send(ExampleMessage::MoveTo(3));
+    assert_eq!(
+        editor(&tab).open_questions,
+        OpenQuestions::None,
+        "the question is not in the picture yet"
+    );
 }

@@ -1,6 +1,7 @@
 //! The editor of typed examples, which takes the place of the cards beside the picture.
 
 mod panel;
+mod save_picture;
 mod text;
 
 pub(crate) use panel::example_panel;

@@ -7,9 +7,9 @@ use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::{Message, ViewModel, format};
 use yew::prelude::*;
 
+use super::save_picture::SavePicture;
 use super::text::ExampleText;
 use crate::browser::styles;
-use crate::components::export::save_view;
 use crate::components::widgets::{Choice, Picture, Select, icon};
 use crate::runtime::Runtime;
 
@@ -122,7 +122,7 @@ fn buttons(runtime: &Runtime, frame: &ExampleFrame) -> Html {
         let mut buttons = vec![
             button(text!("Present"), sends(ExampleMessage::Present(true).into()), false),
             button(text!("Copy link"), sends(RunMessage::CopyLink.into()), false),
-            button(text!("Save picture"), runtime.callback(save_view), false),
+            html! { <SavePicture open_questions={frame.open_questions} /> },
         ];
         buttons.extend(
             frame.is_answer_hidden.then(|| button(next, sends(ExampleMessage::Next.into()), true)),

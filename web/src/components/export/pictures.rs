@@ -3,8 +3,10 @@
 use std::rc::Rc;
 
 use ringside_lab::Scenario;
+use ringside_lab::ring::Caption;
 use ringside_language::text;
 use ringside_viewer::ViewModel;
+use ringside_viewer::guide::ShownCaption;
 use ringside_viewer::state::notice::Notice;
 use ringside_viewer::state::view::ViewKind;
 use wasm_bindgen::JsCast;
@@ -105,7 +107,10 @@ fn save_picture(runtime: Runtime, element: &Element, as_png: bool, name: String)
 /// Returns the caption that is on the screen, and N, R and W.
 fn picture_texts(model: &ViewModel) -> PictureTexts {
     let snapshot = &model.snapshot;
-    let caption = snapshot.caption();
+    let Caption { headline, detail } = match &model.caption {
+        ShownCaption::Picture(caption) => caption.clone(),
+        other => Caption::new(other.to_string(), ""),
+    };
     let quorum = snapshot.frame.quorum;
     // A textbook history does not run on the store.
     let is_history = snapshot.example.as_ref().is_some_and(|example| example.model.is_some());
@@ -114,7 +119,7 @@ fn picture_texts(model: &ViewModel) -> PictureTexts {
     } else {
         format!("N = {}, R = {}, W = {}", quorum.n(), quorum.r(), quorum.w())
     };
-    PictureTexts { headline: caption.headline.clone(), detail: caption.detail.clone(), settings }
+    PictureTexts { headline, detail, settings }
 }
 
 /// An element of which there can be a picture.

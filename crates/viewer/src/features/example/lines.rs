@@ -11,7 +11,7 @@ use ringside_lab::{ClientId, Command, Duration, Instant, MessageKind, Operation,
 use ringside_language::text;
 use ringside_teaching::example::{Example, ExampleStep};
 
-use super::{ExampleFrame, LineAnswer};
+use super::{ExampleFrame, LineAnswer, OpenQuestions};
 use crate::environment::Deadline;
 use crate::features::Snapshot;
 use crate::format;
@@ -39,6 +39,8 @@ pub(super) struct LinePlayer {
     current_index: Option<usize>,
     /// The start times of the steps whose hidden answers have been revealed.
     revealed_starts: Vec<Instant>,
+    /// Whether all answers are shown for the moment, so that a picture can be saved with them.
+    shows_all_answers: bool,
     /// The time at which playback stops, if only one line is being played.
     stop_at: Option<Instant>,
     /// The real time of the previous animation frame, in milliseconds. It is `None` before the first frame of a playback.
@@ -68,6 +70,7 @@ impl LinePlayer {
             first_key,
             current_index: None,
             revealed_starts: Vec::new(),
+            shows_all_answers: false,
             stop_at: None,
             last_frame_ms: None,
         }
@@ -84,8 +87,13 @@ impl LinePlayer {
     }
 
     /// Whether the answers of the steps that begin at `start` are hidden. They are if any of these steps is a question
-    /// that has not been revealed.
+    /// that has not been revealed, unless all answers are shown.
     fn is_hidden(&self, start: Instant) -> bool {
+        !self.shows_all_answers && self.is_open_question(start)
+    }
+
+    /// Whether any of the steps that begin at `start` is a question that has not been revealed.
+    fn is_open_question(&self, start: Instant) -> bool {
         let mut simultaneous_steps = self.steps
             [self.steps.partition_point(|step| step.start < start)..]
             .iter()
@@ -110,6 +118,12 @@ impl LinePlayer {
         });
         seek(session, moment);
         self.update_selection(session, line);
+    }
+
+    /// Shows the answers of all questions at a line, or hides those again that have not been revealed.
+    pub(super) fn show_all_answers(&mut self, session: &mut Session, line: u32, is_on: bool) {
+        self.shows_all_answers = is_on;
+        self.move_to(session, line);
     }
 
     /// Tells the session which line, key and requests are shown.
@@ -340,6 +354,17 @@ impl LinePlayer {
             frame.answers.push(line_answer);
         }
         frame.is_answer_hidden = self.current_step().is_some_and(|step| self.is_hidden(step.start));
+        let shown_until = self.current_step().map(|step| step.start);
+        let has_open_questions = self
+            .steps
+            .iter()
+            .take_while(|step| Some(step.start) <= shown_until)
+            .any(|step| step.is_question && self.is_open_question(step.start));
+        frame.open_questions = match (has_open_questions, self.shows_all_answers) {
+            (false, _) => OpenQuestions::None,
+            (true, false) => OpenQuestions::AnswersHidden,
+            (true, true) => OpenQuestions::AnswersShown,
+        };
         let has_caption = frame.is_answer_hidden
             || matches!(session.layout.view, ViewKind::Messages | ViewKind::Ring);
         let caption = has_caption.then(|| self.caption(snapshot, frame.is_answer_hidden));

@@ -61,8 +61,21 @@ pub struct ExampleFrame {
     pub is_presenting: bool,
     /// Whether an answer is hidden so that the class can guess it.
     pub is_answer_hidden: bool,
+    /// What the picture shows of the questions that have not been revealed.
+    pub open_questions: OpenQuestions,
     /// Whether a draft is stored that differs from the text.
     pub has_other_draft: bool,
+}
+
+/// The state of the questions, up to the current line, whose answers have not been revealed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum OpenQuestions {
+    /// There are no such questions.
+    None,
+    /// Their answers are hidden.
+    AnswersHidden,
+    /// Their answers are shown for the moment, so that a picture can be saved with them.
+    AnswersShown,
 }
 
 /// The answer beside a line.
@@ -255,6 +268,14 @@ impl Editor {
         }
     }
 
+    fn show_all_answers(&mut self, session: &mut Session, is_on: bool) {
+        let line = session.guide.example().map_or(0, ExamplePosition::line);
+        if let Some(ParsedText { content: Content::Example(lines), .. }) = &mut self.last_valid_text
+        {
+            lines.show_all_answers(session, line, is_on);
+        }
+    }
+
     fn apply_correction(&mut self, session: &mut Session) {
         let Some(ExampleError { line, suggestion: Suggestion::Correction(corrected), .. }) =
             self.error.clone()
@@ -356,6 +377,7 @@ impl Feature for Editor {
                     history.show_model(model);
                 }
             }
+            ExampleMessage::ShowAllAnswers(is_on) => self.show_all_answers(session, is_on),
             ExampleMessage::Present(is_presenting) => self.set_presenting(session, is_presenting),
             ExampleMessage::Next => self.step(session, true),
             ExampleMessage::Previous => self.step(session, false),
@@ -422,6 +444,7 @@ impl Feature for Editor {
             error: self.error.clone(),
             is_presenting: position.is_presenting(),
             is_answer_hidden: false,
+            open_questions: OpenQuestions::None,
             has_other_draft: self.draft(session).is_some_and(|draft| *draft.text != *self.text),
         };
         match &parsed.content {
