@@ -19,11 +19,7 @@ const TITLE: &str = "run-title";
 pub(crate) fn bar(runtime: &Runtime, model: &ViewModel) -> Html {
     html! {
         <header class="bar">
-            <h1 aria-label="Ringside">
-                <button type="button" title={text!("Play the first run again")} onclick={runtime.send_callback(RunMessage::ReplayOpening)}>
-                    { "Ringside" }
-                </button>
-            </h1>
+            <h1 aria-label="Ringside"><span>{ "Ringside" }</span></h1>
             <button type="button" id={TITLE} class="bar-title" title={SidePanel::Run.title()}
                 onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(SidePanel::Run)))}>
                 { translated(&model.scenario.title) }

@@ -1,6 +1,7 @@
 //! The menu of the bar, and the one behind "More". The browser opens and closes them.
 
 use ringside_language::text;
+use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::features::second_window::WindowMessage;
 use ringside_viewer::features::url::UrlMessage;
 use ringside_viewer::state::language::Language;
@@ -71,6 +72,7 @@ pub(super) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
     let entries = html! {
         <div>
             { entry(text!("Save, open, embed \u{2026}"), LayoutMessage::ShowPanel(Some(SidePanel::Run)).into()) }
+            { entry(text!("Play the first run again"), RunMessage::ReplayOpening.into()) }
             { entry(text!("Second window"), WindowMessage::Open.into()) }
             if offline::is_possible() {
                 { self::entry(MAIN_MENU, text!("Keep for offline use"), runtime.callback(keep_offline)) }
