@@ -31,6 +31,9 @@ pub(crate) struct FlyingMessagesProps {
     /// The centre of the note beside a client, if a note is shown. Held messages keep clear of the note.
     #[prop_or_default]
     pub(crate) note: Option<Point>,
+    /// Whether the messages can only be watched, as in the second window.
+    #[prop_or_default]
+    pub(crate) is_read_only: bool,
 }
 
 /// The messages of one frame, and the subject of the open menu.
@@ -42,9 +45,8 @@ struct MessagesFrame {
 
 /// Each message on its way, with what it carries. A click holds a message and opens its menu.
 #[component]
-pub(crate) fn FlyingMessages(
-    FlyingMessagesProps { arrangement, playing, note }: &FlyingMessagesProps,
-) -> Html {
+pub(crate) fn FlyingMessages(props: &FlyingMessagesProps) -> Html {
+    let FlyingMessagesProps { arrangement, note, .. } = props;
     let runtime = use_runtime();
     let frame = use_state(MessagesFrame::default);
     use_effect_with((runtime.clone(), frame.setter()), |(runtime, setter)| {
@@ -62,7 +64,7 @@ pub(crate) fn FlyingMessages(
     html! {
         <>
             <svg class="ring-wires" viewBox={view_box()} aria-hidden="true">{ path("wire", wires) }</svg>
-            <div>{ for messages.iter().map(|placed| message(&runtime, placed, *playing, has_menu(placed))) }</div>
+            <div>{ for messages.iter().map(|placed| message(&runtime, placed, props, has_menu(placed))) }</div>
             if let Some(placed) = messages.iter().find(|placed| has_menu(placed)) {
                 { message_menu(&runtime, &placed.message.flight, placed.position) }
             }
@@ -87,7 +89,12 @@ impl Painter for Mover {
     }
 }
 
-fn message(runtime: &Runtime, placed: &PlacedMessage<'_>, playing: bool, has_menu: bool) -> Html {
+fn message(
+    runtime: &Runtime,
+    placed: &PlacedMessage<'_>,
+    props: &FlyingMessagesProps,
+    has_menu: bool,
+) -> Html {
     let flight = placed.message.flight;
     let id = flight.id;
     let is_held = flight.held.is_some();
@@ -132,7 +139,7 @@ fn message(runtime: &Runtime, placed: &PlacedMessage<'_>, playing: bool, has_men
     html! {
         <button key={id.0} type="button" class={classes!("over", "message", is_held.then_some("is-held"))} {style}
             aria-label={name.clone()} title={name} aria-expanded={has_menu.to_string()}
-            tabindex={(playing && !is_held).then_some("-1")} {onpointerdown}
+            tabindex={(props.playing && !is_held).then_some("-1")} disabled={props.is_read_only} {onpointerdown}
             onclick={runtime.send_callback(SelectionMessage::ToggleMessageMenu(id))}>{ face }</button>
     }
 }
