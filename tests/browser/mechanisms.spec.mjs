@@ -139,11 +139,11 @@ test('with gossip on, its messages are shown', async ({ page }) => {
   for (let step = 0; step < 40 && (await dots.count()) === 0; step += 1) await ringside.click('Step');
   await expect(dots.first()).toBeVisible();
   await ringside.look('Messages');
-  await ringside.click('Details');
+  await ringside.click('All messages');
   const family = ringside.button('gossip');
-  await expect(family).toHaveAttribute('aria-pressed', 'true');
-  await family.click();
   await expect(family).toHaveAttribute('aria-pressed', 'false');
+  await family.click();
+  await expect(family).toHaveAttribute('aria-pressed', 'true');
 });
 
 test('nodes show that they are paused or slow, or that their clock is wrong', async ({ page }) => {

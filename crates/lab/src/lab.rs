@@ -301,6 +301,13 @@ impl Lab {
         self.observers.interventions.iter()
     }
 
+    /// Whether an operation or a background task is still waiting for answers, or has messages in flight.
+    pub fn is_under_way(&self, request: RequestId) -> bool {
+        self.run.cluster.deadline(request).is_some()
+                // A held message stays where it is until a command releases it, so the pace ignores held messages.
+                || self.in_flight().any(|message| message.request == request && message.held.is_none())
+    }
+
     /// Lists the messages that are in flight or held, in no particular order.
     pub fn in_flight(&self) -> impl Iterator<Item = InFlight> {
         self.run.cluster.in_flight()

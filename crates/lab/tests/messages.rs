@@ -1,7 +1,6 @@
 //! Sequences of messages, compared with what the simulator carries.
 
 use ringside_lab::messages::{Page, PagePosition, page_of, related_operations};
-use ringside_lab::pace::is_under_way;
 use ringside_lab::timeline::Timeline;
 use ringside_lab::{
     Anomaly, BuiltIn, Contents, EntryKind, Focus, Instant, Lab, MessageKind, Operation, RequestId,
@@ -41,7 +40,7 @@ fn a_sequence_foresees_each_message_with_its_contents() {
             let digest = timeline.lab().digest();
             let foreseen = timeline.messages(&[request]);
             assert_eq!(timeline.lab().digest(), digest, "the run does not move");
-            while is_under_way(timeline.lab(), request) {
+            while timeline.lab().is_under_way(request) {
                 let flights = timeline.lab().cluster().in_flight_with_contents(None);
                 for (flight, contents, _) in
                     flights.filter(|(flight, ..)| flight.request == request)

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use ringside_lab::pace::Attention;
-use ringside_lab::pace::is_under_way;
 use ringside_lab::pace::pace;
 use ringside_lab::story::{Story, TimedStory, Trigger, View};
 use ringside_lab::{BuiltIn, Command, InFlight, Instant, Lab, MessageId, Scenario};
@@ -142,8 +141,8 @@ fn the_pace_slows_down_for_an_operation_and_passes_over_idle_times() {
     let stretch = pace(&lab, Attention::Operation(request));
     assert!((stretch.us_per_ms - 3.0).abs() < 1e-9 && !stretch.is_skipping, "{stretch:?}");
     assert_eq!(stretch.until, Instant::from_us(3_000));
-    assert!(is_under_way(&lab, request));
+    assert!(lab.is_under_way(request));
     lab.advance_to(Instant::from_us(5_000_000));
-    assert!(!is_under_way(&lab, request));
+    assert!(!lab.is_under_way(request));
     assert!(pace(&lab, Attention::Operation(request)).us_per_ms >= 1_000.0);
 }

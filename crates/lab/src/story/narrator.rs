@@ -11,7 +11,6 @@ use ringside_store::Instant;
 use super::View;
 use super::timing::{TimedStep, TimedStory};
 use crate::lab::Lab;
-use crate::story::pace::is_under_way;
 use crate::story::pace::pace;
 use crate::story::pace::{Attention, Stretch, TimeConverter};
 
@@ -144,7 +143,7 @@ fn reading_ms(caption: &str) -> f64 {
 /// Returns how to advance the run just after a step was shown. The run first plays the step's operation to its end,
 /// and then continues slowly or pauses until the caption has been read. Returns `None` once both are done.
 fn stretch_after_step(shown_step: &TimedStep, is_caption_read: bool, lab: &Lab) -> Option<Stretch> {
-    let running_request = shown_step.request.filter(|request| is_under_way(lab, *request));
+    let running_request = shown_step.request.filter(|request| lab.is_under_way(*request));
     match running_request {
         Some(request) => Some(pace(lab, Attention::Operation(request))),
         None if is_caption_read => None,

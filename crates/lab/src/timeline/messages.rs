@@ -5,7 +5,6 @@ use ringside_store::{Duration, Event, RequestId};
 
 use super::Timeline;
 use crate::lab::Lab;
-use crate::story::pace;
 use crate::views::messages::{MessagesData, build};
 
 /// The maximum number of journal entries that a copy of the run writes while it looks for the end of the operations.
@@ -72,7 +71,7 @@ impl Timeline {
     fn foresee(&mut self, mut tasks: Vec<Vec<Entry>>, start: u64, least_end: u64) -> MessagesData {
         let ids: Vec<RequestId> =
             tasks.iter().filter_map(|entries| entries[0].kind.task()).collect();
-        let is_under_way = |lab: &Lab| ids.iter().any(|id| pace::is_under_way(lab, *id));
+        let is_under_way = |lab: &Lab| ids.iter().any(|id| lab.is_under_way(*id));
         let mut ahead = is_under_way(self.lab()).then(|| self.snapshot());
         if let Some(ahead) = &mut ahead {
             let stop = ahead.entries_written() + MAX_LOOKAHEAD_ENTRIES;

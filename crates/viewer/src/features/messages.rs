@@ -1,6 +1,8 @@
 //! The Messages view: the messages of the selected operation and of those that explain its result, the messages of a
 //! typed example, or one page of all messages of the run.
 
+pub use crate::message::AllMessagesMessage;
+
 use std::rc::Rc;
 
 use ringside_lab::answers::{KeyHoldings, holdings_of};
@@ -15,7 +17,6 @@ use ringside_language::text;
 use super::{Feature, Snapshot, ViewFrame};
 use crate::format;
 use crate::guide::ExamplePosition;
-use crate::message::AllMessagesMessage;
 use crate::session::{Change, Session};
 use crate::state::family::{Family, FamilySet};
 use crate::state::layout::SidePanel;

@@ -57,7 +57,7 @@ pub struct Snapshot {
     /// separate groups.
     pub sides: Vec<Vec<NodeId>>,
     /// Two points on the dividing line, if the user created the partition by drawing a line.
-    pub drawn_line: Option<[Point; 2]>,
+    pub dragged_partition_line: Option<[Point; 2]>,
     /// The command that the Partition button executes, or `None` if one side would be empty.
     pub partition_command: Option<Command>,
     /// The actions that the caption offers, the likeliest first.
@@ -166,7 +166,7 @@ impl Snapshot {
             overdue_key_counts: overdue_keys(lab),
             members: lab.members(),
             grouped_nodes: grouped_nodes(lab, &frame),
-            drawn_line: session.drawn_line(&sides),
+            dragged_partition_line: session.dragged_partition_line(&sides),
             sides,
             partition_command: session.partition_command(&frame),
             frame,

@@ -7,6 +7,8 @@ use ringside_lab::timeline::Timeline;
 use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Instant, NodeId, Quorum, RequestId};
 
+use crate::state::family::Family;
+
 /// An action in the Versions view.
 #[derive(Clone, Debug)]
 pub enum VersionsMessage {

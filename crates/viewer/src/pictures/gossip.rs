@@ -24,7 +24,7 @@ pub(super) fn draw(frame: &GossipFrame, snapshot: &Snapshot, lab: &Lab, size: Si
         grouped_nodes: &snapshot.grouped_nodes,
         holders: if members.len() > MANY_NODES { &[] } else { &members },
         is_partitioned,
-        drawn_line: snapshot.drawn_line,
+        dragged_partition_line: snapshot.dragged_partition_line,
     };
     let reach =
         (size.width.min(size.height) / 2.0 - if size.is_narrow() { 26.0 } else { 2.0 }).min(270.0);

@@ -172,7 +172,7 @@ fn lay_out_nodes(
         holders: large_nodes,
         is_partitioned: !snapshot.sides.is_empty(),
         // The line that the user drew to partition the nodes, if any.
-        drawn_line: snapshot.drawn_line,
+        dragged_partition_line: snapshot.dragged_partition_line,
     };
     let mut node_ring =
         InnerRing::new(arrangement_input, band.centre, band.radius - BAND_WIDTH / 2.0 - 4.0);

@@ -75,7 +75,7 @@ fn draw_ring(
         grouped_nodes: &run.grouped_nodes,
         holders: &holders,
         is_partitioned: run.is_partitioned,
-        drawn_line: None,
+        dragged_partition_line: None,
     };
     let mut ring = InnerRing::new(arrangement_input, centre, outer_radius);
     // A seat is the position of a client. During a partition, a seat may lie outside the ring. Shrink the ring until

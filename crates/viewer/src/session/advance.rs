@@ -8,7 +8,6 @@
 //! A *measurement* runs at full speed, without animation, to collect statistics. A *challenge* is the graded exercise
 //! of a lesson, and it has a time limit.
 
-use ringside_lab::pace;
 use ringside_lab::pace::next_change_before_rest;
 use ringside_lab::pace::{
     ExchangeWatcher, Follower, FollowerCue, Preview, SelectionMode, Stretch, Watcher,
@@ -265,9 +264,8 @@ impl Session {
             } else {
                 // The user has fixed the selection. Slow down only for the shown request, or else for a repair of the
                 // shown key.
-                let shown_request = self
-                    .shown_operation()
-                    .filter(|request| pace::is_under_way(self.lab(), *request));
+                let shown_request =
+                    self.shown_operation().filter(|request| self.lab().is_under_way(*request));
                 let key = self.selection.shown_key();
                 SelectionMode::ByUser(shown_request.or_else(|| repair_task(self.lab(), key?)))
             };
@@ -308,7 +306,7 @@ impl Session {
         let selected_at = self.pacing.selected_at.filter(|(at, _)| *at <= now);
         let is_too_soon = selected_at.is_some_and(|(_, at_ms)| now_ms - at_ms < MIN_SELECTED_MS);
         let is_under_way =
-            self.shown_operation().is_some_and(|request| pace::is_under_way(self.lab(), request));
+            self.shown_operation().is_some_and(|request| self.lab().is_under_way(request));
         if !self.selection_follows_run() || is_too_soon || is_under_way {
             return;
         }

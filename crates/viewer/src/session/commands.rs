@@ -192,8 +192,8 @@ impl Session {
         // the user could restart a node and see a message arrive there that she never saw leave, such as a retried
         // hint.
         if self.is_fast_forwarding() {
-            let hidden_messages = shown_messages(self.lab(), self.selection.shown_key(), None);
-            let moving_messages = hidden_messages
+            let ring_messages = shown_messages(self.lab(), self.selection.shown_key(), None);
+            let moving_messages = ring_messages
                 .iter()
                 .filter(|message| message.contents.is_some() && message.flight.held.is_none());
             if let Some(last_arrival) = moving_messages.map(|message| message.flight.arrives).max()
@@ -269,7 +269,7 @@ impl Session {
         let is_partition = matches!(command, Command::Partition(_) | Command::Isolate(_));
         let request_id = self.run.timeline.command(command)?;
         if is_partition {
-            self.drawn_line = None;
+            self.dragged_partition_line = None;
         }
         self.guide.handle(Event::Command { is_takeover });
         if is_takeover {

@@ -60,7 +60,7 @@ use crate::workers::WorkerKind;
 use advance::Pacing;
 use commands::Form;
 use shown::LastShown;
-use sides::DrawnLine;
+use sides::DraggedPartitionLine;
 
 /// The maximum virtual time that a skip button jumps over, for example to the moment at which the nodes suspect a
 /// failed node.
@@ -82,7 +82,7 @@ pub struct Session {
     pub(crate) selection: Selection,
     form: Form,
     /// The line that the user drew across the ring to partition it.
-    drawn_line: Option<DrawnLine>,
+    dragged_partition_line: Option<DraggedPartitionLine>,
     pub(crate) layout: Layout,
     /// The run that the Twins view compares with, or `None` for the view's default.
     pub(crate) compare_with: Option<CompareWith>,
@@ -123,7 +123,7 @@ impl Session {
             reached_mark: None,
             selection: Selection::default(),
             form: Form::default(),
-            drawn_line: None,
+            dragged_partition_line: None,
             layout: Layout::new(storage, environment.prefers_dark),
             compare_with: None,
             guide: Guide::default(),

@@ -108,7 +108,7 @@ impl Session {
             self.set_view(self.layout.chosen_view);
         }
         self.speed = handback.speed.unwrap_or(self.speed);
-        self.drawn_line = None;
+        self.dragged_partition_line = None;
         self.set_playback(Playback::Paused);
         let previous = std::mem::replace(&mut self.run, run);
         // `display` makes all later formatting of node IDs use this scenario's node names.

@@ -15,7 +15,7 @@ const SUSPICION_STEP: Duration = Duration::from_ms(100);
 
 /// The line along which the user has drawn a partition.
 #[derive(Debug)]
-pub(super) struct DrawnLine {
+pub(super) struct DraggedPartitionLine {
     /// The sides of the drawn partition. The line is shown only while the partition still has these sides.
     sides: Vec<Vec<NodeId>>,
     points: [Point; 2],
@@ -77,13 +77,17 @@ impl Session {
 
     pub(super) fn draw_partition(&mut self, side: Vec<NodeId>, points: [Point; 2]) {
         if self.execute_user_command(Command::Partition(side)).is_ok() {
-            self.drawn_line = Some(DrawnLine { sides: self.lab().sides(), points });
+            self.dragged_partition_line =
+                Some(DraggedPartitionLine { sides: self.lab().sides(), points });
         }
     }
 
     /// Returns two points on the line that the user drew, or `None` if she did not draw the partition with these sides.
-    pub(crate) fn drawn_line(&self, sides: &[Vec<NodeId>]) -> Option<[Point; 2]> {
-        self.drawn_line.as_ref().filter(|line| line.sides == sides).map(|line| line.points)
+    pub(crate) fn dragged_partition_line(&self, sides: &[Vec<NodeId>]) -> Option<[Point; 2]> {
+        self.dragged_partition_line
+            .as_ref()
+            .filter(|line| line.sides == sides)
+            .map(|line| line.points)
     }
 
     /// Advances the run until every node suspects the nodes that it cannot reach.

@@ -76,7 +76,7 @@ fn arrangement_of(node_count: u16, split: u16) -> Arrangement {
         grouped_nodes: &grouped_nodes,
         holders: &[0, 1, 2].map(NodeId),
         is_partitioned: split < node_count,
-        drawn_line: None,
+        dragged_partition_line: None,
     })
 }
 

@@ -154,16 +154,16 @@ fn skipped_time_is_reported_for_a_few_seconds() {
 }
 
 #[test]
-fn a_drawn_line_lasts_as_long_as_its_partition() {
+fn a_dragged_line_lasts_as_long_as_its_partition() {
     let mut tab = at_first_answer();
     let line = [Point { x: -300.0, y: 60.0 }, Point { x: 300.0, y: 90.0 }];
     tab.send(Message::DrawPartition(vec![C, D], line));
     tab.type_key("cart");
     assert_eq!(
-        (tab.model().snapshot.drawn_line, &tab.model().snapshot.sides[1][..]),
+        (tab.model().snapshot.dragged_partition_line, &tab.model().snapshot.sides[1][..]),
         (Some(line), &[C, D][..])
     );
     tab.send(Command::Heal);
     tab.send(Command::Partition(vec![C, D]));
-    assert_eq!(tab.model().snapshot.drawn_line, None);
+    assert_eq!(tab.model().snapshot.dragged_partition_line, None);
 }

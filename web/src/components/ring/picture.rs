@@ -44,7 +44,7 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
         grouped_nodes: &snapshot.grouped_nodes,
         holders: &holders,
         is_partitioned: !sides.is_empty(),
-        drawn_line: snapshot.drawn_line,
+        dragged_partition_line: snapshot.dragged_partition_line,
     }));
     // During a partition, the user plays two people, Ann and Ben, who each reach one side. If no straight line
     // separates the sides in the picture, each node is labelled with the person who can reach it.
@@ -100,7 +100,7 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
                         aria-label={text!("Explain the answer")} title={text!("Why?")}
                         onclick={runtime.send_callback(Message::Explain(request))} />
                 }
-                <FlyingMessages arrangement={arrangement.clone()} playing={model.playing} note={answer_note} />
+                <FlyingMessages arrangement={arrangement.clone()} playing={model.playing} note={answer_note} {is_read_only} />
             </div>
             if let Some(menu) = open_node_menu(runtime, model, &arrangement) {
                 { menu }

@@ -8,7 +8,6 @@ use ringside_sorted::SortedMap;
 
 use ringside_store::{Duration, Instant, RequestId};
 
-use super::is_under_way;
 use super::pace;
 use super::preview::{Highlight, Preview};
 use super::{Attention, REAL_TIME_US_PER_MS, Stretch};
@@ -125,7 +124,7 @@ impl Follower {
     pub fn cue(&mut self, lab: &Lab, selection_mode: SelectionMode) -> FollowerCue {
         let now = lab.now();
         if let SelectionMode::ByUser(Some(user_request)) = selection_mode
-            && is_under_way(lab, user_request)
+            && lab.is_under_way(user_request)
         {
             return FollowerCue::Play(pace(lab, Attention::Operation(user_request)));
         }
@@ -152,7 +151,7 @@ impl Follower {
         // A highlight without a key is a background task, which is played at the faster, secondary speed.
         let is_main_operation =
             selection_mode == SelectionMode::ByFollower && highlight.key.is_some();
-        if let Some(request) = highlight.request.filter(|request| is_under_way(lab, *request)) {
+        if let Some(request) = highlight.request.filter(|request| lab.is_under_way(*request)) {
             self.result_shown_ms = 0.0;
             let attention = if is_main_operation {
                 Attention::Operation(request)

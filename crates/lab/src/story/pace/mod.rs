@@ -140,13 +140,6 @@ pub fn pace(lab: &Lab, attention: Attention) -> Stretch {
     }
 }
 
-/// Whether an operation or a background task is still waiting for answers, or has messages in flight.
-pub fn is_under_way(lab: &Lab, request: RequestId) -> bool {
-    lab.run.cluster.deadline(request).is_some()
-            // A held message stays where it is until a command releases it, so the pace ignores held messages.
-            || lab.in_flight().any(|message| message.request == request && message.held.is_none())
-}
-
 /// Returns the pace that shows the messages of an operation, or `None` if the operation is over. `real_ms` gives
 /// the real time that a message's flight should take.
 fn pace_of_request(

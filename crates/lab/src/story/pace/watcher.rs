@@ -3,7 +3,6 @@
 use ringside_sim::Contents;
 use ringside_store::{Duration, Instant, RequestId, Status};
 
-use super::is_under_way;
 use super::next_event_time;
 use super::pace;
 use super::pace_for_messages;
@@ -83,7 +82,7 @@ pub(super) fn next_event(lab: &Lab) -> Instant {
 }
 
 fn activity(lab: &Lab, key: &str, request: Option<RequestId>) -> Activity {
-    if let Some(request) = request.filter(|request| is_under_way(lab, *request)) {
+    if let Some(request) = request.filter(|request| lab.is_under_way(*request)) {
         return Activity::Messages(pace(lab, Attention::Operation(request)));
     }
     if let Some(task) = repair_task(lab, key) {

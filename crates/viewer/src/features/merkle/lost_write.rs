@@ -1,7 +1,6 @@
 //! A lost write among many keys, which gives anti-entropy something to find. It is made by ordinary commands.
 
 use ringside_lab::hash_ring::hash_ring_data;
-use ringside_lab::pace::is_under_way;
 use ringside_lab::ring::key_count;
 use ringside_lab::{
     Command, Duration, Endpoint, Focus, Lab, MessageKind, NodeId, Person, RequestId,
@@ -77,7 +76,7 @@ fn key_in_fullest_range(lab: &Lab) -> Option<String> {
 /// Runs until a write is over, and drops its message to one replica.
 fn drop_on_way(session: &mut Session, write: RequestId, replica: NodeId) {
     let latest = session.lab().now() + PATIENCE;
-    while is_under_way(session.lab(), write) && session.lab().now() < latest {
+    while session.lab().is_under_way(write) && session.lab().now() < latest {
         let to_replica = session.lab().in_flight().find(|flight| {
             flight.request == write
                 && flight.kind == MessageKind::Write

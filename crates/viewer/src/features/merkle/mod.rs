@@ -17,7 +17,6 @@ use ringside_lab::merkle::current_merkle_trees;
 use ringside_lab::merkle::exchanges;
 use ringside_lab::merkle::repairing_exchange;
 use ringside_lab::merkle::{ExchangeFrame, ExchangeSummary, RangeSummary, TreeNode};
-use ringside_lab::pace::is_under_way;
 use ringside_lab::story::Trigger;
 use ringside_lab::timeline::Landmark;
 use ringside_lab::{ClientId, Duration, Lab, RequestId};
@@ -223,7 +222,7 @@ impl Feature for Merkle {
             session.layout.view == ViewKind::Merkle && session.speed.is_automatic;
         let is_over = session
             .followed_exchange()
-            .is_some_and(|exchange| !is_under_way(session.lab(), exchange));
+            .is_some_and(|exchange| !session.lab().is_under_way(exchange));
         if is_over && !is_open_at_automatic_speed && session.is_playing() {
             session.unfollow_exchange();
         }
@@ -320,7 +319,7 @@ fn offers(frame: &MerkleFrame, lab: &Lab) -> Vec<Offer> {
     let lose_write =
         if lost_write::lacks_keys(lab) { Offer::AddKeysAndLoseWrite } else { Offer::LoseWrite };
     match &exchange_frame.summary {
-        Some(summary) if is_under_way(lab, summary.id) => Vec::new(),
+        Some(summary) if lab.is_under_way(summary.id) => Vec::new(),
         _ if !lab.cluster().cuts().is_empty() => vec![Offer::Heal],
         None if frame.do_roots_differ() && is_on => Vec::new(),
         None if frame.do_roots_differ() => {

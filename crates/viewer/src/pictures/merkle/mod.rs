@@ -8,7 +8,6 @@ mod layout;
 
 use ringside_lab::frame::VersionFrame;
 use ringside_lab::merkle::{DifferingKeyFrame, ExchangeFrame, TreeNode};
-use ringside_lab::pace::is_under_way;
 use ringside_lab::{Contents, Endpoint, Lab, MessageKind};
 use ringside_language::{count, text};
 
@@ -75,7 +74,7 @@ pub(super) fn draw(frame: &MerkleFrame, lab: &Lab, marks: &ValueMarks, size: Siz
     if let Some(summary) = &exchange.summary {
         draw_bytes(&mut scene, exchange);
         trees.draw_repairs_and_message(&mut scene, lab, marks);
-        scene.is_animated = is_under_way(lab, summary.id);
+        scene.is_animated = lab.is_under_way(summary.id);
     }
     scene
 }

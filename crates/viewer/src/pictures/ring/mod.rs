@@ -84,7 +84,7 @@ pub struct ArrangementInput<'view> {
     /// Whether the groups are the sides of a partition, with Ann on the first and Ben on the second.
     pub is_partitioned: bool,
     /// Two points on the line that the user drew to partition the ring, or `None` if no line was drawn.
-    pub drawn_line: Option<[Point; 2]>,
+    pub dragged_partition_line: Option<[Point; 2]>,
 }
 
 impl Arrangement {
@@ -103,8 +103,11 @@ impl Arrangement {
         // Exactly two pieces are separated by one straight line. More pieces each move outwards, with a radial line in
         // each gap.
         if let [first_start, second_start] = piece_starts[..] {
-            let boundary =
-                Boundary::between(grouped_nodes, [first_start, second_start], input.drawn_line);
+            let boundary = Boundary::between(
+                grouped_nodes,
+                [first_start, second_start],
+                input.dragged_partition_line,
+            );
             arrangement.track = boundary.track();
             arrangement.gaps = boundary.path();
             for (index, shift) in shifts.iter_mut().enumerate() {
@@ -314,7 +317,7 @@ mod tests {
         count: u16,
         bens: &[NodeId],
         holder_count: u16,
-        drawn_line: Option<[Point; 2]>,
+        dragged_partition_line: Option<[Point; 2]>,
     ) -> Arrangement {
         let grouped_nodes: Vec<_> = nodes(0..count)
             .into_iter()
@@ -325,7 +328,7 @@ mod tests {
             grouped_nodes: &grouped_nodes,
             holders: &holders,
             is_partitioned: !bens.is_empty(),
-            drawn_line,
+            dragged_partition_line,
         })
     }
 
@@ -393,7 +396,7 @@ mod tests {
     }
 
     #[test]
-    fn a_drawn_line_cuts_off_the_smaller_side_and_stays_where_it_was_drawn() {
+    fn a_dragged_line_cuts_off_the_smaller_side_and_stays_where_it_was_drawn() {
         let ring = arranged(5, &[], 0, None);
         let level = |y| ring.smaller_side(Point { x: -300.0, y }, Point { x: 300.0, y });
         assert_eq!([level(70.0), level(-100.0), level(250.0)], [nodes(2..4), nodes(0..1), vec![]]);
