@@ -9,7 +9,6 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { parseArgs } from 'node:util';
 import { headless } from '../browser/headless.mjs';
-import { show, within } from '../browser/ringside.mjs';
 import { answerFrom } from '../browser/server.mjs';
 import { framesOf, quantile } from './trace.mjs';
 
@@ -77,11 +76,12 @@ async function open(browser, base, fragment, { throttle = 1 } = {}) {
   return { page, devtools };
 }
 
-/** Notches of the speed control. */
-const [REAL_TIME, HUNDRED_TIMES, FULL_SPEED] = ['12', '20', '24'];
+/** Speeds, as the number of notches above real time, at which each run opens. */
+const [HUNDRED_TIMES, FULL_SPEED] = [8, 12];
 
-const setSpeed = (page, notch) =>
-  within(page, 'Speed and steps', () => page.getByRole('slider', { name: 'Speed', exact: true }).fill(notch));
+async function speedUp(page, notches) {
+  for (let notch = 0; notch < notches; notch += 1) await page.keyboard.press('+');
+}
 
 /** The virtual time in seconds, whose thousands are separated. */
 const seconds = async (page) => {
@@ -107,7 +107,6 @@ const TRACED = 10_000;
 
 /** Plays at real time, and measures the main thread's work per frame. */
 async function traceFrames(browser, page) {
-  await setSpeed(page, REAL_TIME);
   if (await button(page, 'Play').isVisible()) await button(page, 'Play').click();
   await page.waitForTimeout(4_000);
   await browser.startTracing(page, {
@@ -158,7 +157,7 @@ async function views(browser, base) {
 async function tenMinutes(browser, base) {
   const { page } = await open(browser, base, link({ 'load.rate': 100 }));
   await page.waitForTimeout(1_000);
-  await setSpeed(page, FULL_SPEED);
+  await speedUp(page, FULL_SPEED);
   const began = await page.evaluate(() => performance.now());
   await button(page, 'Play').click();
   while ((await seconds(page)) < 600) await page.waitForTimeout(250);
@@ -167,12 +166,11 @@ async function tenMinutes(browser, base) {
     const tasks = window.longTasks.filter(({ at }) => at >= from).map(({ ms }) => ms);
     return [performance.now() - from, tasks];
   }, began);
-  await show(page, 'Speed and steps');
   const seeks = [];
   let random = 1;
   for (let seek = 0; seek < 60; seek += 1) {
     random = (random * 48_271) % 2_147_483_647;
-    seeks.push(await seekTo(page, (random / 2_147_483_647) * 600e6));
+    seeks.push(await seekTo(page, random / 2_147_483_647));
   }
   await page.context().close();
   return {
@@ -186,10 +184,10 @@ async function tenMinutes(browser, base) {
   };
 }
 
-/** Moves the scrubber to a moment, and returns the milliseconds until the app shows it. */
-function seekTo(page, us) {
-  return page.getByRole('slider', { name: 'Time', exact: true }).evaluate(
-    (slider, to) =>
+/** Moves the timeline to a share of its length, and returns the milliseconds until the app shows it. */
+function seekTo(page, share) {
+  return page.getByRole('slider', { name: 'Operations', exact: true }).evaluate(
+    (slider, share) =>
       new Promise((resolve) => {
         const clock = document.querySelector('[role=timer]');
         const before = clock.textContent;
@@ -198,11 +196,13 @@ function seekTo(page, us) {
           if (clock.textContent !== before) resolve(performance.now() - began);
           else setTimeout(poll, 0);
         };
-        slider.value = String(to);
+        // The column that is shown already would not move the clock.
+        const column = Math.floor(share * Number(slider.max));
+        slider.value = String(column === slider.valueAsNumber ? column + 1 : column);
         slider.dispatchEvent(new InputEvent('input', { bubbles: true }));
         poll();
       }),
-    us,
+    share,
   );
 }
 
@@ -211,7 +211,7 @@ async function memory(browser, base, minutes) {
   const { page, devtools } = await open(browser, base, link({}));
   await page.keyboard.press('s');
   await page.waitForTimeout(1_000);
-  await setSpeed(page, HUNDRED_TIMES);
+  await speedUp(page, HUNDRED_TIMES);
   const after = async (played) => {
     if (await button(page, 'Play').isVisible()) await button(page, 'Play').click();
     while ((await seconds(page)) < played * 60) await page.waitForTimeout(50);

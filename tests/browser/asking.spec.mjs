@@ -102,6 +102,7 @@ test('an empty value is visible, and one from right to left keeps its place', as
   await time.ask('Read');
   await time.stepToTheEnd();
   await expect((await time.explain()).getByRole('table')).toContainText('empty');
+  await show(page, null);
 
   const [key, value] = ['\u{645}\u{641}\u{62a}\u{627}\u{62d}', '\u{642}\u{64a}\u{645}\u{629} 123'];
   await time.ask('Write', { key, value });

@@ -37,8 +37,7 @@ test('the preferences of an earlier visit are kept', async ({ page }) => {
   await expect(page.locator('html')).toHaveAttribute('lang', 'de');
   await expect(page.locator('html')).toHaveCSS('color-scheme', 'dark');
   await expect(page.getByRole('region', { name: 'Mechanismen', exact: true })).toBeVisible();
-  await show(page, 'Tempo und Schritte');
-  await expect(page.getByRole('slider', { name: 'Geschwindigkeit' })).toHaveAttribute('aria-valuetext', /1\/200/);
+  await expect(page.locator('.line-speed')).toContainText('1/200');
   await page.keyboard.press('d');
   await expect(selectedView(page, 'Gossip')).toBeVisible();
 });

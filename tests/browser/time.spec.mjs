@@ -65,11 +65,11 @@ test('axe finds nothing in a jump, an explanation and a branch', async ({ page }
   const time = await Time.open(page);
   await time.ask('Write', { value: 'blue' });
   await time.stepToTheEnd();
-  await time.choose('E');
-  await time.click('Crash');
   await time.explain();
   await expectNoViolations(page, 'the explanation');
   await show(page, null);
+  await time.choose('E');
+  await time.click('Crash');
   await time.rewindTo(0);
   await page.keyboard.press('Shift+ArrowRight');
   await expect(page.getByText(/^Fault at/)).toBeVisible();
