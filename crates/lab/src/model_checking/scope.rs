@@ -27,6 +27,7 @@ pub struct Scope {
     /// The states in which the search begins.
     pub starting_states: Vec<String>,
     /// The behaviours that an ordinary run can have, but that the search does not cover.
+    #[serde(rename = "left_out")]
     pub omissions: Vec<String>,
 }
 
