@@ -112,22 +112,23 @@ fn buttons(runtime: &Runtime, frame: &ExampleFrame) -> Html {
     };
     let sends = |message: Message| runtime.send_callback(message);
     let next = if frame.is_answer_hidden { text!("Show the answer") } else { text!("Next line") };
+    let next_button = button(next, sends(ExampleMessage::Next.into()), true);
+    // Both lists have four places, because Yew matches children by position. A list that grew or shrank would lose the
+    // focus, and the state of `SavePicture`.
     let buttons = if frame.is_presenting {
-        vec![
-            button(next, sends(ExampleMessage::Next.into()), true),
+        [
+            next_button,
             button(text!("Previous"), sends(ExampleMessage::Previous.into()), false),
             button(text!("Edit"), sends(ExampleMessage::Present(false).into()), false),
+            Html::default(),
         ]
     } else {
-        let mut buttons = vec![
+        [
             button(text!("Present"), sends(ExampleMessage::Present(true).into()), false),
             button(text!("Copy link"), sends(RunMessage::CopyLink.into()), false),
-            html! { <SavePicture open_questions={frame.open_questions} /> },
-        ];
-        buttons.extend(
-            frame.is_answer_hidden.then(|| button(next, sends(ExampleMessage::Next.into()), true)),
-        );
-        buttons
+            html! { <SavePicture open_questions={frame.open_questions} is_disabled={is_broken} /> },
+            if frame.is_answer_hidden { next_button } else { Html::default() },
+        ]
     };
     buttons.into_iter().collect()
 }

@@ -12,6 +12,7 @@ use crate::runtime::use_runtime;
 #[derive(PartialEq, Properties)]
 pub(super) struct SavePictureProps {
     pub(super) open_questions: OpenQuestions,
+    pub(super) is_disabled: bool,
 }
 
 /// "Save picture". If answers are hidden, a dialog first asks whether the picture should show them. They are shown only
@@ -46,7 +47,7 @@ pub(super) fn SavePicture(props: &SavePictureProps) -> Html {
     let shows_answers = props.open_questions == OpenQuestions::AnswersShown;
     html! {
         <>
-            <button type="button" onclick={on_click}>{ text!("Save picture") }</button>
+            <button type="button" disabled={props.is_disabled} onclick={on_click}>{ text!("Save picture") }</button>
             <dialog ref={dialog} class="save-picture" aria-label={text!("Save picture")} oncancel={on_cancel}>
                 if *is_asking {
                     <p>
