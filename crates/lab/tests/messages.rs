@@ -1,6 +1,6 @@
 //! Sequences of messages, compared with what the simulator carries.
 
-use ringside_lab::messages::{Page, PagePosition, page_of, related_operations};
+use ringside_lab::messages::{Page, PagePosition, related_operations};
 use ringside_lab::timeline::Timeline;
 use ringside_lab::{
     Anomaly, BuiltIn, Contents, EntryKind, Focus, Instant, Lab, MessageKind, Operation, RequestId,
@@ -115,17 +115,17 @@ fn the_pages_of_a_run_have_each_message_once_even_where_the_journal_has_forgotte
         steps.map(|step| step.entry_number).collect()
     };
 
-    let mut page = page_of(&timeline, PagePosition::Latest, &is_wanted);
+    let mut page = timeline.message_page(PagePosition::Latest, &is_wanted);
     let mut found = messages(&page);
     while let Some(position) = page.earlier {
-        page = page_of(&timeline, position, &is_wanted);
+        page = timeline.message_page(position, &is_wanted);
         found.splice(..0, messages(&page));
     }
     assert_eq!(found, expected, "backwards");
 
     let mut found = messages(&page);
     while let Some(position) = page.later {
-        page = page_of(&timeline, position, &is_wanted);
+        page = timeline.message_page(position, &is_wanted);
         found.extend(messages(&page));
     }
     assert_eq!(found, expected, "forwards");

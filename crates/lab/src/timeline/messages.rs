@@ -1,11 +1,11 @@
-//! The messages of a few operations, including those that are still to come.
+//! The messages of a few operations, including those that are still to come, and the pages of a whole run.
 
-use ringside_sim::{Entry, EntryKind};
+use ringside_sim::{Entry, EntryKind, MessageKind};
 use ringside_store::{Duration, Event, RequestId};
 
 use super::Timeline;
 use crate::lab::Lab;
-use crate::views::messages::{MessagesData, build};
+use crate::views::messages::{MessagesData, Page, PagePosition, build, page_of};
 
 /// The maximum number of journal entries that a copy of the run writes while it looks for the end of the operations.
 const MAX_LOOKAHEAD_ENTRIES: u64 = 30_000;
@@ -64,6 +64,15 @@ impl Timeline {
         });
         tasks.extend(background_entries(self.lab(), background.collect()));
         self.foresee(tasks, start, self.lab().entries_written())
+    }
+
+    /// Returns a page of the messages whose kinds `is_wanted` accepts, together with the faults among them.
+    pub fn message_page(
+        &self,
+        position: PagePosition,
+        is_wanted: &dyn Fn(MessageKind) -> bool,
+    ) -> Page {
+        page_of(self.lab(), &|entry_number| self.lab_before(entry_number), position, is_wanted)
     }
 
     /// Builds the steps of tasks up to their ends. Faults are included from the entry `start` up to the last step, or

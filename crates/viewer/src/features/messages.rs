@@ -8,7 +8,7 @@ use std::rc::Rc;
 use ringside_lab::answers::{KeyHoldings, holdings_of};
 use ringside_lab::frame::OperationFrame;
 use ringside_lab::messages::{
-    MessagesData, Page, PagePosition, Step, StepKind, page_of, related_operations,
+    MessagesData, Page, PagePosition, Step, StepKind, related_operations,
 };
 use ringside_lab::ring::Caption;
 use ringside_lab::{Contents, Lab, MessageKind, NodeId, Operation, RequestId};
@@ -61,7 +61,7 @@ pub struct Paging {
 struct ShownPage {
     frame: Rc<MessagesFrame>,
     caption: Caption,
-    /// The length of the journal and the real time, in milliseconds, when the page was built.
+    /// The length of the journal and the real time, in milliseconds, when this page was built.
     entries_written: u64,
     built_ms: f64,
 }
@@ -88,7 +88,7 @@ pub struct Messages {
     /// The cached messages of a typed example, with the position in the example and the progress of the run that they
     /// were built for.
     cached_example_sequence: Option<((ExamplePosition, u64), Rc<MessagesData>)>,
-    /// The page of "All messages", or `None` while the view shows operations.
+    /// The shown page of "All messages", or `None` while the view shows operations.
     page_position: Option<PagePosition>,
     cached_page: Option<ShownPage>,
     families: FamilySet,
@@ -163,7 +163,7 @@ impl Messages {
         let families = self.families;
         let page = self.cached_page.get_or_insert_with(|| {
             let is_wanted = |kind| families.contains(Family::of(kind));
-            let page = page_of(&session.run.timeline, position, &is_wanted);
+            let page = session.run.timeline.message_page(position, &is_wanted);
             if page.later.is_none() {
                 self.page_position = Some(PagePosition::Latest);
             }
@@ -315,10 +315,10 @@ fn caption(operation: Option<&OperationFrame>) -> Caption {
     };
     let key = format::short_key(&operation.key);
     let at = format::moment(operation.invoked);
-    let headline = if operation.operation == Operation::Get {
-        text!("The read of \u{201c}{key}\u{201d} at {at}.")
-    } else {
-        text!("The write of \u{201c}{key}\u{201d} at {at}.")
+    let headline = match operation.operation {
+        Operation::Get => text!("The read of \u{201c}{key}\u{201d} at {at}."),
+        Operation::Delete => text!("The delete of \u{201c}{key}\u{201d} at {at}."),
+        _ => text!("The write of \u{201c}{key}\u{201d} at {at}."),
     };
     Caption::new(headline, detail)
 }

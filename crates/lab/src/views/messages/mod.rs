@@ -14,7 +14,8 @@ use ringside_store::{Duration, Instant, NodeId, RequestId};
 use crate::lab::Lab;
 use crate::views::frame::OperationFrame;
 pub use faults::Fault;
-pub use page::{Page, PagePosition, page_of};
+pub(crate) use page::page_of;
+pub use page::{Page, PagePosition};
 pub use related::related_operations;
 
 /// Steps in the order in which they happen. Some may lie in the future, so that the view can keep its layout while an
@@ -56,6 +57,11 @@ impl Step {
     /// Returns the message that ends in this step, if there is one.
     pub const fn arrow(&self) -> Option<&Arrow> {
         if let StepKind::Message(arrow) = &self.kind { Some(arrow) } else { None }
+    }
+
+    /// Returns the fault that begins or ends in this step, if there is one.
+    pub const fn fault(&self) -> Option<&Fault> {
+        if let StepKind::Fault(fault) = &self.kind { Some(fault) } else { None }
     }
 
     /// Returns the time at which the step's message is sent, if there is a message and that time is known.

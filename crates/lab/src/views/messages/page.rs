@@ -11,7 +11,6 @@ use ringside_store::{Instant, RequestId};
 
 use super::{Fault, MessageEnding, MessagesData, StepKind, build};
 use crate::lab::Lab;
-use crate::timeline::Timeline;
 
 /// The maximum number of steps on a page. This many fit on a phone.
 const MAX_STEPS: usize = 14;
@@ -20,17 +19,17 @@ const MAX_NODES: usize = 10;
 /// The maximum number of entries that a page covers.
 const MAX_ENTRIES: u64 = 10_000;
 /// The number of entries before a page that are searched for the contents of its messages. A journal must have room
-/// for these and for the page's own entries.
+/// for these and for the entries that the steps come from.
 const CONTEXT_ENTRIES: u64 = 8_000;
 
 /// The place of a page in a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PagePosition {
-    /// The page ends at the present moment.
+    /// A page that ends at the present moment.
     Latest,
-    /// The page ends just before the journal entry with this number.
+    /// A page that ends just before the journal entry with this number.
     Before(u64),
-    /// The page begins at the journal entry with this number.
+    /// A page that begins at the journal entry with this number.
     From(u64),
 }
 
@@ -39,7 +38,7 @@ pub enum PagePosition {
 pub struct Page {
     /// The steps, none of which lies in the future.
     pub data: MessagesData,
-    /// The times of the first and the last journal entry that the page covers.
+    /// The times of the first and the last journal entry that this page covers.
     pub times: [Instant; 2],
     /// The previous page, or `None` at the beginning of the run.
     pub earlier: Option<PagePosition>,
@@ -49,14 +48,14 @@ pub struct Page {
 
 /// Returns a page of the messages whose kinds `is_wanted` accepts, together with the faults among them.
 ///
-/// If the journal no longer reaches back to the page, a copy of the run is replayed. That never happens for the latest
-/// page, which ends where the journal does.
-pub fn page_of(
-    timeline: &Timeline,
+/// If the journal no longer reaches back that far, a copy of the run is replayed, which `lab_before` provides from before
+/// an entry. That never happens for the latest page, which ends where the journal does.
+pub(crate) fn page_of(
+    present: &Lab,
+    lab_before: &dyn Fn(u64) -> Lab,
     position: PagePosition,
     is_wanted: &dyn Fn(MessageKind) -> bool,
 ) -> Page {
-    let present = timeline.lab();
     let written = present.entries_written();
     let oldest = present.journal(0..written).next().map_or(written, |entry| entry.number);
     let searched = match position {
@@ -66,7 +65,7 @@ pub fn page_of(
     };
     let context_start = searched.start.saturating_sub(CONTEXT_ENTRIES);
     let replayed = (position != PagePosition::Latest && context_start < oldest).then(|| {
-        let mut lab = timeline.lab_before(context_start);
+        let mut lab = lab_before(context_start);
         lab.advance(present.now(), searched.end.saturating_sub(lab.entries_written()));
         lab
     });
@@ -91,7 +90,7 @@ pub fn page_of(
 }
 
 /// Whether an entry counts towards the steps of a page. An answered operation ends with the arrival of a message, so
-/// its end does not count, and stays on the page of that message.
+/// its end does not count, and stays beside that message.
 fn is_counted(entry: &Entry, is_wanted: &dyn Fn(MessageKind) -> bool) -> bool {
     match &entry.kind {
         EntryKind::Delivered { message } | EntryKind::Lost { message, .. } => {

@@ -1,7 +1,7 @@
 //! The lines of the lanes, which are broken while a node is down, and the partitions between them.
 
 use ringside_lab::NodeId;
-use ringside_lab::messages::{Fault, StepKind};
+use ringside_lab::messages::Fault;
 
 use super::Diagram;
 use super::columns::Mark;
@@ -49,10 +49,7 @@ pub(super) fn draw<'data>(scene: &mut Scene, diagram: &Diagram<'data>) -> Vec<Sp
 
 /// Lists the faults of a node so far, or those of the network for `None`.
 pub(super) fn spans<'data>(diagram: &Diagram<'data>, node: Option<NodeId>) -> Vec<Span<'data>> {
-    let left_out = diagram.columns.earlier_steps.iter().filter_map(|step| match &step.kind {
-        StepKind::Fault(fault) => Some(fault),
-        _ => None,
-    });
+    let left_out = diagram.columns.earlier_steps.iter().filter_map(|step| step.fault());
     let earlier = diagram.frame.sequence.earlier_faults.iter().chain(left_out);
     let at_left_edge = earlier.rev().find(|fault| fault.node() == node);
     let later = diagram.columns.all.iter().filter_map(|column| match column.mark {

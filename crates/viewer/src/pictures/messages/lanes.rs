@@ -1,6 +1,6 @@
 //! The lanes: who gets one, in which order, and at which height.
 
-use ringside_lab::messages::{Fault, MessagesData, StepKind};
+use ringside_lab::messages::{Fault, MessagesData, Step, StepKind};
 use ringside_lab::{ClientId, Endpoint, NodeId, Operation, Person};
 use ringside_language::text;
 use ringside_sorted::{SortedSet, sort_by_key};
@@ -154,10 +154,7 @@ fn participants(frame: &MessagesFrame) -> (Vec<ClientId>, Vec<NodeId>) {
 
 /// Returns the sides of the last partition in the picture.
 fn last_sides(data: &MessagesData) -> Option<&[Vec<NodeId>]> {
-    let later_faults = data.steps.iter().filter_map(|step| match &step.kind {
-        StepKind::Fault(fault) => Some(fault),
-        _ => None,
-    });
+    let later_faults = data.steps.iter().filter_map(Step::fault);
     data.earlier_faults.iter().chain(later_faults).rev().find_map(|fault| match fault {
         Fault::Partition(sides) if !sides.is_empty() => Some(sides.as_slice()),
         _ => None,
