@@ -69,7 +69,7 @@ pub(crate) async fn svg_to_png(svg: &str) -> Option<Blob> {
         .ok()?;
     let blob_future = Promise::new(&mut |resolve: Function, reject: Function| {
         if let Err(error) = canvas.to_blob(&resolve) {
-            // A promise's `reject` function does not throw.
+            // `reject` does not throw.
             _ = reject.call1(&JsValue::NULL, &error);
         }
     });
