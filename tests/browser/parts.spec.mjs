@@ -24,6 +24,9 @@ test.describe('on a first visit', () => {
     await settle(page);
     expect(names).toEqual([]);
     await ringside.click('Write');
+    await settle(page);
+    expect(names.filter((name) => !['input', 'prover', 'operation'].includes(name))).toEqual([]);
+    // "Why?" opens the Messages view, which is in the part "views".
     await expect(await ringside.explain()).toContainText('write colour');
     await expect.poll(() => names).toContain('operation');
     expect(names.filter((name) => !['input', 'prover', 'operation', 'views'].includes(name))).toEqual([]);

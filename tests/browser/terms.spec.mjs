@@ -16,6 +16,9 @@ async function expectSound(page) {
 
 test('a term is explained while the pointer is on it or on its explanation', async ({ page }) => {
   await Ringside.open(page);
+  // The explanations are loaded when the pointer first moves.
+  await page.mouse.move(2, 2);
+  await expect(page.getByRole('button', { name: /^Explain the terms/ })).toBeAttached();
   await term(page, 'W').hover();
   await runUntilText(tip(page), 'Now 2 of 3. Read and write quorums always share');
   await expectSound(page);

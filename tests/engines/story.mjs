@@ -7,7 +7,7 @@ import { expect } from '@playwright/test';
 
 /** The views, each with words of its picture. */
 const VIEWS = {
-  Messages: /read: green pear/,
+  Messages: /Ann reads green pear/,
   Versions: /green pear/,
   'Merkle trees': /[\da-f]{4}/,
   Gossip: /“[A-E] is up”/,

@@ -13,6 +13,8 @@ use crate::lessons::stage;
 fn after_stale_read() -> Tab {
     let mut tab = Tab::quiet();
     tab.set_quorum(3, 1, 1);
+    // Leave the start of the run without an operation.
+    tab.play_for_ms(100);
     tab.write_at(C, "one");
     tab.play_for_ms(100);
     tab.click_partition();
