@@ -131,9 +131,7 @@ const fn help_only(key_labels: &'static [&'static str], description: Label) -> R
     Row { key_labels, description, group: Group::Scoped, bindings: Bindings::HelpOnly }
 }
 
-// Readable names for the booleans in the table: the direction of a move, and whether Shift is held.
-const BACKWARD: bool = false;
-const FORWARD: bool = true;
+// Readable names for the boolean in the table that says whether Shift is held.
 const SHIFT: bool = true;
 const NO_SHIFT: bool = false;
 
@@ -157,15 +155,15 @@ const TABLE: &[Row] = &[
         &["\u{2190}", "\u{2192}"],
         label!("previous or next event"),
         &[
-            ("ArrowLeft", NO_SHIFT, Shortcut::Step { forward: BACKWARD }),
-            ("ArrowRight", NO_SHIFT, Shortcut::Step { forward: FORWARD }),
+            ("ArrowLeft", NO_SHIFT, Shortcut::Step { forward: false }),
+            ("ArrowRight", NO_SHIFT, Shortcut::Step { forward: true }),
         ],
     ),
     global(
         Group::Time,
         &["."],
         label!("next event"),
-        &[(".", NO_SHIFT, Shortcut::Step { forward: FORWARD })],
+        &[(".", NO_SHIFT, Shortcut::Step { forward: true })],
     ),
     global(
         Group::Time,
@@ -177,8 +175,8 @@ const TABLE: &[Row] = &[
         &[
             // `RemoteKey` stands for the "previous" and "next" buttons of a presenter's remote. It differs from
             // `Shortcut::Step`, which always moves by a single event.
-            ("PageUp", NO_SHIFT, Shortcut::RemoteKey { forward: BACKWARD }),
-            ("PageDown", NO_SHIFT, Shortcut::RemoteKey { forward: FORWARD }),
+            ("PageUp", NO_SHIFT, Shortcut::RemoteKey { forward: false }),
+            ("PageDown", NO_SHIFT, Shortcut::RemoteKey { forward: true }),
         ],
     ),
     global(
@@ -186,8 +184,8 @@ const TABLE: &[Row] = &[
         &["Shift \u{2190}", "Shift \u{2192}"],
         label!("previous or next mark on the timeline"),
         &[
-            ("ArrowLeft", SHIFT, Shortcut::ToMark { forward: BACKWARD }),
-            ("ArrowRight", SHIFT, Shortcut::ToMark { forward: FORWARD }),
+            ("ArrowLeft", SHIFT, Shortcut::ToMark { forward: false }),
+            ("ArrowRight", SHIFT, Shortcut::ToMark { forward: true }),
         ],
     ),
     global(
@@ -276,10 +274,10 @@ const TABLE: &[Row] = &[
         &["\u{2190}", "\u{2191}", "\u{2192}", "\u{2193}"],
         label!("previous or next step, for remotes that send arrow keys"),
         &[
-            ("ArrowLeft", Shortcut::RemoteKey { forward: BACKWARD }),
-            ("ArrowUp", Shortcut::RemoteKey { forward: BACKWARD }),
-            ("ArrowRight", Shortcut::RemoteKey { forward: FORWARD }),
-            ("ArrowDown", Shortcut::RemoteKey { forward: FORWARD }),
+            ("ArrowLeft", Shortcut::RemoteKey { forward: false }),
+            ("ArrowUp", Shortcut::RemoteKey { forward: false }),
+            ("ArrowRight", Shortcut::RemoteKey { forward: true }),
+            ("ArrowDown", Shortcut::RemoteKey { forward: true }),
         ],
     ),
     stage(

@@ -72,13 +72,13 @@ pub struct UpdateWitness<K> {
 
 /// Finds the updates that replaced the same version. `initial` is the initial value of every key.
 ///
-/// `siblings` splits a read's result into its siblings, and returns an empty slice for a single value. Several writes
-/// may write the same value, as all deletes do. A read of such a value is attributed to the write that had not been
-/// overwritten by the time of the read.
+/// `split_siblings` splits a read's result into its siblings, and returns an empty slice for a single value. Several
+/// writes may write the same value, as all deletes do. A read of such a value is attributed to the write that had not
+/// been overwritten by the time of the read.
 pub fn check<K: Ord + Clone, V: Ord + Display>(
     history: &History<K, V>,
     initial: &V,
-    siblings: impl Fn(&V) -> &[V],
+    split_siblings: impl Fn(&V) -> &[V],
 ) -> UpdateReport<K> {
     let operations = history.operations();
     let result_of = |id: OperationId| operations[id.0 as usize].call.observed();
@@ -89,7 +89,7 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
         keeps_siblings: operations
             .iter()
             .filter_map(|operation| operation.call.observed())
-            .any(|value| siblings(value).len() > 1),
+            .any(|value| split_siblings(value).len() > 1),
         is_lost: false,
         witness: None,
     };
@@ -102,7 +102,7 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
         let origins = Origins::new(history, &ids, initial);
         let key_operations = ids.iter().map(|id| &operations[id.0 as usize]);
         let is_single_value = |read: &&Operation<K, V>| {
-            read.call.observed().is_some_and(|value| siblings(value).is_empty())
+            read.call.observed().is_some_and(|value| split_siblings(value).is_empty())
         };
         let last_single_value_read_start =
             key_operations.filter(is_single_value).map(|read| read.invoked).max();
@@ -110,7 +110,7 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
         for (write, read) in updates {
             report.updates += 1;
             let Some(read_result) = result_of(read) else { continue };
-            let read_values = match siblings(read_result) {
+            let read_values = match split_siblings(read_result) {
                 [] => std::slice::from_ref(read_result),
                 several => several,
             };
@@ -127,9 +127,9 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
                 };
             let earlier_end = operations[earlier_write.0 as usize].returned();
             report.conflicting += 1;
-            let both_ended = earlier_end.max(operations[write.0 as usize].returned());
+            let both_ended_at = earlier_end.max(operations[write.0 as usize].returned());
             report.is_lost |= !report.keeps_siblings
-                && last_single_value_read_start.is_some_and(|invoked| invoked > both_ended);
+                && last_single_value_read_start.is_some_and(|invoked| invoked > both_ended_at);
             if report.witness.is_none() {
                 let outcome = match (report.keeps_siblings, report.is_lost) {
                     (true, _) => "so the store has two versions",

@@ -108,7 +108,7 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode> {
     let latency_labels: Vec<String> = latency_labels.collect();
     let mut deployment = Deployment::new(latencies.models);
     (deployment.write_every, deployment.nodes) = (arguments.write_every, arguments.cluster.nodes);
-    // `through` says which node coordinates a read: the node of the preceding write, another node, or any node.
+    // A read's coordinator is the coordinator of the preceding write, another node, or any node.
     deployment.coordinator_relation = arguments.cluster.through();
     deployment.value_bytes = arguments.value_bytes;
     let max_replicas = deployment.max_replicas().clamp(1, DEFAULT_MAX_N);

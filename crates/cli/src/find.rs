@@ -12,7 +12,7 @@ use anyhow::{Context as _, Result, bail};
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use ringside_lab::format::client_text;
-use ringside_lab::model_checking::{Faults, Inquiry, ModelCheckResult, Question};
+use ringside_lab::model_checking::{Faults, Inquiry, ModelCheckResult, Question as Anomaly};
 use ringside_lab::story::Trigger;
 use ringside_lab::{Duration, Instant, Lab, Scenario, ScenarioError};
 use ringside_teaching::find::{Found, Progress, Query, parse, scenario_of};
@@ -61,7 +61,7 @@ pub(crate) struct Find {
         value_parser = values::seed,
         allow_negative_numbers = true
     )]
-    from: Option<u64>,
+    first_seed: Option<u64>,
 
     /// Give up on a seed after this much virtual time, such as 60s [default: the scenario's duration]
     #[arg(long, value_name = "TIME", value_parser = values::until, allow_hyphen_values = true)]
@@ -86,7 +86,7 @@ pub(crate) struct Find {
     json: bool,
 
     /// Try every message interleaving of up to three scheduled requests, instead of random seeds
-    #[arg(long = "orders", conflicts_with_all = ["seeds", "from", "until", "threads"], help_heading = "Model checking")]
+    #[arg(long = "orders", conflicts_with_all = ["seeds", "first_seed", "until", "threads"], help_heading = "Model checking")]
     model_check: bool,
 
     #[command(flatten)]
@@ -132,7 +132,7 @@ pub(crate) fn find(arguments: &Find) -> Result<ExitCode> {
     }
     let query = Query::new(&scenario, condition, arguments.until);
     let query = query.map_err(|error| source.locate_error(&error))?;
-    let first_seed = arguments.from.unwrap_or(scenario.seed);
+    let first_seed = arguments.first_seed.unwrap_or(scenario.seed);
     let threads = arguments.threads.or_else(|| thread::available_parallelism().ok());
     let threads = threads.unwrap_or(NonZero::<usize>::MIN);
     let stop = Stop::on_signals()?;
@@ -179,8 +179,7 @@ fn find_by_model_checking(
     scenario: Scenario,
     condition: &Trigger,
 ) -> Result<ExitCode> {
-    // A `Question` is one of the anomalies that model checking can look for.
-    let anomaly = Question::from_condition(condition).context(
+    let anomaly = Anomaly::from_condition(condition).context(
         "--orders: the condition must be stale-read, backward-read, missed-write, conflict or \
          lost-write, without a filter",
     )?;
@@ -257,7 +256,7 @@ fn find_by_model_checking(
 
 /// Simulates the scenario in the ordinary way, with its own seed, and returns whether `anomaly` occurs.
 /// The simulation stops after [`MAX_SIMULATED_SLICES`], so only the beginning of a very long run is examined.
-fn simulation_shows_anomaly(lab: &mut Lab, anomaly: Question) -> bool {
+fn simulation_shows_anomaly(lab: &mut Lab, anomaly: Anomaly) -> bool {
     let end = Instant::ZERO + lab.scenario().duration;
     for _ in 0..MAX_SIMULATED_SLICES {
         // `advance_with` returns true when the run has reached `end`.

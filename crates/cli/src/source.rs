@@ -25,9 +25,8 @@ pub(crate) struct Source<'a> {
     /// The name used in error messages and warnings.
     name: String,
     text: String,
-    /// Whether `text` is the command-line argument itself, and not the content of a file or a built-in scenario. Such a
-    /// text can only be a link.
-    is_argument: bool,
+    /// Whether `text` is a link given on the command line, and not the content of a file or a built-in scenario.
+    is_link_argument: bool,
     /// The value of `--workload`. It replaces the scenario's workload before `--set` is applied.
     workload: Option<&'a str>,
     /// The changes of `--set`, `-n`, `-r` and `-w`, each in the form `path=value`, such as `cluster.r=2`.
@@ -43,13 +42,13 @@ impl Source<'_> {
             bail!("the name of the scenario is empty");
         }
         let path = Path::new(name);
-        let mut is_argument = false;
+        let mut is_link_argument = false;
         let (name, text) = if let Some(built_in) = BuiltIn::find(name) {
             (name.to_owned(), built_in.json().to_owned())
         } else if input::is_standard_stream(path) || path.exists() {
             (input::name(path), input::read(path)?)
         } else if has_fragment(name) || Lab::open_link(name).is_ok() {
-            is_argument = true;
+            is_link_argument = true;
             ("the link".to_owned(), name.to_owned())
         } else {
             bail!(
@@ -57,7 +56,7 @@ impl Source<'_> {
                 suggest_scenario(name)
             );
         };
-        Ok(Self { name, text, is_argument, workload: None, overrides: changes.settings() })
+        Ok(Self { name, text, is_link_argument, workload: None, overrides: changes.settings() })
     }
 
     /// Returns the text if it is a link, whether it came from the command line or from a file.
@@ -65,7 +64,7 @@ impl Source<'_> {
         // `has_link` also accepts a damaged link, so that the user gets an error about the link. But `has_link` can
         // mistake a typed example for a link, because the `#` of a comment looks like the start of a link's fragment.
         let is_link = !is_json_object(&self.text)
-            && (self.is_argument
+            && (self.is_link_argument
                 || Lab::open_link(&self.text).is_ok()
                 || (has_link(&self.text) && !looks_like_example(&self.text)));
         is_link.then_some(&self.text)
@@ -166,15 +165,16 @@ impl Source<'_> {
     pub(crate) fn locate_error(&self, error: &ScenarioError) -> anyhow::Error {
         let name = &self.name;
         // Convert the field's path to the form that `--set` uses: `events[0].at` becomes `events.0.at`.
-        let path = error.field().unwrap_or_default().replace('[', ".").replace(']', "");
+        let field_path = error.field().unwrap_or_default().replace('[', ".").replace(']', "");
         // Find the last `--set` that changed the invalid field, or one of its parents or children. If there is such a
         // `--set`, the invalid value is not in the file, so the error gets no line number.
         let mut set_paths =
             self.overrides.iter().filter_map(|setting| Some(setting.split_once('=')?.0.trim()));
-        let overridden_path =
-            set_paths.rfind(|set_path| path.starts_with(set_path) || set_path.starts_with(&path));
+        let overridden_path = set_paths.rfind(|set_path| {
+            field_path.starts_with(set_path) || set_path.starts_with(&field_path)
+        });
         if let Some(suggested_setting) =
-            overridden_path.and_then(|path| changes::suggest_setting(path, &self.overrides))
+            overridden_path.and_then(|set_path| changes::suggest_setting(set_path, &self.overrides))
         {
             anyhow!("{name}: {error}. For example: {suggested_setting}")
         } else if overridden_path.is_some() || BuiltIn::find(name).is_some() {

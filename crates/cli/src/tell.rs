@@ -89,7 +89,7 @@ pub(crate) fn tell(arguments: &Tell) -> Result<ExitCode> {
     // `time_story` simulates the run to find the virtual time of each step.
     let timed_story = scenario.time_story().map_err(|error| source.locate_error(&error))?;
     let (Some(story), Some(timed_story)) = (&scenario.story, timed_story) else {
-        return tell_events(arguments, &source, &scenario);
+        return tell_without_story(arguments, &source, &scenario);
     };
     let lab = Lab::open(scenario.clone()).map_err(|error| source.locate_error(&error))?;
     // `rehearse` plays the story as the app would, but without waiting, to compute the real time of each step.
@@ -121,16 +121,20 @@ pub(crate) fn tell(arguments: &Tell) -> Result<ExitCode> {
 
 /// Prints a substitute for the story of a scenario that has none: its scheduled events and the answers to its requests,
 /// in order of time.
-fn tell_events(arguments: &Tell, source: &Source<'_>, scenario: &Scenario) -> Result<ExitCode> {
+fn tell_without_story(
+    arguments: &Tell,
+    source: &Source<'_>,
+    scenario: &Scenario,
+) -> Result<ExitCode> {
     // Each entry has a virtual time, a caption, and the key if the entry is a request.
-    let mut captions: Vec<(Instant, String, Option<String>)> = Vec::new();
+    let mut entries: Vec<(Instant, String, Option<String>)> = Vec::new();
     for Event { at, command } in &scenario.events {
         // Skip requests and their retries, because the next loop describes requests together with their answers. Also
         // skip the commands that only show state.
         if command.request().is_none()
             && !matches!(command, Command::Retry(_) | Command::Show(_) | Command::ShowClocks(_))
         {
-            captions.push((
+            entries.push((
                 Instant::ZERO + *at,
                 format!("{}.", capitalised(&command.describe())),
                 None,
@@ -139,18 +143,18 @@ fn tell_events(arguments: &Tell, source: &Source<'_>, scenario: &Scenario) -> Re
     }
     for answer in answers_of(scenario.clone()).map_err(|error| source.locate_error(&error))? {
         let caption = format!("{} {}", answer.sentence(), answer.reason);
-        captions.push((answer.at, printable(caption.trim_end()), Some(answer.key)));
+        entries.push((answer.at, printable(caption.trim_end()), Some(answer.key)));
     }
-    captions.retain(|(at, ..)| at.since_start() <= scenario.duration);
-    if captions.is_empty() {
+    entries.retain(|(at, ..)| at.since_start() <= scenario.duration);
+    if entries.is_empty() {
         bail!(
             "{}: the scenario has no `story` and no `events`; add one, or try `ringside tell \
              partition`",
             arguments.chosen.scenario
         );
     }
-    captions.sort_by_key(|(at, ..)| *at);
-    let steps = captions.iter().map(|(at, caption, key)| StepOutput {
+    entries.sort_by_key(|(at, ..)| *at);
+    let steps = entries.iter().map(|(at, caption, key)| StepOutput {
         at_ms: at.as_ms(),
         caption,
         view: None,

@@ -28,7 +28,7 @@ const CHECKPOINT_JOURNAL_CAPACITY: u64 = 1_000;
 /// hint delivery fires once a second, so that timer alone reaches the limit in a minute.
 const IDLE_TIMERS_PER_NODE: u64 = 60;
 
-/// A run: a scenario with its seed, and the commands given to it.
+/// A run with its checker and observers. A run is a scenario with its seed, and the commands given to it.
 ///
 /// The same scenario, seed and commands give the same journal, whichever observers are on and however the time is
 /// divided into steps.
@@ -304,7 +304,7 @@ impl Lab {
     /// Whether an operation or a background task is still waiting for answers, or has messages in flight.
     pub fn is_under_way(&self, request: RequestId) -> bool {
         self.run.cluster.deadline(request).is_some()
-                // A held message stays where it is until a command releases it, so the pace ignores held messages.
+                // A held message stays where it is until a command releases it, so it does not count.
                 || self.in_flight().any(|message| message.request == request && message.held.is_none())
     }
 

@@ -26,7 +26,7 @@ fn rows_are_kept_while_only_n_r_and_w_change() {
     run(&mut lab);
     let [weak, strict] = reads(&lab)[..] else { panic!("{:?}", lab.by_quorum()) };
     assert!(weak > 10 && strict > 10);
-    assert_eq!(lab.by_quorum_since().as_us(), 0);
+    assert_eq!(lab.quorum_figures_start().as_us(), 0);
 }
 
 #[test]
@@ -45,7 +45,7 @@ fn a_new_latency_mechanism_or_workload_resets_all_rows() {
         let stale = lab.frame(&Focus::default()).totals.stale_reads;
         assert!(stale > 0 && reads(&lab)[0] > 10);
         lab.command(change.clone()).expect("a change");
-        assert_eq!((reads(&lab), lab.by_quorum_since()), (vec![0], lab.now()), "{change:?}");
+        assert_eq!((reads(&lab), lab.quorum_figures_start()), (vec![0], lab.now()), "{change:?}");
         assert_eq!(lab.frame(&Focus::default()).totals.stale_reads, stale, "the run's total stays");
         run(&mut lab);
         assert!(reads(&lab)[0] > 10);

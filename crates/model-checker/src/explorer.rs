@@ -62,7 +62,7 @@ struct Origin {
 /// The observable result of a run: the clients' history, and the contents of the disks if `Plan::watches_disks` is set.
 #[derive(Debug, PartialEq, Eq, Hash)]
 struct Outcome {
-    history: u32,
+    history_id: u32,
     /// The distinct contents of the disks, sorted, as `(is the node a replica of the key, ID of the contents)`.
     disk_contents: SmallVec<[(bool, u32); 4]>,
     /// Whether the last step ended an operation. This is part of the outcome because the check for lost writes looks at
@@ -176,30 +176,30 @@ impl Explorer {
             state.in_flight.iter().zip(0..32).filter(|(_, index)| sleep_set >> index & 1 == 1);
         // The deliveries that need not be tried here. At first these are the deliveries in the sleep set. The loop
         // below adds each *invisible* delivery that it tries: one that changes neither the history nor the time.
-        let mut covered_deliveries: SmallVec<[u32; 8]> =
+        let mut redundant_deliveries: SmallVec<[u32; 8]> =
             sleeping_messages.map(|(message, _)| *message).collect();
         for step in self.space.steps(&state) {
             let message =
                 if let CompactStep::Deliver(message) = step { Some(message) } else { None };
-            if message.is_some_and(|message| covered_deliveries.contains(&message)) {
+            if message.is_some_and(|message| redundant_deliveries.contains(&message)) {
                 continue;
             }
             let successor = self.space.state_after(&state, step);
             let invisible_delivery = message.filter(|_| {
                 (successor.history_id, successor.elapsed_us) == (state.history_id, state.elapsed_us)
             });
-            // After an invisible delivery, the successor's sleep set holds those of `covered_deliveries` that commute
+            // After an invisible delivery, the successor's sleep set holds those of `redundant_deliveries` that commute
             // with that delivery. After any other step, the sleep set is empty.
             let sleep_set = invisible_delivery.map_or(0, |message| {
                 let commutes = |other: u32| {
-                    covered_deliveries.contains(&other)
+                    redundant_deliveries.contains(&other)
                         && self.receiver(other) != self.receiver(message)
                 };
                 let commuting_messages =
                     successor.in_flight.iter().zip(0..32).filter(|(other, _)| commutes(**other));
                 commuting_messages.fold(0, |set, (_, index)| set | 1 << index)
             });
-            covered_deliveries.extend(invisible_delivery);
+            redundant_deliveries.extend(invisible_delivery);
             self.steps_tried += 1;
             self.add_successor(
                 &state,
@@ -252,7 +252,7 @@ impl Explorer {
         }
         if self
             .outcomes
-            .insert(Outcome { history: state.history_id, disk_contents, ends_operation }, ())
+            .insert(Outcome { history_id: state.history_id, disk_contents, ends_operation }, ())
             .is_none()
         {
             self.pending_outcomes.push_back((origin.parent as usize, origin.step));
@@ -268,12 +268,12 @@ impl Explorer {
             index = parent as usize;
         }
         let mut steps = Vec::new();
-        let mut history = 0;
+        let mut history_id = 0;
         // One pair for every message sent so far. The `Option` holds the message's interned ID while the message is in
         // flight, and `None` after that.
         let mut messages: Vec<(Option<u32>, MessageRef)> = Vec::new();
         for (parent, step) in path.into_iter().rev() {
-            let mut take_in_flight = |message: u32, stays_in_flight: bool| {
+            let mut resolve_message = |message: u32, stays_in_flight: bool| {
                 let (in_flight_id, message_ref) =
                     messages.iter_mut().find(|entry| entry.0 == Some(message))?;
                 *in_flight_id = in_flight_id.filter(|_| stays_in_flight);
@@ -284,19 +284,19 @@ impl Explorer {
                     Some(RunStep::Begin { operation: operation.into(), through: coordinator })
                 }
                 CompactStep::Deliver(message) => {
-                    take_in_flight(message, false).map(RunStep::Deliver)
+                    resolve_message(message, false).map(RunStep::Deliver)
                 }
                 CompactStep::Duplicate(message) => {
-                    take_in_flight(message, true).map(RunStep::Duplicate)
+                    resolve_message(message, true).map(RunStep::Duplicate)
                 }
-                CompactStep::Lose(message) => take_in_flight(message, false).map(RunStep::Lose),
+                CompactStep::Lose(message) => resolve_message(message, false).map(RunStep::Lose),
                 CompactStep::Crash(node, is_wiped) => Some(RunStep::Crash { node, is_wiped }),
                 CompactStep::Timeout => Some(RunStep::Timeout),
             });
             // Repeat the step, to get the new history and to fill `self.space.sent` with the messages that the step
             // sends.
             if let Some((state, _)) = self.states.get_index(parent) {
-                history = self.space.state_after(state, step).history_id;
+                history_id = self.space.state_after(state, step).history_id;
             }
             for &message_id in &self.space.sent {
                 let Envelope { from, to, message } = self.space.interner.envelope(message_id);
@@ -313,6 +313,6 @@ impl Explorer {
                     .push((Some(message_id), MessageRef { earlier_match_count, ..message_ref }));
             }
         }
-        Run { steps, answers: self.space.histories.clients(history).answers.clone() }
+        Run { steps, answers: self.space.histories.clients(history_id).answers.clone() }
     }
 }

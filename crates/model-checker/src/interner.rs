@@ -140,13 +140,12 @@ impl Interner {
     pub(crate) fn is_late_reply(&self, message_id: u32, node_state_ids: &[u32]) -> bool {
         use MessageKind::{DigestAnswer, ReadAnswer, RepairAck, WriteAck};
         let Envelope { to, message, .. } = self.envelope(message_id);
-        // The second condition tests the operation's bit in the receiver's `coordinated_mask`. `message.cause()` is the
-        // ID of the request that the message belongs to.
-        matches!(message.kind(), WriteAck | ReadAnswer | DigestAnswer | RepairAck)
-            && self.node_states[node_state_ids[to.index()] as usize].coordinated_mask
-                >> operation_of(message.cause())
-                & 1
-                == 0
+        if !matches!(message.kind(), WriteAck | ReadAnswer | DigestAnswer | RepairAck) {
+            return false;
+        }
+        let receiver = &self.node_states[node_state_ids[to.index()] as usize];
+        let request_id = message.cause();
+        (receiver.coordinated_mask >> operation_of(request_id)) & 1 == 0
     }
 
     /// An estimate of the memory in use, in bytes.

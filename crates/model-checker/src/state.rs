@@ -105,8 +105,8 @@ impl StateSpace {
         {
             // An operation can begin once all its prerequisites have ended.
             if plan.prerequisites(operation) & !clients.ended == 0 {
-                let nodes = plan.coordinators(operation, state.used_coordinators);
-                steps.extend(nodes.map(|node| CompactStep::Begin(operation as u8, node)));
+                let coordinators = plan.coordinators(operation, state.used_coordinators);
+                steps.extend(coordinators.map(|node| CompactStep::Begin(operation as u8, node)));
             }
         }
         // `in_flight` is sorted, so equal messages are adjacent.
@@ -193,7 +193,7 @@ impl StateSpace {
     fn apply_input(&mut self, state: &mut State, node: NodeId, input: Input) {
         // A client's context is the versions that the client has seen.
         let contexts = &self.histories.clients(state.history_id).contexts;
-        // `effect` passes the input to the node only if no result is cached for this key.
+        // `effect` passes the input to the node only if no result is cached for `cache_key`.
         let cache_key = (state.node_state_ids[node.index()], input, state.elapsed_us);
         let effect = self.interner.effect(&self.plan, contexts, cache_key);
         state.node_state_ids[node.index()] = effect.node_state_id;

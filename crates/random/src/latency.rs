@@ -8,7 +8,7 @@ use crate::Draws;
 ///
 /// The limit keeps sums of times far from overflow. It is far above any realistic delay, so it does not noticeably
 /// distort the distributions.
-const MAX_US: f64 = 86_400e9;
+const MAX_DELAY_US: f64 = 86_400e9;
 
 /// A latency model: a distribution of one-way delays, in microseconds.
 ///
@@ -108,23 +108,23 @@ impl Latency {
         }
     }
 
-    /// Draws one delay from the random number generator `draws`, rounded to the nearest microsecond.
+    /// Draws one delay from the model, rounded to the nearest microsecond.
     ///
     /// A model that fails [`Latency::check`] yields an arbitrary delay, and never panics.
-    pub fn sample_us(&self, draws: &mut Draws) -> u64 {
+    pub fn sample_us(&self, rng: &mut Draws) -> u64 {
         match self {
             Self::Constant { us } => *us,
             Self::Uniform { min_us, max_us } => {
-                min_us.saturating_add(draws.below(max_us.saturating_sub(*min_us).saturating_add(1)))
+                min_us.saturating_add(rng.below(max_us.saturating_sub(*min_us).saturating_add(1)))
             }
-            // Inverse transform sampling. `draws.unit()` is uniform in (0, 1], so its logarithm is finite.
-            Self::Exponential { mean_us } => round_to_us(-mean_us * libm::log(draws.unit())),
+            // Inverse transform sampling. `rng.unit()` is uniform in (0, 1], so its logarithm is finite.
+            Self::Exponential { mean_us } => round_to_us(-mean_us * libm::log(rng.unit())),
             Self::Pareto { scale_us, shape } => {
-                round_to_us(scale_us * libm::pow(draws.unit(), -1.0 / shape))
+                round_to_us(scale_us * libm::pow(rng.unit(), -1.0 / shape))
             }
             Self::Mixture(parts) => {
                 let total_weight: f64 = parts.iter().map(|(weight, _)| weight).sum();
-                let mut remaining_weight = draws.unit() * total_weight;
+                let mut remaining_weight = rng.unit() * total_weight;
                 let last_part = parts.last();
                 let chosen = parts.iter().find(|(weight, _)| {
                     remaining_weight -= weight;
@@ -132,7 +132,7 @@ impl Latency {
                 });
                 // Rounding errors can leave a little weight after the last part, so that no part is chosen. In that
                 // case, use the last part.
-                chosen.or(last_part).map_or(0, |(_, part)| part.sample_us(draws))
+                chosen.or(last_part).map_or(0, |(_, part)| part.sample_us(rng))
             }
         }
     }
@@ -162,12 +162,12 @@ fn check_positive(field: &'static str, value: f64) -> Result<(), LatencyError> {
 }
 
 fn check_not_too_long(field: &'static str, us: f64) -> Result<(), LatencyError> {
-    if us <= MAX_US { Ok(()) } else { Err(LatencyError::TooLong { field }) }
+    if us <= MAX_DELAY_US { Ok(()) } else { Err(LatencyError::TooLong { field }) }
 }
 
-/// Rounds to whole microseconds, capped at [`MAX_US`]. NaN also becomes [`MAX_US`].
+/// Rounds to whole microseconds, capped at [`MAX_DELAY_US`]. NaN also becomes [`MAX_DELAY_US`].
 fn round_to_us(us: f64) -> u64 {
-    (us.min(MAX_US) + 0.5) as u64
+    (us.min(MAX_DELAY_US) + 0.5) as u64
 }
 
 #[cfg(test)]

@@ -128,9 +128,9 @@ impl Popularity {
     /// Adds keys until their number is `key_count`, up to a million. Never removes keys.
     pub fn grow_to(&mut self, key_count: u32) {
         let key_count = key_count.min(Self::MAX_KEYS).max(self.key_count);
-        if let Shape::Zipf { exponent, cumulative_weights: cumulative, .. } = &mut self.shape {
-            let mut total = cumulative.last().copied().unwrap_or_default();
-            cumulative.extend((self.key_count + 1..=key_count).map(|rank_from_one| {
+        if let Shape::Zipf { exponent, cumulative_weights, .. } = &mut self.shape {
+            let mut total = cumulative_weights.last().copied().unwrap_or_default();
+            cumulative_weights.extend((self.key_count + 1..=key_count).map(|rank_from_one| {
                 total += libm::pow(f64::from(rank_from_one), -*exponent);
                 total
             }));
@@ -145,10 +145,10 @@ impl Popularity {
         }
         match &self.shape {
             Shape::Uniform => 1.0 / f64::from(self.key_count),
-            Shape::Zipf { cumulative_weights: cumulative, newest_first, .. } => {
+            Shape::Zipf { cumulative_weights, newest_first, .. } => {
                 let rank = if *newest_first { self.key_count - 1 - key } else { key };
                 let weight_up_to =
-                    |rank: u32| cumulative.get(rank as usize).copied().unwrap_or_default();
+                    |rank: u32| cumulative_weights.get(rank as usize).copied().unwrap_or_default();
                 let weight_before = rank.checked_sub(1).map_or(0.0, weight_up_to);
                 (weight_up_to(rank) - weight_before) / weight_up_to(self.key_count - 1)
             }
@@ -169,11 +169,12 @@ impl Popularity {
         let key_count = self.key_count;
         match &self.shape {
             Shape::Uniform => draws.below(u64::from(key_count)) as u32,
-            Shape::Zipf { cumulative_weights: cumulative, newest_first, .. } => {
+            Shape::Zipf { cumulative_weights, newest_first, .. } => {
                 // Pick a random number between zero and the total weight, and find the first rank whose running total
                 // reaches that number. Rank 0 is the most popular key.
-                let drawn_weight = draws.unit() * cumulative.last().copied().unwrap_or_default();
-                let index = cumulative.partition_point(|&sum| sum < drawn_weight);
+                let drawn_weight =
+                    draws.unit() * cumulative_weights.last().copied().unwrap_or_default();
+                let index = cumulative_weights.partition_point(|&sum| sum < drawn_weight);
                 let rank = (index as u32).min(key_count - 1);
                 if *newest_first { key_count - 1 - rank } else { rank }
             }

@@ -5,8 +5,8 @@
 //! *bucket*. Once per period, the node begins a *round*, in which it starts an *exchange* with peers that share a
 //! range.
 //!
-//! The initiator of an exchange sends the roots of all trees that both nodes hold. The two sides then take turns. Each
-//! sends the children of the tree nodes whose hashes differ, then the keys of the buckets that differ, and finally the
+//! The initiator of an exchange sends the roots of all trees that both nodes hold. The two sides then take turns. They
+//! send the children of the tree nodes whose hashes differ, then the keys of the buckets that differ, and finally the
 //! versions of the keys that differ:
 //!
 //! ```text
@@ -344,15 +344,15 @@ impl Node {
         if exchange.background_node() == Some(self.replica.id) && !is_active_initiator {
             return;
         }
-        let mut to_send = Vec::new();
+        let mut keys_to_send = Vec::new();
         let mut wanted = Vec::new();
-        for (bucket, theirs) in buckets {
+        for (bucket, their_keys) in buckets {
             let mine: SortedMap<Key, u64> = self.keys_in(*bucket).into_iter().collect();
             let theirs: SortedMap<&Key, u64> =
-                theirs.iter().map(|(key, digest)| (key, *digest)).collect();
+                their_keys.iter().map(|(key, digest)| (key, *digest)).collect();
             let differs = |key: &Key| mine.get(key).copied() != theirs.get(key).copied();
             let mut differing: Vec<Key> = mine.keys().filter(|key| differs(key)).cloned().collect();
-            to_send.extend(differing.iter().cloned());
+            keys_to_send.extend(differing.iter().cloned());
             let to_request = theirs.keys().filter(|key| differs(key)).map(|&key| key.clone());
             let to_request: Vec<Key> = to_request.collect();
             differing.extend(to_request.iter().filter(|key| !mine.contains_key(key)).cloned());
@@ -368,7 +368,7 @@ impl Node {
                 differing,
             });
         }
-        let versions = self.throttled_versions(now, exchange, to_send);
+        let versions = self.throttled_versions(now, exchange, keys_to_send);
         let is_done = is_active_initiator && wanted.is_empty();
         if !(is_done && versions.is_empty()) {
             let step = step + 1;

@@ -136,11 +136,11 @@ impl HintStore {
         Some(hint)
     }
 
-    /// Removes the hints for a replica that are older than `window`, and returns their number.
-    pub(crate) fn drop_expired(&mut self, target: NodeId, window: Duration, now: Instant) -> u32 {
+    /// Removes the hints for a replica that are older than `max_age`, and returns their number.
+    pub(crate) fn drop_expired(&mut self, target: NodeId, max_age: Duration, now: Instant) -> u32 {
         let hints = self.by_target.get(&target);
         let expired =
-            hints.into_iter().flatten().filter(|(_, hint)| now.since(hint.first_kept_at) > window);
+            hints.into_iter().flatten().filter(|(_, hint)| now.since(hint.first_kept_at) > max_age);
         let expired: Vec<Key> = expired.map(|(key, _)| key.clone()).collect();
         expired.iter().for_each(|key| _ = self.take(target, key));
         expired.len() as u32

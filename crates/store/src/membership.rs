@@ -102,16 +102,16 @@ pub(crate) struct Membership {
 }
 
 impl Membership {
-    /// Creates the view of the node `own_id` on an empty disk. `generation` is the number of disks that the node had
-    /// before. A wiped node has forgotten its last incarnation, so its new incarnation starts at `generation * 65,536`.
-    /// That is above the incarnations that the node used on earlier disks.
+    /// Creates the view of the node `own_id` on an empty disk. A wiped node has forgotten its last incarnation, so its
+    /// new incarnation starts at `earlier_disk_count * 65,536`. That is above the incarnations that the node used on
+    /// earlier disks.
     pub(crate) fn new(
         members: impl IntoIterator<Item = NodeId>,
         own_id: NodeId,
-        generation: u16,
+        earlier_disk_count: u16,
     ) -> Self {
         let members = members.into_iter().map(|node| {
-            let incarnation = if node == own_id { u32::from(generation) << 16 } else { 0 };
+            let incarnation = if node == own_id { u32::from(earlier_disk_count) << 16 } else { 0 };
             (node, Member { incarnation, ..Member::new(node, Status::Normal) })
         });
         Self { members: members.collect() }

@@ -234,8 +234,8 @@ impl Node {
                 self.handle_tree_versions(now, from, exchange, step, &items, &wanted);
             }
             Message::StreamRequest { stream, step, range, after, done } => {
-                let request = PartRequest { from, stream, step, range, after };
-                self.handle_stream_request(now, request, done);
+                let part_request = PartRequest { from, stream, step, range, after };
+                self.handle_stream_request(now, part_request, done);
             }
             Message::StreamPart { stream, step, items, last } => {
                 self.handle_stream_part(now, from, stream, step, &items, last);

@@ -146,7 +146,7 @@ fn ranked_pairs(nodes: &[NodeId], partition_count: usize) -> Vec<(usize, usize)>
     let mut packed_pairs = Vec::with_capacity(nodes.len() * partition_count);
     for (index, node) in nodes.iter().enumerate() {
         let mut seed_bytes = *b"ringside partitions ..";
-        // Overwrite the two dots with the node's ID, so that each node gets its own sequence of ranks.
+        // Overwrite the trailing `..` with the node's ID, so that each node gets its own sequence of ranks.
         seed_bytes[20..].copy_from_slice(&node.0.to_le_bytes());
         let mut ranks = Ranks(XxHash3_64::oneshot(&seed_bytes));
         // Pack the rank (bits 32 to 63), the node's index (bits 16 to 31) and the partition (bits 0 to 15) into one

@@ -256,8 +256,9 @@ impl Ring {
             if list.len() == count || vacancies.iter().all(|vacancy| vacancy.replicas == 0) {
                 break;
             }
-            let is_new = !list.contains(&token.node) && eligible.binary_search(&token.node).is_ok();
-            if is_new && placement.try_fill_vacancy(token.node, &list, &mut vacancies) {
+            let is_candidate =
+                !list.contains(&token.node) && eligible.binary_search(&token.node).is_ok();
+            if is_candidate && placement.try_fill_vacancy(token.node, &list, &mut vacancies) {
                 list.push(token.node);
             }
         }

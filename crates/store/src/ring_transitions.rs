@@ -156,9 +156,15 @@ impl Node {
             RangeSet::of(fetched_changes.map(|change| change.range)).ranges().collect();
         for range in fetched_ranges {
             let stream = self.replica.allocate_task_id();
-            let after = None;
+            let resume_after_key = None;
             // A stream request with `done: true` asks for nothing. It only reports that the range has been fetched.
-            let notice = Message::StreamRequest { stream, step: 0, range, after, done: true };
+            let notice = Message::StreamRequest {
+                stream,
+                step: 0,
+                range,
+                after: resume_after_key,
+                done: true,
+            };
             self.replica.send(leaver, notice);
         }
     }

@@ -1,7 +1,7 @@
 //! Storage of one node's keys: the versions of each key, and indices of the expiring values and the tombstones.
 //!
 //! A dot identifies a write of a key. It consists of an actor, which is the node that coordinated the write, and a
-//! *dot counter*, which numbers that actor's writes to the key. Elsewhere, "a counter or a set" refers to a key's data
+//! *dot counter*, which numbers that actor's writes to the key. The phrase "a counter or a set" refers to a key's data
 //! type. A key is *live* if it has a value to read, and *dead* if it has only tombstones. A parameter called `wall` is
 //! a time on this node's wall clock.
 
@@ -257,9 +257,9 @@ impl Storage {
         range: Range,
         after: Option<&Key>,
     ) -> impl Iterator<Item = (&Key, &Siblings)> {
-        let from = after.map_or(range.start.wrapping_add(1), Key::position);
-        // A `Range` excludes its `start`. Subtract one, so that the remaining range includes the position `from`.
-        let remaining = Range { start: from.wrapping_sub(1), end: range.end };
+        let first_position = after.map_or(range.start.wrapping_add(1), Key::position);
+        // A `Range` excludes its `start`. Subtract one, so that the remaining range includes `first_position`.
+        let remaining = Range { start: first_position.wrapping_sub(1), end: range.end };
         let intervals = remaining.intervals().into_iter();
         let keys = intervals.flat_map(|interval| self.within(interval));
         // Several keys can share the position of `after`. Skip `after` itself and the keys that sort before it.

@@ -105,7 +105,7 @@ impl FetchJob {
     }
 
     /// Resets the current source's count of consecutive timeouts, because it has answered. The source stays selected.
-    const fn note_answer(&mut self) {
+    const fn reset_consecutive_timeouts(&mut self) {
         self.timeouts -= self.timeouts % TIMEOUTS_PER_SOURCE;
     }
 }
@@ -173,7 +173,7 @@ impl Node {
             return self.streams.jobs.values_mut().for_each(|job| job.running = None);
         }
         let deadline = now + part_timeout(self.config.request_timeout);
-        let mut gave_up = false;
+        let mut has_abandoned_source = false;
         for (&range, job) in &mut self.streams.jobs {
             let Some(running) = job.running.as_mut().filter(|running| running.deadline <= now)
             else {
@@ -184,7 +184,7 @@ impl Node {
                 || !self.cluster_view.believes_up(running.source)
             {
                 job.running = None;
-                gave_up = true;
+                has_abandoned_source = true;
                 continue;
             }
             (running.step, running.deadline) = (running.step + 1, deadline);
@@ -195,7 +195,7 @@ impl Node {
             let request = Message::StreamRequest { stream, step, range, after, done: false };
             self.replica.send(source, request);
         }
-        if gave_up {
+        if has_abandoned_source {
             self.start_streams(now);
         }
     }
@@ -250,7 +250,7 @@ impl Node {
         };
         let matching_job = self.streams.jobs.iter_mut().find(|(_, job)| awaits_this_part(job));
         let Some((&range, job)) = matching_job else { return };
-        job.note_answer();
+        job.reset_consecutive_timeouts();
         let Some(running) = &mut job.running else {
             debug_assert!(
                 false,
@@ -331,7 +331,7 @@ impl Node {
         let max_keys = usize::from(self.config.settings.streaming.keys_per_message);
         self.streams.throttled = false;
         while let Some(index) =
-            self.streams.part_requests.iter().position(|request| self.is_ready(request))
+            self.streams.part_requests.iter().position(|request| self.can_send_part(request))
         {
             let request = &self.streams.part_requests[index];
             let storage = &self.replica.disk.storage;
@@ -365,7 +365,7 @@ impl Node {
     /// If this node is itself still fetching the range, its data is incomplete. The request then waits, so that a new
     /// replica gets the whole range. But a requester that is already a replica of the range is answered at once.
     /// Otherwise two replicas that both lack the range would wait for each other forever.
-    fn is_ready(&self, request: &PartRequest) -> bool {
+    fn can_send_part(&self, request: &PartRequest) -> bool {
         let range = request.range;
         let n = self.config.quorum.n();
         // The ring positions whose data this node has. `None` means that the ring has never changed.

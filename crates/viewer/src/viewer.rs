@@ -192,7 +192,7 @@ impl Viewer {
         self.session.lab()
     }
 
-    /// Returns the messages that the ring shows now. Messages that are too fast to follow are left out.
+    /// Returns the network messages that the ring shows now. Messages that are too fast to follow are left out.
     pub fn moving_messages(&self) -> Vec<ShownMessage> {
         self.session.messages_to_draw()
     }
@@ -345,7 +345,7 @@ impl Viewer {
         if self.session.playback.is_paused() {
             return true;
         }
-        // While messages are too fast to be drawn, the picture changes only when a snapshot is built. Paint only in the
+        // While network messages are too fast to be drawn, only a new snapshot changes the picture. Paint only in the
         // frame after a snapshot, so that the two costs fall into different frames.
         let has_changed = !self.session.are_messages_too_fast() || self.animation.built_snapshot;
         let has_waited =

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Result, anyhow, bail};
 
 use crate::debian;
-use crate::program;
+use crate::program::find as find_on_path;
 use crate::project::Project;
 
 /// An external program, with the places to look for it and the packages that install it.
@@ -113,14 +113,14 @@ impl Program {
                 configured_path.display()
             );
         }
-        if self.required_executables.iter().any(|name| program::find(name).is_none()) {
+        if self.required_executables.iter().any(|name| find_on_path(name).is_none()) {
             return Ok(None);
         }
         let unpacked =
             self.path_in_package.map(|path| debian::unpacked(project, self.packages[0], path));
         let mut fallback_paths =
             self.install_paths.iter().filter_map(|path| expand_variable(path)).chain(unpacked);
-        let on_path = || self.executable_names.iter().find_map(|name| program::find(name));
+        let on_path = || self.executable_names.iter().find_map(|name| find_on_path(name));
         Ok(configured_path.or_else(on_path).or_else(|| fallback_paths.find(|path| path.is_file())))
     }
 
@@ -143,7 +143,7 @@ impl Program {
     pub(crate) fn not_found_message(&self) -> String {
         let executables = self.executable_names[..1].iter().chain(self.required_executables);
         let missing: Vec<&str> =
-            executables.copied().filter(|name| program::find(name).is_none()).collect();
+            executables.copied().filter(|name| find_on_path(name).is_none()).collect();
         format!(
             "{} was not found. Not on the PATH: {}. Install it (Debian: {}), or set {} to the path of \
              the program.",

@@ -12,7 +12,7 @@ use crate::{Call, Datum, History, OperationId, Phase};
 /// An invocation that has no result yet.
 struct OpenOperation {
     /// The operation's ID in the history that is being built.
-    operation: OperationId,
+    history_id: OperationId,
     /// The operation's ID in the file, if it has one.
     file_id: Option<Datum>,
     key: Datum,
@@ -214,7 +214,7 @@ impl HistoryBuilder {
         let operation = self.history.invoke(process, key.clone(), call);
         let file_id_to_record = id.clone().filter(|_| self.has_read_modify_writes);
         open_operations.push(OpenOperation {
-            operation,
+            history_id: operation,
             file_id: id,
             key,
             line,
@@ -265,7 +265,7 @@ impl HistoryBuilder {
         let process = self.process_number(process);
         let index = self.find_open_operation(process, phase, id.as_ref(), key)?;
         let open = self.open_operations.entry(process).or_default().swap_remove(index);
-        let operation = open.operation;
+        let operation = open.history_id;
         let invocation_line = open.line;
         self.last_ended_lines.insert(process, (invocation_line, result_line));
         self.check_and_record_times(open, time.as_ref())?;

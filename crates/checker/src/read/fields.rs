@@ -168,7 +168,7 @@ impl EventFields {
             return Err(unsupported_error("a read of several accounts"));
         }
         let unrecognised_fields = if key.is_none() && phase == Phase::Invoke {
-            fields.remaining_names()
+            fields.possible_key_fields()
         } else {
             Vec::new()
         };
@@ -237,7 +237,7 @@ impl FieldMap {
     }
 
     /// Lists the names of the remaining fields that could hold the key.
-    fn remaining_names(&self) -> Vec<String> {
+    fn possible_key_fields(&self) -> Vec<String> {
         let names = self.map.keys().filter_map(|map_key| match map_key {
             Datum::Text(name) | Datum::Word(name) => Some(name.trim_start_matches(':')),
             _ => None,

@@ -73,11 +73,11 @@ fn search_with(ops: &[RegisterOp], looks_ahead: bool, budget: &mut SearchBudget)
         SortedSet::from_unsorted(ops.iter().filter_map(|op| op.effect.observed()));
     // Any previous search has ended, so this search can use the whole memory limit.
     budget.release_memory();
-    let is_observed =
+    let is_read_or_observed =
         |op: &RegisterOp| op.effect.written().is_none_or(|value| observed_values.contains(&value));
     // Leave out the updates of unknown outcome whose values nobody observes.
     let ops: Vec<RegisterOp> =
-        ops.iter().filter(|op| op.is_certain() || is_observed(op)).copied().collect();
+        ops.iter().filter(|op| op.is_certain() || is_read_or_observed(op)).copied().collect();
     Search::new(&ops, looks_ahead).run(budget)
 }
 
@@ -151,8 +151,8 @@ struct Search<'ops> {
 impl<'ops> Search<'ops> {
     fn new(ops: &'ops [RegisterOp], looks_ahead: bool) -> Self {
         let mut events: Vec<(u32, usize)> = Vec::with_capacity(2 * ops.len());
-        // The numbers of certain and of uncertain operations so far.
-        let mut counts = [0, 0];
+        let mut certain_count: usize = 0;
+        let mut uncertain_count: usize = 0;
         let mut bit_index = Vec::with_capacity(ops.len());
         let mut id_by_effect = BTreeMap::new();
         let mut effect_ids = Vec::with_capacity(ops.len());
@@ -163,7 +163,7 @@ impl<'ops> Search<'ops> {
             }
             let next_id = id_by_effect.len();
             effect_ids.push(*id_by_effect.entry(op.effect).or_insert(next_id));
-            let count = &mut counts[usize::from(!op.is_certain())];
+            let count = if op.is_certain() { &mut certain_count } else { &mut uncertain_count };
             bit_index.push(*count);
             *count += 1;
         }
@@ -186,12 +186,12 @@ impl<'ops> Search<'ops> {
             earliest_by_effect: vec![EarliestUpdate::default(); id_by_effect.len()],
             round: 0,
             bit_index,
-            taken_certain: vec![0; counts[0].div_ceil(64)],
+            taken_certain: vec![0; certain_count.div_ceil(64)],
             full_word_count: 0,
-            taken_uncertain: vec![0; counts[1].div_ceil(64)],
+            taken_uncertain: vec![0; uncertain_count.div_ceil(64)],
             taken: Vec::new(),
-            certain_count: counts[0],
-            certain_remaining: counts[0],
+            certain_count,
+            certain_remaining: certain_count,
             value: INITIAL,
             needs_observer: false,
             visited_states: BTreeSet::new(),

@@ -114,29 +114,29 @@ impl<K: PartialEq, V: Ord + Display> WitnessExplainer<'_, K, V> {
         self.history.describe(id)
     }
 
-    /// Returns the text of the value that an operation wrote or found.
+    /// Returns the text of the value that an operation wrote or read.
     fn value_text(&self, id: OperationId) -> String {
         let call = &self.history.operations()[id.0 as usize].call;
         call.written().or(call.observed()).map_or_else(String::new, ToString::to_string)
     }
 
-    /// Whether the value that an operation wrote or found was written only once.
+    /// Whether the value that an operation wrote or read was written only once.
     fn has_unique_value(&self, op: RegisterOp) -> bool {
         let value = op.effect.written().or(op.effect.observed());
         value.is_none_or(|value| self.all_updates.times_written(value) < 2)
     }
 
     fn explain_never_written(&self, read: RegisterOp) -> (Contradiction, String) {
-        let operation = &self.history.operations()[read.id.0 as usize];
+        let read_operation = &self.history.operations()[read.id.0 as usize];
         let writes_the_value = |call: &Call<V>| {
-            call.written().is_some_and(|value| Some(value) == operation.call.observed())
+            call.written().is_some_and(|value| Some(value) == read_operation.call.observed())
         };
         // Look for a failed write of the value. `may_count` means "may have taken effect", so it is false for a failed
         // write. A write that began after the read ended cannot be the source of the read's value, and is ignored.
         let is_failed_source = |write: &Operation<K, V>| {
-            write.key == operation.key
+            write.key == read_operation.key
                 && !write.may_count()
-                && write.invoked < operation.returned()
+                && write.invoked < read_operation.returned()
                 && writes_the_value(&write.call)
         };
         let mut operations = self.history.operations().iter().zip(0..);

@@ -28,7 +28,7 @@ use ringside_sorted::{sort_by_key, sort_few_by_key};
 
 use super::problem::{Effect, INITIAL, RegisterOp, ValueId, count_values};
 
-/// A *conflict*: a contradiction between a few operations.
+/// A *conflict*: a few operations that cannot be linearized.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ZoneConflict {
     /// A read of a value that was never written.
@@ -119,7 +119,7 @@ impl Cluster {
 }
 
 /// Runs the zone check on `ops`, for which [`applies`] must be true. Returns the operations of the smallest
-/// contradiction found, or `None` if `ops` is linearizable.
+/// conflict found, or `None` if `ops` is linearizable.
 pub(super) fn check(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>> {
     let clusters = match group_into_clusters(ops) {
         Ok(clusters) => clusters,
@@ -149,7 +149,7 @@ pub(super) fn check(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>> {
 }
 
 /// Groups operations into clusters, by value. If a read has no write, or ended before its write began, returns the
-/// operations of that contradiction as the error.
+/// operations of that conflict as the error.
 fn group_into_clusters(ops: &[RegisterOp]) -> Result<Vec<Cluster>, Vec<RegisterOp>> {
     let mut clusters = vec![Cluster::default(); count_values(ops)];
     clusters[INITIAL as usize].is_initial = true;
@@ -184,8 +184,8 @@ fn conflict_ops(a: &Cluster, b: &Cluster) -> Vec<RegisterOp> {
 /// zone check does not apply to the operations as a whole.
 ///
 /// If the whole history is linearizable, so are the operations on those values alone: after all other operations are
-/// removed from a valid order, each read still follows its write. A contradiction among these operations is therefore a
-/// violation of the whole history. Finding no contradiction proves nothing.
+/// removed from a valid order, each read still follows its write. A conflict among these operations is therefore a
+/// violation of the whole history. Finding no conflict proves nothing.
 pub(super) fn check_unique_values(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>> {
     let is_unique = uniqueness_by_value(ops);
     let has_unique_value = |op: &&RegisterOp| {
@@ -195,7 +195,7 @@ pub(super) fn check_unique_values(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>>
     check(&ops.iter().filter(has_unique_value).copied().collect::<Vec<_>>())
 }
 
-/// Classifies the contradiction in the few operations that [`check`] returned. In a [`ZonePair`], A is the cluster with
+/// Classifies the conflict in the few operations that [`check`] returned. In a [`ZonePair`], A is the cluster with
 /// the earlier first end.
 pub(super) fn classify_conflict(ops: &[RegisterOp]) -> Option<ZoneConflict> {
     let clusters = match group_into_clusters(ops) {

@@ -17,7 +17,7 @@
 //! guarantee or *monotonic reads* is broken.
 //!
 //! Times are positions in the history, the list of all invocations and returns. An operation of unknown outcome returns
-//! at `u32::MAX`.
+//! at `u32::MAX`. A `SessionOp`'s fields `read` and `written` are the versions that the operation read and wrote.
 
 use ringside_sorted::{sort_by, sort_by_key};
 use std::collections::BTreeMap;
@@ -73,9 +73,8 @@ impl<'keys, K: Display + Clone> AcrossKeysChecker<'keys, K> {
         let mut predecessors: BTreeMap<(u64, usize), Vec<Predecessor>> = BTreeMap::new();
         for (key_index, (_, key_ops)) in keys.iter().enumerate() {
             for op in key_ops.ops.iter().filter(|op| op.returned != u32::MAX) {
-                // `version(true)` is the version that the operation wrote, and `version(false)` is the version that it
-                // read.
-                let version = op.version(guarantee == Guarantee::MonotonicWrites);
+                let wants_written_version = guarantee == Guarantee::MonotonicWrites;
+                let version = op.version(wants_written_version);
                 let Some(write) =
                     version.and_then(|version| writes_by_version[key_index].get(&version))
                 else {

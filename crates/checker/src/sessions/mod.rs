@@ -179,7 +179,7 @@ impl<K> SessionReport<K> {
 
     /// Whether a guarantee is *kept*, or `None` if that is unknown. This is stricter than [`GuaranteeVerdict::Holds`].
     ///
-    /// Read your writes and monotonic reads count as kept only if monotonic writes and writes follow reads hold too.
+    /// *Read your writes* and *monotonic reads* count as kept only if both guarantees for writes hold too.
     /// The reason is that a contested verdict on a guarantee for writes may really be caused by a read that returned an
     /// old version.
     pub fn is_kept(&self, guarantee: Guarantee) -> Option<bool> {
@@ -353,7 +353,7 @@ fn unordered_verdict<K: Clone, V: Display>(
     key: &K,
     operation: OperationId,
 ) -> GuaranteeVerdict<K> {
-    let name = history.describe(operation);
+    let description = history.describe(operation);
     // `returned` gives `u32::MAX` for an operation that is not known to have succeeded.
     let has_succeeded =
         history.get(operation).is_some_and(|operation| operation.returned() != u32::MAX);
@@ -362,7 +362,8 @@ fn unordered_verdict<K: Clone, V: Display>(
     } else {
         "it is not known whether the store considers"
     };
-    let why = format!("{sentence_start} {name} newer than everything that its process had seen");
+    let why =
+        format!("{sentence_start} {description} newer than everything that its process had seen");
     GuaranteeVerdict::Undecided { key: key.clone(), read: operation, why }
 }
 

@@ -108,14 +108,14 @@ impl KeyOps {
         let mut unwritten_versions: BTreeMap<&V, VersionId> = BTreeMap::new();
         for index in 0..key_ops.ops.len() {
             let op = key_ops.ops[index];
-            let is_partial = operations[op.id.0 as usize].is_partial;
+            let found_tombstone = operations[op.id.0 as usize].is_partial;
             let Some(value) = operations[op.id.0 as usize].call.observed() else {
                 continue;
             };
-            // A partial read also found a tombstone, which the history leaves out of its value. A delete is a write of
-            // the initial value, so add the initial value as another sibling.
+            // The history leaves a tombstone out of a read's value. A delete is a write of the initial value, so add
+            // the initial value as another sibling.
             let mut sibling_values: Vec<&V> = split_siblings(value).iter().collect();
-            if is_partial {
+            if found_tombstone {
                 sibling_values.extend(sibling_values.is_empty().then_some(value));
                 sibling_values.push(initial);
             }
@@ -129,11 +129,11 @@ impl KeyOps {
             // There are three cases: the read returned one written value, or siblings that were all written, or a value
             // that nobody wrote.
             let (read_version, source_span) = if let Some((value_id, writes)) =
-                writes_by_value.get(value).filter(|_| !is_partial).filter(has_source)
+                writes_by_value.get(value).filter(|_| !found_tombstone).filter(has_source)
             {
                 key_ops.resolve_read_version(*value_id, writes, &op, assumption)
             } else if !sibling_values.is_empty() && sibling_values.iter().all(is_written) {
-                key_ops.record_ambiguity(if is_partial {
+                key_ops.record_ambiguity(if found_tombstone {
                     Ambiguity::TombstoneSibling(op.id)
                 } else {
                     Ambiguity::Siblings(op.id)

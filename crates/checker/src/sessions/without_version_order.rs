@@ -103,7 +103,7 @@ pub(super) fn find_cycle(
     // Leave out the writes of unknown outcome that nobody read.
     let ops = &effective_ops(ops)[..];
     let mut edges: Vec<Vec<u32>> = vec![Vec::new(); key_ops.version_count() as usize];
-    // The register's initial version is older than all other versions.
+    // The key's initial version is older than all other versions.
     edges[INITIAL as usize] = (INITIAL + 1..key_ops.version_count()).collect();
     // A compare-and-set writes a newer version than it read.
     for op in ops {
@@ -122,12 +122,12 @@ pub(super) fn find_cycle(
             }
         }
     }
-    let components = strongly_connected_components(&edges);
+    let component_by_vertex = strongly_connected_components(&edges);
 
-    let violating = violating_components(key_ops, &op_boundaries, &components, guarantee);
+    let violating = violating_components(key_ops, &op_boundaries, &component_by_vertex, guarantee);
     violating
         .iter()
-        .map(|component| ops_in_component(ops, &components, *component))
+        .map(|component| ops_in_component(ops, &component_by_vertex, *component))
         .min_by_key(Vec::len)
 }
 
@@ -156,8 +156,12 @@ fn boundaries(ops: &[SessionOp]) -> Vec<Boundary> {
 
 /// Lists the operations that read or wrote a version in `component`. If a listed operation is a write of unknown
 /// outcome, the reads of that write's version are listed too, because those reads prove that the write took effect.
-fn ops_in_component(ops: &[SessionOp], components: &[u32], component: u32) -> Vec<SessionOp> {
-    let is_inside = |version: VersionId| components[version as usize] == component;
+fn ops_in_component(
+    ops: &[SessionOp],
+    component_by_vertex: &[u32],
+    component: u32,
+) -> Vec<SessionOp> {
+    let is_inside = |version: VersionId| component_by_vertex[version as usize] == component;
     let mut unknown_outcome_versions: BTreeSet<VersionId> = BTreeSet::new();
     loop {
         let is_involved = |op: &&SessionOp| {
@@ -207,7 +211,7 @@ const MAX_COMPARED_VERSIONS: usize = 8;
 fn violating_components(
     key_ops: &KeyOps,
     boundaries: &[Boundary],
-    components: &[u32],
+    component_by_vertex: &[u32],
     guarantee: Guarantee,
 ) -> Vec<u32> {
     let (earlier_is_write, later_is_write) = guarantee.which_are_writes();
@@ -222,7 +226,7 @@ fn violating_components(
         else {
             continue;
         };
-        let component = components[version as usize];
+        let component = component_by_vertex[version as usize];
         let versions = session_versions.entry((op.process, component)).or_default();
         if *is_end {
             if versions.len() < MAX_COMPARED_VERSIONS && !versions.contains(&version) {
@@ -243,7 +247,7 @@ fn strongly_connected_components(edges: &[Vec<u32>]) -> Vec<u32> {
     let vertex_count = edges.len();
     let mut visit_index = vec![NONE; vertex_count];
     let mut low_link = vec![0; vertex_count];
-    let mut component = vec![NONE; vertex_count];
+    let mut component_by_vertex = vec![NONE; vertex_count];
     let mut next_index = 0;
     let mut next_component = 0;
     // Tarjan's stack: the visited vertices that are not in a component yet.
@@ -273,7 +277,7 @@ fn strongly_connected_components(edges: &[Vec<u32>]) -> Vec<u32> {
                     child = Some(to);
                     break;
                 }
-                if component[to] == NONE {
+                if component_by_vertex[to] == NONE {
                     low_link[vertex] = low_link[vertex].min(visit_index[to]);
                 }
             }
@@ -281,7 +285,7 @@ fn strongly_connected_components(edges: &[Vec<u32>]) -> Vec<u32> {
                 call_stack.extend([(vertex, next_edge_index), (child, 0)]);
             } else if low_link[vertex] == visit_index[vertex] {
                 while let Some(member) = unassigned.pop() {
-                    component[member] = next_component;
+                    component_by_vertex[member] = next_component;
                     if member == vertex {
                         break;
                     }
@@ -290,5 +294,5 @@ fn strongly_connected_components(edges: &[Vec<u32>]) -> Vec<u32> {
             }
         }
     }
-    component
+    component_by_vertex
 }

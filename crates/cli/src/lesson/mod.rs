@@ -69,7 +69,7 @@ struct LessonCheck {
 
 /// The result of `ringside lesson check`, as JSON.
 #[derive(Serialize)]
-struct CheckReport<'a> {
+struct CheckJson<'a> {
     name: &'a str,
     questions: Vec<QuestionJson<'a>>,
     flaws: Vec<String>,
@@ -156,11 +156,11 @@ pub(crate) fn open_lesson(name: &str) -> Result<Lesson> {
         );
     }
     let text = input::read(path)?;
-    let name = input::name(path);
+    let file_name = input::name(path);
     let lesson =
-        Lesson::parse(&text).map_err(|error| anyhow!("{name}: {}", error.with_line(&text)))?;
+        Lesson::parse(&text).map_err(|error| anyhow!("{file_name}: {}", error.with_line(&text)))?;
     for warning in duplicate_field_warnings(&text) {
-        warn(&format!("{name}: {warning}"));
+        warn(&format!("{file_name}: {warning}"));
     }
     Ok(lesson)
 }
@@ -173,9 +173,9 @@ fn check(name: &str, json: bool) -> Result<ExitCode> {
         if report.flaws.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(EXIT_FLAWED) };
     if json {
         let flaws = report.flaws.iter().map(ToString::to_string).collect();
-        let check_report =
-            CheckReport { name: &lesson.name, questions: answered_questions(&lesson)?, flaws };
-        print_json(&check_report)?;
+        let check_json =
+            CheckJson { name: &lesson.name, questions: answered_questions(&lesson)?, flaws };
+        print_json(&check_json)?;
         return Ok(exit_code);
     }
     // `stories_ms` is the real time that the app takes to play the lesson's stories.

@@ -185,12 +185,12 @@ fn model_error(error: &WarsError, arguments: &Predict, latency_name: &str) -> an
 /// Returns the mean delay of each leg, as text. The legs are the write (`w`), its acknowledgement (`a`), the read (`r`)
 /// and its response (`s`).
 fn describe_mean_delays(legs: &Legs) -> String {
-    let legs = [("w", &legs.w), ("a", &legs.a), ("r", &legs.r), ("s", &legs.s)];
+    let named_legs = [("w", &legs.w), ("a", &legs.a), ("r", &legs.r), ("s", &legs.s)];
     let describe_mean = |(name, leg): (&str, &Delay)| match leg.mean_ms() {
         mean if mean.is_finite() => format!("{name} {mean:.2}"),
         _ => format!("{name} without a mean"),
     };
-    legs.map(describe_mean).join(", ")
+    named_legs.map(describe_mean).join(", ")
 }
 
 /// Runs `trial_count` trials in batches on several threads. `empty_prediction` must not have run any trials yet. Each

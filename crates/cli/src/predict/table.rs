@@ -64,8 +64,8 @@ pub(super) fn format_table(summary: &PredictionSummary<'_>) -> String {
         )
     }));
     // A single column has the heading "is fresh", which does not suit the next section, so leave its heading blank.
-    let time_headings = if headings.len() == 1 { vec![String::new()] } else { headings };
-    lines.push(format!("\n{}", format_row("in milliseconds", &time_headings, "range")));
+    let duration_headings = if headings.len() == 1 { vec![String::new()] } else { headings };
+    lines.push(format!("\n{}", format_row("in milliseconds", &duration_headings, "range")));
     lines.extend(percentile_rows("reads are fresh after", assumptions, |prediction| {
         (&prediction.report.t_visibility_ms, &prediction.not_measured.t_visibility)
     }));

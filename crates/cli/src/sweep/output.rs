@@ -126,36 +126,36 @@ pub(super) fn text_table(table: &SweepTable) -> String {
     // The first columns identify a row: one column for each varied setting, and then the seed if each seed has its own
     // row.
     let has_seed_column = table.columns.get(table.varied_count).is_some_and(|name| name == "seed");
-    let setting_column_count = table.varied_count + usize::from(has_seed_column);
+    let leading_column_count = table.varied_count + usize::from(has_seed_column);
     // Each heading has two lines. A setting's path is split at its last dot, so `cluster.r` becomes "cluster" above
     // "r".
-    let setting_headings = table.columns[..setting_column_count]
+    let leading_headings = table.columns[..leading_column_count]
         .iter()
         .map(|path| path.rsplit_once('.').unwrap_or(("", path)));
     let result_headings = MAIN_COLUMNS.iter().filter_map(|(heading, ..)| heading.split_once('\n'));
-    let (upper, lower) = setting_headings
+    let (upper, lower) = leading_headings
         .chain(result_headings)
         .map(|(upper, lower)| (upper.to_owned(), lower.to_owned()))
         .unzip();
-    let mut lines: Vec<Vec<String>> = vec![upper, lower];
+    let mut grid: Vec<Vec<String>> = vec![upper, lower];
     for (index, row) in table.rows.iter().enumerate() {
-        let mut line: Vec<String> =
-            row[..setting_column_count].iter().map(Field::to_string).collect();
-        line.extend(
+        let mut entries: Vec<String> =
+            row[..leading_column_count].iter().map(Field::to_string).collect();
+        entries.extend(
             MAIN_COLUMNS
                 .iter()
                 .map(|(_, name, column_format)| column_format.format(table.field(index, name))),
         );
-        lines.push(line);
+        grid.push(entries);
     }
-    let widths: Vec<usize> = (0..lines[0].len())
-        .map(|column| lines.iter().map(|line| line[column].chars().count()).max().unwrap_or(0))
+    let widths: Vec<usize> = (0..grid[0].len())
+        .map(|column| grid.iter().map(|entries| entries[column].chars().count()).max().unwrap_or(0))
         .collect();
     let format_line = |entries: &Vec<String>| {
         let padded = entries.iter().zip(&widths).map(|(entry, width)| format!("{entry:>width$}"));
         padded.collect::<Vec<_>>().join(" ")
     };
-    let mut lines: Vec<String> = lines.iter().map(format_line).collect();
+    let mut lines: Vec<String> = grid.iter().map(format_line).collect();
     lines.push("\nTimes are in ms. from, to: the confidence interval of stale. conv.: the convergence time.".to_owned());
     lines.push("PBS predicts the fresh reads right after a write, and the time until 99.9% are fresh (t-vis.).".to_owned());
     lines.extend(caveat_lines(table));
@@ -176,12 +176,12 @@ impl ColumnFormat {
 /// Returns the notes on why the PBS predictions may not apply. Rows with the same caveats share one line, which says
 /// how many rows it covers.
 fn caveat_lines(table: &SweepTable) -> Vec<String> {
-    let mut groups: Vec<(String, usize)> = Vec::new();
+    let mut row_counts_by_caveats: Vec<(String, usize)> = Vec::new();
     for row in 0..table.rows.len() {
         let Some(Field::Text(caveats)) = table.field(row, "prediction_caveats") else { continue };
-        match groups.iter_mut().find(|(known, _)| known == caveats) {
+        match row_counts_by_caveats.iter_mut().find(|(known, _)| known == caveats) {
             Some((_, count)) => *count += 1,
-            None => groups.push((caveats.clone(), 1)),
+            None => row_counts_by_caveats.push((caveats.clone(), 1)),
         }
     }
     let describe_row_count = |count: usize| match count {
@@ -189,7 +189,7 @@ fn caveat_lines(table: &SweepTable) -> Vec<String> {
         1 => "1 row".to_owned(),
         count => format!("{count} rows"),
     };
-    groups
+    row_counts_by_caveats
         .into_iter()
         .map(|(caveats, count)| format!("PBS, {}: {caveats}", describe_row_count(count)))
         .collect()

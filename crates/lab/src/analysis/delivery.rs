@@ -1,4 +1,7 @@
 //! What became of an operation's messages: why a replica lacked a write, and why a vote did not come.
+//!
+//! A replica's *vote* is its answer to a read, or its acknowledgement of a write. An *entry* is an event in the run's
+//! journal, and an *intervention* is a change to the cluster from outside, such as a crash.
 
 use ringside_sim::{Endpoint, Entry, EntryKind, Envelope, Intervention, Loss, MessageKind};
 use ringside_store::{Event, Instant, NodeId};
@@ -61,18 +64,19 @@ pub(crate) enum Arrival {
     Unknown,
 }
 
-/// Finds what had become of `write` at each of `nodes`. Each node comes with the number of the journal entry just
-/// before which it is examined.
+/// Finds what had become of `write` at each of `nodes`. Each node comes with the number of a journal entry, and is
+/// examined as it was just before that entry.
 pub(crate) fn arrivals(
     lab: &Lab,
     write: &OperationRecord,
     nodes: impl Iterator<Item = (NodeId, u64)>,
 ) -> Vec<(NodeId, Arrival)> {
     let entries = entries_of(lab, write.request);
-    let arrival = |node, before| {
-        after_storing(lab, write, node, before).unwrap_or_else(|| why_unstored(lab, &entries, node))
+    let arrival = |node, before_entry| {
+        arrival_if_stored(lab, write, node, before_entry)
+            .unwrap_or_else(|| why_unstored(lab, &entries, node))
     };
-    nodes.map(|(node, before)| (node, arrival(node, before))).collect()
+    nodes.map(|(node, before_entry)| (node, arrival(node, before_entry))).collect()
 }
 
 impl OperationAnalysis<'_> {
@@ -83,11 +87,11 @@ impl OperationAnalysis<'_> {
         write: &OperationRecord,
     ) -> Vec<(NodeId, Arrival)> {
         let entries = entries_of(lab, self.operation.request);
-        let answer_number = |node| {
+        let answer_entry_number = |node| {
             let answer = entries.iter().find(|entry| is_answer_of(entry, node));
             answer.map_or(self.operation.end_number(), |entry| entry.number)
         };
-        arrivals(lab, write, self.voters.iter().map(|&node| (node, answer_number(node))))
+        arrivals(lab, write, self.voters.iter().map(|&node| (node, answer_entry_number(node))))
     }
 }
 
@@ -124,15 +128,19 @@ fn is_answer_of(entry: &Entry, node: NodeId) -> bool {
     }
 }
 
-/// Returns what had become of a write that `node` stored before the entry `before`, or `None` if it had not stored it.
-fn after_storing(lab: &Lab, write: &OperationRecord, node: NodeId, before: u64) -> Option<Arrival> {
-    let stored = write
-        .stored
-        .iter()
-        .rfind(|stored| stored.node == node && !stored.is_hint && stored.time.number < before)?;
+/// Returns what had become of a write that `node` stored before `before_entry`, or `None` if it had not stored it.
+fn arrival_if_stored(
+    lab: &Lab,
+    write: &OperationRecord,
+    node: NodeId,
+    before_entry: u64,
+) -> Option<Arrival> {
+    let stored = write.stored.iter().rfind(|stored| {
+        stored.node == node && !stored.is_hint && stored.time.number < before_entry
+    })?;
     let wipe = last_intervention(
         lab,
-        before,
+        before_entry,
         &|intervention| matches!(intervention, Intervention::Wipe(wiped) if *wiped == node),
     );
     Some(match wipe {
@@ -195,11 +203,11 @@ fn latest_delivery(
     })
 }
 
-/// Returns the fault that caused the loss of a message in the entry `number`, if a fault caused it.
-fn fault_behind(lab: &Lab, message: &Envelope, loss: Loss, number: u64) -> Option<Fault> {
+/// Returns the fault that caused the loss of a message in the entry `loss_entry`, if a fault caused it.
+fn fault_behind(lab: &Lab, message: &Envelope, loss: Loss, loss_entry: u64) -> Option<Fault> {
     let is_link =
         |from, to| message.from == Endpoint::Node(from) && message.to == Endpoint::Node(to);
-    let entry = last_intervention(lab, number, &|intervention| match (loss, intervention) {
+    let entry = last_intervention(lab, loss_entry, &|intervention| match (loss, intervention) {
         (Loss::Cut, Intervention::Cut(links)) => links.iter().any(|&(from, to)| is_link(from, to)),
         (Loss::Down, Intervention::Crash(node) | Intervention::Wipe(node)) => {
             message.to == Endpoint::Node(*node)
@@ -215,13 +223,13 @@ fn fault_behind(lab: &Lab, message: &Envelope, loss: Loss, number: u64) -> Optio
     Some(Fault { since: entry.at, loss_share })
 }
 
-/// Returns the entry of the last intervention before the entry `before` that `is_wanted` accepts.
+/// Returns the entry of the last intervention that `is_wanted` accepts, among the entries before `before_entry`.
 fn last_intervention<'lab>(
     lab: &'lab Lab,
-    before: u64,
+    before_entry: u64,
     is_wanted: &dyn Fn(&Intervention) -> bool,
 ) -> Option<&'lab Entry> {
-    lab.interventions().rev().skip_while(|entry| entry.number >= before).find(|entry| {
+    lab.interventions().rev().skip_while(|entry| entry.number >= before_entry).find(|entry| {
         matches!(&entry.kind, EntryKind::Intervention(intervention) if is_wanted(intervention))
     })
 }

@@ -1,7 +1,7 @@
 //! The analysis of one operation: why it got its answer, as data without any text.
 //!
-//! The ring's caption, "Why?", the reasons of typed examples and Messages only word this analysis, or select from it.
-//! So they always name the same writes. The run's checker decides whether a read is stale, and this module finds the
+//! The Ring view's caption, the "Why?" explanation, the module `answers` and the Messages view all use this analysis,
+//! so they always name the same writes. The run's checker decides whether a read is stale, and this module finds the
 //! operations behind that finding.
 //!
 //! The caption asks for an analysis in every frame. The methods in this file therefore read only the short records of
@@ -65,13 +65,13 @@ impl<'run> OperationAnalysis<'run> {
         voters: Vec<NodeId>,
         records: &mut dyn Iterator<Item = &'run OperationRecord>,
     ) -> Self {
-        let end_number = operation.end_number();
+        let end_entry_number = operation.end_number();
         let mut others = Vec::new();
         let mut has_earlier_write = false;
         for other in records {
             if other.key != operation.key
                 || other.request == operation.request
-                || other.invoked.number > end_number
+                || other.invoked.number > end_entry_number
             {
                 continue;
             }
@@ -120,6 +120,7 @@ impl<'run> OperationAnalysis<'run> {
 
     /// Whether a write that a read missed is a sibling of all the returned versions, and replaces none of them.
     pub(crate) fn is_sibling_of_result(&self, missed: AcknowledgedWrite<'_>) -> bool {
+        // Only counters and sets have a `state`, and only registers have a `rank`. Neither kind has siblings.
         self.operation.found().is_some_and(|result| {
             result.is_live()
                 && missed.version.state.is_none()
@@ -192,27 +193,29 @@ impl<'run> OperationAnalysis<'run> {
     /// Whether a write's value had not been deleted, replaced or expired when the operation began.
     fn is_current(&self, write: AcknowledgedWrite<'_>) -> bool {
         let version = write.version;
-        let is_replaced = |other: AcknowledgedWrite<'_>| {
+        let replaces_version = |other: AcknowledgedWrite<'_>| {
             other.version.dot != version.dot
-                && self.includes(other.version, version, write.record.rule)
+                && self.is_or_replaces(other.version, version, write.record.rule)
         };
         !version.is_tombstone()
             && version.expires.is_none_or(|expiry| expiry > self.operation.invoked.at)
-            && !self.earlier_writes().any(is_replaced)
+            && !self.earlier_writes().any(replaces_version)
     }
 
     /// Whether the result of a read contains `version`, which was made under `rule`, or a version that replaces it.
     fn result_includes(&self, version: &Version, rule: VersionRule) -> bool {
         let result = self.operation.found();
-        result.is_some_and(|result| result.iter().any(|held| self.includes(held, version, rule)))
+        result.is_some_and(|result| {
+            result.iter().any(|candidate| self.is_or_replaces(candidate, version, rule))
+        })
     }
 
-    /// Whether `held` is `version`, which was made under `rule`, or replaces it. The checker uses the same relation.
-    fn includes(&self, held: &Version, version: &Version, rule: VersionRule) -> bool {
-        Write::new(version, self.is_last_write_wins(rule)).is_replaced_by(held)
+    /// Whether `candidate` is or replaces `version`, which was made under `rule`. The checker uses the same relation.
+    fn is_or_replaces(&self, candidate: &Version, version: &Version, rule: VersionRule) -> bool {
+        Write::new(version, self.is_last_write_wins(rule)).is_replaced_by(candidate)
     }
 
-    /// Whether last write wins applied under `rule`, or when this operation began.
+    /// Whether either `rule` or the rule in force when this operation began is last-write-wins.
     fn is_last_write_wins(&self, rule: VersionRule) -> bool {
         rule.order == Order::LastWriteWins || self.operation.rule.order == Order::LastWriteWins
     }

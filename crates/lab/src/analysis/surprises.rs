@@ -59,7 +59,7 @@ impl<'run> OperationAnalysis<'run> {
 
     /// Returns the latest version that an earlier read returned, and that this read's result lacks. If this read went
     /// back behind a read of its own client, only that client's reads count.
-    pub(crate) fn missed_seen_write(&self) -> Option<SeenWrite<'run>> {
+    pub(crate) fn missed_previously_read_write(&self) -> Option<SeenWrite<'run>> {
         let is_backward = self.anomalies.contains(&Anomaly::BackwardRead);
         let mut earlier = self.others.iter().copied().filter(|other| {
             other.precedes(&self.operation)

@@ -54,7 +54,8 @@ pub fn holdings_of(lab: &Lab, key: &str) -> KeyHoldings {
     let replicas = lab.cluster().preference_list(&key).to_vec();
     let mut nodes = Vec::new();
     let mut hints = Vec::new();
-    // A person in a typed example has a hidden coordinator node. It is not a member, but it can keep hints.
+    // In a typed example (a script that the user typed), a person such as Ann has a hidden coordinator node. That node
+    // is not a member of the cluster, but it can keep hints.
     for view in lab.cluster().nodes_and_people() {
         for (replica, siblings, _) in view.disk.hints().of_key(&key) {
             hints.push(Hint { holder: view.id, replica, values: values_of(siblings) });

@@ -40,7 +40,7 @@ use crate::scenario::{Scenario, ScenarioError};
 /// The result of a request or of a `show` command, with the reason for that result.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Answer {
-    /// The line of the typed example that contains the command, if there is one.
+    /// The number of the command's line, if the scenario comes from a typed example (a script such as `Ann reads x`).
     pub line: Option<u32>,
     /// The time of the request or the `show` command.
     pub at: Instant,

@@ -1,5 +1,5 @@
-//! Words the analysis of a successful read. An *answer* is what one replica sends to the coordinator, and the *result*
-//! is what the client gets.
+//! Puts the analysis of a successful read into sentences. In the code, an *answer* is what one replica sends to the
+//! coordinator, and the *result* is what the client gets. *Voters* are the nodes whose answers counted towards R.
 //!
 //! Each `explain_*` method returns a sentence, or `None` if its case does not apply.
 
@@ -10,7 +10,7 @@ use ringside_store::version::Siblings;
 use ringside_store::{Event, NodeId};
 
 use super::recorder::Recorder;
-use super::update_reasons::surprise_among;
+use super::update_reasons::explain_surprising_update;
 use super::{describe_values, values_of};
 use crate::analysis::OperationAnalysis;
 use crate::format::{capitalised, client_name, client_text, describe_value, first_few, list};
@@ -33,7 +33,7 @@ impl ReadExplainer<'_> {
     /// Explains the result of a read of an ordinary key.
     pub(super) fn reasons(&self) -> Vec<String> {
         let analysis = self.analysis;
-        let describe = |write: &OperationRecord| self.describe(write);
+        let describe = |write: &OperationRecord| self.describe_write(write);
         let staleness_reason = if analysis.is_stale() {
             self.explain_missed_write()
         } else {
@@ -60,13 +60,13 @@ impl ReadExplainer<'_> {
         let reasons = [
             self.explain_missed_write().or_else(|| self.explain_anomalies()),
             self.explain_merge(),
-            surprise_among(self.recorder, &self.analysis.applied_writes(), self.result),
+            explain_surprising_update(self.recorder, &self.analysis.applied_writes(), self.result),
             self.explain_repairs(),
         ];
         reasons.into_iter().flatten().collect()
     }
 
-    fn describe(&self, write: &OperationRecord) -> String {
+    fn describe_write(&self, write: &OperationRecord) -> String {
         self.recorder.request(write).describe()
     }
 
@@ -120,8 +120,8 @@ impl ReadExplainer<'_> {
 
     /// Names an earlier read that returned a newer version than this read.
     fn explain_newer_earlier_read(&self) -> Option<String> {
-        let seen = self.analysis.missed_seen_write()?;
-        let write = self.describe(seen.write?);
+        let seen = self.analysis.missed_previously_read_write()?;
+        let write = self.describe_write(seen.write?);
         Some(text!(
             "An earlier read by {who} returned {write}, but this answer came from {nodes}, which did not have it.",
             who = client_name(seen.read.client()),
@@ -138,7 +138,7 @@ impl ReadExplainer<'_> {
         let later = writes.next()?;
         let earlier = writes.next()?;
         let who = client_name(later.client());
-        let other = self.describe(earlier);
+        let other = self.describe_write(earlier);
         let is_retry = later.client() == earlier.client() && later.value == earlier.value;
         Some(match later.value.as_ref().map(|value| describe_value(value.as_str())) {
             // With dotted version vectors, siblings prove that one writer had not seen the other write. With other
@@ -146,7 +146,7 @@ impl ReadExplainer<'_> {
             _ if !later.rule.is_only(Order::Dotted) => {
                 text!(
                     "Siblings: the clock of {write} does not cover the clock of {other}.",
-                    write = self.describe(later)
+                    write = self.describe_write(later)
                 )
             }
             Some(value) if is_retry => text!(
@@ -159,9 +159,9 @@ impl ReadExplainer<'_> {
 
     /// Names two replicas that answered with different values.
     fn explain_disagreement(&self) -> Option<String> {
-        let voters = self.analysis.disagreement(&self.entries)?;
-        let old = describe_values(&values_of(voters.old_answer));
-        Some(sentences::disagreement(&voters, &old, self.result))
+        let disagreement = self.analysis.disagreement(&self.entries)?;
+        let stale_values = describe_values(&values_of(disagreement.old_answer));
+        Some(sentences::disagreement(&disagreement, &stale_values, self.result))
     }
 
     /// Names the replicas that read repair updated.

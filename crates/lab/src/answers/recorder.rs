@@ -1,5 +1,7 @@
 //! Records the requests of a run while it advances, and turns each into an [`Answer`]: its result, with an explanation.
 //!
+//! A `RecordedRequest` holds a request's journal entries, and an `OperationRecord` that summarises them.
+//!
 //! The recorder also carries out the scenario's `show` commands, which list the values of a key on each node.
 
 use std::collections::{BTreeMap, VecDeque};
@@ -25,8 +27,8 @@ use crate::scenario::Command;
 /// Records the requests that the user makes or the scenario schedules. It ignores the requests of the workload.
 #[derive(Debug)]
 pub struct Recorder {
-    records: Vec<RecordedRequest>,
-    record_indices: BTreeMap<RequestId, usize>,
+    requests: Vec<RecordedRequest>,
+    request_indices_by_id: BTreeMap<RequestId, usize>,
     /// The scenario's future commands, other than `show`, in order of time. The `usize` is the command's index in the
     /// scenario's events.
     pending_commands: VecDeque<(Instant, usize, Command)>,
@@ -50,8 +52,8 @@ impl Recorder {
             matches!(command, Command::Show(_) | Command::ShowClocks(_))
         });
         Self {
-            records: Vec::new(),
-            record_indices: BTreeMap::new(),
+            requests: Vec::new(),
+            request_indices_by_id: BTreeMap::new(),
             pending_commands: other_commands,
             pending_shows,
             show_answers: Vec::new(),
@@ -108,15 +110,15 @@ impl Recorder {
             EntryKind::Intervention(Intervention::Settings(settings)) => {
                 self.version_rule = VersionRule::of(settings);
             }
-            EntryKind::Invoked { request, .. } if !ClientId::of(*request).is_user() => {
+            EntryKind::Invoked { request: id, .. } if !ClientId::of(*id).is_user() => {
                 self.has_workload = true;
             }
-            EntryKind::Invoked { request, key, .. } => {
+            EntryKind::Invoked { request: id, key, .. } => {
                 let scheduled_command =
-                    self.take_scheduled_command(entry.at, ClientId::of(*request), key.name());
-                self.record_indices.insert(*request, self.records.len());
+                    self.take_scheduled_command(entry.at, ClientId::of(*id), key.name());
+                self.request_indices_by_id.insert(*id, self.requests.len());
                 let record = OperationRecord::begin(entry, self.version_rule);
-                self.records.extend(record.map(|record| RecordedRequest {
+                self.requests.extend(record.map(|record| RecordedRequest {
                     record,
                     is_preload: matches!(scheduled_command, Some((_, Command::Preload { .. }))),
                     event_index: scheduled_command.map(|(index, _)| index),
@@ -124,9 +126,9 @@ impl Recorder {
                 }));
             }
             kind => {
-                let request = kind.request().filter(|request| ClientId::of(*request).is_user());
-                if let Some(index) = request.and_then(|request| self.record_indices.get(&request)) {
-                    self.records[*index].add(entry);
+                let id = kind.request().filter(|id| ClientId::of(*id).is_user());
+                if let Some(index) = id.and_then(|id| self.request_indices_by_id.get(&id)) {
+                    self.requests[*index].add(entry);
                 }
             }
         }
@@ -155,23 +157,25 @@ impl Recorder {
         self.pending_commands.remove(position).map(|(_, index, command)| (index, command))
     }
 
-    /// Returns the request to which a record belongs. The record must come from this recorder.
+    /// Returns the request that contains `record`, which must come from this recorder.
     pub(super) fn request(&self, record: &OperationRecord) -> &RecordedRequest {
-        &self.records[self.record_indices[&record.request]]
+        let id = record.request;
+        &self.requests[self.request_indices_by_id[&id]]
     }
 
     /// Returns the answers so far, in the order in which they were requested.
     pub fn answers(&self, lab: &Lab) -> Vec<Answer> {
         let mut records_by_key: BTreeMap<&str, Vec<&OperationRecord>> = BTreeMap::new();
-        for RecordedRequest { record, .. } in &self.records {
+        for RecordedRequest { record, .. } in &self.requests {
             records_by_key.entry(record.key.name()).or_default().push(record);
         }
         let mut answers = Vec::new();
-        for request in self.records.iter().filter(|request| !request.is_preload) {
+        for request in self.requests.iter().filter(|request| !request.is_preload) {
             let record = &request.record;
-            let on_key = &records_by_key[record.key.name()];
-            let end = on_key.partition_point(|other| !record.precedes(other));
-            let mut latest_first = on_key[..end].iter().rev().copied();
+            let key_records = &records_by_key[record.key.name()];
+            // Leave out the operations that began after this operation had ended.
+            let end = key_records.partition_point(|other| !record.precedes(other));
+            let mut latest_first = key_records[..end].iter().rev().copied();
             let voters = request.frame().voters();
             let analysis = OperationAnalysis::among(lab, record.clone(), voters, &mut latest_first);
             answers.push(self.build_answer(lab, request, &analysis));
@@ -227,7 +231,7 @@ impl Recorder {
     }
 }
 
-/// Returns the line of the typed example that an event of the scenario comes from.
+/// Returns the source line of an event, if the scenario was made from a typed example (a script that the user typed).
 fn example_line(lab: &Lab, event_index: usize) -> Option<u32> {
     lab.scenario().example.as_ref()?.lines.get(event_index).copied()
 }

@@ -47,7 +47,7 @@ fn repeats(record: &OperationRecord, earlier: &OperationRecord) -> bool {
 }
 
 /// Names an update that surprises among those that a read has found, which come with the latest first.
-pub(super) fn surprise_among(
+pub(super) fn explain_surprising_update(
     recorder: &Recorder,
     applied: &[&OperationRecord],
     found: &Siblings,

@@ -250,13 +250,15 @@ impl Transcript {
                 open.operation.is_partial = live_count > 0 && siblings.len() > live_count;
                 open.operation.call = Call::Read(Some(found));
                 let versions: Vec<Arc<Version>> = siblings.iter().cloned().collect();
-                open.operation.is_unordered = !self.record_seen_versions(request, &open, &versions);
+                let covers_seen_versions = self.record_seen_versions(request, &open, &versions);
+                open.operation.is_unordered = !covers_seen_versions;
                 self.last_read = Some((request, open.id));
                 Phase::Ok
             }
             Outcome::Answered(Response::Stored { version }) => {
-                open.operation.is_unordered =
-                    !self.record_seen_versions(request, &open, &[Arc::clone(version)]);
+                let covers_seen_versions =
+                    self.record_seen_versions(request, &open, &[Arc::clone(version)]);
+                open.operation.is_unordered = !covers_seen_versions;
                 if version.expires.is_some() && open.expiry_id.is_none() {
                     self.begin_expiry(&mut open, file)?;
                 }

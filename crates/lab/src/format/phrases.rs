@@ -8,8 +8,8 @@ use serde_json::Value as Json;
 
 use super::Person;
 
-/// Returns the name of a client within a sentence: `Ann`, `the client at A` for the one at a node, or
-/// `client 3` for a client of the load.
+/// Returns the name of a client within a sentence: `Ann`, `the client at A`, or `client 3` for a client of the
+/// workload.
 pub fn client_name(client: ClientId) -> String {
     match client.node() {
         Some(node) => text!("the client at {node}"),
@@ -67,7 +67,7 @@ pub fn operation_name(operation: Operation) -> &'static str {
     }
 }
 
-/// Returns the reason of a lost message, as a clause: `the link is cut`.
+/// Returns the reason why a message was lost, as a clause: `the link is cut`.
 pub fn loss_reason(loss: Loss) -> &'static str {
     match loss {
         Loss::Cut => text!("the link is cut"),
@@ -88,7 +88,7 @@ pub fn describe_levels(levels: Levels) -> String {
     }
 }
 
-/// Returns the reason of a refused hint, as a clause whose subject is the refusing node.
+/// Returns the reason why a hint was refused, as a clause whose subject is the refusing node.
 pub(crate) fn hint_refusal_reason(refusal: HintRefusal) -> &'static str {
     match refusal {
         HintRefusal::Full => text!("it already keeps the maximum number of hints for that replica"),
@@ -96,8 +96,8 @@ pub(crate) fn hint_refusal_reason(refusal: HintRefusal) -> &'static str {
     }
 }
 
-/// Returns a key or a value as a part of a sentence: an empty one is visible, and one with right-to-left letters
-/// does not turn the words around it.
+/// Formats a client's key or value for use in a sentence. Empty text is made visible, and right-to-left text is
+/// isolated so that it does not reorder the surrounding words.
 pub fn client_text(text: &str) -> String {
     Value::new(text).to_string()
 }
@@ -111,12 +111,12 @@ pub(crate) fn describe_value(value: &str) -> String {
     if is_ambiguous && !is_list { text!("\u{201c}{shown}\u{201d}") } else { shown }
 }
 
-/// Returns the rule that a write stays on the replicas that it reached, as a sentence without its full stop.
+/// Returns the rule that a failed write stays on the replicas that it reached, as a sentence without its full stop.
 pub(crate) fn failed_write_rule() -> &'static str {
     text!("A failed write is not undone")
 }
 
-/// Returns an update of a counter or a set as an order: `add 2 to likes`.
+/// Describes an update of a counter or a set as a command: `add 2 to likes`.
 pub(crate) fn describe_update_command(operation: Operation, value: &str, key: &str) -> String {
     match operation {
         Operation::Subtract => text!("subtract {value} from {key}"),
@@ -149,7 +149,7 @@ pub(crate) fn read_result(siblings: &Siblings) -> String {
     }
 }
 
-/// Returns the fields of the store's settings that differ between two of them, each with its path and its new value.
+/// Lists the settings that differ between `from` and `to`, each with its path and its value in `to`.
 pub fn setting_changes(from: &Settings, to: &Settings) -> Vec<(String, String)> {
     let as_json = |settings: &Settings| serde_json::to_value(settings).unwrap_or_default();
     let mut changes = Vec::new();

@@ -99,19 +99,20 @@ impl Inquiry {
         faults: Faults,
         limits: Limits,
     ) -> Result<Self, ModelCheckError> {
-        let (setup, script, checked_requests) =
-            // The last argument tells whether a node can lose its disk. That can only happen in a crash.
-            match Script::of_scenario(lab.scenario(), question, faults.crashes > 0) {
+        // A node can lose its disk only in a crash.
+        let can_lose_disk = faults.crashes > 0;
+        let (setup, script, checked_request_count) =
+            match Script::of_scenario(lab.scenario(), question, can_lose_disk) {
                 Some(script) => {
-                    let checked_requests = script.operations.len();
-                    (ModelSetup::of_scenario_nodes(lab)?, script, checked_requests)
+                    let checked_request_count = script.operations.len();
+                    (ModelSetup::of_scenario_nodes(lab)?, script, checked_request_count)
                 }
                 // Model checking does not support counters and sets.
                 None if lab.scenario().has_data_types() => return Err(ModelCheckError::DataTypes),
                 None => (ModelSetup::of_run(lab)?, question.script(), 0),
             };
         let mut inquiry = Self::of_script(&setup.with_faults(faults)?, script, question, limits);
-        inquiry.scope.add_scenario_omissions(lab.scenario(), checked_requests);
+        inquiry.scope.add_scenario_omissions(lab.scenario(), checked_request_count);
         Ok(inquiry)
     }
 

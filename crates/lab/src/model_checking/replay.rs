@@ -58,15 +58,15 @@ impl Replay {
             operations: vec![None; script.operations.len()],
             messages: Vec::new(),
         };
-        let applied =
-            interleaving.steps.iter().try_for_each(|step| replay.apply_step(script, *step));
-        let expected_dots = interleaving.answers.iter().map(|answer| answer.as_ref().map(dots));
+        let all_steps_applied =
+            interleaving.steps.iter().all(|step| replay.apply_step(script, *step).is_some());
+        let expected_dots = interleaving.answers.iter().map(|answer| answer.as_ref().map(dots_of));
         let actual_dots = replay
             .operations
             .iter()
             .map(|operation| operation.as_ref().and_then(|(_, dots)| dots.clone()));
         // The model checker ignores time, so any difference means that the result depends on timing.
-        if applied.is_none() || !expected_dots.eq(actual_dots) {
+        if !all_steps_applied || !expected_dots.eq(actual_dots) {
             return Err(ModelCheckError::DependsOnTime);
         }
         Ok(replay)
@@ -187,7 +187,7 @@ impl Replay {
             {
                 let response =
                     if let Outcome::Answered(response) = outcome { Some(response) } else { None };
-                *answer_dots = Some(dots(&response.map_or(Answer::Failed, Answer::from)));
+                *answer_dots = Some(dots_of(&response.map_or(Answer::Failed, Answer::from)));
             }
         };
         // `advance_with` returns `true` once the run has reached `until`.
@@ -216,7 +216,7 @@ impl Replay {
 }
 
 /// Lists the dots of the versions in an answer.
-fn dots(answer: &Answer) -> Vec<Dot> {
+fn dots_of(answer: &Answer) -> Vec<Dot> {
     match answer {
         Answer::Versions(versions) => versions.iter().map(|version| version.dot).collect(),
         Answer::Failed => Vec::new(),

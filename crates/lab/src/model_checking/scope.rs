@@ -105,8 +105,8 @@ impl Scope {
 }
 
 fn describe_operations(script: &Script) -> String {
-    let steps: Vec<String> = script.operations.iter().map(describe_operation).collect();
-    text!("on the key {key}, {steps}", key = client_text(&script.key), steps = steps.join(", "))
+    let clauses: Vec<String> = script.operations.iter().map(describe_operation).collect();
+    text!("on the key {key}, {steps}", key = client_text(&script.key), steps = clauses.join(", "))
 }
 
 fn describe_operation(scripted: &ScriptedOperation) -> String {

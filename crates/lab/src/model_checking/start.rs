@@ -40,7 +40,7 @@ pub(super) struct StartState {
     /// All nodes in ring order, starting at the key, so the replicas come first.
     ring_order: Vec<NodeId>,
     /// The nodes that the script names as coordinators.
-    named_nodes: Vec<NodeId>,
+    named_coordinators: Vec<NodeId>,
     /// Whether the initial value gets its timestamp from the fastest clock instead of the slowest.
     is_initial_writer_fastest: bool,
     /// The nodes on one side of a partition. Empty if there is no partition.
@@ -111,15 +111,16 @@ impl StartState {
         if !setup.has_skew() {
             cluster.clocks.clear();
         }
-        let named_nodes = script.operations.iter().filter_map(|scripted| match scripted.through {
-            Through::Node(node) => Some(node),
-            Through::Any | Through::Another => None,
-        });
+        let named_coordinators =
+            script.operations.iter().filter_map(|scripted| match scripted.through {
+                Through::Node(node) => Some(node),
+                Through::Any | Through::Another => None,
+            });
         let mut start = Self {
             cluster,
             settings: without_timers(setup),
             ring_order: Vec::new(),
-            named_nodes: named_nodes.collect(),
+            named_coordinators: named_coordinators.collect(),
             is_initial_writer_fastest: false,
             partition_side: Vec::new(),
             description: Vec::new(),
@@ -165,18 +166,22 @@ impl StartState {
     /// Lists the ways to split the nodes in two, each given by one of its sides. Splits that differ only by swapping
     /// interchangeable nodes are listed once.
     fn distinct_partition_sides(&self) -> Vec<Vec<NodeId>> {
-        let mut shapes = Vec::new();
+        let mut seen_shapes = Vec::new();
         let mut sides = Vec::new();
         // The last node is never on the listed side, so that a split and its mirror image are not both visited.
         for bit_mask in 1..1_u32 << (self.ring_order.len() - 1) {
             let is_listed = |(index, _): &(usize, &NodeId)| bit_mask >> index & 1 == 1;
             let listed = self.ring_order.iter().enumerate().filter(is_listed);
             let mut side: Vec<NodeId> = listed.map(|(_, node)| *node).collect();
-            let inside = self.side_shape(&side, true);
-            let outside = self.side_shape(&side, false);
-            let shape = if inside < outside { [inside, outside] } else { [outside, inside] };
-            if !shapes.contains(&shape) {
-                shapes.push(shape);
+            let listed_shape = self.side_shape(&side, true);
+            let other_shape = self.side_shape(&side, false);
+            let split_shape = if listed_shape < other_shape {
+                [listed_shape, other_shape]
+            } else {
+                [other_shape, listed_shape]
+            };
+            if !seen_shapes.contains(&split_shape) {
+                seen_shapes.push(split_shape);
                 ringside_sorted::sort_few(&mut side);
                 sides.push(side);
             }
@@ -212,7 +217,7 @@ impl StartState {
         let every_id_matters =
             self.settings.quorum.ask == Ask::Quorum || self.settings.versions.truncation.is_some();
         let id_matters =
-            every_id_matters || self.named_nodes.contains(&node) || self.skew_us(node) != 0;
+            every_id_matters || self.named_coordinators.contains(&node) || self.skew_us(node) != 0;
         NodeClass { role, id: id_matters.then_some(node) }
     }
 
@@ -264,7 +269,7 @@ impl StartState {
         let two_gossip_rounds_us =
             self.settings.gossip.on.then(|| 2 * self.settings.gossip.period.as_us());
         let max_replay_us = skew_differences
-            .filter(|gap| *gap > 0)
+            .filter(|difference| *difference > 0)
             .chain(two_gossip_rounds_us)
             .min()
             .unwrap_or(u64::MAX);

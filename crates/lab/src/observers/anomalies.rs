@@ -53,13 +53,13 @@ impl Anomaly {
     /// Lists the anomalies of a read, given the measurements that the `staleness` crate took of it.
     pub(crate) fn of_read(read: &Read) -> impl Iterator<Item = Self> {
         let stale = Self::Stale { writes: read.lag, age: Duration::from_us(read.age_us) };
-        // `branches` is the number of concurrent versions (siblings) that the read returned.
-        let conflict = Self::Conflict { versions: read.branches };
+        let sibling_count = read.branches;
+        let conflict = Self::Conflict { versions: sibling_count };
         let all = [
             read.is_stale().then_some(stale),
             read.went_back.then_some(Self::BackwardRead),
             read.missed_own.then_some(Self::MissedOwnWrite),
-            (read.branches > 1).then_some(conflict),
+            (sibling_count > 1).then_some(conflict),
         ];
         all.into_iter().flatten()
     }

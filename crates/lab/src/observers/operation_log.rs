@@ -13,9 +13,9 @@ use ringside_store::{
 use super::{Anomalies, Observer};
 
 /// The number of operations that are always kept. That is about as many as the journal holds with three replicas.
-const KEPT: usize = 1_500;
+const MIN_RECORDS: usize = 1_500;
 /// The number of operations that a checkpoint keeps, to match its shorter journal.
-const KEPT_AT_CHECKPOINT: usize = 150;
+const CHECKPOINT_RECORDS: usize = 150;
 
 /// The place of a journal entry. Events at the same time are ordered by their entry numbers.
 #[derive(Clone, Copy, Debug)]
@@ -34,7 +34,7 @@ impl EntryTime {
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct VersionRule {
     pub(crate) order: Order,
-    /// Whether `order` alone decides. Truncated clocks and linearizable registers also affect the order.
+    /// Whether `order` alone decides. This is false if clocks are truncated, or if keys are linearizable registers.
     is_sole_rule: bool,
 }
 
@@ -176,8 +176,8 @@ impl OperationRecord {
 pub(crate) struct OperationLog {
     /// The records, in the order in which the operations began.
     records: Vec<OperationRecord>,
-    /// The request of each record. This list is much quicker to search than the records.
-    requests: Vec<RequestId>,
+    /// The request ID of each record. This list is much quicker to search than the records.
+    request_ids: Vec<RequestId>,
     rule: VersionRule,
 }
 
@@ -193,14 +193,14 @@ impl OperationLog {
     }
 
     fn index_of(&self, request: RequestId) -> Option<usize> {
-        self.requests.iter().rposition(|other| *other == request)
+        self.request_ids.iter().rposition(|other| *other == request)
     }
 }
 
 impl Observer for OperationLog {
     fn begin(cluster: &Cluster) -> Self {
         let rule = VersionRule::of(cluster.settings());
-        Self { records: Vec::new(), requests: Vec::new(), rule }
+        Self { records: Vec::new(), request_ids: Vec::new(), rule }
     }
 
     fn observe(&mut self, entry: &Entry, _: &Anomalies) {
@@ -209,12 +209,12 @@ impl Observer for OperationLog {
                 self.rule = VersionRule::of(settings);
             }
             EntryKind::Invoked { request, .. } => {
-                if self.records.len() == 2 * KEPT {
-                    self.records.drain(..KEPT);
-                    self.requests.drain(..KEPT);
+                if self.records.len() == 2 * MIN_RECORDS {
+                    self.records.drain(..MIN_RECORDS);
+                    self.request_ids.drain(..MIN_RECORDS);
                 }
                 self.records.extend(OperationRecord::begin(entry, self.rule));
-                self.requests.push(*request);
+                self.request_ids.push(*request);
             }
             EntryKind::Returned { request, .. }
             | EntryKind::Node {
@@ -233,10 +233,10 @@ impl Observer for OperationLog {
     }
 
     fn clone_for_checkpoint(&self) -> Self {
-        let first = self.records.len().saturating_sub(KEPT_AT_CHECKPOINT);
+        let first = self.records.len().saturating_sub(CHECKPOINT_RECORDS);
         Self {
             records: self.records[first..].to_vec(),
-            requests: self.requests[first..].to_vec(),
+            request_ids: self.request_ids[first..].to_vec(),
             rule: self.rule,
         }
     }

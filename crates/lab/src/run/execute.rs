@@ -28,9 +28,9 @@ impl Run {
             | Command::Ask { .. }
             | Command::Request(_) => return self.start_request(command).map(Some),
             Command::Retry(person) => {
-                let last_request = self.last_requests.get(person).cloned();
+                let last_command = self.last_requests.get(person).cloned();
                 return self
-                    .start_request(&last_request.ok_or(CommandError::NothingToRetry(*person))?)
+                    .start_request(&last_command.ok_or(CommandError::NothingToRetry(*person))?)
                     .map(Some);
             }
             // Gives the key a starting value on all its replicas.
@@ -111,8 +111,8 @@ impl Run {
         let value = value.map(Value::new);
         // A `Command::Request` may have its own R or W, and faults such as lost messages. `detailed.handling()` returns
         // these options in the form that the cluster takes. A retry repeats the request without the faults.
-        let (request, retry_command) = if let Command::Request(detailed) = command {
-            let request = self.cluster.request_with(
+        let (request_id, retry_command) = if let Command::Request(detailed) = command {
+            let result = self.cluster.request_with(
                 client,
                 operation,
                 &key,
@@ -121,7 +121,7 @@ impl Run {
                 detailed.handling(),
             );
             // Remember the smallest R and the smallest W that any request has set for itself.
-            if let (Ok(_), Some(quorum)) = (&request, detailed.quorum) {
+            if let (Ok(_), Some(quorum)) = (&result, detailed.quorum) {
                 let min_quorum = if operation == Operation::Get {
                     &mut self.min_request_r
                 } else {
@@ -129,7 +129,7 @@ impl Run {
                 };
                 *min_quorum = quorum.min(*min_quorum);
             }
-            (request?, Command::Request(Box::new(detailed.clone().without_faults())))
+            (result?, Command::Request(Box::new(detailed.clone().without_faults())))
         } else {
             (
                 self.cluster.request_as(client, operation, &key, value, ttl, through)?,
@@ -139,7 +139,7 @@ impl Run {
         if let Some(person) = Person::of(client) {
             self.last_requests.insert(person, retry_command);
         }
-        Ok(request)
+        Ok(request_id)
     }
 
     fn set_workload(&mut self, workload: &Workload) -> Result<(), CommandError> {

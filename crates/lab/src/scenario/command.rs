@@ -252,7 +252,7 @@ pub enum Command {
     /// Release the late messages that are addressed to these nodes, or to any node if the list is empty. A late message
     /// is one that a fault of a [`Command::Request`] has held back.
     Deliver(Vec<NodeId>),
-    /// Make hints wait for [`Command::DeliverHints`] from now on.
+    /// Make nodes keep their hints until [`Command::DeliverHints`], from now on.
     HoldHints,
     /// Let every node deliver its hints to the replicas that it believes to be up.
     DeliverHints,
@@ -311,7 +311,7 @@ impl Command {
             Self::Sync(from, to) => check_link(DirectedLink { from: *from, to: *to }, node_count),
             Self::Quorum { n, r, w } => {
                 check::checked_quorum(*n, *r, *w)?;
-                check_replicas(*n, node_count)
+                check_n_fits_cluster(*n, node_count)
             }
             Self::Workload(workload) => workload.check(),
             Self::Service(service) => service.to_sim().map(|_| ()),
@@ -550,7 +550,7 @@ fn check_key_and_coordinator(key: &str, through: Option<NodeId>, node_count: u16
     through.map_or(Ok(()), |node| check_node("through", node, node_count))
 }
 
-fn check_replicas(n: u16, node_count: u16) -> CheckResult {
+fn check_n_fits_cluster(n: u16, node_count: u16) -> CheckResult {
     if n <= node_count {
         return Ok(());
     }

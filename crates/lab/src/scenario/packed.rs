@@ -1,4 +1,4 @@
-//! Serialises a scenario and its cluster: as JSON for files, and in a binary form for links.
+//! Serialises a scenario and its cluster: as JSON for files, and in a binary form for links (shareable URLs).
 //!
 //! The binary form has no field names, only values in a fixed order, and old links must stay readable. Fields that were
 //! added later are therefore announced by a marker: a leading zero, which the original encoding never begins with. If

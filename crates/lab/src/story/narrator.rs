@@ -19,7 +19,7 @@ const READING_BASE_MS: f64 = 1_200.0;
 /// The additional reading time for each word of a caption, in milliseconds.
 const READING_MS_PER_WORD: f64 = 240.0;
 /// The real time that it takes to fast-forward over a gap, in milliseconds.
-const GAP_MS: f64 = 1_200.0;
+const FAST_FORWARD_MS: f64 = 1_200.0;
 /// The maximum real time between two calls of [`Narrator::cue`] in [`TimedStory::rehearse`], in milliseconds.
 const TICK_MS: f64 = 50.0;
 
@@ -121,12 +121,15 @@ impl Narrator {
         {
             return Cue::Run(stretch.ending_by(next_step.slow_motion_from));
         }
-        // Fast-forward over the gap to the next step's operation. This takes `GAP_MS` of real time, unless the step
-        // gives another duration in its `playback_time` field.
+        // Fast-forward over the gap to the next step's operation. This takes `FAST_FORWARD_MS` of real time, unless
+        // the step gives another duration in its `playback_time` field.
         let gap_start = *self.gap_start.get_or_insert(now);
-        let gap_ms =
-            next_step.definition.playback_time.map_or(GAP_MS, |duration| duration.as_ms().max(1.0));
-        let us_per_ms = next_step.slow_motion_from.since(gap_start).as_us().max(1) as f64 / gap_ms;
+        let fast_forward_ms = next_step
+            .definition
+            .playback_time
+            .map_or(FAST_FORWARD_MS, |duration| duration.as_ms().max(1.0));
+        let us_per_ms =
+            next_step.slow_motion_from.since(gap_start).as_us().max(1) as f64 / fast_forward_ms;
         Cue::Run(Stretch {
             until: next_step.slow_motion_from,
             us_per_ms,

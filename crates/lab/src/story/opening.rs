@@ -1,7 +1,7 @@
 //! The opening: the run that the app plays when someone visits it for the first time.
 //!
 //! The opening consists of rounds. In each round, one client writes a value and another client reads it at once. The
-//! first read returns the old value. The clients use ordinary commands, so a link reproduces the run. The stale read is
+//! first read returns a stale value. The clients use ordinary commands, so a link reproduces the run. The stale read is
 //! not scripted: the seed was picked so that the real store produces it.
 
 use ringside_language::label;

@@ -36,7 +36,7 @@ pub struct TimedStory {
 pub struct TimedStep {
     /// The step as the story defines it.
     pub definition: Step,
-    /// The virtual time at which the step's condition is met.
+    /// The virtual time at which the step's trigger fires.
     pub at: Instant,
     /// The virtual time from which the run is played slowly to show the step's operation. This is the start of the
     /// operation or the time of the previous step, whichever is later.
@@ -52,12 +52,12 @@ pub struct TimedStep {
     pub view: Option<View>,
 }
 
-/// A step whose condition was not met before the scenario ended.
+/// A step whose trigger did not fire before the scenario ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UnreachedStep {
     /// The index of the step.
     pub step_index: usize,
-    /// The name of the step's condition.
+    /// The name of the step's trigger.
     pub condition: &'static str,
 }
 
@@ -92,7 +92,7 @@ pub struct StepSearch {
     end: Instant,
     /// The steps that have been found so far. The next step to find is `story.steps[timed_steps.len()]`.
     timed_steps: Vec<TimedStep>,
-    /// The operations that the search has seen, which the steps' conditions are tested against.
+    /// The operations that the search has seen, which the steps' triggers are tested against.
     operations: WatchedOperations,
 }
 
@@ -183,17 +183,16 @@ impl StepSearch {
         }
     }
 
-    /// Tests a mark against the next step's condition, and adds the step if the condition is met. Returns whether it
-    /// was met.
+    /// Adds the next step if a mark triggers it. Returns whether the step was added.
     fn add_step_if_triggered(&mut self, mark: &Mark) -> bool {
         let Some(next_step) = self.story.steps.get(self.timed_steps.len()) else { return false };
         let operation = self.operations.get(mark.request);
-        let is_met = next_step.when.matches_mark(mark, operation);
-        if is_met {
+        let is_triggered = next_step.when.matches_mark(mark, operation);
+        if is_triggered {
             let key = operation.map(|operation| operation.key.clone());
             self.add_step(mark.at, mark.request, key);
         }
-        is_met
+        is_triggered
     }
 
     /// Adds the upcoming steps that are triggered by a fixed time, as long as that time is not after `now`.

@@ -108,11 +108,11 @@ impl FrameDiff {
             || text!("{links} not cut", links = describe_links(&removed_cuts)),
         );
         // A clogged link holds its messages until it is unclogged.
-        let [previously_clogged, now_clogged] = [from.clogs.len() as u64, to.clogs.len() as u64];
+        let clog_count = to.clogs.len() as u64;
         self.add_phrase_if(
-            previously_clogged != now_clogged,
-            || count!(now_clogged, "messages now wait on # link", "messages now wait on # links"),
-            || count!(now_clogged, "messages waited on # link", "messages waited on # links"),
+            from.clogs.len() != to.clogs.len(),
+            || count!(clog_count, "messages now wait on # link", "messages now wait on # links"),
+            || count!(clog_count, "messages waited on # link", "messages waited on # links"),
         );
     }
 

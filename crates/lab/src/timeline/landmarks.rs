@@ -43,16 +43,16 @@ impl Landmark {
                 );
                 is_message_event && entry.kind.request() == Some(request)
             }
-            Self::End(target) => {
-                matches!(&entry.kind, EntryKind::Returned { request, .. } if *request == target)
+            Self::End(wanted_id) => {
+                matches!(&entry.kind, EntryKind::Returned { request, .. } if *request == wanted_id)
             }
             Self::AnyEnd => matches!(entry.kind, EntryKind::Returned { .. }),
             Self::Exchange => {
                 matches!(entry.kind, EntryKind::Node { event: Event::ExchangeBegan { .. }, .. })
             }
-            Self::ExchangeStep(target) => match &entry.kind {
+            Self::ExchangeStep(wanted_id) => match &entry.kind {
                 EntryKind::Node { event, .. } => {
-                    is_exchange_step(event) && event.request() == Some(target)
+                    is_exchange_step(event) && event.request() == Some(wanted_id)
                 }
                 _ => false,
             },
@@ -63,13 +63,13 @@ impl Landmark {
     /// or exchange, or the whole run, because no earlier entry can then match.
     fn is_search_boundary(self, entry: &Entry) -> bool {
         match self {
-            Self::Message(target) | Self::End(target) => {
-                matches!(&entry.kind, EntryKind::Invoked { request, .. } if *request == target)
+            Self::Message(wanted_id) | Self::End(wanted_id) => {
+                matches!(&entry.kind, EntryKind::Invoked { request, .. } if *request == wanted_id)
             }
             Self::AnyEnd | Self::Exchange => entry.number == 0,
-            Self::ExchangeStep(target) => match &entry.kind {
+            Self::ExchangeStep(wanted_id) => match &entry.kind {
                 EntryKind::Node { event: Event::ExchangeBegan { exchange, .. }, .. } => {
-                    *exchange == target
+                    *exchange == wanted_id
                 }
                 _ => false,
             },
@@ -158,12 +158,12 @@ impl Timeline {
             return SearchBack::Nothing;
         }
         let checkpoint = self.checkpoints.last(|lab| lab.entries_written() < oldest_searched);
-        let checkpoint_entry = checkpoint.entries_written();
+        let entries_at_checkpoint = checkpoint.entries_written();
         let mut last_match = None;
-        let mut reached_boundary = checkpoint_entry == 0;
+        let mut reached_boundary = entries_at_checkpoint == 0;
         // The replay must also execute the commands that the user gave after the checkpoint.
         let mut lab = checkpoint.clone().with_commands_of(&self.lab);
-        lab.advance_with(self.furthest, oldest_searched - checkpoint_entry, &mut |entry| {
+        lab.advance_with(self.furthest, oldest_searched - entries_at_checkpoint, &mut |entry| {
             if entry.number < oldest_searched && landmark.matches(entry) {
                 last_match = Some(found_at(entry));
             }
@@ -172,7 +172,7 @@ impl Timeline {
         let result_without_match = if reached_boundary {
             SearchBack::Nothing
         } else {
-            SearchBack::ContinueBefore(checkpoint_entry)
+            SearchBack::ContinueBefore(entries_at_checkpoint)
         };
         last_match.unwrap_or(result_without_match)
     }

@@ -62,7 +62,7 @@ pub struct Timeline {
     furthest: Instant,
     /// The marks of the run up to its furthest moment, oldest first.
     marks: VecDeque<Mark>,
-    /// The operations whose answers made a key's history non-linearizable, each with the violation (a [`Breach`]) and a
+    /// The operations whose answers made a key's history non-linearizable, each with the location of its answer and a
     /// text that explains the violation.
     breaches: SortedMap<RequestId, (Breach, String)>,
     /// The result of the last seek to an entry.
@@ -149,7 +149,7 @@ impl Timeline {
         }
     }
 
-    /// Executes the next event, whenever it is due. Returns `false` if there is no event.
+    /// Executes the next event, however far ahead it is due. Returns `false` if there is no event.
     pub fn step(&mut self) -> bool {
         let stepped = self.lab.step();
         self.record_progress();
@@ -210,7 +210,7 @@ impl Timeline {
         }
     }
 
-    /// Returns the next mark after the present moment. Only marks whose kind `is_wanted` count.
+    /// Returns the next mark after the present moment. Only marks of a kind that `is_wanted` accepts count.
     pub fn next_mark(&self, is_wanted: impl Fn(MarkKind) -> bool) -> Option<&Mark> {
         let now = self.now();
         let entries_written = self.lab.entries_written();
@@ -219,8 +219,8 @@ impl Timeline {
         future_marks.find(|mark| is_wanted(mark.kind))
     }
 
-    /// Returns the last mark before the present moment. Only marks whose kind `is_wanted` count. Directly
-    /// after a seek to an entry, returns the last mark before that entry.
+    /// Returns the last mark before the present moment. Only marks of a kind that `is_wanted` accepts count.
+    /// Directly after a seek to an entry, returns the last mark before that entry.
     pub fn previous_mark(&self, is_wanted: impl Fn(MarkKind) -> bool) -> Option<&Mark> {
         let is_past = |mark: &&Mark| match self.current_seek() {
             Some(last_seek) => mark.entry_number < last_seek.target_entry,
@@ -370,13 +370,13 @@ impl Timeline {
         }
         self.restore_checkpoint(|lab| lab.entries_written() < entries_written);
         self.checkpoint_shortly_before(entries_written);
-        let start_state = self.lab.clone();
+        let saved_lab = self.lab.clone();
         // One step can write several entries, so count the steps up to the old position, and replay all but the last.
         let mut step_count = 0_u32;
         while self.step() && self.lab.entries_written() < entries_written {
             step_count += 1;
         }
-        self.lab = start_state;
+        self.lab = saved_lab;
         (0..step_count).for_each(|_| _ = self.step());
         true
     }
@@ -421,13 +421,13 @@ impl Timeline {
         if distance <= NEAR_CHECKPOINT_DISTANCE {
             return;
         }
-        let start_state = self.lab.clone();
+        let saved_lab = self.lab.clone();
         self.lab.advance(self.furthest, distance);
         if self.lab.entries_written() < entry_number {
             self.checkpoints.save_near(&mut self.lab);
         } else {
             // A single step wrote so many entries that it passed the target, so go back and save no checkpoint.
-            self.lab = start_state;
+            self.lab = saved_lab;
         }
     }
 

@@ -97,14 +97,14 @@ impl Companion {
         // arrived.
         let has_caught_up = self.timeline.seek_slice(shown.now());
         let Self { timeline, readers, comparison, compared_until, .. } = self;
-        let mut has_read_all = true;
+        let mut has_read_both_journals = true;
         for (run_index, (reader, run)) in readers.iter_mut().zip([shown, &*timeline]).enumerate() {
-            has_read_all &= reader.read(run, &mut |entry: &Entry| {
+            has_read_both_journals &= reader.read(run, &mut |entry: &Entry| {
                 *compared_until = entry.at.max(*compared_until);
                 comparison.observe(run_index, entry);
             });
         }
-        has_caught_up && has_read_all
+        has_caught_up && has_read_both_journals
     }
 
     /// Returns the progress towards the present time of the shown run, from 0 to 1.
@@ -112,8 +112,8 @@ impl Companion {
         let fraction =
             |done: u64, total: u64| if done < total { done as f64 / total as f64 } else { 1.0 };
         let time_progress = fraction(self.timeline.now().as_us(), shown.now().as_us());
-        let read_progress = fraction(self.readers[0].count(), shown.lab().entries_written());
-        time_progress.min(read_progress)
+        let journal_progress = fraction(self.readers[0].count(), shown.lab().entries_written());
+        time_progress.min(journal_progress)
     }
 
     /// Among the operations whose answers or latencies differ between the runs, returns the one that was requested

@@ -203,11 +203,11 @@ impl Comparison {
         [0, 1].map(|run_index| {
             let ended = self.unpaired_operations[run_index].keys();
             let open_in_other_run = &self.open_requests[1 - run_index];
-            let open =
+            let in_progress =
                 ended.filter(|request| open_in_other_run.contains_key(request)).count() as u64;
             UnpairedCounts {
-                in_progress: open,
-                never_requested: self.unpaired_operations[run_index].len() as u64 - open,
+                in_progress,
+                never_requested: self.unpaired_operations[run_index].len() as u64 - in_progress,
             }
         })
     }

@@ -230,23 +230,23 @@ impl ActionPlanner<'_> {
         VALUES.into_iter().filter(|value| !is_held(value)).nth(index).unwrap_or(VALUES[index])
     }
 
-    fn write_action(&self, value: &str, through: Option<NodeId>) -> TaskAction {
-        let label = match through {
+    fn write_action(&self, value: &str, coordinator: Option<NodeId>) -> TaskAction {
+        let label = match coordinator {
             Some(node) => text!("Write \u{201c}{value}\u{201d} through {node}"),
             None => text!("Write \u{201c}{value}\u{201d}"),
         };
         TaskAction {
             label,
-            commands: vec![self.request_command(Person::FIRST, Some(value), through)],
+            commands: vec![self.request_command(Person::FIRST, Some(value), coordinator)],
         }
     }
 
-    fn read_action(&self, through: Option<NodeId>) -> TaskAction {
-        let label = match through {
+    fn read_action(&self, coordinator: Option<NodeId>) -> TaskAction {
+        let label = match coordinator {
             Some(node) => text!("Read through {node}"),
             None => text!("Read").to_owned(),
         };
-        TaskAction { label, commands: vec![self.request_command(Person::FIRST, None, through)] }
+        TaskAction { label, commands: vec![self.request_command(Person::FIRST, None, coordinator)] }
     }
 
     /// Returns the command that writes `value`, or that reads the key if `value` is `None`.
@@ -254,12 +254,12 @@ impl ActionPlanner<'_> {
         &self,
         person: Person,
         value: Option<&str>,
-        through: Option<NodeId>,
+        coordinator: Option<NodeId>,
     ) -> Command {
         let operation = if value.is_some() { Operation::Put } else { Operation::Get };
         let key = self.key_frame.key.clone();
         let value = value.map(str::to_owned);
-        Command::Ask { person, operation, key, value, through, ttl: None }
+        Command::Ask { person, operation, key, value, through: coordinator, ttl: None }
     }
 }
 

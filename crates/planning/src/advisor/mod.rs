@@ -187,10 +187,10 @@ impl Advisor {
         let grid_counts = |advisor: &Self| -> Vec<(u16, usize)> {
             advisor.grids_by_n.iter().map(|grids| (grids.n, grids.with_nodes_down.len())).collect()
         };
-        let is_same = self.deployment == other.deployment
+        let has_same_arguments = self.deployment == other.deployment
             && (&self.slo, self.replicas_down) == (&other.slo, other.replicas_down)
             && grid_counts(self) == grid_counts(other);
-        if !is_same {
+        if !has_same_arguments {
             return Err(MergeError::Different);
         }
         // All grids of one advisor have run the same trials. So if the two advisors share a trial, the very first grid
@@ -320,7 +320,7 @@ impl Advice {
         let criteria = self.rows.iter().map(move |row| (row, ranking::criteria(row, has_p99)));
         criteria
             .map(|(row, [read_ms, write_ms, _])| (row, read_ms + write_ms))
-            .filter(|entry| entry.1.is_finite())
+            .filter(|(_, total_ms)| total_ms.is_finite())
     }
 
     /// Returns the number of choices that meet the SLO. They come first in `rows`.

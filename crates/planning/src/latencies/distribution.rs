@@ -90,8 +90,8 @@ impl Distribution {
         let total_weight: f64 = merged.iter().map(|bucket| bucket.weight).sum();
         let unbounded = merged.last().filter(|last| last.to_ms.is_infinite());
         let bounded_share = 1.0 - unbounded.map_or(0.0, |last| last.weight / total_weight);
-        let sample_size_limit = if has_counts { 1.0 - 1.0 / total_weight } else { 1.0 };
-        let max_known_quantile = bounded_share.min(sample_size_limit).max(0.0);
+        let max_quantile_for_count = if has_counts { 1.0 - 1.0 / total_weight } else { 1.0 };
+        let max_known_quantile = bounded_share.min(max_quantile_for_count).max(0.0);
         (total_weight > 0.0).then_some(Self {
             buckets: merged,
             total_weight,
@@ -276,8 +276,8 @@ impl Distribution {
         }
         // If the operations waited for all replicas, no replica was slower than the slowest operation. Otherwise a
         // replica may have been arbitrarily slow without being noticed, so the last bucket has no upper bound.
-        let bounding_bucket = self.buckets.last().filter(|_| quorum.needed == quorum.asked);
-        let longest_ms = bounding_bucket.map_or(f64::INFINITY, |bucket| bucket.to_ms);
+        let slowest_bucket = self.buckets.last().filter(|_| quorum.needed == quorum.asked);
+        let longest_ms = slowest_bucket.map_or(f64::INFINITY, |bucket| bucket.to_ms);
         let mut buckets = Vec::new();
         let mut operation_share = 0.0;
         let mut previous_replica_share = 0.0;

@@ -109,8 +109,8 @@ impl Format {
         ];
         let mut matching_formats: Vec<Self> = tool_formats
             .iter()
-            .filter(|candidate| candidate.1)
-            .map(|candidate| candidate.0)
+            .filter(|(_, is_match)| *is_match)
+            .map(|(format, _)| *format)
             .collect();
         if matching_formats.is_empty() {
             if let Some(problem) = summaries::detect(&lines) {

@@ -207,14 +207,14 @@ impl NodetoolTable {
         let parse_decimal_quantile =
             || percentiles::number(cell).filter(|number| *number > 0.0 && *number < 1.0);
         match self.current_row {
-            Some((quantile, cell_count)) if cell_count < self.columns.len() => {
+            Some((quantile, values_read)) if values_read < self.columns.len() => {
                 // Some system locales print a decimal comma.
                 let value = cell.replace(',', ".").parse().map_err(|_| self.invalid_row_error())?;
                 // Add the pair (quantile, value) to this column's `Percentiles`.
-                self.columns[cell_count].1.0.push((quantile, value));
-                self.current_row = Some((quantile, cell_count + 1));
+                self.columns[values_read].1.0.push((quantile, value));
+                self.current_row = Some((quantile, values_read + 1));
                 // The row `Max`, whose quantile is 1, is the last row of a table.
-                self.is_complete = quantile >= 1.0 && cell_count + 1 == self.columns.len();
+                self.is_complete = quantile >= 1.0 && values_read + 1 == self.columns.len();
             }
             // While `current_row` is `None`, the cells belong to the header.
             None if cell == "Percentile" => {}
@@ -245,10 +245,10 @@ impl NodetoolTable {
         LatencyProblem::NotANodetoolRow { column_count: self.columns.len() }
     }
 
-    /// Marks the table as complete. Fails if it has no rows, or if its last row lacks cells.
+    /// Marks the table as complete. Fails if it has no rows, or if its last row lacks values.
     fn finish(&mut self) -> Result<(), LatencyProblem> {
         self.is_complete =
-            self.current_row.is_some_and(|(_, cell_count)| cell_count == self.columns.len());
+            self.current_row.is_some_and(|(_, values_read)| values_read == self.columns.len());
         if self.is_complete { Ok(()) } else { Err(LatencyProblem::IncompleteTable) }
     }
 }

@@ -90,10 +90,10 @@ fn find_latency_columns<'a>(
     rows: &[SheetRow],
     options: &'a Options,
 ) -> Result<(Vec<usize>, Option<&'a str>), LatencyProblem> {
-    let mut tag = options.tag.as_deref();
+    let mut unused_tag = options.tag.as_deref();
     let width = rows.iter().map(SheetRow::width).fold(names.len(), usize::max);
     if let Some(column_option) = &options.column {
-        return Ok((columns::chosen(names, width, column_option)?, tag));
+        return Ok((columns::chosen(names, width, column_option)?, unused_tag));
     }
     let has_numbers = |column: &usize| rows.iter().any(|row| sheet::is_number(row.cell(*column)));
     let numeric_columns: Vec<usize> = (0..width).filter(has_numbers).collect();
@@ -111,9 +111,9 @@ fn find_latency_columns<'a>(
     }
     let candidate_names: Vec<String> =
         candidates.iter().map(|column| columns::name(names, *column)).collect();
-    // If the tag matches some of these names, keep only those columns. `take` marks the tag as used.
-    if let Ok(selection) = Selection::new(tag, candidate_names.iter().map(String::as_str))
-        && tag.take().is_some()
+    // If the tag matches some of these names, keep only those columns.
+    if let Ok(selection) = Selection::new(unused_tag, candidate_names.iter().map(String::as_str))
+        && unused_tag.take().is_some()
     {
         candidates.retain(|column| selection.contains(&columns::name(names, *column)));
     } else if let [only] = candidates[..] {
@@ -126,7 +126,7 @@ fn find_latency_columns<'a>(
     if kinds.len() < candidates.len() {
         return Err(columns::ambiguity(names, &candidates));
     }
-    Ok((candidates, tag))
+    Ok((candidates, unused_tag))
 }
 
 /// Fails if another numeric column suggests that the rows are not single operations, but the buckets of a histogram or

@@ -114,7 +114,7 @@ impl RangePlan {
         };
         let [read_lower, read_upper] = reads.sample_bounds();
         let [write_lower, write_upper] = writes.sample_bounds();
-        let bound_legs = [
+        let round_trip_legs = [
             legs_from_round_trips(read_lower, write_lower),
             legs_from_round_trips(read_upper, write_upper),
         ];
@@ -123,7 +123,7 @@ impl RangePlan {
         ModelRangePlan {
             tail_predictions: legs_with_extreme_tails(&model.legs, writes)
                 .map(|legs| self.intern(legs)),
-            round_trip_predictions: Some(bound_legs.map(|legs| self.intern(legs))),
+            round_trip_predictions: Some(round_trip_legs.map(|legs| self.intern(legs))),
             max_known_quantile: *max_known_quantile,
             error_ratios: [
                 read_ratios[0].min(write_ratios[0]),
@@ -170,12 +170,13 @@ pub(super) fn legs_from_round_trips(reads_ms: Vec<f64>, writes_ms: Vec<f64>) -> 
 
 /// Returns two variants of `legs`, in which the unmeasured slowest writes arrive as early and as late as possible.
 fn legs_with_extreme_tails(legs: &Legs, writes: &Distribution) -> [Legs; 2] {
-    let (Delay::Table(table), Some((share, longest_ms))) = (&legs.w, writes.unmeasured_tail())
+    let (Delay::Table(table), Some((unmeasured_share, longest_ms))) =
+        (&legs.w, writes.unmeasured_tail())
     else {
         return [legs.clone(), legs.clone()];
     };
     // `table` has equally likely delays in ascending order, so the unmeasured writes are its last entries.
-    let measured_count = table.len() - (share * table.len() as f64).round() as usize;
+    let measured_count = table.len() - (unmeasured_share * table.len() as f64).round() as usize;
     let slowest_measured_ms = table[measured_count.saturating_sub(1)];
     [slowest_measured_ms, longest_ms.max(slowest_measured_ms)].map(|ms| {
         let mut table = table.clone();
@@ -237,9 +238,12 @@ impl ModelRangePlan {
 
     /// Calls `bounds` with the index of each prediction in `tail_predictions`, and combines the two results.
     fn over_both_tails(&self, bounds: impl Fn(usize) -> Option<[f64; 2]>) -> Option<ShareRange> {
-        let measured = bounds(self.tail_predictions[0])?;
+        let with_fast_tail = bounds(self.tail_predictions[0])?;
         let with_slow_tail = bounds(self.tail_predictions[1])?;
-        Some(ShareRange { overall: range_union(measured, with_slow_tail), measured })
+        Some(ShareRange {
+            overall: range_union(with_fast_tail, with_slow_tail),
+            measured: with_fast_tail,
+        })
     }
 
     /// Returns the range of a quantile of one kind of time, such as p99 of the read latency.

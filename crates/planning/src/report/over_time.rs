@@ -138,16 +138,15 @@ fn chart(
         let points = values
             .iter()
             .filter_map(|(interval_end_ms, value)| Some((*interval_end_ms, (*value)?)));
-        // The end time and the value of the interval with the highest value.
-        let peak =
+        let (peak_time_ms, peak_value) =
             points.fold((0.0, 0.0), |best, point| if point.1 > best.1 { point } else { best });
         run_descriptions.push(format!(
             "{}: at most {}, at about {}.",
             run.name,
-            (quantity.format)(peak.1),
-            configured_duration(duration(peak.0))
+            (quantity.format)(peak_value),
+            configured_duration(duration(peak_time_ms))
         ));
-        max = peak.1.max(max);
+        max = peak_value.max(max);
         lines.push(Line::new(run.name, stroke, values));
     }
     (max > 0.0).then(|| Chart {

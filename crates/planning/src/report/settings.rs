@@ -36,11 +36,10 @@ pub(super) fn blocks(runs: &[ReportedRun<'_>]) -> Vec<Block> {
     if let [first, second] = runs {
         blocks.extend(scenario_differences(first.lab, second.lab));
     }
-    // `note` says how many events were left out, if a run has more than `MAX_EVENTS`.
     let events = table_of_items(runs, &["at", "event"], MAX_EVENTS, event_rows);
-    if let Some((table, note)) = events {
+    if let Some((table, left_out_note)) = events {
         blocks.extend([Block::Heading("Events"), Block::Table(table)]);
-        blocks.extend(note.map(Block::Text));
+        blocks.extend(left_out_note.map(Block::Text));
     }
     blocks
 }

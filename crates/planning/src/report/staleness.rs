@@ -166,9 +166,9 @@ fn caveats(run: &ReportedRun<'_>, prefix_run_name: bool) -> Vec<String> {
             measured_duration(duration(one_way_ms))
         ));
     }
-    // `by_quorum` has an entry for each (N, R, W) that the run has used. `by_quorum_since` is the time at which a
+    // `by_quorum` has an entry for each (N, R, W) that the run has used. `quorum_figures_start` is the time at which a
     // setting other than N, R and W last changed.
-    if lab.by_quorum().len() > 1 || lab.by_quorum_since() > ringside_store::Instant::ZERO {
+    if lab.by_quorum().len() > 1 || lab.quorum_figures_start() > ringside_store::Instant::ZERO {
         reasons.push(
             "The settings changed during the run. Predictions and shares of fresh reads are for the \
              final settings; measured latencies are for the whole run."

@@ -140,7 +140,7 @@ fn slo_objects(plan: &RulesPlan, target: &ExportedTarget) -> Vec<Yaml> {
             ("duration", Yaml::Plain(format_duration(plan.window_ms()))),
             ("isRolling", Yaml::Plain("true".to_owned())),
         ];
-        let budget = vec![
+        let objective = vec![
             ("displayName", Yaml::text(sli.describe_allowed_share(target.allowed_share))),
             ("target", Yaml::Plain(decimal(1.0 - target.allowed_share))),
         ];
@@ -152,7 +152,7 @@ fn slo_objects(plan: &RulesPlan, target: &ExportedTarget) -> Vec<Yaml> {
             ("indicatorRef", Yaml::text(join_names(&plan.name, &sli.name))),
             ("timeWindow", Yaml::List(vec![Yaml::Map(window)])),
             ("budgetingMethod", Yaml::text("Occurrences")),
-            ("objectives", Yaml::List(vec![Yaml::Map(budget)])),
+            ("objectives", Yaml::List(vec![Yaml::Map(objective)])),
             ("alertPolicies", Yaml::List(policies.collect())),
         ];
         object("SLO", &join_names(&plan.name, &id), &title, spec)
@@ -185,10 +185,11 @@ fn alert_policy_object(
             (plan.part_ms(), Some(plan.scaled_ms(ms)))
         }
     };
+    let alert_threshold_share = condition.allowed_share;
     let mut burn_rate = vec![
         ("kind", Yaml::text("burnrate")),
         ("op", Yaml::text("gt")),
-        ("threshold", Yaml::Plain(decimal(condition.allowed_share / target.allowed_share))),
+        ("threshold", Yaml::Plain(decimal(alert_threshold_share / target.allowed_share))),
         ("lookbackWindow", Yaml::Plain(format_duration(lookback_ms))),
     ];
     burn_rate.extend(alert_after_ms.map(|ms| ("alertAfter", Yaml::Plain(format_duration(ms)))));

@@ -48,7 +48,7 @@ pub(super) struct ExportedTarget {
     pub(super) allowed_share: f64,
     /// The conditions of the target's alerts.
     pub(super) conditions: Vec<AlertCondition>,
-    /// A sentence that lists what to check first when an alert is raised, or `None` if the target lists nothing.
+    /// A sentence that lists what to check first after an alert, or `None` if the target lists nothing.
     pub(super) check_first: Option<String>,
 }
 
@@ -61,8 +61,8 @@ pub(super) struct AlertCondition {
     pub(super) sli: Sli,
     /// The largest share of bad events that raises no alert.
     pub(super) allowed_share: f64,
-    /// How long the share must be too high: once over the whole window (`AtOnce`), for a total time within the window
-    /// (`Within`), or for a time without interruption (`Running`).
+    /// When the alert is raised: as soon as the share over the whole window is too high (`AtOnce`), or after the share
+    /// has been too high for some time, either in total (`Within`) or without interruption (`Running`).
     pub(super) lasting: Lasting,
     /// For `Lasting::AtOnce`: the alert is raised only if the window has at least this many events.
     pub(super) min_events: u64,
@@ -192,8 +192,7 @@ impl ExportedTarget {
             && warning.lasting == page.lasting;
         let conditions =
             if store.is_some() && has_equal_conditions { vec![page] } else { vec![warning, page] };
-        // `look_at` is the runbook: the things to check first after an alert.
-        let runbook_texts = slo_target
+        let things_to_check = slo_target
             .look_at
             .iter()
             .map(|entry| describe_runbook_entry(*entry))
@@ -208,8 +207,8 @@ impl ExportedTarget {
             sli: sli_with_limit(slo_target.target),
             allowed_share: allowed_share(indicator, slo_target.target),
             conditions,
-            check_first: (!runbook_texts.is_empty())
-                .then(|| format!("Check first: {}.", runbook_texts.join("; "))),
+            check_first: (!things_to_check.is_empty())
+                .then(|| format!("Check first: {}.", things_to_check.join("; "))),
         }
     }
 }

@@ -245,7 +245,6 @@ pub(super) fn alert(
     // An indicator has a `proxy_caveat` only if it uses a real store's metrics instead of the `ringside_*` metrics.
     let source = if condition.sli.proxy_caveat.is_some() { plan.store.id() } else { "ringside" };
     let mut annotations = vec![("summary", Yaml::text(plan.describe(condition)))];
-    // `check_first` is a sentence that tells the operator what to check first.
     annotations
         .extend(target.check_first.iter().map(|advice| ("description", Yaml::text(&**advice))));
     Alert {

@@ -317,10 +317,10 @@ impl RulesTest {
 
 /// Rescales an SLO so that one part of its window lasts one second of the replay.
 ///
-/// Each duration is divided by the length in seconds that a part has in the original SLO. (`parts.part_s` is that
-/// length divided by `parts.compression`.) The result is multiplied by `COMPRESSION`, because the replay's monitor
-/// speeds up the SLO by dividing every duration by that factor.
+/// Each duration is divided by the length in seconds that a part has in the original SLO. The result is
+/// multiplied by `COMPRESSION`, because the replay's monitor divides every duration by that fixed factor.
 fn with_one_second_parts(slo: &Slo, parts: WindowParts) -> Slo {
+    // `parts.compression` is the speed-up of the exported rules, which is independent of the replay's `COMPRESSION`.
     let uncompressed_part_s = parts.part_s as f64 * parts.compression;
     let scale_ms = |ms: f64| ms * COMPRESSION / uncompressed_part_s;
     // `lasting` says how long a value must exceed the rule's limit before the alert is raised: for `ms` in

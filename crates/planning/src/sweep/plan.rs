@@ -132,9 +132,9 @@ impl fmt::Display for PlanError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Grid(error) => error.fmt(f),
-            Self::Impossible { first, count, are_all_impossible: all } => {
+            Self::Impossible { first, count, are_all_impossible } => {
                 write!(f, "{}: {}", first.combination, first.reason)?;
-                match (all, count) {
+                match (are_all_impossible, count) {
                     (true, _) => f.write_str("; no combination is possible"),
                     (false, 1) => f.write_str("; --skip-impossible skips this combination"),
                     (false, count) => write!(
@@ -177,9 +177,9 @@ pub enum HeaderError {
 
 impl SweepHeader {
     fn check_seeds(&self) -> Result<(), PlanError> {
-        let extra_seeds = u64::from(self.seeds).checked_sub(1);
-        let last = extra_seeds.and_then(|extra_seeds| self.first_seed.checked_add(extra_seeds));
-        last.map(|_| ()).ok_or(PlanError::Seeds)
+        let last_offset = u64::from(self.seeds).checked_sub(1);
+        let last_seed = last_offset.and_then(|offset| self.first_seed.checked_add(offset));
+        last_seed.map(|_| ()).ok_or(PlanError::Seeds)
     }
 }
 

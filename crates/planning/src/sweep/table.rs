@@ -164,7 +164,7 @@ impl Sweep {
             // Only one run of each combination holds the PBS prediction.
             let predicted = runs_of_combination.iter().find_map(|run| run.predicted.as_ref());
             // One entry for each table row of this combination. The seed is `Some` only if the row is a single run.
-            let table_rows: Vec<(Option<u64>, CombinedRuns)> = match mode {
+            let seeds_and_results: Vec<(Option<u64>, CombinedRuns)> = match mode {
                 RowMode::EachRun => {
                     runs_of_combination.iter().map(|run| (Some(run.seed), combine([run]))).collect()
                 }
@@ -178,13 +178,13 @@ impl Sweep {
                     vec![(None, combine(&runs_of_combination))]
                 }
             };
-            for (seed, runs) in table_rows {
+            for (seed, combined) in seeds_and_results {
                 let settings = self.grid().values(combination.grid_index);
                 let mut fields: Vec<Field> =
                     settings.into_iter().map(|value| Field::Setting(value.into())).collect();
                 fields.extend(seed.map(Field::from));
                 fields.extend(
-                    result_fields(combination, &runs, predicted)
+                    result_fields(combination, &combined, predicted)
                         .into_iter()
                         .map(|(_, field)| field),
                 );

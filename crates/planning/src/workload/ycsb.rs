@@ -114,10 +114,10 @@ impl<'text> Properties<'text> {
             let intended_name = SUPPORTED_PROPERTIES.into_iter().find(is_similar);
             // Forks of YCSB add other operations, with properties whose names end in `proportion`. Ringside cannot run
             // these operations, so it accepts such a property only if its value is zero.
-            let is_operation_share =
+            let is_operation_proportion =
                 lowercase_name.ends_with("proportion") && !lowercase_name.contains('.');
             let is_zero = || self.number(name, 0.0).is_ok_and(|share| share == 0.0);
-            if intended_name.is_some() || (is_operation_share && !is_zero()) {
+            if intended_name.is_some() || (is_operation_proportion && !is_zero()) {
                 let problem =
                     WorkloadProblem::UnknownProperty { name: name.to_owned(), intended_name };
                 return Err(problem.at_line(line));
@@ -158,7 +158,7 @@ pub(super) fn has_supported_property(text: &str) -> bool {
 }
 
 /// Reads a YCSB workload. Missing properties get YCSB's defaults.
-pub(super) fn read(name: &str, text: &str) -> Result<ImportedWorkload, WorkloadError> {
+pub(super) fn read(workload_name: &str, text: &str) -> Result<ImportedWorkload, WorkloadError> {
     let properties = Properties::read(text)?;
     let ignored = properties.check_and_list_ignored()?;
     let reads = properties.number("readproportion", 0.95)?;
@@ -208,7 +208,7 @@ pub(super) fn read(name: &str, text: &str) -> Result<ImportedWorkload, WorkloadE
     if !ignored.is_empty() {
         notes.push(text!("Ignored here: {names}.", names = ignored.join(", ")));
     }
-    Ok(ImportedWorkload { name: name.to_owned(), settings: workload, notes, specified })
+    Ok(ImportedWorkload { name: workload_name.to_owned(), settings: workload, notes, specified })
 }
 
 /// Returns notes for the user on how the workload behaves differently in Ringside than in YCSB.

@@ -223,8 +223,8 @@ impl Cluster {
     pub fn inform_people(&mut self, key: &Key) {
         let replicas = self.preference_list(key);
         let mut stored_writes = Context::new();
-        for view in self.nodes().filter(|view| replicas.contains(&view.id)) {
-            if let Some(siblings) = view.disk.get(key) {
+        for node in self.nodes().filter(|node| replicas.contains(&node.id)) {
+            if let Some(siblings) = node.disk.get(key) {
                 stored_writes.merge(&siblings.context());
             }
         }
@@ -431,19 +431,19 @@ impl Cluster {
 
     /// Returns the nodes that may coordinate a request, in the order in which the client tries them.
     fn candidates(&self, id: RequestId, key: &Key) -> PreferenceList {
-        let seed = self.seed.child(purpose::COORDINATOR);
+        let request_seed = self.seed.child(purpose::COORDINATOR).child(id.0);
         let all_nodes = || PreferenceList::from_slice(self.ring().nodes());
         let (mut candidates, seed) = match self.coordinator_choice {
             CoordinatorChoice::Replica | CoordinatorChoice::Fastest => {
-                (self.preference_list(key), seed.child(id.0))
+                (self.preference_list(key), request_seed)
             }
-            CoordinatorChoice::Any => (all_nodes(), seed.child(id.0)),
+            CoordinatorChoice::Any => (all_nodes(), request_seed),
             // `Apart` prefers the nodes that are not replicas of the key.
             CoordinatorChoice::Apart => {
                 let replicas = self.preference_list(key);
                 let mut others = all_nodes();
                 others.retain(|node| !replicas.contains(node));
-                (if others.is_empty() { replicas } else { others }, seed.child(id.0))
+                (if others.is_empty() { replicas } else { others }, request_seed)
             }
             CoordinatorChoice::Fixed => {
                 let client = u64::from(ClientId::of(id).0);
@@ -487,7 +487,7 @@ impl Cluster {
         self.inserted_keys.end(id);
         let put = match (pending.follow_up_put, &outcome) {
             (Some(follow_up_put), Outcome::Answered(Response::Found { siblings, .. })) => {
-                Some(modifying_put(id, pending.request.key(), siblings, follow_up_put))
+                Some(put_after_read(id, pending.request.key(), siblings, follow_up_put))
             }
             _ => None,
         };
@@ -533,7 +533,7 @@ impl Cluster {
 
 /// Returns the put of a read-modify-write whose get has returned `siblings`. The put replaces exactly these versions,
 /// even if its client has seen others.
-fn modifying_put(
+fn put_after_read(
     read_id: RequestId,
     key: &Key,
     siblings: &Siblings,

@@ -139,11 +139,11 @@ impl Cluster {
         }
         self.record_intervention(Intervention::Clog { from, to });
         let ends = (Endpoint::Node(from), Endpoint::Node(to));
-        // Take the messages that are already on the link out of the event queue, and hold them. The argument `true`
-        // marks a message as held by a clog, so that unclogging the link releases it.
+        // Take the messages in flight on the link out of the event queue, and hold them until the link is unclogged.
+        let is_held_by_clog = true;
         for event in self.queue.take_where(|event| event.link() == Some(ends)) {
             if let QueuedEvent::Message(mut packet) = event {
-                packet.hold(self.now, true);
+                packet.hold(self.now, is_held_by_clog);
                 self.held_messages.insert(packet.envelope.id, packet);
             }
         }

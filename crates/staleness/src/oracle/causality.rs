@@ -18,8 +18,8 @@
 //!
 //! - `S::Copy` is a set of versions of the key, such as the result of a read.
 //! - `S::Write` identifies the write that created a version.
-//! - `S::Announced` is a write's *name*, which its coordinator announces. `S::announced` returns the name of an
-//!   `S::Write`.
+//! - `S::Announced` is the name that a write's coordinator announces for it. `S::announced` returns the announced name
+//!   of an `S::Write`.
 
 use std::collections::VecDeque;
 
@@ -40,10 +40,10 @@ pub(super) struct Causality<S: StoreModel> {
     vertices: VecDeque<Vertex>,
     /// The ID of the first vertex in `vertices`.
     first_id: u64,
-    /// The value of `first_id` when forgotten vertices were last removed from `ids_by_name` and `received`.
+    /// The value of `first_id` when forgotten vertices were last removed from `ids_by_announced` and `received`.
     cleaned_at_id: u64,
-    /// The vertex ID of each write, keyed by the write's name.
-    ids_by_name: SortedMap<S::Announced, u64>,
+    /// The vertex ID of each write, keyed by the write's announced name.
+    ids_by_announced: SortedMap<S::Announced, u64>,
     /// For each client, the vertex IDs of the writes that it has received, in ascending order.
     received: SortedMap<S::Client, VertexIds>,
 }
@@ -82,7 +82,7 @@ impl<S: StoreModel> Causality<S> {
             vertices: VecDeque::new(),
             first_id: 0,
             cleaned_at_id: 0,
-            ids_by_name: SortedMap::new(),
+            ids_by_announced: SortedMap::new(),
             received: SortedMap::new(),
         }
     }
@@ -112,10 +112,10 @@ impl<S: StoreModel> Causality<S> {
         }
     }
 
-    /// Records the name that the coordinator gave to a request's write. `vertex_id` finds the write by this name.
-    pub(super) fn set_name(&mut self, request: u64, name: S::Announced) {
+    /// Records the name that the coordinator announced for a request's write. `vertex_id` finds the write by this name.
+    pub(super) fn set_name(&mut self, request: u64, announced: S::Announced) {
         if let Some(index) = self.index_of(request) {
-            self.ids_by_name.insert(name, self.first_id + index as u64);
+            self.ids_by_announced.insert(announced, self.first_id + index as u64);
         }
     }
 
@@ -131,7 +131,7 @@ impl<S: StoreModel> Causality<S> {
         client: S::Client,
         is_learned: &dyn Fn(S::Announced) -> bool,
     ) {
-        let learned = self.ids_by_name.iter().filter(|(name, _)| is_learned(**name));
+        let learned = self.ids_by_announced.iter().filter(|(announced, _)| is_learned(**announced));
         let ids = learned.map(|(_, id)| *id).collect();
         self.add_received(client, &ids);
     }
@@ -144,7 +144,7 @@ impl<S: StoreModel> Causality<S> {
         }
     }
 
-    /// Closes an acknowledged write that the oracle no longer needs to query.
+    /// Closes an acknowledged write that the oracle no longer has to check.
     pub(super) fn close_acknowledged_write(&mut self, write: S::Write) {
         if let Some(id) = self.vertex_id(write) {
             self.vertices[(id - self.first_id) as usize].is_open = false;
@@ -154,7 +154,7 @@ impl<S: StoreModel> Causality<S> {
 
     /// Returns the vertex ID of a write, or `None` if the write is forgotten.
     pub(super) fn vertex_id(&self, write: S::Write) -> Option<u64> {
-        self.ids_by_name.get(&S::announced(write)).copied().filter(|id| *id >= self.first_id)
+        self.ids_by_announced.get(&S::announced(write)).copied().filter(|id| *id >= self.first_id)
     }
 
     /// Returns the causal past of `versions`, searching back as far as the vertex `oldest_searched_id`. That vertex
@@ -215,10 +215,10 @@ impl<S: StoreModel> Causality<S> {
         // the maps' entries. The amortized cost for each vertex is then constant.
         let first_id = self.first_id;
         if 2 * (first_id - self.cleaned_at_id)
-            > (self.ids_by_name.len() + self.received.len()) as u64
+            > (self.ids_by_announced.len() + self.received.len()) as u64
         {
             self.cleaned_at_id = first_id;
-            self.ids_by_name.retain(|_, id| *id >= first_id);
+            self.ids_by_announced.retain(|_, id| *id >= first_id);
             self.received.retain(|_, ids| ids.last() >= Some(&first_id));
         }
     }

@@ -22,10 +22,11 @@
 //! - A stale read's *version lag* counts the writes from the first missed write on. Its *age* is the time from the
 //!   acknowledgement of the first missed write to the beginning of the read.
 //! - A read breaks a session guarantee if the answer lacks a version that the same client had written or read in an
-//!   earlier operation. That operation counts only if it was invoked after the answer became known. If an answer was
-//!   known before the client began a write, the answer always counts as lacking that write, whatever the store's clocks
-//!   say. If several of the client's own writes overlapped, any of these writes may have taken effect last, but all of
-//!   the client's reads must agree on which write that was.
+//!   earlier operation. That operation counts only if it was invoked after the answer became known.
+//! - If an answer was known before its client began a write, the answer always counts as lacking that write, whatever
+//!   the store's clocks say.
+//! - If several of a client's own writes overlapped, any of these writes may have taken effect last, but all of the
+//!   client's reads must agree on which write that was.
 //! - A read of a counter or a set is stale if it lacks any update that was acknowledged before it began. It breaks a
 //!   session guarantee if it lacks an update that its client had made or read.
 //! - A write *vanishes* when its value is deleted or expires. If write number 5 had vanished when a read began, an
@@ -93,7 +94,7 @@ use self::write_history::{AcknowledgedWrite, Comparison, NEVER};
 use crate::report::Sessions;
 use crate::{Finding, Gauges, OperationKind, Read, Write};
 
-/// The number of entries in each chunk of `Oracle::remembered_keys`. Clones of an oracle share these chunks, which
+/// The number of entries in each chunk of `Oracle::key_of_each_write`. Clones of an oracle share these chunks, which
 /// makes cloning cheap.
 const CHUNK_LEN: usize = 256;
 
@@ -111,8 +112,8 @@ pub struct Oracle<S: StoreModel> {
     sessions: SessionTable<S>,
     /// The key index of each acknowledged write that the oracle still remembers, oldest write first. It tells which key
     /// must forget a write when there are more than `limits.writes`.
-    remembered_keys: ChunkedQueue<u32, CHUNK_LEN>,
-    hints: Hints<S::Node>,
+    key_of_each_write: ChunkedQueue<u32, CHUNK_LEN>,
+    hint_totals: Hints<S::Node>,
     /// The scheduled wake-ups, as pairs of time and key index. A key wakes when one of its values vanishes.
     wakes: BTreeSet<(u64, u32)>,
     /// The totals over all keys, and the findings that have not been drained yet.
@@ -129,8 +130,8 @@ impl<S: StoreModel> Oracle<S> {
             keys: Vec::new(),
             operations: OpenOperations::new(),
             sessions: SessionTable::new(limits.sessions),
-            remembered_keys: ChunkedQueue::new(),
-            hints: Hints::new(),
+            key_of_each_write: ChunkedQueue::new(),
+            hint_totals: Hints::new(),
             wakes: BTreeSet::new(),
             ledger: Ledger::new(),
         }
@@ -188,7 +189,7 @@ impl<S: StoreModel> Oracle<S> {
     /// Records that a node has lost all its data and all its hints.
     pub fn wiped(&mut self, at: u64, node: S::Node) {
         self.process_wakes(at);
-        self.hints.set(node, 0, 0, None);
+        self.hint_totals.set(node, 0, 0, None);
         for (key_index, state) in (0..).zip(&mut self.keys) {
             if state.wipe(at, node, &mut self.ledger) {
                 schedule_wake(state, key_index, at, &mut self.wakes);
@@ -269,23 +270,23 @@ impl<S: StoreModel> Oracle<S> {
         self.keys[key_index as usize].overwrites.causality.receive_without_read(client, is_learned);
     }
 
-    /// Records the name that a coordinator has given to the write of a request. The name (`S::Announced`) identifies
-    /// the write before it is acknowledged. This method must be called before any node holds the write, and may be
-    /// called after the request has ended for its client.
-    pub fn named(&mut self, request: S::Request, key: &S::Key, write: S::Announced) {
+    /// Records the name that a coordinator has announced for the write of a request. The name identifies the write
+    /// before it is acknowledged. This method must be called before any node holds the write, and may be called after
+    /// the request has ended for its client.
+    pub fn named(&mut self, request: S::Request, key: &S::Key, name: S::Announced) {
         let key_index = self.intern_key(key);
-        self.keys[key_index as usize].overwrites.causality.set_name(request.into(), write);
+        self.keys[key_index as usize].overwrites.causality.set_name(request.into(), name);
     }
 
-    /// Records that a coordinator has accepted an operation. For a write, `write` is the name that the coordinator gave
-    /// it. If this is called several times for an operation, the last call counts.
-    pub fn coordinated(&mut self, at: u64, request: S::Request, write: Option<S::Announced>) {
+    /// Records that a coordinator has accepted an operation. For a write, `name` is the name that the coordinator has
+    /// announced. If this is called several times for an operation, the last call counts.
+    pub fn coordinated(&mut self, at: u64, request: S::Request, name: Option<S::Announced>) {
         self.process_wakes(at);
         if let Some(operation) = self.operations.get_mut(request) {
             operation.coordinated_at = Some(at);
-            if let Some(write) = write {
+            if let Some(name) = name {
                 let history = &mut self.keys[operation.key_index as usize].history;
-                history.announced.add(write, operation.start);
+                history.announced.add(name, operation.start);
             }
         }
         self.finish_call();
@@ -386,10 +387,11 @@ impl<S: StoreModel> Oracle<S> {
         self.finish_call();
     }
 
-    /// Records a node's hints: their number (`held`), their total size, and the time at which the oldest was stored.
+    /// Records the totals of a node's hints over all keys: their number (`held`), their size, and the time at which the
+    /// oldest was stored.
     pub fn hints(&mut self, at: u64, node: S::Node, held: u32, bytes: u64, oldest: Option<u64>) {
         self.process_wakes(at);
-        self.hints.set(node, held, bytes, oldest);
+        self.hint_totals.set(node, held, bytes, oldest);
         self.finish_call();
     }
 
@@ -399,8 +401,8 @@ impl<S: StoreModel> Oracle<S> {
     }
 
     /// Records that a Merkle exchange has found keys that differ.
-    pub fn differing(&mut self, keys: u32) {
-        self.ledger.findings.push(Finding::Differing { keys });
+    pub fn differing(&mut self, key_count: u32) {
+        self.ledger.findings.push(Finding::Differing { keys: key_count });
     }
 
     /// Records that a Merkle exchange has given a replica versions of a key that it lacked.
@@ -414,15 +416,15 @@ impl<S: StoreModel> Oracle<S> {
             debt: self.ledger.backlog,
             pending: self.ledger.pending.len() as u64,
             oldest_pending: self.ledger.pending.first().map(|entry| entry.at),
-            hints: self.hints.held,
-            hint_bytes: self.hints.bytes,
-            oldest_hint: self.hints.oldest(),
+            hints: self.hint_totals.held,
+            hint_bytes: self.hint_totals.bytes,
+            oldest_hint: self.hint_totals.oldest(),
         }
     }
 
     /// Returns the size of the repair backlog and the number of hints as of the last call.
     pub const fn levels(&self) -> (u64, u64) {
-        (self.ledger.backlog, self.hints.held)
+        (self.ledger.backlog, self.hint_totals.held)
     }
 
     /// Lists the status of every key ever used, in the order of first use. Visiting all of them takes linear time.
@@ -538,9 +540,9 @@ impl<S: StoreModel> Oracle<S> {
     /// Records that a key remembers one more acknowledged write. If all keys together then remember more than
     /// `limits.writes`, the key with the oldest write forgets that write.
     fn remember_write(&mut self, key_index: u32) {
-        self.remembered_keys.push_back(key_index);
-        if self.remembered_keys.len() > self.limits.writes
-            && let Some(oldest_key_index) = self.remembered_keys.pop_front()
+        self.key_of_each_write.push_back(key_index);
+        if self.key_of_each_write.len() > self.limits.writes
+            && let Some(oldest_key_index) = self.key_of_each_write.pop_front()
         {
             self.keys[oldest_key_index as usize].history.shrink();
         }

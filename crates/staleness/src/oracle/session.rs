@@ -205,7 +205,7 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
         read_began_at: u64,
         known_at: u64,
     ) -> Self {
-        let vanished_up_to =
+        let highest_vanished =
             || newest.map_or(0, |newest| history.highest_vanished(newest, read_began_at));
         // The number of a forgotten write is unknown, so `includes` estimates it. The estimate is capped, so that
         // forgetting a write does not make a correct answer look like a violation.
@@ -215,7 +215,7 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
                 newest.map_or(0, |newest| forgotten_count.min(newest.number - 1))
             }
         };
-        let vanished_up_to = is_empty::<S>(versions).then(vanished_up_to);
+        let vanished_up_to = is_empty::<S>(versions).then(highest_vanished);
         Self { versions, history, vanished_up_to, estimated_number_cap, read_began_at, known_at }
     }
 
@@ -260,13 +260,13 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
                     && self.history.invoked_at(seen.write) >= Some(self.known_at)
         };
         seen_versions.any(|seen| !self.includes(seen) && is_newer_than_answer(seen))
-            || self.returns_superseded(state)
+            || self.has_only_superseded_values(state)
     }
 
     /// Whether every value in the answer is one that the client knows to be outdated: the client has read the value,
     /// and a later read returned other values or found the value expired. (A node whose clock is behind can still
     /// return an expired value.)
-    fn returns_superseded(&self, state: &SessionState<S>) -> bool {
+    fn has_only_superseded_values(&self, state: &SessionState<S>) -> bool {
         let is_superseded = |write| {
             let mut same_write = state.seen_versions.iter().filter(|seen| seen.write == write);
             same_write.any(|seen| {

@@ -27,6 +27,13 @@ pub(super) struct PendingWrite<W> {
     pub(super) is_dropped: bool,
 }
 
+/// From the time `at` on, an empty replica counts as having every write whose number is at most `up_to_number`.
+#[derive(Clone, Copy, Debug)]
+struct Vanishing {
+    up_to_number: u64,
+    at: u64,
+}
+
 /// A list of pending writes in the order of their acknowledgement, in which each write replaces the previous write.
 ///
 /// Because causality is transitive, the writes that a replica has are a prefix of the chain. So a replica's state is a
@@ -42,9 +49,8 @@ pub(super) struct WriteChain<S: StoreModel> {
     writes: VecDeque<PendingWrite<S::Write>>,
     /// The length of the prefix that each intended replica has, in the order of the replicas.
     prefix_lengths: SmallVec<[u32; 4]>,
-    /// The writes that will vanish, as pairs of write number and time. Both the numbers and the times ascend. The pair
-    /// `(7, t)` means that from time `t` on, an empty replica counts as having the writes up to number 7.
-    vanishing: VecDeque<(u64, u64)>,
+    /// The writes that will vanish. Both the numbers and the times ascend.
+    vanishing: VecDeque<Vanishing>,
     /// An empty replica currently counts as having every write whose number is at most this.
     vanished_up_to: u64,
 }
@@ -98,31 +104,31 @@ impl<S: StoreModel> WriteChain<S> {
         if number <= self.vanished_up_to {
             return;
         }
-        // Insert `(number, at)` and keep `vanishing` ascending in both fields. An entry is redundant if another entry
+        // Insert an entry and keep `vanishing` ascending in both fields. An entry is redundant if another entry
         // has at least as high a number and is due no later. If the new entry is redundant, do nothing. Otherwise
         // remove the entries that the new entry makes redundant.
-        let index = self.vanishing.partition_point(|entry| entry.0 < number);
+        let index = self.vanishing.partition_point(|entry| entry.up_to_number < number);
         let mut end = index;
         if let Some(next) = self.vanishing.get(index) {
-            if next.1 <= at {
+            if next.at <= at {
                 return;
             }
-            end += usize::from(next.0 == number);
+            end += usize::from(next.up_to_number == number);
         }
-        let start = self.vanishing.partition_point(|entry| entry.1 < at);
+        let start = self.vanishing.partition_point(|entry| entry.at < at);
         self.vanishing.drain(start..end);
-        self.vanishing.insert(start, (number, at));
+        self.vanishing.insert(start, Vanishing { up_to_number: number, at });
     }
 
     /// Returns the next time at which an empty replica will count as having more writes, or `NEVER`.
     pub(super) fn next_vanishing(&self) -> u64 {
-        self.vanishing.front().map_or(NEVER, |entry| entry.1)
+        self.vanishing.front().map_or(NEVER, |entry| entry.at)
     }
 
     /// Applies the entries of `vanishing` that are due by `at`.
     fn advance_to(&mut self, at: u64) {
-        while let Some((number, _)) = self.vanishing.pop_front_if(|entry| entry.1 <= at) {
-            self.vanished_up_to = number;
+        while let Some(due) = self.vanishing.pop_front_if(|entry| entry.at <= at) {
+            self.vanished_up_to = due.up_to_number;
         }
     }
 
@@ -182,7 +188,7 @@ impl<S: StoreModel> WriteChain<S> {
         }
         self.prefix_lengths.iter_mut().for_each(|len| *len -= 1);
         let write = self.writes.pop_front()?;
-        while self.vanishing.pop_front_if(|entry| entry.0 <= write.number).is_some() {}
+        while self.vanishing.pop_front_if(|entry| entry.up_to_number <= write.number).is_some() {}
         Some(write)
     }
 

@@ -1,9 +1,9 @@
 //! The acknowledged writes of one key, numbered from 1 in the order of their acknowledgement. The answer to a read is
 //! compared with these writes, to find the ones that the read missed.
 //!
-//! An answer (of type `S::Copy`) *has* a write if it contains the write or a version that replaces it. A write
-//! *vanishes* when its value is deleted or expires. To bound the memory, old writes are *forgotten*. Times are in
-//! microseconds.
+//! An answer (of type `S::Copy`) *has*, or *includes*, a write if it contains the write or a version that replaces it.
+//! A write *vanishes* when its value is deleted or expires. To bound the memory, old writes are *forgotten*. Times are
+//! in microseconds.
 
 use smallvec::SmallVec;
 

@@ -57,7 +57,7 @@ pub(super) struct Topology {
     /// The number of candidate coordinators if there are no layouts, or `None` if the coordinator is never a replica.
     /// The replicas are the first N candidates.
     candidate_count: Option<u16>,
-    /// Whether the write and the read use the same coordinator, different coordinators, or independent draws.
+    /// How the read's coordinator relates to the write's: the same node, another node, or an independent draw.
     coordinator_relation: Through,
     /// Whether message delays or consistency levels depend on the coordinators' sites.
     affects_results: bool,
@@ -144,13 +144,12 @@ impl KeyLayout {
 impl Topology {
     /// Builds the topology from the settings of a prediction (`wars`), which `Wars::new` has already validated.
     pub(super) fn new(wars: &Wars, seed: Seed) -> Self {
-        // `legs` holds the message delays, and also the layouts.
-        let legs = wars.legs();
+        let network = wars.legs();
         let n = wars.n();
         let client_regions = wars.clients();
-        let total_weight: f64 = legs.layouts.iter().map(|layout| layout.weight).sum();
+        let total_weight: f64 = network.layouts.iter().map(|layout| layout.weight).sum();
         let mut cumulative_share = 0.0;
-        let layouts = legs.layouts.iter().map(|layout| {
+        let layouts = network.layouts.iter().map(|layout| {
             cumulative_share += layout.weight / total_weight;
             KeyLayout::new(&layout.regions, cumulative_share, wars)
         });
@@ -166,7 +165,7 @@ impl Topology {
             n,
             candidate_count,
             coordinator_relation: wars.through(),
-            affects_results: legs.remote_ms > 0.0
+            affects_results: network.remote_ms > 0.0
                 || candidate_count.is_some()
                 || wars.counts_by_data_centre(),
             needs_local_replica: [
@@ -175,7 +174,7 @@ impl Topology {
             ],
             client_regions,
             // With a delay between regions, each replica has its own region. Otherwise one region has all N replicas.
-            region_masks: if legs.remote_ms > 0.0 {
+            region_masks: if network.remote_ms > 0.0 {
                 (0..n).map(|replica| 1 << replica).collect()
             } else {
                 vec![u64::MAX >> (u64::BITS - u32::from(n))]

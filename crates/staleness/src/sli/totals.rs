@@ -5,7 +5,7 @@
 //! (`debt` in the gauges and reports) is the number of pairs of key and replica that need a repair. In the findings and
 //! reports, a pair is *accrued* when it enters the backlog, and *paid* when it is repaired.
 //!
-//! In names, a plain `lag` is the version lag of a read, and not the replica lag of a write.
+//! A field named `lag` is the version lag of a read, and not the replica lag of a write.
 
 use std::collections::VecDeque;
 
@@ -34,7 +34,7 @@ pub(super) struct Totals {
     /// three fields count those zeros.
     tallies: Tallies,
     age_zeros_and_max: ZerosAndMax,
-    lag_zeros_and_max: ZerosAndMax,
+    version_lag_zeros_and_max: ZerosAndMax,
     convergence_zeros_and_max: ZerosAndMax,
     /// The sum of the reads' version lags: how many acknowledged writes each answer was behind.
     version_lag_sum: u128,
@@ -116,7 +116,7 @@ impl Totals {
                 tallies.reads.latency_us.record(read.latency_us);
                 tallies.stale += u64::from(read.is_stale());
                 self.age_zeros_and_max.record(&mut tallies.age_us, read.age_us);
-                self.lag_zeros_and_max.record(&mut tallies.lag, read.lag);
+                self.version_lag_zeros_and_max.record(&mut tallies.lag, read.lag);
                 self.version_lag_sum += u128::from(read.lag);
                 // `branches` is the number of siblings that the read returned.
                 if read.branches >= 2 {
@@ -161,11 +161,11 @@ impl Totals {
         self.peak_hints = self.peak_hints.max(hints);
     }
 
-    /// Records the backlog changes in `tally`, which covers one finished second of virtual time. `idle_s` is the number
-    /// of seconds without findings that followed.
-    pub(super) fn close_second(&mut self, tally: &Tally, idle_s: u64, gauges: Gauges) {
+    /// Records the backlog changes of one finished second of virtual time. `idle_s` is the number of seconds without
+    /// findings that followed.
+    pub(super) fn close_second(&mut self, second: &Tally, idle_s: u64, gauges: Gauges) {
         self.update_peaks(gauges.debt, gauges.hints);
-        self.recent_backlog_changes.push_back((tally.accrued, tally.paid));
+        self.recent_backlog_changes.push_back((second.accrued, second.paid));
         self.recent_backlog_changes.extend((0..idle_s.min(RATE_WINDOW_S)).map(|_| (0, 0)));
         let excess = self.recent_backlog_changes.len().saturating_sub(RATE_WINDOW_S as usize);
         self.recent_backlog_changes.drain(..excess);
@@ -182,7 +182,7 @@ impl Totals {
             monotonic_reads: sessions.monotonic_reads,
             read_your_writes: sessions.read_your_writes,
             age_us: self.age_zeros_and_max.with_zeros(&self.tallies.age_us),
-            lag: self.lag_zeros_and_max.with_zeros(&self.tallies.lag),
+            lag: self.version_lag_zeros_and_max.with_zeros(&self.tallies.lag),
             convergence_us: self.convergence_zeros_and_max.with_zeros(&self.tallies.convergence_us),
             ..self.tallies.clone()
         }
@@ -260,8 +260,8 @@ impl Totals {
             },
             version_lag: Lags {
                 mean: per_read(self.version_lag_sum as f64),
-                p99: self.lag_zeros_and_max.quantile(lag, 0.99),
-                max: self.lag_zeros_and_max.max(lag),
+                p99: self.version_lag_zeros_and_max.quantile(lag, 0.99),
+                max: self.version_lag_zeros_and_max.max(lag),
             },
         }
     }
@@ -281,20 +281,20 @@ impl Totals {
 
     fn backlog(&self, gauges: Gauges) -> Backlog {
         let seconds = self.recent_backlog_changes.len().max(1) as f64;
-        let (accrued, paid) = self
-            .recent_backlog_changes
-            .iter()
-            .fold((0, 0), |(accrued, paid), (more_accrued, more_paid)| {
-                (accrued + more_accrued, paid + more_paid)
-            });
+        let (entered, repaired) = self.recent_backlog_changes.iter().fold(
+            (0, 0),
+            |(entered, repaired), (more_entered, more_repaired)| {
+                (entered + more_entered, repaired + more_repaired)
+            },
+        );
         Backlog {
             pairs: gauges.debt,
             most: self.peak_backlog.max(gauges.debt),
             accrued: self.backlog_entered,
             paid: self.backlog_repaired,
             written_off: self.backlog_written_off,
-            accrual_per_s: accrued as f64 / seconds,
-            payoff_per_s: paid as f64 / seconds,
+            accrual_per_s: entered as f64 / seconds,
+            payoff_per_s: repaired as f64 / seconds,
         }
     }
 }

@@ -75,9 +75,9 @@ impl<'a> PendingWrites<'a> {
     /// so it is faster to count those writes and subtract them from the total.
     fn count_older_than(&self, limit_us: u64) -> u64 {
         let first_young_second = self.end_s.saturating_sub(limit_us.div_ceil(SECOND_US));
-        let young: u64 =
+        let young_count: u64 =
             self.by_second.range(first_young_second..).map(|(_, count)| u64::from(*count)).sum();
-        self.total.saturating_sub(young)
+        self.total.saturating_sub(young_count)
     }
 
     /// Lists each age in microseconds, with the number of writes of that age, oldest first.
@@ -217,9 +217,9 @@ impl<'a> SpanMeasurements<'a> {
     /// side of each limit as `exceeds` reports from the exact counts.
     pub(super) fn value(&self) -> Option<f64> {
         let TargetCounts { events, over_limit } = self.counts;
-        let recent_pending =
+        let young_pending_count =
             self.pending.map_or(0, |pending| pending.total - pending.count_older_than(SECOND_US));
-        if events == recent_pending {
+        if events == young_pending_count {
             return None;
         }
         let (Indicator::StalenessAge { quantile } | Indicator::Convergence { quantile }) =

@@ -40,7 +40,7 @@ pub(crate) struct SloWatch {
     alerts: Alerts,
 }
 
-/// The counts of a part of the window.
+/// The measurements of one part of the window, or the sum of several parts.
 #[derive(Clone, Debug, Default)]
 struct PartMeasurements {
     /// The counts for each target of the SLO.
@@ -224,7 +224,7 @@ impl SloWatch {
     /// Returns the status of the run as of the latest closed part. `current_second` has the counts that the caller has
     /// not passed to `add` yet.
     pub(crate) fn slo_status(&self, current_second: &[TargetCounts]) -> SloStatus {
-        let open_events = self
+        let unjudged_events = self
             .open_part
             .counts
             .iter()
@@ -236,8 +236,8 @@ impl SloWatch {
             objectives: self
                 .trackers
                 .iter()
-                .zip(open_events)
-                .map(|(tracker, open_events)| tracker.status(open_events))
+                .zip(unjudged_events)
+                .map(|(tracker, unjudged_events)| tracker.status(unjudged_events))
                 .collect(),
             alerts: self.alerts.list(),
         }
@@ -344,9 +344,8 @@ impl TargetTracker {
         }
     }
 
-    /// Returns the target's status. `open_events` is the number of events that are not in a closed part yet. The status
-    /// calls them `unjudged`.
-    fn status(&self, open_events: u64) -> TargetStatus {
+    /// Returns the target's status. `unjudged_events` is the number of events that are not in a closed part yet.
+    fn status(&self, unjudged_events: u64) -> TargetStatus {
         // An event is bad if it exceeds the target value, whose count comes first in `over_limit`.
         let TargetCounts { events, over_limit: [bad, ..] } = self.counts;
         let allowed_bad = self.meter.error_budget() * events as f64;
@@ -358,7 +357,7 @@ impl TargetTracker {
             budget_left: (events > 0).then(|| 1.0 - bad as f64 / allowed_bad),
             events,
             bad,
-            unjudged: open_events,
+            unjudged: unjudged_events,
         }
     }
 }

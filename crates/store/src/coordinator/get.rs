@@ -230,10 +230,9 @@ impl Node {
             Core::Get(get) if !operation.is_over => get,
             _ => return self.replica.emit(Event::Ignored { request, from }),
         };
-        // `holders` is the tally of the replicas that hold the result.
-        let Some(holders) = get.add_holder(from) else { return };
-        let holder_count = holders.have();
-        let needed = holders.needed();
+        let Some(write_back_tally) = get.add_holder(from) else { return };
+        let holder_count = write_back_tally.have();
+        let needed = write_back_tally.needed();
         self.replica.emit(Event::WroteBack { request, from, have: holder_count, needed });
         self.advance_operation(now, operation);
     }
@@ -262,7 +261,7 @@ impl Node {
         if operation.replied {
             return;
         }
-        let is_write_back_done = get.holders().map(|holders| holders.state() == QuorumState::Met);
+        let is_write_back_done = get.holders().map(|tally| tally.state() == QuorumState::Met);
         // `None` means that no write-back has started. `start_write_back` then starts one if the settings require it,
         // and returns whether the get may reply now.
         if is_write_back_done.unwrap_or_else(|| self.start_write_back(now, operation)) {
@@ -368,12 +367,11 @@ pub(super) fn send_repairs(own_replica: &mut Replica, now: Instant, operation: &
 /// repairs itself without a message.
 fn send_repair(own_replica: &mut Replica, now: Instant, repair: Repair, needs_ack: bool) {
     let Repair { request, key, to, siblings } = repair;
-    let reported = siblings.clone();
     own_replica.emit(Event::Repairing {
         request,
         key: key.clone(),
         replica: to,
-        siblings: reported,
+        siblings: siblings.clone(),
     });
     if to == own_replica.id {
         own_replica.repair(now, request, key, &siblings);

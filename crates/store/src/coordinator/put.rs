@@ -55,10 +55,10 @@ impl Node {
         &mut self,
         now: Instant,
         request: RequestId,
-        write: WriteRequest,
+        client_write: WriteRequest,
         options: RequestOptions,
     ) {
-        let WriteRequest { key, value, context, ttl } = write;
+        let WriteRequest { key, value, context, ttl } = client_write;
         let ttl = ttl.or(self.config.settings.deletes.default_ttl).filter(|_| value.is_some());
         let actor = self.replica.disk.actor;
         let storage = &mut self.replica.disk.storage;
@@ -73,7 +73,7 @@ impl Node {
         let mut put = PutCore::new(dot, value, context, ttl);
         if !self.config.settings.quorum.register {
             let core = Core::Put(put);
-            // `Needed::Any(0)` is a placeholder. `send_write` replaces the tally with the real quorum.
+            // `Needed::Any(0)` is a placeholder, which `send_write` replaces with the real quorum.
             return self.begin_write(
                 now,
                 Coordination::new(now, request, key, options, Needed::Any(0), core),

@@ -2,7 +2,7 @@
 //!
 //! A *typed example* is a short script that a user types. Its actions are the lines that follow its setup, for example
 //! `Ann reads x` or `crash C`. They run in groups: a group is one line together with the `meanwhile` lines after it,
-//! which start at the same time. A `Token` is a word of a line. Each person has a *hidden node*, which stores no keys,
+//! which start at the same time. A `Token` is a word of a line. Each person has a *hidden node*, which stores no keys
 //! and coordinates that person's requests by default.
 
 use ringside_lab::format::{configured_duration, first_few, list};
@@ -302,24 +302,24 @@ impl<'script> ActionRunner<'script> {
         sides: &[Vec<Token>],
     ) -> Result<String, ExampleError> {
         let node_count = scheduler.lab.cluster().nodes().count();
-        let mut listed: Vec<(NodeId, usize)> = Vec::new();
+        let mut node_sides: Vec<(NodeId, usize)> = Vec::new();
         for (side, names) in sides.iter().enumerate() {
             for name in names {
                 let node = self.cast.node_or_person(line, name, node_count)?;
-                if listed.iter().any(|(other, _)| *other == node) {
+                if node_sides.iter().any(|(other, _)| *other == node) {
                     return Err(line.error(
                         name,
                         text!("This name appears twice in the line."),
                         "partition A B | C",
                     ));
                 }
-                listed.push((node, side));
+                node_sides.push((node, side));
             }
         }
         let mut side_members = vec![Vec::new(); sides.len()];
         for node in nodes_and_people(&scheduler.lab) {
             side_members
-                [listed.iter().find(|(other, _)| *other == node).map_or(0, |(_, side)| *side)]
+                [node_sides.iter().find(|(other, _)| *other == node).map_or(0, |(_, side)| *side)]
             .push(node);
         }
         if !scheduler.lab.cluster().cuts().is_empty() {

@@ -246,15 +246,13 @@ impl<'line> TokenCursor<'line> {
         if value.kind == TokenKind::Quoted || end == value.end {
             return self.unexpected_word_error("");
         }
-        // The error shows the value's second word, but the suggested fix replaces the whole value, from `value.start`
-        // to `end`.
-        let second_word = Token {
-            end,
-            ..self.peek(0).filter(|token| token.is_text()).or(self.peek(1)).unwrap_or(value).clone()
-        };
+        let second_word =
+            self.peek(0).filter(|token| token.is_text()).or(self.peek(1)).unwrap_or(value);
+        // The error shows the text of the second word, but the suggested fix replaces the whole value.
+        let whole_value = Token { start: value.start, end, ..second_word.clone() };
         let quoted = format!("\"{}\"", &self.line.text[value.start..end]);
         self.line.error_with_correction(
-            &Token { start: value.start, ..second_word },
+            &whole_value,
             text!("A value of several words needs quotes."),
             &quoted,
         )

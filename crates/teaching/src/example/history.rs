@@ -94,8 +94,8 @@ impl TextbookHistory {
                 ));
             };
             let name = name.trim();
-            // The number of the process with this name. A new name gets the next number.
-            let process = process_names
+            // A new name gets the next number.
+            let process_number = process_names
                 .iter()
                 .position(|known_name| *known_name == name.to_lowercase())
                 .unwrap_or_else(|| {
@@ -120,7 +120,7 @@ impl TextbookHistory {
                         &format!("{name}: W(x)a R(x)b"),
                     ));
                 };
-                operation.add_to(&mut history, process);
+                operation.add_to(&mut history, process_number);
                 line_numbers.push(line_number);
                 rest = operation.rest;
             }
@@ -151,11 +151,14 @@ impl InitialValues {
         for assignment in text.split([',', ';']).flat_map(|part| part.split(" and ")) {
             let mut operands = assignment.split('=').map(str::trim);
             let value_text = operands.next_back().unwrap_or_default();
-            let differs = self
+            let contradicts_earlier_value = self
                 .value_and_line
                 .as_ref()
                 .is_some_and(|(value, _)| *value != parse_datum(value_text));
-            if value_text.is_empty() || value_text.contains(char::is_whitespace) || differs {
+            if value_text.is_empty()
+                || value_text.contains(char::is_whitespace)
+                || contradicts_earlier_value
+            {
                 return Err(single_value_error(line_number, assignment));
             }
             self.value_and_line = Some((parse_datum(value_text), line_number));
@@ -219,10 +222,10 @@ impl<'text> Operation<'text> {
             (key.trim(), value.trim(), after)
         } else {
             let after = after.trim_start();
-            let signs = ["->", "\u{2192}", "=>", "=", ":"];
-            let after = signs
+            let value_prefixes = ["->", "\u{2192}", "=>", "=", ":"];
+            let after = value_prefixes
                 .iter()
-                .find_map(|sign| after.strip_prefix(sign))
+                .find_map(|prefix| after.strip_prefix(prefix))
                 .unwrap_or(after)
                 .trim_start();
             let (value, rest) = after.split_at(after.find(is_separator).unwrap_or(after.len()));

@@ -41,16 +41,16 @@ pub(super) struct Scheduler<'script> {
     open_requests: Vec<RequestId>,
 }
 
-/// Runs the lines, starting from the scenario `setup`. Returns the compiled example, whose scenario has the lines'
+/// Runs the lines, starting from `base_scenario`. Returns the compiled example, whose scenario has the lines'
 /// commands as timed events. `cast` holds the names that the example uses, and `text` is the example's source text.
 pub(super) fn schedule(
     lines: &[ParsedLine],
     cast: &Cast,
-    setup: Scenario,
+    base_scenario: Scenario,
     text: &str,
 ) -> Result<Example, ExampleError> {
-    let lab =
-        Lab::open(setup.clone()).map_err(|error| run_error(lines.first(), &error.to_string()))?;
+    let lab = Lab::open(base_scenario.clone())
+        .map_err(|error| run_error(lines.first(), &error.to_string()))?;
     let mut scheduler = Scheduler {
         // Turn off the observers that are not about operations, which saves time.
         lab: lab.for_interest(Interest::Operations),
@@ -61,7 +61,7 @@ pub(super) fn schedule(
     };
     let mut action_runner = ActionRunner::new(cast, QuorumSizes::at_start(lines, cast)?);
     let (setup_lines, action_lines) = lines.split_at(first_action_index(lines));
-    if setup.store.hints.on {
+    if base_scenario.store.hints.on {
         // In an example, hints are delivered only when a `deliver hints` line says so.
         scheduler.command(Command::HoldHints)?;
     }
@@ -78,7 +78,7 @@ pub(super) fn schedule(
     // for as long as the slowest clock is behind. Every later write then has a newer timestamp than the starting
     // values.
     let clock_lags_us = lines.iter().map(|parsed| match parsed.statement {
-        Statement::Clock(_, skew) if setup.store.versions.order == Order::LastWriteWins => {
+        Statement::Clock(_, skew) if base_scenario.store.versions.order == Order::LastWriteWins => {
             skew.0.min(0).unsigned_abs()
         }
         _ => 0,
@@ -123,7 +123,7 @@ pub(super) fn schedule(
     scheduler.wait(LINE_GAP)?;
     let Scheduler { lab, events, event_lines, current_line, .. } = scheduler;
     let example = Some(ExampleText { text: text.to_owned(), lines: event_lines });
-    let scenario = Scenario { events, example, duration: lab.now().since_start(), ..setup };
+    let scenario = Scenario { events, example, duration: lab.now().since_start(), ..base_scenario };
     scenario.check().map_err(|error| run_error(current_line, &error.to_string()))?;
     Ok(Example { scenario, steps, actions_begin_at })
 }
@@ -248,13 +248,13 @@ impl Scheduler<'_> {
 }
 
 /// Whether node `id` suspects exactly the ring members that are down or cut off from `id`. Also returns `true` if `id`
-/// itself is down or has left the ring. A person's hidden coordinator node is never a member of the ring, but does not
-/// count as having left.
+/// itself is down or has left the ring. The hidden node that coordinates for a person (a named client, such as Ann) is
+/// never a member of the ring, but does not count as having left.
 fn is_detector_accurate(lab: &Lab, id: NodeId) -> bool {
     let cluster = lab.cluster();
-    let running =
+    let view_unless_gone =
         cluster.node(id).filter(|view| id.person().is_some() || !view.disk.status().is_gone());
-    running.and_then(|view| view.node).is_none_or(|node| {
+    view_unless_gone.and_then(|view| view.node).is_none_or(|node| {
         node.ring().nodes().iter().all(|peer| {
             let is_reachable = cluster.node(*peer).is_some_and(|view| view.up)
                 && !cluster.cuts().contains(&(*peer, id));

@@ -117,7 +117,8 @@ impl ValueMark {
     pub fn default_for(value: &str) -> Self {
         let lowercase_value = value.trim().to_lowercase();
         let word = trim_trailing_digits(&lowercase_value);
-        if let Some((_, hue, outline)) = NAMED_COLOURS.into_iter().find(|named| named.0 == word) {
+        if let Some((_, hue, outline)) = NAMED_COLOURS.into_iter().find(|(name, ..)| *name == word)
+        {
             return Self { hue, outline };
         }
         let hash = hash_text(&lowercase_value);
@@ -185,7 +186,7 @@ impl ValueMarks {
         let mut mark = ValueMark::default_for(value);
         let marks = || self.assigned_marks.iter().map(|(_, mark)| mark);
         let lowercase_value = value.trim().to_lowercase();
-        let is_colour_name = NAMED_COLOURS.iter().any(|named| named.0 == lowercase_value);
+        let is_colour_name = NAMED_COLOURS.iter().any(|(name, ..)| *name == lowercase_value);
         // The request form proposes the values "blue", "yellow" and "green". The user may write one of them at any
         // time, and that value should then get its usual shape. So these three shapes are reserved: a value that is not
         // a colour's name gets a reserved shape only if no other shape is free.
@@ -195,7 +196,8 @@ impl ValueMarks {
                     .iter()
                     .any(|value| ValueMark::default_for(value).outline == outline)
         };
-        let outlines = std::iter::once(mark.outline).chain(NAMED_COLOURS.map(|named| named.2));
+        let outlines =
+            std::iter::once(mark.outline).chain(NAMED_COLOURS.map(|(.., outline)| outline));
         let free_outlines =
             outlines.filter(|outline| marks().all(|other| other.outline != *outline));
         mark.outline =

@@ -1,4 +1,4 @@
-//! The Gossip view. It shows one node, called the subject, and whether each other node suspects that the subject is down.
+//! The Gossip view. It shows one node, called the subject, and whether each other node suspects the subject.
 //!
 //! The view's details panel has a chart of phi, the level of suspicion that one node (the observer) has of the subject.
 

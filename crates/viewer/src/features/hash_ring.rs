@@ -161,6 +161,7 @@ impl Feature for HashRing {
             join: join_handover.and_then(|handover| join_progress(lab, handover.change.node)),
             handover,
             token_by_node,
+            // `partitions` are equal ranges of the ring here, and not network partitions.
             ring_size: match &cluster.tokens {
                 Tokens::Placed(placed) if cluster.partitions.is_none() => Some(placed.ring),
                 _ => None,

@@ -1,5 +1,5 @@
 //! The Messages view: the messages of the selected operation and of those that explain its result, the messages of a
-//! typed example, or one page of all messages of the run.
+//! typed example (a script with lines such as `Ann reads x`), or one page of all messages of the run.
 
 pub use crate::message::AllMessagesMessage;
 
@@ -23,15 +23,15 @@ use crate::state::layout::SidePanel;
 use crate::state::offer::Offer;
 use crate::state::view::ViewKind;
 
-/// The real time for which the latest page stands still while time runs, in milliseconds.
+/// The minimum real time between two updates of the latest page while the run plays, in milliseconds.
 const PAGE_INTERVAL_MS: f64 = 400.0;
-/// The size of a cluster up to which each node has a lane on every page, so that the lanes keep their places.
+/// Up to this many nodes, each node has a lane (a row of the diagram) on every page, so that lanes keep their places.
 const MAX_STEADY_LANES: usize = 10;
 
 /// The data that the Messages view draws.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct MessagesFrame {
-    /// The steps. There are none before the first request.
+    /// The messages and other steps of the diagram. There are none before the first request.
     pub sequence: Rc<MessagesData>,
     /// The operation that the picture is about.
     pub selected_request: Option<RequestId>,
@@ -52,7 +52,7 @@ pub struct Paging {
     pub earlier: Option<PagePosition>,
     /// The next page, if there is one.
     pub later: Option<PagePosition>,
-    /// The families of messages that are shown.
+    /// The families (groups of message kinds, such as writes or gossip) that are shown.
     pub families: FamilySet,
 }
 
@@ -61,8 +61,9 @@ pub struct Paging {
 struct ShownPage {
     frame: Rc<MessagesFrame>,
     caption: Caption,
-    /// The length of the journal and the real time, in milliseconds, when this page was built.
+    /// The length of the journal when the page was built.
     entries_written: u64,
+    /// The real time at which the page was built, in milliseconds.
     built_ms: f64,
 }
 
@@ -77,8 +78,8 @@ struct CacheKey {
     /// How many hints the operation has. A coordinator may create a hint long after the operation's other messages
     /// have arrived, and the hint adds messages.
     hint_count: usize,
-    /// How many messages have carried keys in the background. Some of them may belong in the picture.
-    background_count: u64,
+    /// How often handoffs and Merkle repairs have been sent, delivered or lost. Some may belong in the picture.
+    background_event_count: u64,
 }
 
 /// The feature that builds the Messages view.
@@ -105,7 +106,7 @@ impl Messages {
             has_ended: operation.outcome.is_some(),
             anomaly_count: operation.anomalies.len(),
             hint_count: operation.hints.len(),
-            background_count: message_event_count(session.lab(), |kind| {
+            background_event_count: message_event_count(session.lab(), |kind| {
                 matches!(kind, MessageKind::HandOff | MessageKind::TreeVersions)
             }),
         };
@@ -128,6 +129,7 @@ impl Messages {
         let Some(requests) = position.requests() else { return };
         let key = session.selection.key.clone();
         let lab = session.lab();
+        // This number grows with each message event other than gossip, and with each change to the cluster.
         let progress = message_event_count(lab, |kind| Family::of(kind) != Family::Gossip)
             + lab.interventions().next_back().map_or(0, |entry| entry.number + 1);
         let cache_key = (position, progress);
@@ -146,6 +148,7 @@ impl Messages {
         snapshot.view_frame = ViewFrame::Messages(Rc::new(MessagesFrame {
             sequence: sequence.clone(),
             selected_request: session.selection.operation,
+            // Leave out the hidden nodes that coordinate each person's requests. They are drawn as clients.
             idle_nodes: idle_nodes.filter(|node| node.person().is_none()).collect(),
             holdings: Some(holdings),
             ..MessagesFrame::default()
@@ -273,7 +276,7 @@ fn message_event_count(lab: &Lab, is_counted: fn(MessageKind) -> bool) -> u64 {
     indices.map(|index| counts.sent[index] + counts.delivered[index] + counts.lost[index]).sum()
 }
 
-/// Inserts a step for each request of an example whose answer is hidden.
+/// Inserts a step for each request whose answer the example hides.
 fn add_hidden_requests(steps: &mut Vec<Step>, position: &ExamplePosition) {
     for &(at, request) in position.hidden_requests() {
         let index = steps.partition_point(|step| step.at <= at);

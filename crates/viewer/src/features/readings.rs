@@ -71,9 +71,9 @@ pub struct Readings {
 #[derive(Debug)]
 struct VerdictCheck {
     key: String,
-    /// The number of records in the key's history of operations at the time of the check. If the number has changed,
-    /// the verdict is outdated.
-    history_length: u64,
+    /// The revision of the key's history of operations at the time of the check. The revision grows with the history,
+    /// so if it has changed, the verdict is outdated.
+    history_revision: u64,
     /// The virtual time of the check.
     at: Instant,
     /// The real time of the check, in milliseconds.
@@ -82,11 +82,11 @@ struct VerdictCheck {
     verdict: Option<Rc<Verdict>>,
 }
 
-/// Returns up to `LOG_LINES_PAUSED` recent lines of the log, ending with the line numbered `number`.
-pub(crate) fn log_up_to(session: &Session, number: u64) -> Rc<Vec<LogLine>> {
-    // Fetch twice as many lines as needed, because the lines after `number` are dropped.
+/// Returns up to `LOG_LINES_PAUSED` recent lines of the log, ending with the line `last_line_number`.
+pub(crate) fn log_up_to(session: &Session, last_line_number: u64) -> Rc<Vec<LogLine>> {
+    // Fetch twice as many lines as needed, because the lines after `last_line_number` are dropped.
     let mut lines = session.run.timeline.log(2 * LOG_LINES_PAUSED);
-    lines.retain(|line| line.number <= number);
+    lines.retain(|line| line.number <= last_line_number);
     lines.drain(..lines.len().saturating_sub(LOG_LINES_PAUSED));
     Rc::new(lines)
 }
@@ -108,24 +108,24 @@ impl Readings {
         let operation_count = check.verdict.as_ref().map_or(0, |verdict| verdict.operations);
         let interval_ms =
             (operation_count as f64 * VERDICT_MS_PER_OPERATION).min(MAX_VERDICT_INTERVAL_MS);
-        (check.history_length != lab.history_revision(key))
+        (check.history_revision != lab.history_revision(key))
             .then_some(check.real_time_ms + interval_ms - now_ms)
     }
 
     /// Returns the stored verdict for a key, labelled with whether it is up to date. It runs no check.
     fn verdict(&self, lab: &Lab, key: &str) -> KeyVerdict {
-        let current_length = lab.history_revision(key);
+        let current_revision = lab.history_revision(key);
         match self.last_check.as_ref().filter(|check| check.key == key) {
-            Some(check) if check.history_length == current_length => check
+            Some(check) if check.history_revision == current_revision => check
                 .verdict
                 .clone()
                 .map_or_else(|| KeyVerdict::Unused(key.to_owned()), KeyVerdict::Now),
             Some(VerdictCheck {
-                history_length: checked_length,
+                history_revision: checked_revision,
                 at,
                 verdict: Some(verdict),
                 ..
-            }) if *checked_length < current_length => KeyVerdict::UpTo(*at, verdict.clone()),
+            }) if *checked_revision < current_revision => KeyVerdict::UpTo(*at, verdict.clone()),
             // There is no usable verdict. If the user has rewound, a verdict may exist, but it is from a later moment.
             _ => KeyVerdict::Checking(key.to_owned()),
         }
@@ -152,10 +152,10 @@ impl Feature for Readings {
         match self.ms_until_check(session.lab(), &key, now_ms) {
             Some(remaining_ms) if remaining_ms <= 0.0 => {
                 let verdict = session.run.timeline.verdict(&key).map(Rc::new);
-                let history_length = session.lab().history_revision(&key);
+                let history_revision = session.lab().history_revision(&key);
                 self.last_check = Some(VerdictCheck {
                     key,
-                    history_length,
+                    history_revision,
                     at: session.lab().now(),
                     real_time_ms: now_ms,
                     verdict,

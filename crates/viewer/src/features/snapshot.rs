@@ -1,4 +1,4 @@
-//! The snapshot: the run at one moment, as the session begins it and the features complete it.
+//! The snapshot: the run at one moment. The session creates the snapshot, and the features add their data to it.
 //!
 //! A type whose name ends in `Frame` holds data to draw for one moment of the run.
 
@@ -53,8 +53,8 @@ pub struct Snapshot {
     /// The members, clockwise from the top, each with the index of its group. The group is the node's side during a
     /// partition, and otherwise its data centre.
     pub grouped_nodes: Vec<(NodeId, usize)>,
-    /// The sides of the partition: Ann's, Ben's, and any others. It is empty unless the cut links divide the nodes into
-    /// separate groups.
+    /// The sides of the partition: those of the clients Ann and Ben, and any others. It is empty unless the cut links
+    /// divide the nodes into separate groups.
     pub sides: Vec<Vec<NodeId>>,
     /// Two points on the dividing line, if the user created the partition by drawing a line.
     pub dragged_partition_line: Option<[Point; 2]>,
@@ -91,16 +91,15 @@ pub struct Snapshot {
     pub guarantees: Option<Rc<Vec<InvariantStatus>>>,
     /// The detailed measurements of staleness.
     pub staleness_readings: Rc<StalenessReadings>,
-    /// The predictions of PBS.
+    /// The staleness that the PBS model (probabilistically bounded staleness) predicts.
     pub predictions: Rc<Predictions>,
     /// The results of model checking for the current settings.
     pub model_check_results: Rc<ProofAnswers>,
     /// The data of the open view.
     pub view_frame: ViewFrame,
-    /// The description of the open view, from which the guide makes the view model's caption. It is the ring's caption
-    /// unless the view has its own.
+    /// The open view's own caption, or else the ring's caption. The caption that the user sees is built from it.
     pub caption: Caption,
-    /// The editor of a typed example, while it is open.
+    /// The editor of a typed example (a script that the user types), while it is open.
     pub example: Option<Rc<ExampleFrame>>,
     /// The open lesson.
     pub lesson: Option<Rc<LessonFrame>>,

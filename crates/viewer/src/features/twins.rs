@@ -170,11 +170,11 @@ impl Twins {
         let branches = &session.run.branches;
         // The user may have switched to the very branch that was chosen for the comparison. Ignore the choice then, so
         // that a run is not compared with itself.
-        let user_choice = session
+        let usable_choice = session
             .compare_with
             .filter(|choice| *choice != CompareWith::Run(branches.name().number));
         let compare_with =
-            user_choice.unwrap_or_else(|| CompareWith::Setting(default_setting(timeline)));
+            usable_choice.unwrap_or_else(|| CompareWith::Setting(default_setting(timeline)));
         let companion_of = |other: &Timeline| Companion::from_run(other.clone(), timeline);
         let companion = match compare_with {
             CompareWith::Setting(setting) => {
@@ -258,7 +258,8 @@ impl Twins {
         let mut cloned_runs = TwinRuns::of(session.run.timeline.snapshot(), companion.snapshot());
         let time_limit = session.lab().now() + MAX_SEARCHED_TIME;
         let entry_limit = session.lab().entries_written() + MAX_SEARCHED_ENTRIES;
-        // Both runs advance in short steps, so that neither gets far ahead of the other.
+        // Both runs advance in short steps, so that neither gets far ahead of the other. `sides()[0]` is the clone of
+        // the shown run.
         let mut searched_until = session.lab().now();
         while cloned_runs.first_answer_difference().is_none()
             && searched_until < time_limit

@@ -12,7 +12,7 @@ use crate::state::notice::Notice;
 pub(crate) enum Permission {
     /// The command is executed at the present moment.
     Now,
-    /// The run first returns to [`Guide::start_of_turn`]. The notice tells the user so.
+    /// The run first returns to [`Guide::challenge_start`]. The notice tells the user so.
     AfterRestart(Notice),
 }
 
@@ -46,7 +46,7 @@ impl Guide {
     }
 
     /// Returns the moment at which the user takes over, if the mode sets one.
-    pub(crate) fn start_of_turn(&self) -> Option<Instant> {
+    pub(crate) fn challenge_start(&self) -> Option<Instant> {
         self.challenge().map(|challenge| Instant::ZERO + challenge.begins_at)
     }
 

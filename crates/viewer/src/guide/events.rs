@@ -36,7 +36,7 @@ pub(crate) enum Bookmark {
 }
 
 /// The user's own choices that a mode had overridden, and that apply again after its end.
-pub(crate) struct Handback {
+pub(crate) struct ChoicesToRestore {
     /// Whether the view that the user chose last is shown again.
     pub(crate) restores_view: bool,
     /// The speed to return to, if the mode has changed it.
@@ -68,7 +68,7 @@ impl Guide {
 
     /// Ends the mode, because another run replaces its run. A lesson's challenge continues if the same scenario
     /// starts again, and the second window keeps following the first.
-    pub(crate) fn leave_run(&mut self, is_same_scenario: bool) -> Handback {
+    pub(crate) fn leave_run(&mut self, is_same_scenario: bool) -> ChoicesToRestore {
         let restores_view = self.story().is_some();
         let speed = self.end_story();
         let continues = match self.state {
@@ -79,7 +79,7 @@ impl Guide {
         if !continues {
             self.state = State::Free;
         }
-        Handback { restores_view, speed }
+        ChoicesToRestore { restores_view, speed }
     }
 
     /// Returns the present progress.

@@ -22,13 +22,13 @@ pub fn story_of(scenario: &Scenario) -> Option<Arc<Story>> {
 /// A story with the times of its steps.
 #[derive(Debug)]
 pub struct PreparedStory {
-    /// The captions and the rules.
+    /// The captions, and the rules that sum up the story at its end.
     pub story: Arc<Story>,
     /// The steps with their times. There is at least one step.
     pub timed_story: TimedStory,
 }
 
-/// Whether the view follows the story.
+/// The phase of the open story.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Phase {
     /// The story leads the view.
@@ -63,12 +63,12 @@ impl StoryState {
         self.last_shown_step
     }
 
-    /// Returns whether the view follows the story.
+    /// Returns the story's phase: in control, suspended or over.
     pub const fn phase(&self) -> Phase {
         self.phase
     }
 
-    /// Returns the number of steps, which is zero until their moments are known.
+    /// Returns the number of steps, which is zero until the story is prepared.
     pub fn steps(&self) -> usize {
         self.prepared.as_ref().map_or(0, |prepared_story| prepared_story.timed_story.steps.len())
     }
@@ -167,7 +167,7 @@ impl Guide {
         self.story().is_some_and(|story| story.prepared.is_none())
     }
 
-    /// Returns the speed that the user has chosen. A story may have replaced it by `current_speed`.
+    /// Returns the speed that the user has chosen. It differs from `current_speed` if a story has changed the speed.
     pub(crate) fn chosen_speed(&self, current_speed: SpeedChoice) -> SpeedChoice {
         self.story().and_then(|story| story.speed_before_story).unwrap_or(current_speed)
     }

@@ -10,7 +10,7 @@ use crate::message::{Message, RunMessage};
 use crate::state::mechanism::Mechanism::{AntiEntropy, HintedHandoff, SloppyQuorum};
 use crate::state::offer::Offer::{
     self, AddNode, ChangeR, ChangeW, Crash, Heal, Merge, Partition, Read, ReadFrom, Restart,
-    SwitchOn, Write, WriteAcross,
+    SwitchOn, Write, WriteAsBen,
 };
 
 /// The first replica of the key in the run of a first visit.
@@ -19,14 +19,14 @@ const C: NodeId = NodeId(2);
 /// The parts, each with its title. Each begins with a reset.
 const PARTS: [(Label, &[Offer]); 8] = [
     (label!("Quorum votes"), &[Write]),
-    (label!("CAP"), &[Partition, Write, WriteAcross]),
+    (label!("CAP"), &[Partition, Write, WriteAsBen]),
     (
         label!("A conflict"),
-        &[ChangeW(2, 1), Partition, Write, WriteAcross, Heal, Read, ChangeR(1, 3), Read, Merge],
+        &[ChangeW(2, 1), Partition, Write, WriteAsBen, Heal, Read, ChangeR(1, 3), Read, Merge],
     ),
     (label!("Read repair"), &[Crash(C), Write, Restart(C), ReadFrom(C)]),
     (label!("Hinted handoff"), &[SwitchOn(HintedHandoff), Crash(C), Write, Restart(C)]),
-    (label!("Sloppy quorum"), &[SwitchOn(SloppyQuorum), Partition, WriteAcross]),
+    (label!("Sloppy quorum"), &[SwitchOn(SloppyQuorum), Partition, WriteAsBen]),
     (label!("Anti-entropy"), &[Crash(C), Write, Restart(C), SwitchOn(AntiEntropy)]),
     (label!("A node joins"), &[AddNode]),
 ];

@@ -41,7 +41,7 @@ pub enum LessonMessage {
     GradeAndShare,
     /// Ends the lesson, and opens this scenario in the Versions view. The scenario comes from the clock calculator, a
     /// form in which the user compares two vector clocks.
-    ShowCalculatedScenario(Rc<Result<Scenario, ScenarioError>>),
+    OpenClockComparison(Rc<Result<Scenario, ScenarioError>>),
 }
 
 /// An action in the editor.

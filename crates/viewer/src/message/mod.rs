@@ -1,4 +1,5 @@
-//! Messages: all inputs that the user or the browser can send to the viewer.
+//! Messages: all inputs that the user or the browser can send to the viewer. A `MessageId`, in contrast, names a
+//! simulated network message.
 //!
 //! The user makes each request as one of two people, Ann or Ben. A *mark* is a notable event on the timeline, such as a
 //! stale read. A *part* is a piece of the app's code that is downloaded on demand. A *branch* is an alternative
@@ -57,7 +58,7 @@ pub enum Message {
     DrawPartition(Vec<NodeId>, [Point; 2]),
     /// Executes a command after a delay, or immediately if the delay is `None`.
     ScheduleCommand(Command, Option<Duration>),
-    /// Lets a held message continue, but with a delay.
+    /// Lets a held network message continue, but with a delay.
     DeliverLate(MessageId, Duration),
     /// Switches a mechanism of the store on or off. Switching it on also switches on its prerequisites.
     SwitchMechanism(Mechanism, bool),
@@ -98,7 +99,7 @@ pub enum Message {
     Story(StoryMessage),
     /// Moves through a lesson.
     Lesson(LessonMessage),
-    /// Edits or presents a typed example.
+    /// Edits or presents a typed example, which is a script with lines such as `Ann reads x`.
     Example(ExampleMessage),
     /// Opens a file.
     File(FileMessage),
@@ -226,7 +227,7 @@ pub enum SelectionMessage {
     SetKey(String),
     /// Selects an operation and its key.
     SelectOperation(RequestId),
-    /// Holds a message in flight and opens its menu, or closes that menu if it is open.
+    /// Holds back a network message that is in flight and opens its menu, or closes that menu if it is open.
     ToggleMessageMenu(MessageId),
     /// Closes the menu of a node or a message.
     CloseMenu,
@@ -257,7 +258,7 @@ pub enum LayoutMessage {
     SetTheme(Theme),
     /// Sets which keyboard shortcuts are on.
     SetKeySettings(KeySettings),
-    /// Sets whether SLOs are evaluated over their full time windows, or over shortened windows that suit a class.
+    /// Chooses whether SLOs are evaluated over their full time windows, or over windows short enough for a lecture.
     SetTimescale(Timescale),
     /// Chooses the point at which the staleness curve shows its exact value, in milliseconds after a write.
     SetCurveTime(f64),
@@ -291,7 +292,7 @@ pub enum TimeMessage {
     ToEvidence(Invariant, Violation),
     /// Shows the branch with this index, at the moment at which the user left it.
     SwitchBranch(usize),
-    /// Runs as fast as possible to collect measurements: to the end of the open challenge, or else for a thousand reads.
+    /// Runs as fast as possible to collect measurements: to the end of the open challenge, or else for 1,000 reads.
     RunToMeasure,
 }
 

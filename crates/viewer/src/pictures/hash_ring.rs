@@ -115,7 +115,7 @@ impl RangeBand {
             let mut gaps = String::new();
             for range in frame.ranges.iter().chain(highlighted_ranges) {
                 let [inner, outer] = [-1.0, 1.0]
-                    .map(|side| svg_point(self.point(range.end, side * BAND_WIDTH / 2.0)));
+                    .map(|sign| svg_point(self.point(range.end, sign * BAND_WIDTH / 2.0)));
                 _ = write!(gaps, "M{inner}L{outer}");
             }
             scene.path(Paint::Gap, gaps);
@@ -182,13 +182,13 @@ fn lay_out_nodes(
     };
     let positions: Option<Vec<Point>> =
         snapshot.grouped_nodes.iter().map(|(node, _)| token_position(*node)).collect();
-    let have_room = |positions: &Vec<Point>| {
+    let can_sit_at_tokens = |positions: &Vec<Point>| {
         let is_apart = |(index, position): (usize, &Point)| {
             positions[..index].iter().all(|other| position.distance(*other) > 1.7 * HOLDER_RADIUS)
         };
         !arrangement_input.is_partitioned && positions.iter().enumerate().all(is_apart)
     };
-    if let Some(positions) = positions.filter(have_room) {
+    if let Some(positions) = positions.filter(can_sit_at_tokens) {
         for (spot, position) in
             Rc::make_mut(&mut node_ring.arrangement).spots.iter_mut().zip(positions)
         {
@@ -260,8 +260,8 @@ fn draw_nodes(
     for spot in node_ring.arrangement.spots.iter().filter(|spot| !spot.is_crowded) {
         if let Some(note) = node_note(&snapshot.frame.nodes[spot.node.index()], frame, snapshot) {
             let distance = if spot.is_large { 42.0 } else { 27.0 };
-            let note_at = |side: f64| {
-                Text::note(node_ring.to_scene(spot.centre).moved(0.0, side * distance), &note)
+            let note_at = |y_sign: f64| {
+                Text::note(node_ring.to_scene(spot.centre).moved(0.0, y_sign * distance), &note)
             };
             let inwards = if spot.centre.y < 0.0 { 1.0 } else { -1.0 };
             // Put the note above or below the node. Try the side that faces the ring's centre first, and then the other

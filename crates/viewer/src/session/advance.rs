@@ -26,7 +26,7 @@ use crate::state::speed::Speed;
 use crate::state::view::ViewKind;
 use crate::state::view_params::Position;
 
-/// The factor by which a frame's budget of real time grows while nothing is animated: in a seek, a replay or a measurement.
+/// The factor by which a frame's budget of real time grows in a seek, a replay or a measurement, which animate nothing.
 const UNANIMATED_BUDGET_FACTOR: f64 = 3.0;
 
 /// The number of journal entries between two deadline checks.
@@ -119,6 +119,7 @@ impl Session {
 
     /// Plays one frame, at the pace that the open view and the chosen speed call for.
     fn play(&mut self, now_ms: f64, is_feature_busy: bool, deadline: &Deadline) {
+        // There is a `pacer` while the guide (a story or a script, for example) sets the pace.
         let pacer = self.guide.pacer(&self.run.timeline);
         if pacer == Some(Pacer::Feature) {
             return;
@@ -178,8 +179,8 @@ impl Session {
             && !deadline.has_passed()
     }
 
-    /// Whether the automatic pace may skip idle time. It may if only the user acts, the view shows a single key, and
-    /// the run is not rewound.
+    /// Whether the automatic pace may skip idle time. It may do so when nobody but the user acts, the view shows a
+    /// single key, and the run is not rewound.
     pub(super) fn can_skip_idle_time(&self) -> bool {
         self.speed.is_automatic
             && matches!(
@@ -422,6 +423,7 @@ impl Session {
             (self.has_real_time_pace() && !self.guide.is_in_control()).then_some(1.0);
         self.pacing.is_too_fast =
             match self.speed.fixed_speed().map(Speed::ratio).or(real_time_ratio) {
+                // The opening is the scripted write and read of a first visit, which has its own pace.
                 Some(speed_ratio) if !self.guide.has_opening() => {
                     let real_ms = self.mean_flight_ms().map(|mean_ms| mean_ms / speed_ratio);
                     is_too_fast(self.pacing.is_too_fast, real_ms)

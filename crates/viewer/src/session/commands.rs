@@ -7,7 +7,7 @@ use ringside_lab::frame::can_be_informed;
 use ringside_lab::frame::is_writing;
 use ringside_lab::frame::planned_request_numbers;
 use ringside_lab::ring::shown_messages;
-use ringside_lab::versions::set_members;
+use ringside_lab::versions::elements_of_set;
 use ringside_lab::{
     ClientId, Command, CommandError, Duration, NodeId, Operation, Person, Planned, RequestId,
     UserRequest,
@@ -51,7 +51,8 @@ impl Session {
         RequestForm {
             key: self.selection.key.clone(),
             data_type: self.run.scenario.data_type(&self.selection.key),
-            members: set_members(self.lab(), &self.selection.key),
+            // These are the elements of the key, if the key is a set.
+            members: elements_of_set(self.lab(), &self.selection.key),
             value: self.form.value.text.clone(),
             person,
             through,
@@ -117,7 +118,8 @@ impl Session {
         self.end_replay();
         self.suspend_guide();
         if matches!(permission, Permission::AfterRestart(_)) {
-            self.go_to_start_of_turn();
+            // Restart the lesson's challenge from the moment at which the user may first act.
+            self.go_to_challenge_start();
         }
         let undo_point = self.undo_point();
         self.dismiss_action_notice();
@@ -127,9 +129,10 @@ impl Session {
         // the user can remove it again.
         let put = command.request().filter(|request| request.operation == Operation::Put);
         let written_value = put.and_then(|request| request.value.map(str::to_owned));
-        let starts_time =
+        let starts_playback =
             self.guide.starts_time(&command, &self.run.timeline, self.speed.is_automatic);
-        // A command in a rewound run starts a branch, so that the old future is kept.
+        // A command in a rewound run starts a branch, so that the old future is kept. No branch is needed if the guide
+        // can show that future again.
         let result = if self.run.timeline.is_in_the_past() && !self.guide.can_replay_run() {
             self.execute_on_branch(command)
         } else {
@@ -161,7 +164,7 @@ impl Session {
         if let Permission::AfterRestart(notice) = permission {
             self.notify_while(notice, Cause::Action);
         }
-        if starts_time {
+        if starts_playback {
             self.set_playing(true);
             // Under a time limit, pause once the command has had its effect. Time must not pass while the user thinks.
             self.pacing.stops_at_rest = self.guide.time_limit().is_some();
@@ -264,6 +267,7 @@ impl Session {
     /// run's future.
     pub(crate) fn execute(&mut self, command: Command) -> Result<Option<RequestId>, CommandError> {
         let was_in_the_past = self.run.timeline.is_in_the_past();
+        // A takeover is a command that ends the guide's script of requests, such as the demo of a first visit.
         let is_takeover = is_takeover(&command, &self.run.timeline);
         self.share_context(&command);
         let is_partition = matches!(command, Command::Partition(_) | Command::Isolate(_));

@@ -16,8 +16,8 @@ impl Session {
     }
 
     /// Goes to the moment at which the guide lets the user take over, if it names one.
-    pub(crate) fn go_to_start_of_turn(&mut self) {
-        let Some(start) = self.guide.start_of_turn() else { return };
+    pub(crate) fn go_to_challenge_start(&mut self) {
+        let Some(start) = self.guide.challenge_start() else { return };
         self.set_playback(Playback::Paused);
         self.run.timeline.seek(start);
         self.dismiss_operation();

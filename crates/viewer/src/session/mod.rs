@@ -76,7 +76,7 @@ pub struct Session {
     pub(crate) playback: Playback,
     pub(crate) speed: SpeedChoice,
     pacing: Pacing,
-    /// The mark that the user has just jumped to, if any.
+    /// The timeline's mark (a notable event) that the user has just jumped to, if any.
     pub(crate) reached_mark: Option<Mark>,
 
     pub(crate) selection: Selection,
@@ -175,7 +175,7 @@ impl Session {
             Message::RequestAcrossPartition(verb) => self.send_request_as_ben(verb),
             Message::DrawPartition(side, line) => self.draw_partition(side, line),
             Message::SwitchMechanism(mechanism, on) => self.switch_mechanism(mechanism, on),
-            Message::DeliverLate(message, delay) => self.deliver_late(message, delay),
+            Message::DeliverLate(message_id, delay) => self.deliver_late(message_id, delay),
             Message::AddNode => self.add_node(),
             Message::TakeOffer(offer) => self.take_offer(offer),
             Message::Undo => self.undo(),

@@ -1,6 +1,7 @@
 //! Offers: the buttons below the caption that suggest the user's next action, such as "Heal" or "Read".
 //!
-//! The offers depend on the state of the run, unless the guide has offers of its own.
+//! The offers depend on the state of the run, unless the *guide* has offers of its own. The guide leads the user
+//! through a run, as in a story, a lesson or the tour.
 
 use ringside_lab::frame::Frame;
 use ringside_lab::pace::next_change_before_rest;
@@ -67,7 +68,7 @@ impl Session {
         !self.is_read_only() && self.guide.allows_offers()
     }
 
-    /// Whether the run is embedded without controls, or is in the second window.
+    /// Whether the user can only watch, because the app is a read-only embedding or the second window.
     pub(crate) fn is_read_only(&self) -> bool {
         matches!(self.embedding(), Some(Embedding::ReadOnly | Embedding::SecondWindow))
     }
@@ -106,7 +107,7 @@ impl Session {
         // heals.
         if !self.lab().sides().is_empty() {
             return match user_answer.and_then(|answer| answer.person) {
-                Some(Person::FIRST) if !is_read => vec![Offer::WriteAcross],
+                Some(Person::FIRST) if !is_read => vec![Offer::WriteAsBen],
                 None if ring.stale_replicas.is_empty() => vec![Offer::Write],
                 _ => vec![Offer::Heal],
             };
@@ -156,7 +157,7 @@ impl Session {
                 _ = self.execute_user_command(Command::Quorum { n: quorum.n(), r: quorum.r(), w });
             }
             Offer::Write => self.send_request(Verb::Put, None),
-            Offer::WriteAcross => self.send_request_as_ben(Verb::Put),
+            Offer::WriteAsBen => self.send_request_as_ben(Verb::Put),
             Offer::Read => self.send_request(Verb::Get, None),
             Offer::ReadFrom(node) => self.send_request(Verb::Get, Some(node)),
             Offer::Merge if self.layout.view == ViewKind::Versions => {

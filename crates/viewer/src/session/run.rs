@@ -20,7 +20,7 @@ use crate::state::view_params::Position;
 /// replaying within this time.
 const FIRST_REPLAY_MS: f64 = 250.0;
 
-/// A change of the run after which what a feature has gathered may no longer hold.
+/// A change of the run that can invalidate the data that a feature has gathered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Change {
     /// Another run was opened.
@@ -103,11 +103,12 @@ impl Session {
             Playback::Replaying(replay) => Some(Replay { then_play: false, ..replay }),
             _ => None,
         };
-        let handback = self.guide.leave_run(run.scenario == self.run.scenario);
-        if handback.restores_view {
+        // `earlier_choices` says which of the user's choices to restore, if a story had overridden them.
+        let earlier_choices = self.guide.leave_run(run.scenario == self.run.scenario);
+        if earlier_choices.restores_view {
             self.set_view(self.layout.chosen_view);
         }
-        self.speed = handback.speed.unwrap_or(self.speed);
+        self.speed = earlier_choices.speed.unwrap_or(self.speed);
         self.dragged_partition_line = None;
         self.set_playback(Playback::Paused);
         let previous = std::mem::replace(&mut self.run, run);
@@ -128,8 +129,9 @@ impl Session {
     fn reset_choices(&mut self, previous: &Run) {
         let node_count = self.lab().cluster().nodes().count();
         self.selection.reset(node_count);
+        // `through` is the coordinator that the user has chosen.
         self.form.through.take_if(|node| node.index() >= node_count);
-        self.compare_with.take_if(|other_run| !other_run.exists_in_every_run());
+        self.compare_with.take_if(|comparison| !comparison.exists_in_every_run());
         // The user has a checklist of things to try. Do not credit the user with tasks that the new run already
         // contains.
         self.checklist.exclude_tasks(self.run.timeline.lab().tasks_done());

@@ -1,4 +1,4 @@
-//! The session's share of a snapshot: the ring, the marks of values, and the timeline.
+//! The parts of a snapshot that the session builds: the ring, the marks of values, and the timeline.
 //!
 //! "Mark" has two uses here. A *value mark* (`ValueMarks`) is the colour and shape with which a value is drawn. A
 //! *timeline mark* is a notable event of the run, such as a stale read or an alert.
@@ -83,7 +83,7 @@ impl Session {
         self.update_is_too_fast();
     }
 
-    /// Returns the selected key and operation as they are now, and the data of the Ring view. Both count as shown.
+    /// Returns the frame of the selected key and operation, and the data of the Ring view. Records both as shown.
     pub(crate) fn show_frames(&mut self) -> (Frame, RingFrame) {
         self.offered_by_view = None;
         let frame = self.selected_frame();
@@ -92,7 +92,7 @@ impl Session {
         (frame, ring)
     }
 
-    /// Whether the run keeps up with a fixed speed.
+    /// Returns how well the run keeps up with the fixed speed that the user has chosen.
     pub(crate) const fn pace(&self) -> Pace {
         self.pacing.fixed.pace()
     }
@@ -127,7 +127,6 @@ impl Session {
             }
         }
         let request = frame.operation.as_ref().map(|operation| operation.request);
-        // Skip changes to a counter or a set (`is_update`), because repeating such a change, like adding 1, is useful.
         if request != self.last_shown.operation
             && let Some(value) = frame
                 .operation
@@ -136,7 +135,8 @@ impl Session {
                 .and_then(|operation| operation.value.as_ref())
         {
             // The newly shown operation wrote `value`. Let the request form propose another value, because writing the
-            // same value again would show no change.
+            // same value again would show no change. Updates of a counter or a set are exempt, because repeating an
+            // update, like adding 1, is useful.
             self.form.value.on_written(value);
         }
         self.last_shown.operation = request;
@@ -160,6 +160,7 @@ impl Session {
                 .partition_point(|column| column.entry < timeline.lab().entries_written()),
             columns: Rc::new(columns.to_vec()),
             furthest: timeline.furthest(),
+            // `TimelinePosition` calls each branch a run.
             runs: self.run.branches.names(),
             shown_run: self.run.branches.shown(),
         }

@@ -140,7 +140,7 @@ pub enum Dialog {
     Help,
 }
 
-/// The contents of the panel beside the picture.
+/// The contents of the panel beside the open view.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SidePanel {
     /// The request form with all its fields.

@@ -15,7 +15,7 @@ pub enum Offer {
     /// Writes the value of the form.
     Write,
     /// Lets Ben write the value of the form.
-    WriteAcross,
+    WriteAsBen,
     /// Reads the key.
     Read,
     /// Reads the key with this node as the coordinator.
@@ -70,7 +70,7 @@ impl Offer {
             }
             Self::TourPart(index) => return text!("Reset for part {number}", number = index + 1),
             Self::Write => text!("Write" in "button"),
-            Self::WriteAcross => text!("Write on the other side"),
+            Self::WriteAsBen => text!("Write on the other side"),
             Self::Read => text!("Read" in "button"),
             Self::Merge => text!("Merge"),
             Self::MakeConflict => text!("Make a conflict"),

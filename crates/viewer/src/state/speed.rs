@@ -121,15 +121,15 @@ impl Default for Tempo {
 }
 
 impl Tempo {
-    /// The index of the highest factor.
+    /// The index of the fastest tempo.
     pub const LAST_INDEX: u8 = TEMPO_FACTORS.len() as u8 - 1;
 
-    /// Returns the factor at this index, or the highest factor if the index is too large.
+    /// Returns the tempo at this index, or the fastest tempo if the index is too large.
     pub fn from_index(index: u8) -> Self {
         Self(index.min(Self::LAST_INDEX))
     }
 
-    /// Returns the next higher factor if `faster` is set, and otherwise the next lower factor. At either end of the
+    /// Returns the next faster tempo if `faster` is set, and otherwise the next slower tempo. At either end of the
     /// range, it returns `self`.
     #[must_use]
     pub fn neighbour(self, faster: bool) -> Self {
@@ -153,7 +153,7 @@ impl Tempo {
 pub struct SpeedChoice {
     /// Whether the automatic pace is chosen.
     pub is_automatic: bool,
-    /// The factor of the automatic pace.
+    /// The tempo of the automatic pace.
     pub tempo: Tempo,
     /// The fixed speed.
     pub fixed: Speed,
@@ -167,7 +167,7 @@ impl Default for SpeedChoice {
 
 /// The name of the automatic pace in URLs and in storage.
 const AUTOMATIC_NAME: &str = "auto";
-const FACTOR_SEPARATOR: char = '~';
+const TEMPO_SEPARATOR: char = '~';
 
 impl SpeedChoice {
     /// Returns the next faster or slower speed in the current mode, or `self` if there is none.
@@ -202,7 +202,7 @@ impl SpeedChoice {
         match (self.is_automatic, TEMPO_FACTORS[usize::from(self.tempo.0)].1) {
             (false, _) => self.fixed.encode(),
             (true, "1") => AUTOMATIC_NAME.to_owned(),
-            (true, factor) => format!("{AUTOMATIC_NAME}{FACTOR_SEPARATOR}{factor}"),
+            (true, factor) => format!("{AUTOMATIC_NAME}{TEMPO_SEPARATOR}{factor}"),
         }
     }
 
@@ -219,7 +219,7 @@ impl SpeedChoice {
         if suffix.is_empty() {
             return Some(default_choice);
         }
-        let factor = suffix.strip_prefix(FACTOR_SEPARATOR)?;
+        let factor = suffix.strip_prefix(TEMPO_SEPARATOR)?;
         let index = TEMPO_FACTORS.iter().position(|(_, encoded, _)| *encoded == factor)?;
         Some(Self { tempo: Tempo(index as u8), ..default_choice })
     }

@@ -44,7 +44,7 @@ pub struct ViewParams {
     pub position: Option<Position>,
     /// The open lesson, if any.
     pub lesson: Option<LessonPosition>,
-    /// The current line of the typed example, if its editor is open.
+    /// The current line of the typed example (a script that the user types), if its editor is open.
     pub example_line: Option<u32>,
     /// The language of the app, or `None` for the user's own language.
     pub language: Option<Language>,

@@ -139,7 +139,7 @@ fn the_side_with_two_replicas_can_write_and_the_other_cannot() {
         partition(&mut tab)
             .assert_read(&["Ann reaches 2 of 3 replicas, and Ben 1. Both have read blue."]);
         write(&mut tab).assert_read(&["Ann\u{2019}s write succeeds."]);
-        let seen = take(&mut tab, Offer::WriteAcross);
+        let seen = take(&mut tab, Offer::WriteAsBen);
         seen.assert_read(&["Ben writes green.", "Ben\u{2019}s write fails. It got 1 of 2 votes"]);
     }
 }
@@ -153,7 +153,7 @@ fn make_and_merge_a_conflict(tab: &mut Tab) {
     write(tab).assert_read(&[&format!("Ann writes {anns}."), "Ann\u{2019}s write succeeds."]);
     let bens = tab.model().form.value.clone();
     assert!(anns != parent && bens != parent && anns != bens, "{parent}, {anns}, {bens}");
-    take(tab, Offer::WriteAcross)
+    take(tab, Offer::WriteAsBen)
         .assert_read(&[&format!("Ben writes {bens}."), "Ben\u{2019}s write succeeds."]);
     take(tab, Offer::Heal).assert_read(&["conflicting versions"]);
     take(tab, Offer::Read).assert_read(&["and misses its sibling"]);

@@ -87,15 +87,16 @@ const WIDGETS: [&str; 2] = ["components", "widgets"];
 
 /// Reports each path in `file` that breaks the layering. Files outside the layered crates are ignored.
 pub(super) fn check(file: &TextFile) -> Vec<Finding> {
-    let layered =
-        [&APP, &VIEWER, &LAB].into_iter().find(|layered| file.path.starts_with(layered.folder));
-    let Some((layered, module)) =
-        layered.and_then(|layered| Some((layered, layered.module_of(file)?)))
+    let layered_crate = [&APP, &VIEWER, &LAB]
+        .into_iter()
+        .find(|layered_crate| file.path.starts_with(layered_crate.folder));
+    let Some((layered_crate, module)) = layered_crate
+        .and_then(|layered_crate| Some((layered_crate, layered_crate.module_of(file)?)))
     else {
         return Vec::new();
     };
-    let layer = layered.layer_of(&module);
-    if layered.row_of(layer).is_none() {
+    let layer = layered_crate.layer_of(&module);
+    if layered_crate.row_of(layer).is_none() {
         let message = format!("{layer} is in no layer: add it to the table in tidy/layers.rs.");
         return vec![Finding::new(file, 1, message)];
     }
@@ -105,7 +106,7 @@ pub(super) fn check(file: &TextFile) -> Vec<Finding> {
     let mut paths = Vec::new();
     collect_paths(tokens, &module, &mut paths);
     let finding_for = |path: UsedPath| {
-        let message = layered.violation_message(&module, &path.segments)?;
+        let message = layered_crate.violation_message(&module, &path.segments)?;
         Some(Finding::new(file, path.line, message))
     };
     let mut findings: Vec<_> = paths.into_iter().filter_map(finding_for).collect();

@@ -83,7 +83,7 @@ pub(crate) fn compare_details(model: &ViewModel) -> Html {
     html! {
         <>
             <p>{ details.guarantee(current_quorum).map(|guarantee| describe_quorum(current_quorum, guarantee)) }</p>
-            <p>{ legend(details.by_quorum_since) }</p>
+            <p>{ legend(details.quorum_figures_start) }</p>
             <>{ for COMPARED_QUESTIONS.into_iter().filter_map(render_scope) }</>
         </>
     }

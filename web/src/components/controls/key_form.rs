@@ -1,4 +1,5 @@
-//! The form in which the user enters a client request: a write, a read or a delete.
+//! The form in which the user sets the key, the value and the options of a client request, and sends a write or a
+//! delete.
 
 use ringside_lab::frame::ClientReads;
 use ringside_lab::{Duration, NodeId, Person};
@@ -125,8 +126,9 @@ fn previous_key_button(runtime: &Runtime, key: &str) -> Html {
 /// Renders the selector for the person who sends the request.
 fn person_select(runtime: &Runtime, props: &KeyFormProps) -> Html {
     let runtime = runtime.clone();
-    let on_choose = Callback::from(move |text: String| {
-        let person = if text == SECOND_PERSON_OPTION { Person::SECOND } else { Person::FIRST };
+    let on_choose = Callback::from(move |option_value: String| {
+        let person =
+            if option_value == SECOND_PERSON_OPTION { Person::SECOND } else { Person::FIRST };
         runtime.send(FormMessage::SetPerson(person));
     });
     html! {
@@ -139,9 +141,9 @@ fn person_select(runtime: &Runtime, props: &KeyFormProps) -> Html {
 /// Renders the selector for the coordinator.
 fn coordinator_select(runtime: &Runtime, props: &KeyFormProps) -> Html {
     let runtime = runtime.clone();
-    let on_choose = Callback::from(move |text: String| {
+    let on_choose = Callback::from(move |option_value: String| {
         // `AUTOMATIC_OPTION` is not a node's name, so it parses to `None`.
-        runtime.send(FormMessage::SetCoordinator(text.parse().ok()));
+        runtime.send(FormMessage::SetCoordinator(option_value.parse().ok()));
     });
     let mut choices = vec![Choice::new(AUTOMATIC_OPTION, text!("Automatic"))];
     choices.extend((0..props.node_count).map(|node| {
@@ -158,9 +160,9 @@ fn coordinator_select(runtime: &Runtime, props: &KeyFormProps) -> Html {
 /// Renders the selector for the TTL.
 fn ttl_select(runtime: &Runtime, props: &KeyFormProps) -> Html {
     let runtime = runtime.clone();
-    let on_choose = Callback::from(move |text: String| {
+    let on_choose = Callback::from(move |option_value: String| {
         // `DEFAULT_TTL_OPTION` is zero, so it becomes `None`.
-        let seconds = text.parse().ok().filter(|seconds| *seconds > 0);
+        let seconds = option_value.parse().ok().filter(|seconds| *seconds > 0);
         runtime.send(FormMessage::SetTtl(seconds.map(Duration::from_secs)));
     });
     let default = props.default_ttl.map_or(text!("never").to_owned(), format::configured_duration);

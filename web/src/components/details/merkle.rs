@@ -44,12 +44,12 @@ pub(super) fn details(runtime: &Runtime, frame: &MerkleFrame) -> Html {
 
 /// Renders the range selector and the tables of one exchange.
 fn exchange_details(runtime: &Runtime, frame: &ExchangeFrame) -> Html {
-    let selected_range = frame.trees.as_ref().map_or(0, |trees| trees.index);
+    let selected_index = frame.trees.as_ref().map_or(0, |trees| trees.index);
     let range_label =
         |index: usize| format_range_label(index, &frame.ranges[index], frame.ranges.len());
     let is_listed = |index: &usize| {
         *index < ALWAYS_LISTED_RANGES
-            || *index == selected_range
+            || *index == selected_index
             || frame.ranges[*index].differing_key_count > 0
     };
     let range_options = (0..frame.ranges.len())
@@ -62,8 +62,8 @@ fn exchange_details(runtime: &Runtime, frame: &ExchangeFrame) -> Html {
         [text!("Link" in "the network"), text!("Content"), text!("Bytes"), text!("Arrived")];
     html! {
         <>
-            if selected_range < frame.ranges.len() {
-                { select(runtime, text!("Range"), range_options.collect(), &range_label(selected_range)) }
+            if selected_index < frame.ranges.len() {
+                { select(runtime, text!("Range"), range_options.collect(), &range_label(selected_index)) }
             }
             if !frame.differing_keys.is_empty() {
                 { text_table(text!("Keys that differ"), &key_headings, frame.differing_keys.iter().map(key_row).collect()) }

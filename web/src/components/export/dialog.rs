@@ -37,28 +37,28 @@ pub(crate) fn ExportDialog(props: &ExportDialogProps) -> Html {
     let runtime = use_runtime();
     let is_open = use_state(|| false);
     let dialog = use_modal(*is_open);
-    let open_setter = |value: bool| {
+    let is_open_setter = |value: bool| {
         let is_open = is_open.clone();
         move || is_open.set(value)
     };
-    let on_open = open_setter(true);
-    let on_close = open_setter(false);
+    let open_dialog = is_open_setter(true);
+    let close_dialog = is_open_setter(false);
     // Escape fires `cancel`. Close the dialog through `is_open` instead of letting the browser close it, so that
     // `is_open` stays correct.
     let on_cancel = {
-        let close = open_setter(false);
+        let close = is_open_setter(false);
         Callback::from(move |event: Event| {
             event.prevent_default();
             close();
         })
     };
-    let close = Callback::from({
-        let close = open_setter(false);
+    let on_close = Callback::from({
+        let close = is_open_setter(false);
         move |()| close()
     });
     html! {
         <>
-            <button type="button" aria-haspopup="dialog" onclick={Callback::from(move |_: MouseEvent| on_open())}>
+            <button type="button" aria-haspopup="dialog" onclick={Callback::from(move |_: MouseEvent| open_dialog())}>
                 { text!("Export") }
             </button>
             <dialog ref={dialog} class="export-dialog" aria-labelledby="export-heading" oncancel={on_cancel}>
@@ -66,23 +66,23 @@ pub(crate) fn ExportDialog(props: &ExportDialogProps) -> Html {
                     <div class="export-head">
                         <h2 id="export-heading">{ text!("Export") }</h2>
                         <button type="button" class="icon-button" aria-label={text!("Close")} title={text!("Close")}
-                            onclick={Callback::from(move |_: MouseEvent| on_close())}>
+                            onclick={Callback::from(move |_: MouseEvent| close_dialog())}>
                             { icon(Picture::Close) }
                         </button>
                     </div>
-                    { body(&runtime, props, &close) }
+                    { body(&runtime, props, &on_close) }
                 }
             </dialog>
         </>
     }
 }
 
-fn body(runtime: &Runtime, props: &ExportDialogProps, close: &Callback<()>) -> Html {
+fn body(runtime: &Runtime, props: &ExportDialogProps, on_close: &Callback<()>) -> Html {
     let ExportDialogProps { scenario, view } = props;
     let on_copy_link = {
         let runtime = runtime.clone();
         // A click sends `CopyLink`, and then closes the dialog.
-        close.reform(move |_: MouseEvent| runtime.send(RunMessage::CopyLink))
+        on_close.reform(move |_: MouseEvent| runtime.send(RunMessage::CopyLink))
     };
     html! {
         <div class="export-parts">
@@ -96,7 +96,7 @@ fn body(runtime: &Runtime, props: &ExportDialogProps, close: &Callback<()>) -> H
             { section(label!("Embed"), text!("Embed this run in your own web page or slides."),
                 embed_buttons(runtime)) }
             { section(label!("Scenario"), text!("The run as a file, with your commands in its schedule. To open a scenario file, \
-                 you can also drag it onto the app."), scenario_buttons(runtime, scenario, close)) }
+                 you can also drag it onto the app."), scenario_buttons(runtime, scenario, on_close)) }
             { section(label!("Picture"), text!("The current view, or one of its charts."),
                 html! { <PictureExport scenario={scenario.clone()} view={*view} /> }) }
             { section(label!("Report"), text!("Settings, predictions, measurements, charts and verdicts in one document, in \
@@ -125,7 +125,7 @@ fn section(name: Label, description: &'static str, body: Html) -> Html {
 }
 
 /// Renders the buttons that save the run's scenario and open a scenario file.
-fn scenario_buttons(runtime: &Runtime, scenario: &Rc<Scenario>, close: &Callback<()>) -> Html {
+fn scenario_buttons(runtime: &Runtime, scenario: &Rc<Scenario>, on_close: &Callback<()>) -> Html {
     let on_save = {
         let runtime = runtime.clone();
         let scenario = scenario.clone();
@@ -160,7 +160,7 @@ fn scenario_buttons(runtime: &Runtime, scenario: &Rc<Scenario>, close: &Callback
     });
     let on_file_chosen = {
         let runtime = runtime.clone();
-        let close = close.clone();
+        let on_close = on_close.clone();
         Callback::from(move |event: Event| {
             let input =
                 event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
@@ -168,7 +168,7 @@ fn scenario_buttons(runtime: &Runtime, scenario: &Rc<Scenario>, close: &Callback
             if let Some(file) = file {
                 // Open the file as if the user had dragged and dropped it onto the app.
                 drop::open(runtime.clone(), file);
-                close.emit(());
+                on_close.emit(());
             }
         })
     };

@@ -32,7 +32,7 @@ pub(crate) fn ClockCalculator() -> Html {
     };
     let on_run = clocks.ok().map(|clocks| {
         Callback::from(move |_: MouseEvent| {
-            runtime.send(LessonMessage::ShowCalculatedScenario(Rc::new(clocks.scenario())));
+            runtime.send(LessonMessage::OpenClockComparison(Rc::new(clocks.scenario())));
         })
     });
     html! {

@@ -51,7 +51,7 @@ pub(crate) fn EventLog(props: &EventLogProps) -> Html {
             // returns.
             match (&*frozen_lines, -list.scroll_top() > NEAR_BOTTOM_PX) {
                 (None, true) => {
-                    frozen_lines.set(Some(scrollable_lines(&newest_lines, &fetch_lines_up_to)));
+                    frozen_lines.set(Some(lines_to_freeze(&newest_lines, &fetch_lines_up_to)));
                 }
                 (Some(_), false) => frozen_lines.set(None),
                 _ => {}
@@ -136,7 +136,7 @@ fn assign_yew_keys(
 
 /// Returns the lines to freeze when the user scrolls up: `shown_lines`, preceded by the older lines that can be
 /// fetched.
-fn scrollable_lines(
+fn lines_to_freeze(
     shown_lines: &Rc<Vec<LogLine>>,
     fetch_lines_up_to: &Callback<u64, Rc<Vec<LogLine>>>,
 ) -> Rc<Vec<LogLine>> {

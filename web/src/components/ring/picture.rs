@@ -55,7 +55,7 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
             .copied()
             .filter(|_| !arrangement.has_straight_boundary())
     };
-    let nodes: Vec<_> =
+    let node_appearances: Vec<_> =
         frame.nodes.iter().map(|node| appearance(model, node, person_label(node))).collect();
     let partition_text = describe_partition(sides);
     // The links to draw individually. Cut links are left out during a partition, because the gaps in the ring already
@@ -76,31 +76,31 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
     // `embedding` is set if the app runs inside another web page, or in the second window.
     let is_read_only =
         matches!(model.embedding, Some(Embedding::ReadOnly | Embedding::SecondWindow));
-    let answer = snapshot.ring.answer.as_ref().filter(|_| model.embedding.is_none());
+    let clickable_answer = snapshot.ring.answer.as_ref().filter(|_| model.embedding.is_none());
     // A *seat* is the circle in which a client is drawn. A button over the seat explains the answer shown in it.
-    let explainable_answer =
-        answer.map(|answer| (answer.request, arrangement.seats[seat_of(&arrangement, answer)]));
-    let answer_note =
+    let explain_button = clickable_answer
+        .map(|answer| (answer.request, arrangement.seats[seat_of(&arrangement, answer)]));
+    let answer_note_position =
         snapshot.ring.answer.as_ref().and_then(|answer| note_position(&arrangement, answer));
-    let may_show_hint = model.embedding.is_none() && !model.guide.is_narrating();
+    let may_show_usage_tip = model.embedding.is_none() && !model.guide.is_narrating();
     html! {
         <section class="ring" aria-label={text!("The ring")}>
             if !is_read_only {
                 <Background arrangement={arrangement.clone()} />
             }
-            if may_show_hint && link_labels.is_empty() {
-                { hint(frame.cuts.is_empty()) }
+            if may_show_usage_tip && link_labels.is_empty() {
+                { usage_tip(frame.cuts.is_empty()) }
             }
             <div class="ring-box">
-                <RingDrawing arrangement={arrangement.clone()} ring={snapshot.ring.clone()} {nodes} {partition_text} {blocked_links} {link_labels}
+                <RingDrawing arrangement={arrangement.clone()} ring={snapshot.ring.clone()} nodes={node_appearances} {partition_text} {blocked_links} {link_labels}
                     {key_name} person={model.form.person} />
                 <div>{ for frame.nodes.iter().filter_map(|node| node_button(runtime, model, &arrangement, node, is_read_only)) }</div>
-                if let Some((request, seat)) = explainable_answer {
+                if let Some((request, seat)) = explain_button {
                     <button type="button" class="over handle" style={overlay_style(seat.centre, seat.radius)}
                         aria-label={text!("Explain the answer")} title={text!("Why?")}
                         onclick={runtime.send_callback(Message::Explain(request))} />
                 }
-                <FlyingMessages arrangement={arrangement.clone()} playing={model.playing} note={answer_note} {is_read_only} />
+                <FlyingMessages arrangement={arrangement.clone()} playing={model.playing} note={answer_note_position} {is_read_only} />
             </div>
             if let Some(menu) = open_node_menu(runtime, model, &arrangement) {
                 { menu }
@@ -109,8 +109,8 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
     }
 }
 
-/// Renders what the user can do with the pointer, below the ring.
-fn hint(can_partition: bool) -> Html {
+/// Renders a tip below the ring that says what the user can do with the pointer.
+fn usage_tip(can_partition: bool) -> Html {
     html! {
         <small class="ring-hint">
             <span>{ text!("Click a message to hold it.") }</span>{ " " }

@@ -20,6 +20,7 @@ pub(crate) const NOTE_ATTRIBUTE: &str = "data-note";
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Term {
     SelectedKey,
+    /// The request form's choice of a coordinator.
     Through,
     Expiry,
     N,

@@ -328,18 +328,14 @@ fn y_values(lines: &[Line]) -> impl Iterator<Item = f64> {
 }
 
 /// Finds the first SLO whose indicator (the metric that it watches) matches, and returns its thresholds as computed by
-/// `to_thresholds`. Returns an empty list if no SLO matches. `objectives` has the status of each SLO, and a status's
-/// `objective` is the definition of that SLO.
+/// `to_thresholds`. Returns an empty list if no SLO matches.
 fn slo_thresholds(
     data: &ChartData<'_>,
     matches_indicator: impl Fn(&Indicator) -> bool,
     to_thresholds: impl Fn(&TargetStatus) -> Vec<Threshold>,
 ) -> Vec<Threshold> {
-    let status = data
-        .slo_status
-        .objectives
-        .iter()
-        .find(|status| matches_indicator(&status.objective.indicator));
+    let statuses = &data.slo_status.objectives;
+    let status = statuses.iter().find(|status| matches_indicator(&status.objective.indicator));
     status.map(to_thresholds).unwrap_or_default()
 }
 

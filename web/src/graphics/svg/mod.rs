@@ -33,14 +33,14 @@ pub(crate) fn export_svg(element: &Element, texts: &PictureTexts) -> String {
     let mut builder = SvgBuilder { bounds, markup: String::new() };
     builder.draw_element(element);
     let style = computed_style(element);
-    let token = |name| style.as_ref().map(|style| property(style, name)).unwrap_or_default();
+    let css_value = |name| style.as_ref().map(|style| property(style, name)).unwrap_or_default();
     let drawing = Drawing {
         markup: builder.markup,
         width,
         height,
-        background: token("--page"),
-        ink: token("--ink"),
-        font_family: token("font-family"),
+        background: css_value("--page"),
+        ink: css_value("--ink"),
+        font_family: css_value("font-family"),
     };
     framed(&drawing, texts)
 }
@@ -91,9 +91,9 @@ impl SvgBuilder {
         let is_skipped = property(&style, "display") == "none"
             || property(&style, "visibility") == "hidden"
             || property(&style, "opacity") == "0"
-            // This clip path hides elements that are only for screen readers. The selector below matches the controls
-            // that do not belong in a picture.
+            // This clip path hides elements that are only for screen readers.
             || property(&style, "clip-path").starts_with("inset(50%")
+            // These controls do not belong in a picture.
             || element.matches("button.quiet, select, progress").unwrap_or(false);
         if is_skipped {
             return;

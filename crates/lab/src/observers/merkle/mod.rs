@@ -128,16 +128,17 @@ impl Exchanges {
             Event::KeysCompared { exchange, same, differing, .. } => {
                 let same_key_count = *same;
                 let differing_key_count = differing.len() as u32;
-                let bucket = BucketComparison { at, by: node, same_key_count, differing_key_count };
-                self.update_record(*exchange, |record| record.bucket_comparisons.push(bucket));
+                let comparison =
+                    BucketComparison { at, by: node, same_key_count, differing_key_count };
+                self.update_record(*exchange, |record| record.bucket_comparisons.push(comparison));
             }
             Event::Exchanged { exchange, key, changed, .. } => {
                 self.update_record(*exchange, |record| {
                     record.add_key_transfer(at, node, key, *changed);
                 });
             }
-            Event::ExchangeThrottled { exchange, left } => {
-                self.update_record(*exchange, |record| record.deferred_key_count += left);
+            Event::ExchangeThrottled { exchange, left: deferred_count } => {
+                self.update_record(*exchange, |record| record.deferred_key_count += deferred_count);
             }
             Event::ExchangeEnded { exchange, complete, .. } => {
                 let ending =

@@ -176,13 +176,12 @@ impl ExchangeRecord {
     pub(crate) fn add_differing_key(&mut self, at: Instant, differing_key: DifferingKey) {
         self.differing_key_count += 1;
         if self.differing_keys.len() < MAX_DIFFERING_KEYS {
-            // Here `ends` is the node that found the difference, followed by its peer.
-            let DifferingKey { ends: [by, _], key, held, .. } = differing_key;
+            let DifferingKey { ends: [finder, _peer], key, held: versions, .. } = differing_key;
             self.differing_keys.push(KeyDifference {
                 at,
-                by,
+                by: finder,
                 key,
-                versions: held,
+                versions,
                 transfers: Vec::new(),
             });
         }

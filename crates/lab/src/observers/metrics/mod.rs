@@ -112,18 +112,18 @@ impl MetricsObserver {
         }
     }
 
-    /// Advances the monitor to `at`, calls `report_event`, and records the resulting findings. `report_event` receives
+    /// Advances the monitor to `at`, calls `tell_oracle`, and records the resulting findings. `tell_oracle` receives
     /// the oracle and the time in microseconds.
     fn feed_oracle(
         &mut self,
         at: Instant,
-        report_event: impl FnOnce(&mut Oracle<RingsideStore>, u64),
+        tell_oracle: impl FnOnce(&mut Oracle<RingsideStore>, u64),
     ) {
         let Self { monitor, quorum_meter, anomalies, alert_metrics, .. } = self;
         let at_us = at.as_us();
         monitor.observe(
             at_us,
-            |oracle| report_event(oracle, at_us),
+            |oracle| tell_oracle(oracle, at_us),
             |found_at_us, finding| {
                 let at = Instant::from_us(found_at_us);
                 match finding {
@@ -188,8 +188,8 @@ impl MetricsObserver {
     /// Returns the times at which alerts on the compressed timescale have begun or ended since the previous call, in
     /// ascending order.
     pub(crate) fn take_alert_times(&mut self) -> Vec<Instant> {
-        let changes = self.monitor.alert_changes(Timescale::Compressed);
-        if std::mem::replace(&mut self.seen_alert_change_count, changes) == changes {
+        let change_count = self.monitor.alert_changes(Timescale::Compressed);
+        if std::mem::replace(&mut self.seen_alert_change_count, change_count) == change_count {
             return Vec::new();
         }
         let alerts = self.monitor.slo_status(Timescale::Compressed).alerts;

@@ -108,8 +108,8 @@ enum PackedKind<'text> {
         operation: Operation,
         value: Option<&'text str>,
         has_ttl: bool,
-        /// The record's `is_last_write_wins`: whether a key kept only its latest version at the time of the request.
-        latest_wins: bool,
+        /// Whether a key kept only its latest version at the time of the request.
+        is_last_write_wins: bool,
     },
     TtlAdded(OperationRef),
     DotAssigned(OperationRef, Dot),
@@ -241,19 +241,16 @@ impl DeltaCodec {
         let requested_value = earlier_request.and_then(|((_, value), _)| value.as_ref());
         let encode_version = |version| self.encode_version(record.at, requested_value, version);
         let kind = match &record.kind {
-            RecordKind::Requested {
-                operation,
-                value,
-                has_ttl,
-                is_last_write_wins: latest_wins,
-            } => PackedKind::Requested {
-                client,
-                ordinal,
-                operation: *operation,
-                value: value.as_ref().map(Value::as_str),
-                has_ttl: *has_ttl,
-                latest_wins: *latest_wins,
-            },
+            RecordKind::Requested { operation, value, has_ttl, is_last_write_wins } => {
+                PackedKind::Requested {
+                    client,
+                    ordinal,
+                    operation: *operation,
+                    value: value.as_ref().map(Value::as_str),
+                    has_ttl: *has_ttl,
+                    is_last_write_wins: *is_last_write_wins,
+                }
+            }
             RecordKind::TtlAdded => PackedKind::TtlAdded(operation_ref),
             RecordKind::DotAssigned(dot) => PackedKind::DotAssigned(operation_ref, *dot),
             RecordKind::Found(version) => PackedKind::Found(operation_ref, encode_version(version)),
@@ -289,14 +286,16 @@ impl DeltaCodec {
                 (request, kind(self.decode_version(at, requested_value, version_ref)))
             };
         let (request, kind) = match packed.kind {
-            PackedKind::Requested { client, ordinal, operation, value, has_ttl, latest_wins } => {
+            PackedKind::Requested {
+                client,
+                ordinal,
+                operation,
+                value,
+                has_ttl,
+                is_last_write_wins,
+            } => {
                 let value = value.map(Value::new);
-                let kind = RecordKind::Requested {
-                    operation,
-                    value,
-                    has_ttl,
-                    is_last_write_wins: latest_wins,
-                };
+                let kind = RecordKind::Requested { operation, value, has_ttl, is_last_write_wins };
                 (ClientId(client).request(ordinal), kind)
             }
             PackedKind::TtlAdded(operation_ref) => {
@@ -485,16 +484,13 @@ mod tests {
             let record = |(operation_ref, what, kind): (_, _, (_, _, [bool; 2]))| {
                 let (key_index, client, ordinal): (u32, u16, u64) = operation_ref;
                 let (what, at, indices): (u8, Instant, [prop::sample::Index; 3]) = what;
-                let (value, dot, [has_ttl, latest_wins]): (Option<Value>, _, _) = kind;
+                let (value, dot, [has_ttl, is_last_write_wins]): (Option<Value>, _, _) = kind;
                 let [one, two, three] = indices.map(|index| Arc::clone(index.get(&versions)));
                 let operation = if value.is_none() { Operation::Get } else { Operation::Put };
                 let kind = match what {
-                    0 | 1 => RecordKind::Requested {
-                        operation,
-                        value,
-                        has_ttl,
-                        is_last_write_wins: latest_wins,
-                    },
+                    0 | 1 => {
+                        RecordKind::Requested { operation, value, has_ttl, is_last_write_wins }
+                    }
                     2 => RecordKind::TtlAdded,
                     3 => RecordKind::DotAssigned(dot),
                     4 => RecordKind::Found(one),

@@ -1,4 +1,7 @@
 //! The details of an explanation: the events behind an outcome, with their times and the dots of their versions.
+//!
+//! A *vote* is a replica's acknowledgement of a write, or its answer to a read. The *voters* are the nodes whose votes
+//! counted towards the quorum. An [`Arrival`] says what became of a write at one node, even if it never got there.
 
 use ringside_language::text;
 use ringside_sim::{Endpoint, Loss, MessageKind};
@@ -22,6 +25,7 @@ impl Explainer<'_> {
     pub(super) fn details(&self) -> Vec<String> {
         let operation = &self.analysis.operation;
         let mut details = vec![self.introduction()];
+        // `found` is the result of a successful read, and `acknowledged` is the version of a successful write.
         if let Some(result) = operation.found() {
             details.extend(self.read_details(result));
             details.extend(self.sibling_details(result));
@@ -32,8 +36,8 @@ impl Explainer<'_> {
                 let words = &outcome.description;
                 details.push(text!("At {at}: {words}.", at = moment(outcome.at)));
             }
-            let missing = self.frame.nodes_with_vote(&|vote| !matches!(vote, Vote::Counted(_)));
-            details.extend(missing.into_iter().map(|node| self.why_not_counted(node)));
+            let uncounted = self.frame.nodes_with_vote(&|vote| !matches!(vote, Vote::Counted(_)));
+            details.extend(uncounted.into_iter().map(|node| self.why_not_counted(node)));
         }
         let anomalies = self.analysis.anomalies;
         if !anomalies.is_empty() {
@@ -96,13 +100,13 @@ impl Explainer<'_> {
             let write = self.describe_earlier_write(last);
             details.push(text!("The latest acknowledged write was {write}."));
         }
-        if let Some(seen) = analysis.missed_seen_write()
-            && let Some((end, _)) = &seen.read.returned
+        if let Some(seen_earlier) = analysis.missed_previously_read_write()
+            && let Some((end, _)) = &seen_earlier.read.returned
         {
             details.push(text!(
                 "{who} had read {name} by {at}, before this read began. The answer contains neither that version nor a newer one.",
-                who = capitalised(&client_name(seen.read.client())),
-                name = dotted_name(seen.version),
+                who = capitalised(&client_name(seen_earlier.read.client())),
+                name = dotted_name(seen_earlier.version),
                 at = moment(end.at)
             ));
         }
@@ -162,12 +166,13 @@ impl Explainer<'_> {
     /// Says which replicas formed the quorum of a write, and what happened at the other replicas.
     fn write_details(&self, version: &Version) -> Vec<String> {
         let mut details = Vec::new();
+        let acknowledgement_count = self.analysis.voters.len();
         details.extend(self.frame.outcome.as_ref().map(|outcome| {
             text!(
                 "When the client got its reply at {at}, {nodes} had acknowledged it: {lit} of {asked} replicas.",
                 nodes = joined(&self.analysis.voters),
                 at = moment(outcome.at),
-                lit = self.analysis.voters.len(),
+                lit = acknowledgement_count,
                 asked = self.frame.replicas.len()
             )
         }));
@@ -193,24 +198,39 @@ impl Explainer<'_> {
         let Some(delivery) = vote_delivery(self.lab, &self.entries, node) else {
             return text!("The journal contains no message to {node}.");
         };
-        let is_answer = matches!(
+        let is_from_replica = matches!(
             delivery.message.kind,
             MessageKind::WriteAck | MessageKind::ReadAnswer | MessageKind::DigestAnswer
         );
-        let whose =
-            if is_answer { text!("{node}'s answer") } else { text!("The request to {node}") };
+        let message_name =
+            if is_from_replica { text!("{node}'s answer") } else { text!("The request to {node}") };
         let at = moment(delivery.at);
         match delivery.state {
             DeliveryState::Lost(loss, fault) => {
-                text!("{whose} was lost at {at}, {why}.", why = why_lost(&delivery, loss, fault))
+                text!(
+                    "{whose} was lost at {at}, {why}.",
+                    whose = message_name,
+                    why = why_lost(&delivery, loss, fault)
+                )
             }
-            DeliveryState::Delivered if is_answer => {
-                text!("{whose} arrived at {at}, after the operation had ended.")
+            DeliveryState::Delivered if is_from_replica => {
+                text!(
+                    "{whose} arrived at {at}, after the operation had ended.",
+                    whose = message_name
+                )
             }
-            DeliveryState::Delivered => text!("{whose} arrived at {at}, and no answer was sent."),
-            DeliveryState::Queued { .. } => text!("{whose} has waited in a mailbox since {at}."),
+            DeliveryState::Delivered => {
+                text!("{whose} arrived at {at}, and no answer was sent.", whose = message_name)
+            }
+            DeliveryState::Queued { .. } => {
+                text!("{whose} has waited in a mailbox since {at}.", whose = message_name)
+            }
             DeliveryState::InFlight { due } => {
-                text!("{whose} is on its way, due at {due}.", due = moment(due))
+                text!(
+                    "{whose} is on its way, due at {due}.",
+                    whose = message_name,
+                    due = moment(due)
+                )
             }
         }
     }

@@ -1,4 +1,4 @@
-//! The reasons for the result of a successful read.
+//! The reasons for the result of a successful read. Its *voters* are the nodes whose answers counted towards R.
 
 use ringside_language::{count, text};
 use ringside_store::settings::Order;
@@ -22,7 +22,7 @@ impl Explainer<'_> {
             .unconfirmed_write()
             .map(|(write, why)| sentences::unconfirmed_write(&write_name(write), why));
         let has_siblings = result.len() > 1 && result.is_live();
-        // For a read that is not stale, its siblings matter more than a further sibling that it missed.
+        // If a read is not stale and returned siblings, explain those siblings, and not a sibling that it missed.
         let missed = analysis.missed_write().filter(|_| analysis.is_stale() || !has_siblings);
         let mut reasons = Vec::new();
         if let Some(missed) = missed {
@@ -70,7 +70,7 @@ impl Explainer<'_> {
             reasons
                 .push(text!("The read missed a sibling: {what} does not replace what it found."));
         } else if self.analysis.anomalies.contains(&Anomaly::BackwardRead) {
-            reasons.extend(self.analysis.missed_seen_write().map(describe_earlier_read));
+            reasons.extend(self.analysis.missed_previously_read_write().map(describe_earlier_read));
         }
         reasons
     }
@@ -82,7 +82,7 @@ impl Explainer<'_> {
     fn describe_read_quorum(&self) -> String {
         let read = operation_title(&self.analysis.operation);
         let nodes = list_nodes(&self.analysis.voters);
-        // A level that counts by data centre does not simply take the first answers.
+        // A consistency level that counts answers by data centre does not simply take the first answers.
         if let Some(level) = self.frame.level.filter(|level| level.needs_centres()) {
             return text!("At {level}, {read} needed to hear only from {nodes}.");
         }
@@ -138,15 +138,15 @@ impl Explainer<'_> {
 
     /// Says how the result of a read that missed no write relates to the last acknowledged write.
     fn describe_source(&self, result: &Siblings) -> Option<String> {
-        let Some(last) = self.analysis.last_write() else {
+        let Some(last_write) = self.analysis.last_write() else {
             return Some(
                 text!("No recent write of the key had succeeded before the read.").to_owned(),
             );
         };
-        let write = write_name(last.record);
-        let is_returned = result.contains(last.version.dot);
-        if !result.is_live() && !last.version.is_tombstone() {
-            let what = payload_name(last.record);
+        let write = write_name(last_write.record);
+        let is_returned = result.contains(last_write.version.dot);
+        if !result.is_live() && !last_write.version.is_tombstone() {
+            let what = payload_name(last_write.record);
             Some(text!("The last value, {what}, may have expired or been deleted."))
         } else if is_returned || !result.is_live() || result.state().is_some() {
             let write = capitalised(&write);
@@ -154,7 +154,7 @@ impl Explainer<'_> {
         } else if self.analysis.dropped_write().is_some() {
             // A later reason names both writes.
             None
-        } else if result.iter().any(|version| version.supersedes(last.version)) {
+        } else if result.iter().any(|version| version.supersedes(last_write.version)) {
             Some(text!("The answer is newer than {write}, the last to succeed before the read."))
         } else {
             let source = self.analysis.returned_writes().next()?;
@@ -166,9 +166,9 @@ impl Explainer<'_> {
     fn fresh_read_reasons(&self, result: &Siblings) -> Vec<String> {
         let analysis = &self.analysis;
         let mut reasons = Vec::new();
-        // An empty result without an anomaly is right about a value that was deleted or has expired.
+        // An empty result without an anomaly needs no reason here: the value was deleted or has expired.
         if (result.is_live() || !analysis.anomalies.is_empty())
-            && let Some(seen) = analysis.missed_seen_write()
+            && let Some(seen) = analysis.missed_previously_read_write()
         {
             reasons.push(describe_earlier_read(seen));
             if let Some(write) = seen.write {
@@ -177,17 +177,18 @@ impl Explainer<'_> {
         }
         if let Some(dropped) = analysis.dropped_write() {
             reasons.push(sentences::dropped_write(&dropped, &payload_name));
-        } else if let Some(own) = analysis.missed_own_write() {
+        } else if let Some(own_write) = analysis.missed_own_write() {
             reasons.push(text!(
                 "{who} had already written {what}, which this answer lacks.",
-                who = capitalised(&client_name(own.record.client())),
-                what = payload_name(own.record)
+                who = capitalised(&client_name(own_write.record.client())),
+                what = payload_name(own_write.record)
             ));
         }
-        if let Some(voters) = analysis.disagreement(&self.entries) {
-            let old = result_name(&analysis.operation.key, voters.old_answer);
-            reasons.push(sentences::disagreement(&voters, &old, result));
+        if let Some(disagreement) = analysis.disagreement(&self.entries) {
+            let stale_values = result_name(&analysis.operation.key, disagreement.old_answer);
+            reasons.push(sentences::disagreement(&disagreement, &stale_values, result));
         } else if result.state().is_some() && analysis.voters.len() > 1 {
+            // Only a counter or a set has a state.
             reasons.push(text!("The read merged the states of those replicas.").to_owned());
         }
         reasons

@@ -1,4 +1,7 @@
 //! The reasons for the outcome of a write, and of any operation that has not succeeded.
+//!
+//! A *vote* is a node's acknowledgement of a write, or its answer to a read. The *voters* are the nodes whose votes
+//! counted towards the quorum. An [`Arrival`] says what became of a write at one node, even if it never got there.
 
 use ringside_language::{count, text};
 use ringside_sim::{ClientId, Loss, Outcome};
@@ -12,6 +15,9 @@ use crate::format::{capitalised, client_name};
 use crate::observers::{Anomaly, OperationRecord};
 use crate::views::frame::{OperationFrame, Vote};
 use crate::views::ring::list_nodes;
+
+/// A journal entry number that lies after every entry so far.
+const AFTER_ALL_ENTRIES: u64 = u64::MAX;
 
 impl Explainer<'_> {
     /// Lists the reasons for a successful write, the most important first.
@@ -47,7 +53,8 @@ impl Explainer<'_> {
         }
         // A fallback is sent a hint, and not the write itself.
         nodes.retain(|node| !self.analysis.voters.contains(node) && !self.frame.is_fallback(*node));
-        arrivals(self.lab, &self.analysis.operation, nodes.into_iter().map(|node| (node, u64::MAX)))
+        let nodes_as_of_now = nodes.into_iter().map(|node| (node, AFTER_ALL_ENTRIES));
+        arrivals(self.lab, &self.analysis.operation, nodes_as_of_now)
     }
 
     /// Says how an acknowledged write was lost, if it was.
@@ -102,12 +109,12 @@ impl Explainer<'_> {
                 });
             }
         }
-        let stored = record.stored_on(u64::MAX);
-        if record.returned.is_some() && !stored.is_empty() {
+        let storing_nodes = record.stored_on(AFTER_ALL_ENTRIES);
+        if record.returned.is_some() && !storing_nodes.is_empty() {
             reasons.truncate(Explanation::MAX_REASONS - 1);
             reasons.push(text!(
                 "{nodes} stored {what} anyway, so a later read may see it.",
-                nodes = list_nodes(&stored),
+                nodes = list_nodes(&storing_nodes),
                 what = payload_name(record)
             ));
         }
@@ -117,6 +124,7 @@ impl Explainer<'_> {
     fn describe_failure(&self) -> String {
         let record = &self.analysis.operation;
         let operation = capitalised(&operation_title(record));
+        // This is zero until a node begins to coordinate the request.
         let needed = self.frame.needed;
         let votes = self.frame.counted_votes.iter();
         // Votes can still arrive after the client has given up.

@@ -46,7 +46,6 @@ impl Lab {
             quorum,
             levels: cluster.levels(),
             placement: cluster.placement().cloned(),
-            // The guarantees across data centres.
             centres_guarantee: centres_guarantee(self),
             read_guarantee: guarantee(self),
             latency: self.run.latency.clone(),
@@ -129,35 +128,35 @@ fn planned_command_frames(lab: &Lab) -> Vec<PlannedCommandFrame> {
     lab.run.schedule.iter().take(MAX_PLANNED_COMMANDS).map(to_frame).collect()
 }
 
-fn node_frame(lab: &Lab, view: &NodeView<'_>) -> NodeFrame {
-    let wall_us = view.clock.wall(lab.now()).as_us().cast_signed();
-    // `view.node` is the running node. It is `None` while the node is down, so a node that is down suspects nobody.
-    let members = view.node.into_iter().flat_map(Node::members);
+fn node_frame(lab: &Lab, node_view: &NodeView<'_>) -> NodeFrame {
+    let wall_us = node_view.clock.wall(lab.now()).as_us().cast_signed();
+    // `node_view.node` is `None` while the node is down, so a node that is down suspects nobody.
+    let members = node_view.node.into_iter().flat_map(Node::members);
     let suspected = members.filter(|member| {
-        let is_considered_up = view.node.is_some_and(|node| node.believes_up(member.node));
+        let is_considered_up = node_view.node.is_some_and(|node| node.believes_up(member.node));
         !member.status.is_gone() && !is_considered_up
     });
     let placement = lab.run.cluster.placement();
     let regions = lab.run.cluster.channels().regions;
-    let region = || regions.map_or(0, |regions| regions.of(view.id));
+    let region = || regions.map_or(0, |regions| regions.of(node_view.id));
     NodeFrame {
-        id: view.id,
-        centre: placement.map_or_else(region, |placement| placement.centre(view.id)),
-        rack: placement.and_then(|placement| placement.rack(view.id)),
-        up: view.up,
-        key_count: view.disk.live_keys(),
-        coordinating: view.coordinating as u32,
-        wipe_count: view.disk.generation(),
-        paused: view.paused,
-        slow_by: view.slow_by,
-        queued_messages: view.waiting,
+        id: node_view.id,
+        centre: placement.map_or_else(region, |placement| placement.centre(node_view.id)),
+        rack: placement.and_then(|placement| placement.rack(node_view.id)),
+        up: node_view.up,
+        key_count: node_view.disk.live_keys(),
+        coordinating: node_view.coordinating as u32,
+        wipe_count: node_view.disk.generation(),
+        paused: node_view.paused,
+        slow_by: node_view.slow_by,
+        queued_messages: node_view.waiting,
         skew_us: wall_us.saturating_sub_unsigned(lab.now().as_us()),
-        status: view.disk.status(),
+        status: node_view.disk.status(),
         suspects: suspected.map(|member| member.node).collect(),
-        hints: view.disk.hints().targets().collect(),
-        hint_bytes: view.disk.hints().bytes(),
-        tombstone_key_count: view.disk.tombstones(),
-        ranges_to_fetch: view.node.map_or(0, |node| node.fetching() as u32),
+        hints: node_view.disk.hints().targets().collect(),
+        hint_bytes: node_view.disk.hints().bytes(),
+        tombstone_key_count: node_view.disk.tombstones(),
+        ranges_to_fetch: node_view.node.map_or(0, |node| node.fetching() as u32),
     }
 }
 
@@ -235,8 +234,8 @@ fn neighbours(lab: &Lab, request: RequestId) -> [Option<RequestId>; 2] {
 /// whether its holder, the node that stored it, has since delivered or dropped the hint.
 fn current_hint_stage(lab: &Lab, key: &Key, hint: &HintFrame) -> HintStage {
     let HintStage::Kept(since) = hint.stage else { return hint.stage };
-    let view = lab.run.cluster.nodes().find(|view| view.id == hint.holder);
-    let mut held_hints = view.iter().flat_map(|view| view.disk.hints().of_key(key));
+    let node_view = lab.run.cluster.nodes().find(|node_view| node_view.id == hint.holder);
+    let mut held_hints = node_view.iter().flat_map(|node_view| node_view.disk.hints().of_key(key));
     if held_hints.any(|(target, ..)| target == hint.target) {
         return hint.stage;
     }

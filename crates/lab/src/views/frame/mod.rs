@@ -257,7 +257,7 @@ pub struct HintFrame {
     pub stage: HintStage,
 }
 
-/// The stage of a hint.
+/// The stage of a hint. The *holder* is the node that keeps the hint for its target.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HintStage {
     /// The holder was asked at this time to keep the hint.

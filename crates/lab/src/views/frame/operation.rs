@@ -258,13 +258,13 @@ impl OperationFrame {
                 // The coordinator assigns a dot, the ID of a new version, only in a round that writes.
                 let request_kind =
                     if dot.is_some() { ReplicaRequest::Write } else { ReplicaRequest::Versions };
-                let asked =
+                let replicas =
                     asked.iter().map(|&replica| waiting_replica(node, replica, request_kind));
-                self.replicas = asked.collect();
+                self.replicas = replicas.collect();
             }
-            Event::Acknowledged { from, counts, .. } => self.record_answer(at, *from, *counts),
+            Event::Acknowledged { from, counts, .. } => self.record_vote(at, *from, *counts),
             Event::DigestAnswered { from, counts, .. } => {
-                self.record_answer(at, *from, *counts);
+                self.record_vote(at, *from, *counts);
                 if let Some(replica) = self.replica_mut(*from) {
                     replica.digest_at = Some(at);
                 }
@@ -283,7 +283,7 @@ impl OperationFrame {
                 self.observe_hint_or_repair(at, node, event);
             }
             Event::Answered { from, siblings, counts, .. } => {
-                self.record_answer(at, *from, *counts);
+                self.record_vote(at, *from, *counts);
                 if let Some(replica) = self.replica_mut(*from) {
                     replica.versions = version_frames(siblings);
                 }
@@ -307,9 +307,9 @@ impl OperationFrame {
         }
     }
 
-    /// Records a replica's answer. The answer can count as a vote until the outcome is decided, and is late after that.
-    /// `is_countable` is false if the consistency level needs no more answers from the replica's data centre.
-    fn record_answer(&mut self, at: Instant, from: NodeId, is_countable: bool) {
+    /// Records a replica's vote. The vote can count until the outcome is decided, and is late after that.
+    /// `is_countable` is false if the consistency level needs no more votes from the replica's data centre.
+    fn record_vote(&mut self, at: Instant, from: NodeId, is_countable: bool) {
         let is_undecided = self.decided_at.is_none();
         if is_undecided && is_countable && self.counted_votes.len() < usize::from(self.needed) {
             self.counted_votes.push(CountedVote { node: from, at });

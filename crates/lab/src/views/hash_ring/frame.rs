@@ -116,9 +116,9 @@ pub fn hash_ring_data(lab: &Lab, max_keys: usize) -> HashRingData {
     for status in lab.checker.metrics.key_statuses() {
         // `debtors` lists the replicas that have this key in their backlog.
         for (node, since_us) in status.debtors() {
-            let backlog = backlogs.entry(node).or_default();
-            backlog.0 += 1;
-            backlog.1 += u32::from(is_overdue(lab, since_us));
+            let (backlog, overdue) = backlogs.entry(node).or_default();
+            *backlog += 1;
+            *overdue += u32::from(is_overdue(lab, since_us));
         }
         if !status.is_held() {
             continue;

@@ -172,13 +172,13 @@ pub fn exchange(
     let ranges: Vec<RangeSummary> = ranges.collect();
     let selected = select_range(&ranges, requested_range);
     let trees = selected.map(|index| {
-        let compared = record.compared(header.ranges[index]);
+        let compared_hashes = record.compared(header.ranges[index]);
         let selected_bucket_sizes = [&bucket_sizes[0][index][..], &bucket_sizes[1][index][..]];
         let current_trees = trees_at(lab, header.ends, header.ranges[index], header.depth);
         TreesFrame::new(
             index,
             header.depth,
-            &compared,
+            &compared_hashes,
             selected_bucket_sizes,
             [&current_trees[0], &current_trees[1]],
         )
@@ -199,8 +199,8 @@ pub fn exchange(
 /// Measures the current sizes of both ends' buckets in `ranges`.
 fn bucket_sizes(lab: &Lab, ends: [NodeId; 2], ranges: &[Range], depth: u8) -> BucketSizesByEnd {
     let views: Vec<NodeView<'_>> = lab.run.cluster.nodes().collect();
-    ends.map(|end| {
-        let disk = views[end.index()].disk;
+    ends.map(|node| {
+        let disk = views[node.index()].disk;
         ranges.iter().map(|range| disk.bucket_sizes(*range, depth)).collect()
     })
 }

@@ -1,4 +1,5 @@
-//! Builds the steps of the Messages view from the journal entries of tasks.
+//! Builds the steps of the Messages view from the journal entries of tasks. A *task* is a client request or a piece of
+//! background work, such as a handoff.
 
 use ringside_sim::{Contents, Endpoint, Entry, EntryKind, Envelope, MessageKind, Outcome};
 use ringside_sorted::sort_by_key;
@@ -45,22 +46,25 @@ impl Task<'_> {
         match &entry.kind {
             EntryKind::Invoked { request, .. } => Some(StepKind::Begin(*request)),
             EntryKind::Returned { request, outcome } => {
-                let contents = if outcome.is_ok() { self.reply() } else { Contents::Failure };
+                let contents =
+                    if outcome.is_ok() { self.reply_contents() } else { Contents::Failure };
                 Some(StepKind::End(*request, contents))
             }
             EntryKind::Delivered { message } => {
-                self.arrow(entry, message, MessageEnding::Delivered)
+                self.message_step(entry, message, MessageEnding::Delivered)
             }
-            EntryKind::Lost { message, .. } => self.arrow(entry, message, MessageEnding::Lost),
+            EntryKind::Lost { message, .. } => {
+                self.message_step(entry, message, MessageEnding::Lost)
+            }
             EntryKind::Sent { message, .. } if !self.has_ended(message) => {
-                self.arrow(entry, message, MessageEnding::Stalled)
+                self.message_step(entry, message, MessageEnding::Stalled)
             }
             EntryKind::Node { node, event: Event::HintKept { request, target, .. } } => {
                 Some(StepKind::Hint {
                     request: *request,
                     holder: Endpoint::Node(*node).shown(),
                     target: *target,
-                    contents: self.written(),
+                    contents: self.written_contents(),
                 })
             }
             _ => None,
@@ -76,8 +80,14 @@ impl Task<'_> {
         })
     }
 
-    /// Returns the step of a message, or `None` for a message between a person and her own hidden node.
-    fn arrow(&self, end: &Entry, message: &Envelope, ending: MessageEnding) -> Option<StepKind> {
+    /// Returns the step of a message whose last entry is `end`. Returns `None` for a message between a named client,
+    /// such as Ann, and the hidden node that coordinates her requests, because the two are drawn as one.
+    fn message_step(
+        &self,
+        end: &Entry,
+        message: &Envelope,
+        ending: MessageEnding,
+    ) -> Option<StepKind> {
         let from = message.from.shown();
         let to = message.to.shown();
         let is_answer = matches!(
@@ -87,7 +97,7 @@ impl Task<'_> {
                 | MessageKind::DigestAnswer
                 | MessageKind::RepairAck
         );
-        let is_decided = || {
+        let is_quorum_decided = || {
             let mut earlier = self.entries.iter().take_while(|entry| entry.number < end.number);
             earlier.any(|entry| {
                 matches!(
@@ -105,16 +115,18 @@ impl Task<'_> {
                 kind: message.kind,
                 from,
                 to,
-                sent: self.sending_of(message).map(|entry| (entry.number, entry.at)),
+                sent: self.sent_entry(message).map(|entry| (entry.number, entry.at)),
                 ending,
                 contents: self.contents(message),
-                is_late_answer: is_answer && ending == MessageEnding::Delivered && is_decided(),
+                is_late_answer: is_answer
+                    && ending == MessageEnding::Delivered
+                    && is_quorum_decided(),
             })
         })
     }
 
     /// Returns the entry in which a message was sent. For a duplicate that the user made, it is that of the original.
-    fn sending_of(&self, message: &Envelope) -> Option<&Entry> {
+    fn sent_entry(&self, message: &Envelope) -> Option<&Entry> {
         self.entries.iter().rfind(|entry| match &entry.kind {
             EntryKind::Sent { message: sent, .. } => {
                 sent.id <= message.id && Envelope { id: message.id, ..*sent } == *message
@@ -128,11 +140,13 @@ impl Task<'_> {
             (MessageKind::Request, ..) if self.is_read() => Contents::Question,
             (MessageKind::Read | MessageKind::Digest, ..) => Contents::Question,
             (MessageKind::Request, ..) if self.is_update() => Contents::Update,
-            (MessageKind::Request | MessageKind::Write | MessageKind::Hint, ..) => self.written(),
-            (MessageKind::ReadAnswer, Endpoint::Node(node), _) => self.answer_of(node),
-            (MessageKind::Repair, _, Endpoint::Node(node)) => self.repair_of(node),
-            (MessageKind::Reply, ..) => self.reply(),
-            (MessageKind::HandOff, ..) => self.handed_off().unwrap_or(Contents::Other),
+            (MessageKind::Request | MessageKind::Write | MessageKind::Hint, ..) => {
+                self.written_contents()
+            }
+            (MessageKind::ReadAnswer, Endpoint::Node(node), _) => self.read_answer_from(node),
+            (MessageKind::Repair, _, Endpoint::Node(node)) => self.repair_sent_to(node),
+            (MessageKind::Reply, ..) => self.reply_contents(),
+            (MessageKind::HandOff, ..) => self.handoff_contents().unwrap_or(Contents::Other),
             (MessageKind::TreeHashes | MessageKind::TreeKeys, ..) => Contents::Hashes,
             (MessageKind::TreeVersions, _, Endpoint::Node(node)) => self.exchanged_keys(node),
             (
@@ -147,7 +161,7 @@ impl Task<'_> {
     }
 
     /// Returns what a handoff delivers: the last write that its sender has kept as a hint for the receiver.
-    fn handed_off(&self) -> Option<Contents> {
+    fn handoff_contents(&self) -> Option<Contents> {
         let start = &self.entries[0];
         let EntryKind::Node {
             node: holder,
@@ -169,7 +183,7 @@ impl Task<'_> {
             _ => None,
         })?;
         let entries = self.lab.entries_of(request);
-        (!entries.is_empty()).then(|| Task { entries: &entries, ..*self }.written())
+        (!entries.is_empty()).then(|| Task { entries: &entries, ..*self }.written_contents())
     }
 
     /// Returns the number of keys that a node receives in a Merkle exchange.
@@ -187,8 +201,8 @@ impl Task<'_> {
         matches!(self.entries[0].kind, EntryKind::Invoked { operation: Operation::Get, .. })
     }
 
-    /// Returns what the operation writes. A read of a register writes back what it returns.
-    fn written(&self) -> Contents {
+    /// Returns what the operation writes. A read of a linearizable register writes back what it returns.
+    fn written_contents(&self) -> Contents {
         match &self.entries[0].kind {
             // The journal has the new state of a counter or a set only in the acknowledgement.
             _ if self.is_update() => match self.response() {
@@ -199,7 +213,9 @@ impl Task<'_> {
             },
             EntryKind::Invoked { value: Some(value), .. } => Contents::Value(value.clone()),
             EntryKind::Invoked { .. } if !self.is_read() => Contents::NoValue,
-            _ if self.is_read() && self.reply() != Contents::Failure => self.reply(),
+            _ if self.is_read() && self.reply_contents() != Contents::Failure => {
+                self.reply_contents()
+            }
             _ => Contents::Other,
         }
     }
@@ -215,7 +231,7 @@ impl Task<'_> {
         })
     }
 
-    fn reply(&self) -> Contents {
+    fn reply_contents(&self) -> Contents {
         match self.response() {
             Some(Response::Found { siblings, .. }) => Contents::of(siblings),
             Some(Response::Stored { .. }) => Contents::Acknowledgement,
@@ -224,7 +240,7 @@ impl Task<'_> {
         }
     }
 
-    fn answer_of(&self, node: NodeId) -> Contents {
+    fn read_answer_from(&self, node: NodeId) -> Contents {
         let answer = self.events().find_map(|event| match event {
             Event::Answered { from, siblings, .. } if *from == node => Some(Contents::of(siblings)),
             _ => None,
@@ -232,7 +248,7 @@ impl Task<'_> {
         answer.unwrap_or(Contents::Other)
     }
 
-    fn repair_of(&self, node: NodeId) -> Contents {
+    fn repair_sent_to(&self, node: NodeId) -> Contents {
         let repair = self.events().find_map(|event| match event {
             Event::Repairing { replica, siblings, .. } if *replica == node => {
                 Some(Contents::of(siblings))

@@ -45,7 +45,8 @@ fn causes(analysis: &OperationAnalysis<'_>) -> Vec<RequestId> {
                 causes.extend(analysis.missed_own_write().map(|write| write.record.request));
             }
             Anomaly::BackwardRead | Anomaly::NotLinearizable => {
-                causes.extend(analysis.missed_seen_write().map(|seen| seen.read.request));
+                causes
+                    .extend(analysis.missed_previously_read_write().map(|seen| seen.read.request));
             }
             Anomaly::Overwritten { by } => causes.push(*by),
             Anomaly::Conflict { .. } => {

@@ -173,7 +173,8 @@ fn last_change(lab: &Lab, since: Instant) -> Option<(&Entry, &Intervention)> {
     })
 }
 
-/// Returns the caption for any subject other than an operation.
+/// Returns the caption for any subject other than an operation. An operation that can no longer be analysed gets the
+/// idle caption.
 pub(super) fn cluster_caption(
     lab: &Lab,
     frame: &Frame,

@@ -93,8 +93,8 @@ fn describe_suspicion(lab: &Lab, node: NodeId) -> Option<String> {
     if !lab.cluster().settings().gossip.on {
         return None;
     }
-    let mut others = lab.cluster().nodes().filter_map(|view| view.node);
-    Some(if others.any(|other| other.believes_up(node)) {
+    let mut running_nodes = lab.cluster().nodes().filter_map(|view| view.node);
+    Some(if running_nodes.any(|other| other.believes_up(node)) {
         text!("Not all nodes have noticed that yet.").to_owned()
     } else {
         text!("Its heartbeats have stopped, so the others suspect it.").to_owned()

@@ -194,7 +194,7 @@ fn mark_operation(
 /// of the answering replicas can have had that write, so no replica gets both marks.
 fn mark_read(read: &OperationFrame, analysis: &OperationAnalysis<'_>, holders: &mut [HolderFrame]) {
     let last_write = analysis.last_write();
-    let read_number = analysis.operation.invoked.number;
+    let invoked_entry_number = analysis.operation.invoked.number;
     let is_stale = analysis.is_stale();
     let returned_versions = read.outcome.as_ref().map_or(&[][..], |outcome| &outcome.versions);
     for holder in holders {
@@ -204,8 +204,8 @@ fn mark_read(read: &OperationFrame, analysis: &OperationAnalysis<'_>, holders: &
         let has_returned_version = counted_replica.is_some_and(|replica| {
             replica.versions.iter().any(|version| returned_versions.contains(version))
         });
-        let had_last_write =
-            last_write.is_some_and(|write| write.record.had_reached(holder.node, read_number));
+        let had_last_write = last_write
+            .is_some_and(|write| write.record.had_reached(holder.node, invoked_entry_number));
         holder.has_write =
             !(is_stale && holder.is_read) && (has_returned_version || had_last_write);
     }

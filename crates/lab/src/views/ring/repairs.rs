@@ -68,11 +68,11 @@ pub fn is_repair_expected(lab: &Lab, key: &str) -> bool {
     let cluster = lab.cluster();
     let replica_versions = replica_versions(lab, &lab.key(key));
     let can_deliver_hint = || {
-        // In a typed example, each person has a hidden node that coordinates their requests and can keep hints too.
-        // `nodes_and_people` includes those hidden nodes.
-        cluster.nodes_and_people().any(|view| {
-            let mut hints = view.disk.hints().of_key(&replica_versions.key);
-            view.up && hints.any(|(target, ..)| can_arrive(lab, view.id, target))
+        // In a typed example (a script with lines such as `Ann reads x`), each person has a hidden node that
+        // coordinates their requests and can keep hints too. `nodes_and_people` includes those hidden nodes.
+        cluster.nodes_and_people().any(|node| {
+            let mut hints = node.disk.hints().of_key(&replica_versions.key);
+            node.up && hints.any(|(target, ..)| can_arrive(lab, node.id, target))
         })
     };
     let can_run_anti_entropy = || {
@@ -85,8 +85,8 @@ pub fn is_repair_expected(lab: &Lab, key: &str) -> bool {
         })
     };
     let settings = cluster.settings();
-    // `holds_hints` is true if the cluster holds back all hints until the user asks for their delivery.
-    (settings.hints.on && !cluster.holds_hints() && can_deliver_hint())
+    let delivers_hints_only_on_request = cluster.holds_hints();
+    (settings.hints.on && !delivers_hints_only_on_request && can_deliver_hint())
         || (settings.anti_entropy.on && can_run_anti_entropy())
 }
 

@@ -28,8 +28,8 @@ pub(super) struct OperationContext<'run> {
 }
 
 impl OperationContext<'_> {
-    /// Returns the write that the read missed, if the write has a value of its own. The state of a counter or a set
-    /// merges many updates, so it does not name the missed update.
+    /// Returns the write that the read missed, or `None` for a counter or a set. Their versions hold a `state` that
+    /// merges many updates, so a version does not identify the missed update.
     pub(super) fn missed_write(&self) -> Option<AcknowledgedWrite<'_>> {
         self.analysis.missed_write().filter(|write| write.version.state.is_none())
     }
@@ -153,21 +153,23 @@ impl OperationContext<'_> {
             None => text!("The write succeeds.").to_owned(),
         };
         let siblings = self.siblings_of_write();
-        let detail = if let Some(sentence) =
-            sloppy_quorum(&operation.voting_fallbacks(), list_nodes)
-        {
-            sentence
-        } else if !siblings.is_empty() {
-            let value = list_values(siblings.into_iter());
-            text!("Its writer had not seen {value}, so they are siblings.")
-        } else if let Some(read) = self.analysis.previous_read()
-            && read.values().count() > 1
-        {
-            // The client's previous operation read several siblings, so this write replaces them.
-            text!("One version replaces the siblings {value}.", value = list_sibling_values(read))
-        } else {
-            self.describe_write_votes()
-        };
+        let detail =
+            if let Some(sentence) = sloppy_quorum(&operation.voting_fallbacks(), list_nodes) {
+                sentence
+            } else if !siblings.is_empty() {
+                let value = list_values(siblings.into_iter());
+                text!("Its writer had not seen {value}, so they are siblings.")
+            } else if let Some(previous_result) = self.analysis.previous_read()
+                && previous_result.values().count() > 1
+            {
+                // The client's previous operation read several siblings, so this write replaces them.
+                text!(
+                    "One version replaces the siblings {value}.",
+                    value = list_sibling_values(previous_result)
+                )
+            } else {
+                self.describe_write_votes()
+            };
         Caption { headline, detail }
     }
 
@@ -187,18 +189,18 @@ impl OperationContext<'_> {
     /// Describes which replicas formed the quorum of a write, and what happened to the other replicas.
     fn describe_write_votes(&self) -> String {
         let voters = list_nodes(&self.analysis.voters);
-        let nodes_with_vote = |filter: fn(Vote) -> bool| {
-            let mut nodes = self.operation.nodes_with_vote(&filter);
+        let list_replicas_whose_vote = |predicate: fn(Vote) -> bool| {
+            let mut nodes = self.operation.nodes_with_vote(&predicate);
             nodes.retain(|node| !self.operation.is_fallback(*node));
             (!nodes.is_empty()).then(|| list_nodes(&nodes))
         };
-        if let Some(nodes) = nodes_with_vote(|vote| vote == Vote::Waiting) {
+        if let Some(nodes) = list_replicas_whose_vote(|vote| vote == Vote::Waiting) {
             text!("{voters} confirmed it. It did not wait for {nodes}.")
-        } else if let Some(nodes) =
-            nodes_with_vote(|vote| matches!(vote, Vote::NoAnswerComing | Vote::Lost { .. }))
-        {
+        } else if let Some(nodes) = list_replicas_whose_vote(|vote| {
+            matches!(vote, Vote::NoAnswerComing | Vote::Lost { .. })
+        }) {
             text!("{voters} confirmed it. No vote came from {nodes}.")
-        } else if let Some(nodes) = nodes_with_vote(|vote| matches!(vote, Vote::Late(_))) {
+        } else if let Some(nodes) = list_replicas_whose_vote(|vote| matches!(vote, Vote::Late(_))) {
             text!("{voters} confirmed it. {nodes} came late, after the quorum.")
         } else {
             text!("{voters} confirmed it.")
@@ -252,6 +254,7 @@ impl OperationContext<'_> {
                 format!("{}.", failed_write_rule()),
             );
         }
+        // These replicas both have the write and answered the read.
         let in_both_quorums = self
             .holders
             .iter()
@@ -288,13 +291,13 @@ impl OperationContext<'_> {
     }
 
     /// Returns the caption for a stale read. `value` is a text that lists the returned values, and `value_count` is
-    /// their number. `missed` is the write that the read missed, if that is known.
+    /// their number. `missed_write` is `None` if the write is not known.
     fn stale_read_caption(
         &self,
         lab: &Lab,
         value: &str,
         value_count: usize,
-        missed: Option<AcknowledgedWrite<'_>>,
+        missed_write: Option<AcknowledgedWrite<'_>>,
     ) -> Caption {
         let headline = match value_count {
             1 => text!("The read gets {value}, a stale value."),
@@ -308,7 +311,7 @@ impl OperationContext<'_> {
                     .any(|flight| flight.request == request && flight.to == Endpoint::Node(*node))
             })
         };
-        let detail = if let Some(write) = missed
+        let detail = if let Some(write) = missed_write
             && let Some(value) = &write.version.value
             && is_on_its_way(write.record.request)
         {

@@ -63,7 +63,7 @@ impl Lab {
         self.checker.metrics.monitor.curve()
     }
 
-    /// Lists the measurements under each (N, R, W) that has been in force since [`Lab::by_quorum_since`], in the
+    /// Lists the measurements under each (N, R, W) that has been in force since [`Lab::quorum_figures_start`], in the
     /// order of N, R and W.
     pub fn by_quorum(&self) -> Vec<QuorumFigures> {
         self.checker.metrics.quorum_meter.figures(self.now())
@@ -82,7 +82,7 @@ impl Lab {
 
     /// Returns the time since which the latencies, the workload and the store's settings have not changed. The
     /// measurements by N, R and W begin at this time.
-    pub fn by_quorum_since(&self) -> Instant {
+    pub fn quorum_figures_start(&self) -> Instant {
         self.checker.metrics.quorum_meter.began()
     }
 

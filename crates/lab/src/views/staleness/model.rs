@@ -251,18 +251,19 @@ fn fault_caveats(lab: &Lab) -> Vec<String> {
 /// Returns the caveats for network behaviour that the model ignores.
 fn network_caveats(channels: &Channels) -> Vec<String> {
     let mut caveats = Vec::new();
-    // `add_caveat` takes a share from 0 to 1, and converts it to a percentage for `describe`.
     let mut add_caveat = |share: f64, describe: fn(f64) -> String| {
         if share > 0.0 {
             caveats.push(describe(share * 100.0));
         }
     };
-    add_caveat(channels.loss, |share| text!("{share:.1}% of messages between nodes are lost."));
-    add_caveat(channels.duplication, |share| {
-        text!("{share:.1}% of messages between nodes arrive twice.")
+    add_caveat(channels.loss, |percent| {
+        text!("{share:.1}% of messages between nodes are lost.", share = percent)
     });
-    add_caveat(channels.reordering, |share| {
-        text!("{share:.1}% of messages between nodes are delayed a second time.")
+    add_caveat(channels.duplication, |percent| {
+        text!("{share:.1}% of messages between nodes arrive twice.", share = percent)
+    });
+    add_caveat(channels.reordering, |percent| {
+        text!("{share:.1}% of messages between nodes are delayed a second time.", share = percent)
     });
     let has_own_settings =
         |link: &&ringside_sim::LinkModel| link.latency.is_some() || link.loss.is_some();

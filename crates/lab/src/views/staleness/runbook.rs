@@ -34,13 +34,15 @@ pub fn figures(entry: RunbookEntry, frame: &Frame, measured: &Measured) -> Strin
         RunbookEntry::RepairThrottle => repair_throttle(frame, measured),
         RunbookEntry::Partitions => partitions(frame),
         RunbookEntry::StuckReplica => stuck_replica(frame),
-        // `convergence_ms.lost` is a number of writes, and not a time.
-        RunbookEntry::LostDisks => count!(
-            measured.convergence_ms.lost,
-            "# acknowledged write is lost, W = {w}",
-            "# acknowledged writes are lost, W = {w}",
-            w = frame.quorum.w()
-        ),
+        RunbookEntry::LostDisks => {
+            let lost_write_count = measured.convergence_ms.lost;
+            count!(
+                lost_write_count,
+                "# acknowledged write is lost, W = {w}",
+                "# acknowledged writes are lost, W = {w}",
+                w = frame.quorum.w()
+            )
+        }
         RunbookEntry::Clocks => clocks(frame),
     }
 }
@@ -63,9 +65,9 @@ fn clocks(frame: &Frame) -> String {
 }
 
 fn lagging_replicas(frame: &Frame, measured: &Measured) -> String {
-    // `debt.pairs` is the number of stale pairs.
+    let stale_pairs = measured.debt.pairs;
     let lagging_text = count!(
-        measured.debt.pairs,
+        stale_pairs,
         "# replica lacks an acknowledged write",
         "# replicas lack an acknowledged write"
     );
@@ -93,7 +95,6 @@ fn network(frame: &Frame) -> String {
 }
 
 fn anti_entropy_backlog(frame: &Frame, measured: &Measured) -> String {
-    // `debt.pairs` is the number of stale pairs.
     let stale_pairs = measured.debt.pairs;
     let anti_entropy = frame.settings.anti_entropy;
     if !anti_entropy.on {

@@ -62,8 +62,7 @@ pub struct Verdict {
     pub unknown_reason: Option<String>,
     /// The operations that prove that the key is not linearizable, or `None` if no violation was found.
     pub witness: Option<WitnessFrame>,
-    /// The answer from the store that first made the history non-linearizable, or `None` if no violation was found. A
-    /// [`Breach`] locates an answer in the run.
+    /// Where in the run the history first became non-linearizable, or `None` if no violation was found.
     pub broken_by: Option<Breach>,
     /// The verdicts on the session guarantees. Empty if the key's history was not kept.
     pub sessions: Vec<SessionVerdict>,
@@ -95,11 +94,11 @@ pub struct SessionVerdict {
     pub holds: bool,
     /// The operations that violate the guarantee, or `None` if it held.
     pub witness: Option<WitnessFrame>,
-    /// The first answer that shows the violation, or `None` if it held.
+    /// Where in the run an answer first showed the violation, or `None` if the guarantee held.
     pub broken_by: Option<Breach>,
 }
 
-/// A witness: a few operations that together prove a violation.
+/// A few operations that together prove a violation. Like every `*Frame` type, this is data for the app to draw.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct WitnessFrame {
     /// The contradiction, in a sentence.

@@ -40,18 +40,25 @@ pub(super) struct RegisterVerdict {
 enum Value<'log> {
     /// No value: not yet written, deleted or expired.
     Nothing,
-    /// The value of a put. `id` tells it apart from other puts of the same text. It is `Ok` with the write's dot (the
-    /// ID of its version) if that is known, and otherwise `Err` with the ID of the request. `Err` does not mean that
-    /// the put failed, only that no dot has been recorded for it. No read can have returned such a put.
-    Put { id: Result<Dot, RequestId>, text: &'log str },
+    /// The value of a put. `id` tells it apart from other puts of the same text.
+    Put { id: PutId, text: &'log str },
+}
+
+/// The identity of a put.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum PutId {
+    /// The put's dot, which is the ID of its version.
+    Dot(Dot),
+    /// The put's request, if no dot has been recorded. No read can have returned such a put.
+    Request(RequestId),
 }
 
 impl fmt::Display for Value<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Nothing => f.write_str(text!("nothing")),
-            Self::Put { id: Ok(dot), text } => write!(f, "{text} ({dot})"),
-            Self::Put { id: Err(_), text } => f.write_str(text),
+            Self::Put { id: PutId::Dot(dot), text } => write!(f, "{text} ({dot})"),
+            Self::Put { id: PutId::Request(_), text } => f.write_str(text),
         }
     }
 }
@@ -61,7 +68,7 @@ impl<'log> Value<'log> {
     fn from_write(key_operation: &KeyOperation<'log>) -> Self {
         match key_operation.value {
             Some(value) => Self::Put {
-                id: key_operation.dot.ok_or(key_operation.request),
+                id: key_operation.dot.map_or(PutId::Request(key_operation.request), PutId::Dot),
                 text: value.as_str(),
             },
             None => Self::Nothing,
@@ -72,7 +79,7 @@ impl<'log> Value<'log> {
     fn from_read(versions: Versions<'log>) -> Option<Self> {
         let to_put = |version: &'log Version| {
             let text = version.value.as_ref().map_or("", |value| value.as_str());
-            Self::Put { id: Ok(version.dot), text }
+            Self::Put { id: PutId::Dot(version.dot), text }
         };
         // `live` skips tombstones.
         let mut live = versions.live();

@@ -154,8 +154,8 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
     // The key's current versions: those that remain when all stored versions and hints are merged.
     let mut merged = Siblings::new();
     for state in &node_states {
-        let hinted = state.hints.iter().map(|(_, siblings, _)| *siblings);
-        for siblings in [&state.versions].into_iter().chain(hinted) {
+        let hint_versions = state.hints.iter().map(|(_, siblings, _)| *siblings);
+        for siblings in [&state.versions].into_iter().chain(hint_versions) {
             catalog.record_siblings(siblings, true);
             merged.merge(siblings, order);
         }
@@ -175,10 +175,11 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
     // The writes that the client has seen itself, or could have learned of from the user's other clients.
     let seen_writes = lab.run.cluster.informed_context(key, client);
     let current = indices_of(&merged);
-    let unseen =
+    let unseen_indices =
         current.iter().copied().filter(|index| !seen_writes.contains(dots[*index])).collect();
-    let stored: Vec<usize> =
+    let stored_indices: Vec<usize> =
         (0..dots.len()).filter(|index| catalog.facts[&dots[*index]].is_stored).collect();
+    // A holder is a replica of the key, or another node that stores the key or a hint for it.
     let holders = node_states.iter().map(|state| Holder {
         node: state.node,
         rank: state.rank,
@@ -195,14 +196,14 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
             })
             .collect(),
     });
-    let versions = dots.iter().zip(&generations);
+    let dots_with_generations = dots.iter().zip(&generations);
     Lineage {
         key: key.name().to_owned(),
         order,
         complete_since,
         omitted_count,
         actors: actors.iter().map(ToString::to_string).collect(),
-        versions: versions
+        versions: dots_with_generations
             .map(|(dot, &generation)| {
                 describe_version(*dot, &catalog.facts[dot], generation, &actors, order)
             })
@@ -210,9 +211,9 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
         edges: graph.edges(),
         holders: holders.collect(),
         current,
-        heads: graph.heads(&stored),
+        heads: graph.heads(&stored_indices),
         seen_context: seen_writes.to_string(),
-        unseen_versions: unseen,
+        unseen_versions: unseen_indices,
         last_write_wins,
         graph,
     }
@@ -234,11 +235,12 @@ fn select_versions(catalog: &VersionCatalog) -> (Vec<Dot>, usize) {
 /// sorted `dots`.
 fn sort_by_generation(catalog: &VersionCatalog, dots: &mut Vec<Dot>) -> (Graph, Vec<u16>) {
     let generations = Graph::new(&graph_vertices(catalog, dots)).generations();
-    let mut ranked: Vec<(u16, Dot)> = generations.into_iter().zip(dots.iter().copied()).collect();
+    let mut dots_by_generation: Vec<(u16, Dot)> =
+        generations.into_iter().zip(dots.iter().copied()).collect();
     // The sort is stable, so versions of one generation stay in the order in which they were discovered.
-    sort_by_key(&mut ranked, |(generation, _)| *generation);
-    *dots = ranked.iter().map(|(_, dot)| *dot).collect();
-    let generations = ranked.into_iter().map(|(generation, _)| generation).collect();
+    sort_by_key(&mut dots_by_generation, |(generation, _)| *generation);
+    *dots = dots_by_generation.iter().map(|(_, dot)| *dot).collect();
+    let generations = dots_by_generation.into_iter().map(|(generation, _)| generation).collect();
     (Graph::new(&graph_vertices(catalog, dots)), generations)
 }
 

@@ -86,7 +86,7 @@ impl States {
 }
 
 /// Lists the members of a set on the first node that holds it. Any other key has none.
-pub fn set_members(lab: &Lab, key: &str) -> Vec<String> {
+pub fn elements_of_set(lab: &Lab, key: &str) -> Vec<String> {
     let key = lab.key(key);
     match lab.cluster().nodes().find_map(|view| view.disk.get(&key)).and_then(Siblings::state) {
         Some(set @ State::Set(_)) => set.values(),

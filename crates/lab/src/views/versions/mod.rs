@@ -11,7 +11,7 @@ mod merge;
 
 pub use last_write_wins::{Dropped, LastWriteWinsReport};
 pub use merge::crdt_states;
-pub use merge::set_members;
+pub use merge::elements_of_set;
 pub use merge::{HeldState, Merge, Relation};
 
 pub use crate::observers::metrics::TrueValue;

@@ -45,6 +45,7 @@ pub(super) fn is_header(names: &[String]) -> bool {
 /// error gives the number of the last line.
 pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, LatencyFileError> {
     let (mut columns, rows_before_data) = detect_columns(sheet)?;
+    let has_header = rows_before_data > 0;
     let data_rows = || sheet.rows().skip(rows_before_data);
     let is_column_used =
         |index: usize| columns.get(index).is_none_or(|column| column.name_if_ignored.is_none());
@@ -94,12 +95,12 @@ pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Latenc
     }
     // If the table does not name individual legs, its times might really be round trips. Tell the user that they are
     // read as one-way delays.
-    if rows_before_data == 0 || columns.iter().any(|column| column.legs == LEGS) {
+    if !has_header || columns.iter().any(|column| column.legs == LEGS) {
         let message =
             text!("its times are read as one-way delays, and an operation takes two of them");
         notes.push(Note::about(Setting::Format, message));
     }
-    if rows_before_data == 0 && columns.len() == 4 {
+    if !has_header && columns.len() == 4 {
         notes.extend(decimal_comma_warning(sheet, decimal_mark));
     }
     let leg_columns = (1..).zip(&columns).filter(|(_, column)| !column.legs.is_empty());

@@ -52,12 +52,12 @@ impl Sheet {
         let mut content_lines = (1..)
             .zip(text.lines())
             .take(max_lines)
-            .filter_map(|(number, line)| {
+            .filter_map(|(line_number, line)| {
                 let line = line.trim_matches([' ', '\u{a0}']);
                 let is_horizontal_rule =
                     line.len() > 2 && line.chars().all(|character| "-=+|: ".contains(character));
                 (!line.is_empty() && !is_horizontal_rule && !is_comment(line))
-                    .then_some((number, line))
+                    .then_some((line_number, line))
             })
             .peekable();
         // Excel may declare the separator in a line such as `sep=;` above the table.
@@ -69,14 +69,14 @@ impl Sheet {
             .map_or_else(|| separator::find(&first_lines), |(_, line)| line.as_bytes()[4]);
         let mut table = String::new();
         let mut line_numbers = Vec::new();
-        for (number, line) in content_lines {
+        for (line_number, line) in content_lines {
             match separator {
                 b' ' => table += &separator::cells(line).join("\t"),
                 b'|' => table += line.trim_matches('|'),
                 _ => table += line,
             }
             table.push('\n');
-            line_numbers.push(number);
+            line_numbers.push(line_number);
         }
         let separator = if separator == b' ' { b'\t' } else { separator };
         Self {
@@ -110,7 +110,7 @@ impl Sheet {
         let has_number = |index: usize| {
             first_rows
                 .get(index)
-                .is_some_and(|row| row.non_empty_cells().any(|cell| is_number(cell.1)))
+                .is_some_and(|row| row.non_empty_cells().any(|(_, cell)| is_number(cell)))
         };
         let candidate_rows = (0..rows_before_numeric_row)
             .filter(|index| !has_number(*index) && has_number(index + 1));
@@ -124,7 +124,7 @@ impl Sheet {
             // If the candidate row holds only units, the column names are in the row above it.
             let names_index = index
                 .checked_sub(1)
-                .filter(|_| first_rows[index].non_empty_cells().all(|cell| is_unit(cell.1)));
+                .filter(|_| first_rows[index].non_empty_cells().all(|(_, cell)| is_unit(cell)));
             let header_with_units = names_index.map(|names_index| {
                 let name_with_unit = |(column, name): (usize, &str)| {
                     format!("{name} {}", first_rows[index].cell(column))

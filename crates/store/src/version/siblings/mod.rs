@@ -114,7 +114,7 @@ impl Siblings {
         if self.len() <= SMALL_SET_MAX {
             return self.filtered(|_, version| !held.covers_version(version));
         }
-        let is_replaced = self.replaced_by(&held.without(self));
+        let is_replaced = self.replaced_flags(&held.without(self));
         self.filtered(|index, version| !is_replaced[index] && !held.has_write(version))
     }
 
@@ -266,14 +266,14 @@ impl Siblings {
     fn merge_dotted_in_bulk(&mut self, other: &Self) -> bool {
         let only_ours = self.without(other);
         let only_theirs = other.without(self);
-        let is_theirs_replaced = only_theirs.replaced_by(&only_ours);
+        let is_theirs_replaced = only_theirs.replaced_flags(&only_ours);
         let added = only_theirs.filtered(|index, _| !is_theirs_replaced[index]);
-        let is_replaced = self.replaced_by(&added);
+        let is_replaced = self.replaced_flags(&added);
         let replaced = self.filtered(|index, _| is_replaced[index]);
         // The settings may truncate clocks by dropping old entries, and then "replaces" is not transitive. One of our
         // versions that is about to be dropped may itself replace one of theirs. The result then depends on the order
         // of insertion, so insert the versions one by one.
-        if only_theirs.replaced_by(&replaced).contains(&true) {
+        if only_theirs.replaced_flags(&replaced).contains(&true) {
             return self.insert_each(other);
         }
         let mut changed = !added.is_empty();
@@ -306,7 +306,7 @@ impl Siblings {
     }
 
     /// Returns a flag for each version of this set, which says whether a version in `others` replaces it.
-    fn replaced_by(&self, others: &Self) -> Vec<bool> {
+    fn replaced_flags(&self, others: &Self) -> Vec<bool> {
         let mut is_replaced = vec![false; self.len()];
         // A past consists of a version vector and of single dots beyond that vector. Merge all the vectors into one,
         // and look up the single dots directly, so that each past is read only once.
@@ -338,7 +338,7 @@ impl Siblings {
     fn find_replaced(&self, older: &Self, newer: &Self) -> Option<Dot> {
         let older = older.filtered(|_, version| self.contains(version.dot));
         let newer = newer.filtered(|_, version| self.contains(version.dot));
-        let index = older.replaced_by(&newer).iter().position(|is_replaced| *is_replaced)?;
+        let index = older.replaced_flags(&newer).iter().position(|is_replaced| *is_replaced)?;
         Some(older.versions[index].dot)
     }
 

@@ -110,7 +110,7 @@ impl AdvisorState {
         self.text(field).trim().parse()
     }
 
-    /// Returns the number of nodes, or `None` if it is not known.
+    /// Returns the number of nodes, or `None` if the field is empty.
     ///
     /// # Errors
     ///
@@ -129,6 +129,7 @@ impl AdvisorState {
         if is_empty { Ok(None) } else { self.duration(Field::RoundTrip).map(Some) }
     }
 
+    /// Returns the consistency level at which the file's latencies were measured, or `None` if the field is empty.
     fn level(&self) -> Result<Option<MeasuredLevel>, MeasuredLevelError> {
         Some(self.text(Field::Level).trim())
             .filter(|text| !text.is_empty())
@@ -204,9 +205,9 @@ impl AdvisorState {
     /// Returns a job that reads the file again with the form's current options, or `None` if the options have not
     /// changed. `running_job` is the job that the worker is still busy with, if any.
     pub fn file_job(&self, running_job: Option<&FileJob>) -> Option<FileJob> {
-        let last_job = &*self.file.as_ref()?.job;
-        let job = running_job.unwrap_or(last_job);
-        if !Rc::ptr_eq(&job.bytes, &last_job.bytes) {
+        let finished_job = &*self.file.as_ref()?.job;
+        let job = running_job.unwrap_or(finished_job);
+        if !Rc::ptr_eq(&job.bytes, &finished_job.bytes) {
             // A new file is being read. The options in the form still belong to the previous file, so do not apply them.
             return None;
         }
@@ -244,7 +245,8 @@ impl AdvisorState {
                     (_, Some(file)) if !job.column.is_empty() => file.columns.clone(),
                     _ => Vec::new(),
                 };
-                // If one series was chosen, the content lists only that series. Keep the full list from the previous reading.
+                // A tag is the name of a series. If one series was chosen, the content lists only that series, so keep
+                // the full list from the previous reading.
                 let previous_file = previous_file.filter(|_| !job.tag.is_empty());
                 let series_names =
                     previous_file.map_or_else(|| content.tags.clone(), |file| file.series_names);
@@ -305,8 +307,8 @@ impl AdvisorState {
 
     /// Records the measurements of a run, unless its latencies, workload or settings have changed since it began.
     pub(super) fn record_measurements(&mut self, lab: &Lab) {
-        // `by_quorum_since` returns the time of the last such change, or zero if there was none.
-        if lab.by_quorum_since().as_us() > 0 {
+        // `quorum_figures_start` returns the time of the last such change, or zero if there was none.
+        if lab.quorum_figures_start().as_us() > 0 {
             return;
         }
         for figures in

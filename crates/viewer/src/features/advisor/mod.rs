@@ -167,9 +167,9 @@ impl Advisor {
         let Some(advised_quorum) = quorum_of(&row) else {
             unreachable!("the advisor proposes only possible quorums");
         };
-        let uses_advisor_latencies = self.state(session).has_opened(&session.run.scenario);
+        let is_run_from_advisor = self.state(session).has_opened(&session.run.scenario);
         match differing_setting(session.lab().cluster().quorum(), advised_quorum) {
-            Some(setting) if uses_advisor_latencies => {
+            Some(setting) if is_run_from_advisor => {
                 session.compare_with = Some(CompareWith::Setting(setting));
             }
             _ => match Lab::open(scenario) {

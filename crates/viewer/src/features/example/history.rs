@@ -89,7 +89,7 @@ impl HistorySlides {
             if is_forward { (self.slide + 1).min(3) } else { self.slide.saturating_sub(1) };
     }
 
-    /// Adds the verdict to `frame`, and its picture to `snapshot`. The guide gets the caption.
+    /// Adds the verdict to `frame`, its picture to `snapshot`, and its caption to `session.guide`.
     pub(super) fn show(
         &self,
         session: &mut Session,

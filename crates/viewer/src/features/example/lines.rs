@@ -1,8 +1,10 @@
 //! Playback of a typed example: which line is shown, which answers are hidden, and how a line is played.
 //!
+//! A typed example is a script that the user types, with lines such as `Ann reads x`.
+//!
 //! A step is a line that does something, such as a request or a crash, with its start and end in virtual time. Steps
-//! that are joined by `meanwhile` have the same start. An answer is the result of a request or of a `show` line. A question
-//! is a step that ends in `?`. Its answer stays hidden until the user reveals it, so that a class can guess first.
+//! that are joined by `meanwhile` have the same start. An answer is the result of a request or of a `show` line. A
+//! question is a step that ends in `?`. Its answer is hidden until the user reveals it, so that students can guess.
 
 use ringside_lab::answers::{Answer, Status, answers_of};
 use ringside_lab::format::capitalised;
@@ -43,7 +45,7 @@ pub(super) struct LinePlayer {
     shows_all_answers: bool,
     /// The time at which playback stops, if only one line is being played.
     stop_at: Option<Instant>,
-    /// The real time of the previous animation frame, in milliseconds. It is `None` before the first frame of a playback.
+    /// The real time of the previous animation frame, in milliseconds. It is `None` when playback has just begun.
     last_frame_ms: Option<f64>,
 }
 
@@ -89,11 +91,11 @@ impl LinePlayer {
     /// Whether the answers of the steps that begin at `start` are hidden. They are if any of these steps is a question
     /// that has not been revealed, unless all answers are shown.
     fn is_hidden(&self, start: Instant) -> bool {
-        !self.shows_all_answers && self.is_open_question(start)
+        !self.shows_all_answers && self.has_unrevealed_question(start)
     }
 
     /// Whether any of the steps that begin at `start` is a question that has not been revealed.
-    fn is_open_question(&self, start: Instant) -> bool {
+    fn has_unrevealed_question(&self, start: Instant) -> bool {
         let mut simultaneous_steps = self.steps
             [self.steps.partition_point(|step| step.start < start)..]
             .iter()
@@ -109,8 +111,8 @@ impl LinePlayer {
         self.answers.iter().find(|answer| answer.line == Some(step.line))
     }
 
-    /// Seeks to the end of a line's step, or to just before the step if its answer is hidden. For a line without a step,
-    /// such as a comment, the closest earlier step is used.
+    /// Seeks to the end of a line's step, or to just before the step if its answer is hidden. For a line without a
+    /// step, such as a comment, the closest earlier step is used.
     pub(super) fn move_to(&mut self, session: &mut Session, line: u32) {
         self.current_index = self.steps.partition_point(|step| step.line <= line).checked_sub(1);
         let moment = self.current_step().map_or(self.setup_end, |step| {
@@ -120,7 +122,7 @@ impl LinePlayer {
         self.update_selection(session, line);
     }
 
-    /// Shows the answers of all questions at a line, or hides those again that have not been revealed.
+    /// Shows the answers of all questions, or hides the unrevealed answers again. `line` is the current line.
     pub(super) fn show_all_answers(&mut self, session: &mut Session, line: u32, is_on: bool) {
         self.shows_all_answers = is_on;
         self.move_to(session, line);
@@ -281,10 +283,10 @@ impl LinePlayer {
         {
             return self.next(session);
         }
-        let question =
+        let next_hidden_step =
             self.steps.iter().find(|step| step.start > now && self.is_hidden(step.start));
         let end = self.steps.last().map_or(self.setup_end, |step| step.end);
-        let stop_at = self.stop_at.or(question.map(just_before)).unwrap_or(end);
+        let stop_at = self.stop_at.or(next_hidden_step.map(just_before)).unwrap_or(end);
         let timeline = &mut session.run.timeline;
         // Call the closure until it returns `true`, or until this frame's computing time is used up.
         deadline.repeat_until(&mut || {
@@ -308,7 +310,7 @@ impl LinePlayer {
         });
         if timeline.now() >= stop_at {
             session.set_playing(false);
-            if let Some(step) = question.filter(|_| self.stop_at.is_none()) {
+            if let Some(step) = next_hidden_step.filter(|_| self.stop_at.is_none()) {
                 self.move_to(session, step.line);
             }
         }
@@ -359,7 +361,7 @@ impl LinePlayer {
             .steps
             .iter()
             .take_while(|step| Some(step.start) <= shown_until)
-            .any(|step| step.is_question && self.is_open_question(step.start));
+            .any(|step| step.is_question && self.has_unrevealed_question(step.start));
         frame.open_questions = match (has_open_questions, self.shows_all_answers) {
             (false, _) => OpenQuestions::None,
             (true, false) => OpenQuestions::AnswersHidden,

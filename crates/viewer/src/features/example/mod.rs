@@ -11,7 +11,7 @@
 //! the user can begin with.
 //!
 //! Whenever the text is valid, its run replaces the current run. While the text has an error, the run of the last valid
-//! text stays on the screen. The guide has an example exactly while the editor is open.
+//! text stays on the screen. `session.guide.example()` is `Some` exactly while the editor is open.
 
 mod history;
 mod lines;
@@ -61,7 +61,7 @@ pub struct ExampleFrame {
     pub is_presenting: bool,
     /// Whether an answer is hidden so that the class can guess it.
     pub is_answer_hidden: bool,
-    /// What the picture shows of the questions that have not been revealed.
+    /// The state of the questions that have not been revealed.
     pub open_questions: OpenQuestions,
     /// Whether a draft is stored that differs from the text.
     pub has_other_draft: bool,
@@ -171,7 +171,7 @@ impl Editor {
         session.set_view(ViewKind::Messages);
     }
 
-    /// Shows the starter example at an index, or the draft for `None`.
+    /// Shows the starter example at an index. For `None`, shows the draft, or else the first starter.
     fn load_starter_or_draft(&mut self, session: &mut Session, starter_index: Option<usize>) {
         let draft = self.draft(session).filter(|_| starter_index.is_none());
         let starter_text = STARTERS[starter_index.unwrap_or_default().min(STARTERS.len() - 1)].text;
@@ -193,7 +193,7 @@ impl Editor {
         }
         self.set_text(session, text);
         let line = match &self.last_valid_text {
-            Some(ParsedText { content: Content::Example(lines), .. }) => lines.initial_line(),
+            Some(ParsedText { content: Content::Example(player), .. }) => player.initial_line(),
             _ => 0,
         };
         self.move_to(session, self.error.as_ref().map_or(line, |error| error.line));
@@ -244,7 +244,7 @@ impl Editor {
             session.close_story();
         }
         session.guide.begin_example(false);
-        // `u32::MAX` means that the link gave no line. Switch to the Messages view, in which the editor normally opens.
+        // `u32::MAX` means that the run's link gave no line. Switch to the editor's usual view, Messages.
         if line == u32::MAX {
             session.set_view(ViewKind::Messages);
         }
@@ -262,7 +262,7 @@ impl Editor {
     fn move_to(&mut self, session: &mut Session, line: u32) {
         let line = line.min(self.text.lines().count() as u32 + 1);
         match self.last_valid_text.as_mut().map(|parsed| &mut parsed.content) {
-            Some(Content::Example(lines)) => lines.move_to(session, line),
+            Some(Content::Example(player)) => player.move_to(session, line),
             Some(Content::TextbookHistory(_)) => session.guide.show_line(line, None),
             None => {}
         }
@@ -270,9 +270,10 @@ impl Editor {
 
     fn show_all_answers(&mut self, session: &mut Session, is_on: bool) {
         let line = session.guide.example().map_or(0, ExamplePosition::line);
-        if let Some(ParsedText { content: Content::Example(lines), .. }) = &mut self.last_valid_text
+        if let Some(ParsedText { content: Content::Example(player), .. }) =
+            &mut self.last_valid_text
         {
-            lines.show_all_answers(session, line, is_on);
+            player.show_all_answers(session, line, is_on);
         }
     }
 
@@ -322,8 +323,8 @@ impl Editor {
 
     fn step(&mut self, session: &mut Session, is_forward: bool) {
         match self.last_valid_text.as_mut().map(|parsed| &mut parsed.content) {
-            Some(Content::Example(lines)) if is_forward => lines.next(session),
-            Some(Content::Example(lines)) => lines.previous(session),
+            Some(Content::Example(player)) if is_forward => player.next(session),
+            Some(Content::Example(player)) => player.previous(session),
             Some(Content::TextbookHistory(history)) => history.change_slide(is_forward),
             None => {}
         }
@@ -404,7 +405,7 @@ impl Feature for Editor {
             return;
         }
         match self.last_valid_text.as_mut().map(|parsed| &mut parsed.content) {
-            Some(Content::Example(lines)) => lines.play_frame(session, deadline),
+            Some(Content::Example(player)) => player.play_frame(session, deadline),
             _ => session.set_playing(false),
         }
     }
@@ -422,9 +423,10 @@ impl Feature for Editor {
             }
             Some(_) => {}
         }
-        if let Some(ParsedText { content: Content::Example(lines), .. }) = &mut self.last_valid_text
+        if let Some(ParsedText { content: Content::Example(player), .. }) =
+            &mut self.last_valid_text
         {
-            lines.follow_time(session);
+            player.follow_time(session);
         }
     }
 
@@ -448,7 +450,7 @@ impl Feature for Editor {
             has_other_draft: self.draft(session).is_some_and(|draft| *draft.text != *self.text),
         };
         match &parsed.content {
-            Content::Example(lines) => lines.show(session, snapshot, &mut frame),
+            Content::Example(player) => player.show(session, snapshot, &mut frame),
             Content::TextbookHistory(history) => history.show(session, snapshot, &mut frame),
         }
         // The answers belong to the last valid text, so keep only those before the first line that has changed since.

@@ -81,7 +81,7 @@ pub struct Lessons {
     grader: Option<(Grader, bool)>,
     /// `Some` while the challenge runs to its end in order to be graded. The flag says whether to copy the run's link
     /// to the clipboard afterwards.
-    grade_at_end: Option<bool>,
+    pending_grading: Option<bool>,
     grade: Option<Rc<Result<Grading, ChallengeError>>>,
 }
 
@@ -137,7 +137,7 @@ impl Lessons {
 
     fn forget_grade(&mut self) {
         self.grader = None;
-        self.grade_at_end = None;
+        self.pending_grading = None;
         self.grade = None;
     }
 
@@ -157,11 +157,11 @@ impl Lessons {
         };
         let origin =
             BuiltIn::of(&scenario).map_or(Origin::Own, |built_in| Origin::BuiltIn(built_in.name));
-        let is_open = session.open_scenario(scenario, origin);
-        if is_open {
+        let was_opened = session.open_scenario(scenario, origin);
+        if was_opened {
             self.go_to(session, position);
         }
-        is_open
+        was_opened
     }
 
     /// Begins the lesson's run with this index, or goes to the rules section if there is no such run.
@@ -185,7 +185,7 @@ impl Lessons {
     }
 
     /// Performs the action of the lesson's main button, which depends on the section.
-    fn press_main_button(&mut self, session: &mut Session) {
+    fn click_main_button(&mut self, session: &mut Session) {
         let Some((lesson, position)) = self.current_lesson(session) else { return };
         match position.section {
             Section::Goal => self.begin_run(session, &lesson, &position, 0),
@@ -206,13 +206,14 @@ impl Lessons {
                     session.show_view(ViewKind::Ring);
                     session.reset_form();
                     session.guide.begin_challenge(Rc::new(challenge.clone()));
-                    session.go_to_start_of_turn();
+                    session.go_to_challenge_start();
                 }
             }
             Section::Challenge => self.grade_challenge(session, false),
         }
     }
 
+    /// Ends the lesson, and opens the lesson's scenario for free experiments.
     fn open_free_play(&mut self, session: &mut Session) {
         if let Some((lesson, _)) = self.current_lesson(session)
             && self.open_scenario_at(session, lesson.free_scenario.scenario(), None)
@@ -263,7 +264,7 @@ impl Lessons {
             }
             None if session.guide.story().is_none() => return Some(index),
             None if is_story_over => return Some(index + 1),
-            // The flag says whether to continue playing from the new position.
+            // `true` makes the run continue to play from the new position.
             None => session.go_in_story(next_story_position?, true),
         }
         None
@@ -283,14 +284,14 @@ impl Lessons {
             // `start_measurement` plays the run at full speed to the end of the challenge. `update` then begins the
             // grading.
             session.start_measurement();
-            self.grade_at_end = Some(should_copy_link);
+            self.pending_grading = Some(should_copy_link);
         }
     }
 
     /// Begins to grade the run so far, in the same way as `ringside grade` grades the run's link.
     fn begin_grading(&mut self, session: &mut Session, should_copy_link: bool) {
         let Some((lesson, _)) = self.current_lesson(session) else { return };
-        // The grader reads the lesson's name from the link's `lesson` parameter, which `challenge_parameter_value` formats.
+        // The grader reads the lesson's name from the link's `lesson` parameter.
         let grader = session.run.timeline.link().map_err(ChallengeError::Link).and_then(|link| {
             let link = format!("{link}?lesson={}", challenge_parameter_value(&lesson.name));
             Grader::new(lesson, &link).map_err(ChallengeError::Grade)
@@ -316,14 +317,15 @@ impl Feature for Lessons {
             LessonMessage::Open(name) => self.go_to(session, Some(LessonPosition::goal(&name))),
             LessonMessage::OpenFile(file_name, text) => self.open_file(session, &file_name, &text),
             LessonMessage::Close => self.go_to(session, None),
-            LessonMessage::Next => self.press_main_button(session),
+            LessonMessage::Next => self.click_main_button(session),
             LessonMessage::Pick(choice) => self.apply_to_quiz(Event::Pick(choice)),
             LessonMessage::CountHands(choice, hands) => {
                 self.apply_to_quiz(Event::Count(choice, hands));
             }
             LessonMessage::OpenFreePlay => self.open_free_play(session),
             LessonMessage::GradeAndShare => self.grade_challenge(session, true),
-            LessonMessage::ShowCalculatedScenario(scenario) => {
+            // This scenario comes from the calculator in which the user compares two vector clocks.
+            LessonMessage::OpenClockComparison(scenario) => {
                 if self.open_scenario_at(session, (*scenario).clone(), None) {
                     session.show_view(ViewKind::Versions);
                     if session.run.scenario.story.is_some() {
@@ -376,7 +378,8 @@ impl Feature for Lessons {
                 }
                 // Once time stops, grade the run if it has reached the end of the challenge. If time stopped before the
                 // end, the user has paused, which cancels the grading.
-                if let Some(should_copy_link) = self.grade_at_end.take_if(|_| !session.is_playing())
+                if let Some(should_copy_link) =
+                    self.pending_grading.take_if(|_| !session.is_playing())
                     && session.is_time_up()
                 {
                     self.begin_grading(session, should_copy_link);
@@ -420,7 +423,7 @@ impl Feature for Lessons {
             progress: self.quiz.as_ref().map(|quiz| quiz.progress.clone()),
             solution: self.quiz.as_ref().and_then(|quiz| quiz.solution.clone()),
             grade: self.grade.clone(),
-            is_grading: self.grade_at_end.is_some() || self.grader.is_some(),
+            is_grading: self.pending_grading.is_some() || self.grader.is_some(),
         }));
     }
 }

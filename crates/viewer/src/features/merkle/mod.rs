@@ -82,7 +82,7 @@ pub struct Merkle {
     chosen_range_index: Option<usize>,
     /// The exchange that was most recently drawn while it had not yet repaired anything, and the real time of that
     /// drawing, in milliseconds. The repair animation starts at that time.
-    unrepaired_exchange: Option<(RequestId, f64)>,
+    last_drawn_before_repair: Option<(RequestId, f64)>,
 }
 
 impl Merkle {
@@ -157,11 +157,11 @@ impl Merkle {
     ) -> Option<u8> {
         let summary = exchange_frame.summary.as_ref()?;
         if !summary.has_repaired {
-            self.unrepaired_exchange = Some((summary.id, session.now_ms()));
+            self.last_drawn_before_repair = Some((summary.id, session.now_ms()));
             return None;
         }
         let watched_exchange = self
-            .unrepaired_exchange
+            .last_drawn_before_repair
             .filter(|(exchange, _)| *exchange == summary.id && session.is_playing());
         let progress = watched_exchange
             .map_or(1.0, |(_, at_ms)| (session.now_ms() - at_ms) / REPAIR_ANIMATION_MS);
@@ -199,7 +199,8 @@ impl Feature for Merkle {
             ),
             MerkleMessage::WatchAgain(exchange, began) => (exchange, Goal::Moment(began)),
         };
-        session.seek_for_user(goal, Arrival::DoNothing);
+        let after_seek = Arrival::DoNothing;
+        session.seek_for_user(goal, after_seek);
         session.complete_seek();
         session.follow_exchange(exchange);
         session.set_playing(matches!(message, MerkleMessage::WatchAgain(..)));
@@ -234,7 +235,7 @@ impl Feature for Merkle {
         }
         let recent_exchanges = exchanges(session.lab());
         let key = snapshot.frame.key.as_ref();
-        let settings = snapshot.frame.settings.anti_entropy;
+        let anti_entropy = snapshot.frame.settings.anti_entropy;
         let shown_frame = self.choose_trees(session, key, &recent_exchanges);
         let summary =
             shown_frame.as_ref().and_then(|exchange_frame| exchange_frame.summary.as_ref());
@@ -245,7 +246,7 @@ impl Feature for Merkle {
         let frame = MerkleFrame {
             is_compared,
             // If anti-entropy is on but no exchange is shown yet, show only the roots. Otherwise show all levels.
-            deepest_level: if summary.is_none() && settings.on { 0 } else { u8::MAX },
+            deepest_level: if summary.is_none() && anti_entropy.on { 0 } else { u8::MAX },
             updated_level: shown_frame
                 .as_ref()
                 .and_then(|exchange_frame| self.advance_repair_animation(session, exchange_frame)),
@@ -254,7 +255,7 @@ impl Feature for Merkle {
             exchange_frame: shown_frame,
             recent_exchanges,
         };
-        snapshot.caption = caption::caption(&frame, settings);
+        snapshot.caption = caption::caption(&frame, anti_entropy);
         session.add_offers(snapshot, offers(&frame, session.lab()));
         snapshot.view_frame = ViewFrame::Merkle(Rc::new(frame));
     }
@@ -284,6 +285,7 @@ fn exchange_trees(
 ) -> Option<ExchangeFrame> {
     let mut exchange_frame = merkle::exchange(lab, exchange, range_index)?;
     if exchange_frame.trees.as_ref().is_none_or(|trees| trees.nodes.is_empty()) {
+        // `ends` holds the two replicas of the exchange.
         exchange_frame.trees = current_merkle_trees(lab, exchange_frame.ends, range_index)
             .and_then(|current| current.trees);
         if let Some(trees) = &mut exchange_frame.trees {
@@ -315,13 +317,13 @@ fn current_trees(
 /// difference.
 fn offers(frame: &MerkleFrame, lab: &Lab) -> Vec<Offer> {
     let Some(exchange_frame) = &frame.exchange_frame else { return Vec::new() };
-    let is_on = Mechanism::AntiEntropy.is_on(lab.cluster().settings());
+    let is_anti_entropy_on = Mechanism::AntiEntropy.is_on(lab.cluster().settings());
     let lose_write =
         if lost_write::lacks_keys(lab) { Offer::AddKeysAndLoseWrite } else { Offer::LoseWrite };
     match &exchange_frame.summary {
         Some(summary) if lab.is_under_way(summary.id) => Vec::new(),
         _ if !lab.cluster().cuts().is_empty() => vec![Offer::Heal],
-        None if frame.do_roots_differ() && is_on => Vec::new(),
+        None if frame.do_roots_differ() && is_anti_entropy_on => Vec::new(),
         None if frame.do_roots_differ() => {
             vec![Offer::SwitchOn(Mechanism::AntiEntropy), lose_write]
         }

@@ -106,8 +106,8 @@ impl Session {
         self.reset_form();
         if opening::is_opening_scenario(&self.run.scenario) {
             self.advance_past_initial_write();
-        } else if self.guide.start_of_turn().is_some() {
-            self.go_to_start_of_turn();
+        } else if self.guide.challenge_start().is_some() {
+            self.go_to_challenge_start();
         } else {
             self.set_playing(is_playing);
         }
@@ -159,6 +159,7 @@ impl Session {
         }
     }
 
+    /// Opens the shortest run in which model checking found the anomaly `question`, and tells that run's story.
     pub(crate) fn show_shortest_run(&mut self, question: Question, run: &ShortestRun) {
         match run.scenario(question) {
             Ok(scenario) => {

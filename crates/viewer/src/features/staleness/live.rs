@@ -178,8 +178,8 @@ fn build_chart(lab: &Lab, strips: Vec<Strip>) -> Strips {
     }
 }
 
-/// Lists a mark for each change to the cluster since `chart_start`. Unless consistency levels are set, the list begins with a
-/// mark for the initial R and W.
+/// Lists a mark for each change to the cluster since `chart_start`. Unless consistency levels are set, the list
+/// begins with a mark for the initial R and W.
 fn marks(lab: &Lab, chart_start: Instant) -> Vec<Mark> {
     let changes = changes_since(lab, chart_start);
     let initial_quorum = changes.iter().find_map(|(_, change)| match change {
@@ -241,9 +241,9 @@ pub(super) fn over_time_caption(lab: &Lab, chart: &Strips) -> Caption {
     let last_mark_ms = chart.marks.last().map(|mark| mark.at_ms);
     let partition_edge_ms =
         chart.partitions.last().map(|span| if is_partitioned { span.from_ms } else { span.to_ms });
-    let changed_ms = last_mark_ms.into_iter().chain(partition_edge_ms).fold(0.0, f64::max);
+    let last_change_ms = last_mark_ms.into_iter().chain(partition_edge_ms).fold(0.0, f64::max);
     let mut seconds = lab.recent_seconds();
-    seconds.retain(|second| second.from_ms >= changed_ms + SETTLING_MS);
+    seconds.retain(|second| second.from_ms >= last_change_ms + SETTLING_MS);
     let latest_seconds = &seconds[seconds.len().saturating_sub(CAPTION_SECONDS)..];
     let has_any = |count: fn(&Window) -> u64| latest_seconds.iter().any(|second| count(second) > 0);
     if !has_any(|second| second.reads + second.writes + second.failed) {

@@ -70,14 +70,14 @@ pub struct ReadingDetails {
     pub windows: Vec<Window>,
     /// The points of the staleness curve.
     pub curve: Vec<CurvePoint>,
-    /// The measurements for each N, R and W, since `by_quorum_since`.
+    /// The measurements for each N, R and W, since `quorum_figures_start`.
     pub by_quorum: Vec<QuorumFigures>,
     /// The time of the last change to the latencies, the workload or the settings. `by_quorum` restarts at each such
     /// change, so that its rows stay comparable.
-    pub by_quorum_since: Instant,
+    pub quorum_figures_start: Instant,
     /// The read guarantee for each N, R and W in the Compare view.
     pub guarantees: Vec<(Quorum, ReadGuarantee)>,
-    /// The inputs of the PBS model as derived from the run, or the reason why the model does not apply to the run.
+    /// The run's inputs to the PBS (probabilistically bounded staleness) model, or why the model does not apply.
     pub model_parameters: Result<ModelParameters, ModelError>,
 }
 
@@ -94,21 +94,21 @@ struct LiveChart {
     /// The chart's data: one horizontal strip for each plotted quantity.
     strips: Rc<Strips>,
     caption: Caption,
-    /// How far the run had got when the chart was built.
+    /// The run's position when the chart was built.
     position: Position,
     chart_choice: (StalenessChart, Timescale),
     /// The real time at which the chart was built, in milliseconds.
-    built_ms: f64,
+    built_at_ms: f64,
 }
 
 /// The feature that takes the detailed readings, and requests predictions from the worker.
 #[derive(Debug, Default)]
 pub struct Staleness {
     readings: Rc<StalenessReadings>,
-    /// How far the run had got and the SLOs' timescale, as of the latest readings. `None` if the readings are outdated.
+    /// The run's position and the SLOs' timescale at the latest readings, or `None` if the readings are outdated.
     readings_inputs: Option<(Position, Timescale)>,
     /// The real time of the latest readings, in milliseconds.
-    readings_taken_ms: f64,
+    readings_taken_at_ms: f64,
     worker_requests: WorkerRequests,
     predictions: Rc<Predictions>,
     live_chart: Option<LiveChart>,
@@ -124,13 +124,13 @@ impl Staleness {
             Some((last_position, last_timescale)) if last_timescale == timescale => {
                 last_position != position
                     && (session.playback.is_paused()
-                        || now_ms - self.readings_taken_ms >= READING_INTERVAL_MS)
+                        || now_ms - self.readings_taken_at_ms >= READING_INTERVAL_MS)
             }
             _ => true,
         };
         if is_due {
             self.readings_inputs = Some((position, timescale));
-            self.readings_taken_ms = now_ms;
+            self.readings_taken_at_ms = now_ms;
             let details = Some(take_readings(session.lab(), timescale));
             self.readings = Rc::new(StalenessReadings {
                 serial_number: self.readings.serial_number + 1,
@@ -146,7 +146,7 @@ impl Staleness {
         let now_ms = session.now_ms();
         self.live_chart.take_if(|live_chart| {
             let is_due = session.playback.is_paused()
-                || now_ms - live_chart.built_ms >= LIVE_CHART_INTERVAL_MS;
+                || now_ms - live_chart.built_at_ms >= LIVE_CHART_INTERVAL_MS;
             live_chart.chart_choice != chart_choice || (live_chart.position != position && is_due)
         });
         self.live_chart.get_or_insert_with(|| {
@@ -159,7 +159,13 @@ impl Staleness {
                 let caption = live::over_time_caption(lab, &strips);
                 (strips, caption)
             };
-            LiveChart { strips: Rc::new(strips), caption, position, chart_choice, built_ms: now_ms }
+            LiveChart {
+                strips: Rc::new(strips),
+                caption,
+                position,
+                chart_choice,
+                built_at_ms: now_ms,
+            }
         })
     }
 }
@@ -236,7 +242,7 @@ fn take_readings(lab: &Lab, timescale: Timescale) -> ReadingDetails {
         windows: lab.series(),
         curve: lab.curve(),
         by_quorum: lab.by_quorum(),
-        by_quorum_since: lab.by_quorum_since(),
+        quorum_figures_start: lab.quorum_figures_start(),
         guarantees: guarantees.collect(),
         model_parameters: staleness::model_parameters(lab),
     }

@@ -132,7 +132,7 @@ impl Versions {
         choose_value: impl FnOnce(&Lineage) -> Option<String>,
     ) {
         session.complete_seek();
-        let lineage = lineage(session);
+        let lineage = selected_lineage(session);
         let merge = Merge {
             siblings: lineage.current.iter().map(|index| lineage.versions[*index].dot).collect(),
             value: choose_value(&lineage),
@@ -204,7 +204,7 @@ impl Feature for Versions {
         {
             return states::show(session, snapshot, &crdt_states);
         }
-        let mut frame = VersionsFrame::new(lineage(session));
+        let mut frame = VersionsFrame::new(selected_lineage(session));
         let can_user_act = !session.is_read_only()
             && !session.guide.is_in_control()
             && !session.guide.is_lesson_shown();
@@ -247,21 +247,21 @@ fn make_conflict(session: &mut Session) {
     session.process_due_events();
     // Keep the selected key, so that the selection does not move on to other operations.
     session.selection.hold();
-    let lineage = lineage(session);
+    let lineage = selected_lineage(session);
     let key = &lineage.key;
     let is_current_value = |value: &str| {
         lineage.current.iter().any(|index| lineage.versions[*index].value.as_deref() == Some(value))
     };
-    // The request form proposes values from a fixed sequence. `next_after` returns the successor of `value` in that
+    // The request form proposes values from a fixed sequence. `next_proposal` returns the successor of `value` in that
     // sequence. If the key already holds the successor, it returns the value after the successor.
-    let next_after = |value: &str| {
+    let next_proposal = |value: &str| {
         let next = proposed_after(value);
         if is_current_value(&next) { proposed_after(&next) } else { next }
     };
     let form_value = session.request_form().value;
     let ann_value =
-        if is_current_value(&form_value) { next_after(&form_value) } else { form_value };
-    let ben_value = next_after(&ann_value);
+        if is_current_value(&form_value) { next_proposal(&form_value) } else { form_value };
+    let ben_value = next_proposal(&ann_value);
     // A node has a `rank` if it is on the key's preference list.
     let replicas = lineage.holders.iter().filter(|holder| holder.rank.is_some() && holder.up);
     let replicas: Vec<NodeId> = replicas.map(|holder| holder.node).collect();
@@ -307,8 +307,8 @@ fn request_command(
     Command::Ask { person, operation, key: key.to_owned(), value, through: coordinator, ttl: None }
 }
 
-/// Returns the versions of the selected key. The result is empty if no key is selected.
-fn lineage(session: &Session) -> Lineage {
+/// Returns the lineage of the selected key. The lineage is empty if no key is selected.
+fn selected_lineage(session: &Session) -> Lineage {
     versions::lineage(
         session.lab(),
         session.selection.shown_key().unwrap_or_default(),

@@ -190,12 +190,13 @@ fn counter_cell(held: &HeldState, actor: Actor) -> Cell {
 /// empty.
 fn set_cell(held: &HeldState, adds: &[(&str, Dot)]) -> Cell {
     let State::Set(set) = &held.state else { return Cell::Unknown };
-    let first_index = set.adds().partition_point(|(member, _)| member.as_str() < adds[0].0);
-    let member_adds =
-        set.adds()[first_index..].iter().take_while(|(member, _)| member.as_str() == adds[0].0);
-    let member_dots: Vec<String> = member_adds.map(|(_, dot)| dot.to_string()).collect();
-    if !member_dots.is_empty() {
-        return Cell::Present(member_dots.join(" "));
+    let (member, _) = adds[0];
+    let first_index = set.adds().partition_point(|(other, _)| other.as_str() < member);
+    let held_adds =
+        set.adds()[first_index..].iter().take_while(|(other, _)| other.as_str() == member);
+    let held_dots: Vec<String> = held_adds.map(|(_, dot)| dot.to_string()).collect();
+    if !held_dots.is_empty() {
+        return Cell::Present(held_dots.join(" "));
     }
     adds.iter()
         .rfind(|(_, dot)| held.clock.contains(*dot))

@@ -45,8 +45,10 @@ struct Trees<'frame> {
 
 pub(super) fn draw(frame: &MerkleFrame, lab: &Lab, marks: &ValueMarks, size: Size) -> Scene {
     let mut scene = Scene::new(size);
-    let Some((exchange, compared_trees)) =
-        frame.exchange_frame.as_ref().and_then(|shown| Some((shown, shown.trees.as_ref()?)))
+    let Some((exchange, compared_trees)) = frame
+        .exchange_frame
+        .as_ref()
+        .and_then(|exchange| Some((exchange, exchange.trees.as_ref()?)))
     else {
         scene.path(Paint::Absent, triangle(size.centre().moved(0.0, -110.0), 300.0, 220.0));
         scene.describe(text!("No two nodes hold the same keys."));
@@ -96,7 +98,7 @@ impl Trees<'_> {
     }
 
     /// Returns the differing key to draw for a leaf: the selected key if the leaf has it, and otherwise the first key.
-    fn key_of(&self, leaf: TreeNode) -> Option<&DifferingKeyFrame> {
+    fn key_to_draw(&self, leaf: TreeNode) -> Option<&DifferingKeyFrame> {
         // `false` sorts before `true`, so the selected key is the minimum.
         self.keys_below(leaf).min_by_key(|key| Some(&key.key) != self.frame.selected_key.as_ref())
     }
@@ -174,7 +176,7 @@ impl Trees<'_> {
 
     fn draw_key(&self, scene: &mut Scene, marks: &ValueMarks, side: usize, leaf: &Placed) {
         let at = self.position(side, leaf.at).moved(0.0, KEY_OFFSET);
-        let Some(key) = self.key_of(leaf.node) else {
+        let Some(key) = self.key_to_draw(leaf.node) else {
             scene.try_text(Text::note(at, count!(leaf.node.key_counts[side], "# key", "# keys")));
             return;
         };
@@ -214,15 +216,14 @@ impl Trees<'_> {
         let exchange_id = self.exchange.summary.as_ref().map(|summary| summary.id);
         let flight = lab.in_flight().find(|flight| Some(flight.request) == exchange_id);
         let flight_state = flight.map(|flight| {
-            // The side that sent the message.
-            let sender = usize::from(flight.from != Endpoint::Node(ends[0]));
-            (flight.kind, sender, flight.progress(lab.now()))
+            let from_side = usize::from(flight.from != Endpoint::Node(ends[0]));
+            (flight.kind, from_side, flight.progress(lab.now()))
         });
         let mut is_message_drawn = false;
         for leaf in self.nodes.iter().filter(|placed| placed.below == Below::Keys) {
-            let Some(key) = self.key_of(leaf.node) else { continue };
-            let path_from = |sender: usize| {
-                let [from, to] = [sender, 1 - sender]
+            let Some(key) = self.key_to_draw(leaf.node) else { continue };
+            let path_from = |from_side: usize| {
+                let [from, to] = [from_side, 1 - from_side]
                     .map(|side| self.position(side, leaf.at).moved(0.0, KEY_OFFSET));
                 let inset = 26.0_f64.copysign(to.x - from.x);
                 MessagePath([
@@ -238,20 +239,20 @@ impl Trees<'_> {
                 scene.path(Paint::Strong, path.path());
                 scene.arrow_head(Paint::Strong, bend, to);
             }
-            if let Some((MessageKind::TreeVersions, sender, progress)) = flight_state
-                && !key.held_now[sender].is_empty()
+            if let Some((MessageKind::TreeVersions, from_side, progress)) = flight_state
+                && !key.held_now[from_side].is_empty()
                 && key.held_now[0] != key.held_now[1]
             {
-                let path = path_from(sender);
+                let path = path_from(from_side);
                 scene.path(Paint::Line, path.path());
-                scene.values(marks, &values(&key.held_now[sender]), path.at(progress), 27.0);
+                scene.values(marks, &values(&key.held_now[from_side]), path.at(progress), 27.0);
                 is_message_drawn = true;
             }
         }
-        if let Some((kind, sender, progress)) = flight_state.filter(|_| !is_message_drawn) {
+        if let Some((kind, from_side, progress)) = flight_state.filter(|_| !is_message_drawn) {
             // Any other message is drawn as an icon. It stays in the gap between the trees, so that it covers no hash.
             let max_offset = if scene.size.is_narrow() { 6.0 } else { 70.0 };
-            let x = (2.0 * progress - 1.0) * if sender == 0 { max_offset } else { -max_offset };
+            let x = (2.0 * progress - 1.0) * if from_side == 0 { max_offset } else { -max_offset };
             let at = Point::new(scene.size.width / 2.0 + x, self.deepest_y() + 34.0);
             let contents =
                 if kind == MessageKind::TreeVersions { Contents::Other } else { Contents::Hashes };
@@ -277,7 +278,8 @@ impl Trees<'_> {
             } else {
                 text!("Level {level}: {one} and {other} differ.")
             });
-            if let Some(key) = self.key_of(placed.node).filter(|_| placed.below == Below::Keys) {
+            if let Some(key) = self.key_to_draw(placed.node).filter(|_| placed.below == Below::Keys)
+            {
                 scene.describe(&text!(
                     "This leaf has the key {key}.",
                     key = format::short_key(&key.key)

@@ -1,4 +1,7 @@
-//! The columns: one for each step, placed so that no two marks overlap.
+//! The columns of the message diagram: one for each step, placed so that no two marks overlap.
+//!
+//! Each *participant* (a node or a client) has a horizontal *lane*. A *mark* is the symbol that a column draws. A
+//! *task* is a client's request or a background job.
 //!
 //! Each column lies a *stride* to the right of the previous one, and further if its mark would touch an earlier mark.
 //! To fit a narrow picture, the stride and the marks shrink. If that is not enough, steps are left out: first the
@@ -11,7 +14,7 @@ use ringside_sorted::sort_by_key;
 use super::lanes::Lanes;
 use crate::pictures::Point;
 
-/// The radii of marks, from the best to the smallest that has room for a symbol.
+/// The radii of marks, from the largest to the smallest that still has room for a symbol.
 const RADII: [f64; 4] = [18.0, 15.0, 13.0, MIN_RADIUS];
 const MIN_RADIUS: f64 = 11.0;
 const MIN_STRIDE: f64 = 6.0;
@@ -32,7 +35,9 @@ pub(super) enum Mark<'data> {
     /// A circle with the contents of a message, a hint or an outcome.
     Contents(&'data Contents),
     Lost,
+    /// A message that is still held, or still waits at its receiver.
     Stalled,
+    /// A request whose answer is hidden so that students can guess it.
     Hidden,
     Fault(&'data Fault),
 }
@@ -59,37 +64,37 @@ pub(super) struct Column<'data> {
 pub(super) struct Columns<'data> {
     pub(super) all: Vec<Column<'data>>,
     pub(super) radius: f64,
-    /// The duration from which a wait or a message's latency gets a label.
+    /// A wait or a message's latency gets a label if it is at least this long.
     pub(super) long_wait: Duration,
     /// The number of messages for which there is no room.
     pub(super) left_out_count: usize,
-    /// The steps before the first column for which there is no room.
+    /// The steps that precede the first column, and are left out for lack of room.
     pub(super) earlier_steps: Vec<&'data Step>,
 }
 
 impl<'data> Columns<'data> {
     /// Lays out as many steps as fit, including the step of the present moment.
     pub(super) fn fit(all_steps: &'data [Step], lanes: &Lanes, now: Instant) -> Self {
-        let long_wait = long_wait(all_steps);
+        let wait_threshold = long_wait_threshold(all_steps);
         let fits = |steps: &[&Step]| {
             steps.len() <= MAX_STEPS
-                && place(&mut columns(steps, lanes, long_wait), lanes, MIN_RADIUS, MIN_STRIDE)
+                && place(&mut columns(steps, lanes, wait_threshold), lanes, MIN_RADIUS, MIN_STRIDE)
         };
         let mut steps: Vec<&Step> = all_steps.iter().collect();
         let mut shown = 0..steps.len();
         if !fits(&steps) {
             steps.retain(|step| step.arrow().is_none_or(|arrow| !arrow.is_late_answer));
             // Cut the steps into parts from the end, so that the last part, with the outcome, is a full one.
-            let present = steps.partition_point(|step| step.at <= now).saturating_sub(1);
+            let present_index = steps.partition_point(|step| step.at <= now).saturating_sub(1);
             shown = steps.len()..steps.len();
-            while shown.start > present {
+            while shown.start > present_index {
                 let end = shown.start;
                 let starts: Vec<usize> = (end.saturating_sub(MAX_STEPS)..end - 1).collect();
                 let first_fitting = starts.partition_point(|start| !fits(&steps[*start..end]));
                 shown = starts.get(first_fitting).map_or(end - 1, |start| *start)..end;
             }
         }
-        let mut all = columns(&steps[shown.clone()], lanes, long_wait);
+        let mut all = columns(&steps[shown.clone()], lanes, wait_threshold);
         let radius = spread(&mut all, lanes);
         let message_count = all_steps.iter().filter_map(Step::arrow).count();
         let shown_count = steps[shown.clone()].iter().filter_map(|step| step.arrow()).count();
@@ -97,14 +102,15 @@ impl<'data> Columns<'data> {
         Self {
             all,
             radius,
-            long_wait,
+            long_wait: wait_threshold,
             left_out_count: message_count - shown_count,
             earlier_steps: steps,
         }
     }
 }
 
-fn long_wait(steps: &[Step]) -> Duration {
+/// Returns the duration from which a wait counts as long.
+fn long_wait_threshold(steps: &[Step]) -> Duration {
     let mut latencies: Vec<Duration> = steps.iter().filter_map(Step::latency).collect();
     sort_by_key(&mut latencies, |latency| *latency);
     let typical_us = latencies.get(latencies.len() / 2).map_or(0, |latency| latency.as_us());
@@ -112,7 +118,11 @@ fn long_wait(steps: &[Step]) -> Duration {
 }
 
 /// Returns the columns of some steps, without their x coordinates.
-fn columns<'data>(steps: &[&'data Step], lanes: &Lanes, long_wait: Duration) -> Vec<Column<'data>> {
+fn columns<'data>(
+    steps: &[&'data Step],
+    lanes: &Lanes,
+    wait_threshold: Duration,
+) -> Vec<Column<'data>> {
     // Each step is an event, and so is the sending of its message unless that precedes the first step.
     let mut events = Vec::new();
     for (index, step) in steps.iter().enumerate() {
@@ -137,13 +147,13 @@ fn columns<'data>(steps: &[&'data Step], lanes: &Lanes, long_wait: Duration) -> 
         };
         let Some(mut column) = column else { continue };
         // What a participant does at once in response to an arrival belongs to the column of that arrival.
-        let cause = columns
+        let cause_index = columns
             .iter()
             .rposition(|earlier| earlier.actor == column.actor && earlier.at == column.at);
         if sending.is_some() {
-            origins[index] = cause.or(Some(columns.len()));
+            origins[index] = cause_index.or(Some(columns.len()));
         }
-        match cause.map(|cause| &mut columns[cause]) {
+        match cause_index.map(|cause_index| &mut columns[cause_index]) {
             Some(_) if sending.is_some() => {}
             Some(cause) if column.is_outcome && cause.mark == column.mark => {
                 cause.is_outcome = true;
@@ -158,8 +168,8 @@ fn columns<'data>(steps: &[&'data Step], lanes: &Lanes, long_wait: Duration) -> 
             _ => {
                 let wait = columns.last().map(|previous| column.at.since(previous.at));
                 // A slow message has its own label.
-                let is_slow = sending.is_none() && step.latency() >= Some(long_wait);
-                column.long_wait = wait.filter(|wait| *wait >= long_wait && !is_slow);
+                let is_slow = sending.is_none() && step.latency() >= Some(wait_threshold);
+                column.long_wait = wait.filter(|wait| *wait >= wait_threshold && !is_slow);
                 column.origin = origins[index];
                 columns.push(column);
             }
@@ -210,6 +220,7 @@ impl<'data> Column<'data> {
             },
             StepKind::Message(arrow) => {
                 let receiver_y = lanes.y(arrow.to)?;
+                // The arrow of an undelivered message stops short of the receiver's lane.
                 let shortfall = (0.4 * lanes.spacing).copysign(receiver_y - lanes.y(arrow.from)?);
                 let is_lost = arrow.ending == MessageEnding::Lost;
                 Self::new(
@@ -249,17 +260,17 @@ fn spread(columns: &mut [Column<'_>], lanes: &Lanes) -> f64 {
         .into_iter()
         .find(|radius| *radius <= 0.3 * lanes.spacing && place(columns, lanes, *radius, *radius))
         .unwrap_or(MIN_RADIUS);
-    let mut fitting = MIN_STRIDE;
-    let mut too_wide = MAX_STRIDE;
-    while too_wide - fitting > 0.25 {
-        let stride = f64::midpoint(fitting, too_wide);
+    let mut fitting_stride = MIN_STRIDE;
+    let mut too_wide_stride = MAX_STRIDE;
+    while too_wide_stride - fitting_stride > 0.25 {
+        let stride = f64::midpoint(fitting_stride, too_wide_stride);
         if place(columns, lanes, radius, stride) {
-            fitting = stride;
+            fitting_stride = stride;
         } else {
-            too_wide = stride;
+            too_wide_stride = stride;
         }
     }
-    place(columns, lanes, radius, fitting);
+    place(columns, lanes, radius, fitting_stride);
     radius
 }
 

@@ -1,7 +1,10 @@
 //! The labels of operations, faults, long waits and unusual messages.
 //!
-//! Labels are placed in the order of their importance. Each takes the first of a few places that is free, and is left
-//! out if there is none. A label whose time has not come reserves its place.
+//! Labels are placed in the order of their importance. Each label tries a few places and takes the first free place, or
+//! is left out. A label is *due* once the run has reached its event. Until then, it only reserves its place.
+//!
+//! A *lane* is the horizontal line of a node or client. A *column* is one step of the run, drawn as a *mark* on a lane.
+//! If `frame.paging` is set, the diagram shows one *page* of the list "All messages".
 
 use ringside_lab::frame::OperationFrame;
 use ringside_lab::messages::{MessageEnding, StepKind};
@@ -67,28 +70,31 @@ impl Diagram<'_> {
     /// If a column is the arrival of an acknowledged write at a replica that had already answered the selected stale
     /// read, returns the time since that answer.
     pub(super) fn lateness(&self, column: &Column<'_>) -> Option<Duration> {
-        let data = &self.frame.sequence;
-        let read =
-            data.operation(self.frame.selected_request?).filter(|read| marks::is_stale(read))?;
+        let sequence = &self.frame.sequence;
+        let read = sequence
+            .operation(self.frame.selected_request?)
+            .filter(|read| marks::is_stale(read))?;
         let arrow = column.step.arrow().filter(|arrow| arrow.kind == MessageKind::Write)?;
-        let write = data.operation(arrow.request)?;
+        let write = sequence.operation(arrow.request)?;
         let is_missed = write.outcome.as_ref().is_some_and(|end| end.ok && end.at <= read.invoked)
             && read.outcome.as_ref()?.versions.iter().all(|version| version.value != write.value);
-        let has_voted = read.counted_votes.iter().any(|vote| Endpoint::Node(vote.node) == arrow.to);
-        let question = data.steps.iter().rfind(|step| {
+        let has_replica_answered =
+            read.counted_votes.iter().any(|vote| Endpoint::Node(vote.node) == arrow.to);
+        // This step delivers the read's request for data to the same replica.
+        let read_arrival = sequence.steps.iter().rfind(|step| {
             step.arrow().is_some_and(|other| {
                 (other.request, other.to, other.ending)
                     == (read.request, arrow.to, MessageEnding::Delivered)
                     && other.contents == Contents::Question
             })
         })?;
-        let is_late = matches!(column.mark, Mark::Contents(_)) && question.at < column.at;
-        (is_missed && has_voted && is_late).then(|| column.at.since(question.at))
+        let is_late = matches!(column.mark, Mark::Contents(_)) && read_arrival.at < column.at;
+        (is_missed && has_replica_answered && is_late).then(|| column.at.since(read_arrival.at))
     }
 }
 
 impl Labels<'_, '_> {
-    /// Reserves the first free area of a label's size near `x`, in one of some rows. Returns the area's centre.
+    /// Reserves the first free area of a label's size near `x`, at a height in `rows`. Returns the area's centre.
     fn reserve(&mut self, label: &Text, x: f64, rows: &[f64], shifts: &[f64]) -> Option<Point> {
         let width = label.area().width + 10.0;
         let height = label.area().height + 2.0;
@@ -163,12 +169,13 @@ impl Labels<'_, '_> {
         }
     }
 
-    /// Labels an operation beside its client's lane, in a whole clause if there is room for it.
+    /// Labels an operation beside its client's lane, with the long wording if there is room for it.
     fn label_operation(&mut self, operation: &OperationFrame) {
         let Diagram { frame, lanes, columns, now, .. } = self.diagram;
-        let own = || columns.all.iter().filter(|column| column.task() == Some(operation.request));
-        let begin = own().find(|column| matches!(column.step.kind, StepKind::Begin(_)));
-        let end = own().find(|column| column.is_outcome);
+        let own_columns =
+            || columns.all.iter().filter(|column| column.task() == Some(operation.request));
+        let begin = own_columns().find(|column| matches!(column.step.kind, StepKind::Begin(_)));
+        let end = own_columns().find(|column| column.is_outcome);
         let (Some(first), Some(last)) = (begin.or(end), end.or(begin)) else { return };
         // A page has no room for many labels, and may end before the operation does.
         let is_over = (end.is_some() || frame.paging.is_none())
@@ -202,18 +209,21 @@ impl Labels<'_, '_> {
     /// Labels a column if its mark alone does not tell what happens.
     fn label_column(&mut self, column: &Column<'_>, earlier: &[Column<'_>]) {
         let diagram = self.diagram;
-        let latency = column.step.latency().filter(|latency| *latency >= diagram.columns.long_wait);
+        let long_latency =
+            column.step.latency().filter(|latency| *latency >= diagram.columns.long_wait);
         let kind = column.step.arrow().map(|arrow| arrow.kind);
         // Nodes that talk back and forth, as in a Merkle exchange, need only one label.
-        let name = kind.and_then(words::kind_label).filter(|name| {
+        let kind_label = kind.and_then(words::kind_label).filter(|kind_label| {
             let is_repeat = |other: &Column<'_>| {
-                let other_name = other.step.arrow().and_then(|arrow| words::kind_label(arrow.kind));
+                let other_label =
+                    other.step.arrow().and_then(|arrow| words::kind_label(arrow.kind));
                 other.task() == column.task()
                     && other.mark != Mark::Start
-                    && other_name == Some(*name)
+                    && other_label == Some(*kind_label)
             };
             kind == Some(MessageKind::Repair) || !earlier.iter().any(is_repeat)
         });
+        // An awaited column is the arrival of a write that the selected read has missed, and that is still in flight.
         let is_awaited = diagram.is_awaited(column);
         let label = match (column.mark, &column.step.kind) {
             (Mark::Start | Mark::Fault(_), _) => return,
@@ -226,8 +236,8 @@ impl Labels<'_, '_> {
             _ if let Some(lateness) = diagram.lateness(column) => {
                 text!("{time} too late", time = format::measured_duration(lateness))
             }
-            _ if let Some(name) = name => name.to_owned(),
-            _ if let Some(latency) = latency => {
+            _ if let Some(kind_label) = kind_label => kind_label.to_owned(),
+            _ if let Some(latency) = long_latency => {
                 text!("took {time}", time = format::measured_duration(latency))
             }
             _ => return,

@@ -1,4 +1,6 @@
-//! The lanes: who gets one, in which order, and at which height.
+//! The lanes of the message diagram: who gets a lane, in which order, and at which y coordinate.
+//!
+//! The diagram shows either a few operations or, if `frame.paging` is set, one *page* of the list "All messages".
 
 use ringside_lab::messages::{Fault, MessagesData, Step, StepKind};
 use ringside_lab::{ClientId, Endpoint, NodeId, Operation, Person};
@@ -43,21 +45,21 @@ pub(super) struct Lanes {
 impl Lanes {
     pub(super) fn new(frame: &MessagesFrame, size: Size, right: f64) -> Self {
         let room = (size.height - 2.0 * MARGIN).max(2.0 * MIN_SPACING);
-        let rows = rows(frame, (room / MIN_SPACING) as usize + 1);
-        let gap_count = (rows.len() - 1) as f64;
+        let endpoints_by_lane = group_into_lanes(frame, (room / MIN_SPACING) as usize + 1);
+        let gap_count = (endpoints_by_lane.len() - 1) as f64;
         let spacing = (room / gap_count.max(1.0)).min(MAX_SPACING);
         let top = (size.height - spacing * gap_count) / 2.0;
-        let lanes = rows.into_iter().enumerate().map(|(row, endpoints)| Lane {
+        let lanes = endpoints_by_lane.into_iter().enumerate().map(|(index, endpoints)| Lane {
             name: TextStyle::Word.fit(&name(frame, &endpoints), MAX_NAME_WIDTH),
             endpoints,
-            y: top + spacing * row as f64,
+            y: top + spacing * index as f64,
         });
         let all: Vec<Lane> = lanes.collect();
         let name_widths = all.iter().map(|lane| TextStyle::Word.width(&lane.name));
         Self { left: name_widths.fold(30.0, f64::max) + 8.0, right, spacing, all }
     }
 
-    /// Returns the height of an endpoint's lane, or `None` if it has no lane.
+    /// Returns the y coordinate of an endpoint's lane, or `None` if it has no lane.
     pub(super) fn y(&self, endpoint: Endpoint) -> Option<f64> {
         self.all.iter().find(|lane| lane.endpoints.contains(&endpoint)).map(|lane| lane.y)
     }
@@ -79,36 +81,38 @@ impl Lanes {
 
 /// Lists the endpoints of each lane. There is at least one lane, and there are at most `max_count`, which must be three
 /// or more.
-fn rows(frame: &MessagesFrame, max_count: usize) -> Vec<Vec<Endpoint>> {
+fn group_into_lanes(frame: &MessagesFrame, max_count: usize) -> Vec<Vec<Endpoint>> {
     let (mut clients, nodes) = participants(frame);
     if clients.is_empty() && frame.paging.is_none() {
         clients.push(ClientId::USER);
     }
-    // People keep their lanes from one page or one line of an example to the next.
-    if frame.paging.is_some() || frame.holdings.is_some() {
+    // Sort the named clients, so that they keep their lanes from one page to the next, and from one line of a script
+    // that the user has typed to the next.
+    let is_typed_script = frame.holdings.is_some();
+    if frame.paging.is_some() || is_typed_script {
         sort_by_key(&mut clients, |client| client.person());
     }
-    let mut client_rows: Vec<Vec<Endpoint>> = Vec::new();
+    let mut client_lanes: Vec<Vec<Endpoint>> = Vec::new();
     for client in clients {
         // On a page, the clients without names come first, and share one lane.
-        match client_rows.last_mut() {
-            Some(row) if frame.paging.is_some() && client.person().is_none() => {
-                row.push(Endpoint::Client(client));
+        match client_lanes.last_mut() {
+            Some(lane) if frame.paging.is_some() && client.person().is_none() => {
+                lane.push(Endpoint::Client(client));
             }
-            _ => client_rows.push(vec![Endpoint::Client(client)]),
+            _ => client_lanes.push(vec![Endpoint::Client(client)]),
         }
     }
-    let mut node_rows: Vec<Vec<Endpoint>> =
+    let mut node_lanes: Vec<Vec<Endpoint>> =
         nodes.into_iter().map(|node| vec![Endpoint::Node(node)]).collect();
-    while client_rows.len() + node_rows.len() > max_count {
+    while client_lanes.len() + node_lanes.len() > max_count {
         let longer =
-            if node_rows.len() > client_rows.len() { &mut node_rows } else { &mut client_rows };
+            if node_lanes.len() > client_lanes.len() { &mut node_lanes } else { &mut client_lanes };
         let shared = longer.split_off(longer.len() - 2).concat();
         longer.push(shared);
     }
-    let other_clients = client_rows.split_off(client_rows.len().min(1));
-    let rows = [client_rows, node_rows, other_clients].concat();
-    if rows.is_empty() { vec![vec![Endpoint::Client(ClientId::USER)]] } else { rows }
+    let other_clients = client_lanes.split_off(client_lanes.len().min(1));
+    let lanes = [client_lanes, node_lanes, other_clients].concat();
+    if lanes.is_empty() { vec![vec![Endpoint::Client(ClientId::USER)]] } else { lanes }
 }
 
 /// Lists the clients in the order in which they appear, and the nodes in the order of their lanes.
@@ -124,7 +128,7 @@ fn participants(frame: &MessagesFrame) -> (Vec<ClientId>, Vec<NodeId>) {
             StepKind::Hint { holder, target, .. } => {
                 endpoints.extend([*holder, Endpoint::Node(*target)]);
             }
-            // Beside a few operations, the faults of nodes that take no part would only distract.
+            // A fault gives its node a lane only on a page. In a diagram of a few operations, that lane would distract.
             StepKind::Fault(fault) if frame.paging.is_some() => {
                 endpoints.extend(fault.node().map(|node| Endpoint::Node(node).shown()));
             }
@@ -143,10 +147,10 @@ fn participants(frame: &MessagesFrame) -> (Vec<ClientId>, Vec<NodeId>) {
     let mut nodes: Vec<NodeId> = nodes.into_iter().collect();
     // Keep the nodes of a side together, so that one line can divide the sides.
     if let Some(sides) = last_sides(data) {
-        let in_order = nodes.clone();
+        let nodes_by_id = nodes.clone();
         let side_of = |node: &NodeId| sides.iter().position(|side| side.contains(node));
         sort_by_key(&mut nodes, |node| {
-            in_order.iter().position(|other| side_of(other) == side_of(node))
+            nodes_by_id.iter().position(|other| side_of(other) == side_of(node))
         });
     }
     (clients, nodes)

@@ -1,4 +1,4 @@
-//! The wording of the picture's labels, and of its description.
+//! The wording of the labels in the Messages view, and of the picture's description.
 
 use ringside_lab::frame::{OperationFrame, OutcomeFrame};
 use ringside_lab::messages::{Arrow, Fault, MessageEnding, MessagesData, Step, StepKind};
@@ -102,7 +102,7 @@ pub(super) fn kind_label(kind: MessageKind) -> Option<&'static str> {
     }
 }
 
-/// Returns the label of the stretch that begins with a fault.
+/// Returns the label of the period during which a fault lasts.
 pub(super) fn fault_label(fault: &Fault) -> String {
     match fault {
         Fault::Partition(sides) if sides.is_empty() => text!("cut links").to_owned(),

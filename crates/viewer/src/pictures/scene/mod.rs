@@ -82,7 +82,7 @@ pub struct Scene {
     pub ring: Option<InnerRing>,
     /// Whether the picture changes continuously with time, so that it has to be rebuilt in every animation frame.
     pub is_animated: bool,
-    /// The areas that optional texts must not overlap.
+    /// The areas that optional items must not overlap.
     reserved_areas: Vec<Rect>,
 }
 
@@ -259,7 +259,7 @@ impl Scene {
         has_room
     }
 
-    /// Keeps optional texts out of an area.
+    /// Keeps optional items out of an area.
     pub(crate) fn reserve(&mut self, area: Rect) {
         let area = area.moved(self.current_group().origin);
         self.reserved_areas.push(area);

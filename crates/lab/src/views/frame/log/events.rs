@@ -20,7 +20,7 @@ pub(crate) fn describe(node: NodeId, event: &Event) -> Option<(Tone, String)> {
         .or_else(|| describe_background(node, event))
 }
 
-/// Describes the main steps of an operation: coordinating it, storing a write, counting answers, and read repair.
+/// Describes the main steps of an operation: coordinating it, storing a write, counting votes, and read repair.
 /// Returns `None` for any other event.
 fn describe_main_step(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     Some(match event {
@@ -54,15 +54,18 @@ fn describe_main_step(node: NodeId, event: &Event) -> Option<(Tone, String)> {
             (Tone::Step, text!("{node} does not need the answer from {from}"))
         }
         Event::Acknowledged { from, have, needed, .. } => {
-            let whose = voter_name(node, *from);
+            let voter = name_or_own_vote(node, *from);
             let votes = describe_vote_count(*have, *needed);
-            (Tone::Step, text!("{node} counts {whose}{votes}"))
+            (Tone::Step, text!("{node} counts {whose}{votes}", whose = voter))
         }
         Event::Answered { from, have, needed, siblings, .. } => {
-            let whose = voter_name(node, *from);
+            let voter = name_or_own_vote(node, *from);
             let read_value = read_result(siblings);
             let votes = describe_vote_count(*have, *needed);
-            (Tone::Step, text!("{node} counts {whose} ({what}){votes}", what = read_value))
+            (
+                Tone::Step,
+                text!("{node} counts {whose} ({what}){votes}", whose = voter, what = read_value),
+            )
         }
         Event::Ignored { from, .. } => {
             (Tone::Step, text!("{node} hears from {from}, but the operation has ended"))
@@ -130,8 +133,9 @@ fn describe_extra_step(node: NodeId, event: &Event) -> Option<(Tone, String)> {
             (Tone::Step, text!("{node} has read a quorum, and writes at the higher rank {rank}"))
         }
         Event::WritingBack { asked, needed, .. } => {
-            let receivers =
-                joined(&asked.iter().map(|replica| voter_name(node, *replica)).collect::<Vec<_>>());
+            let receivers = joined(
+                &asked.iter().map(|replica| name_or_own_vote(node, *replica)).collect::<Vec<_>>(),
+            );
             let text = text!(
                 "{node} writes the value back to {to} before it replies: {needed} must hold it",
                 to = receivers
@@ -323,9 +327,9 @@ fn describe_stream(node: NodeId, event: &Event) -> Option<(Tone, String)> {
     Some((Tone::Background, text))
 }
 
-/// Names the replica that has voted, from the coordinator's point of view.
-fn voter_name(coordinator: NodeId, from: NodeId) -> String {
-    if coordinator == from { text!("its own vote").to_owned() } else { from.to_string() }
+/// Returns the name of a replica, or "its own vote" if the replica is the coordinator.
+fn name_or_own_vote(coordinator: NodeId, replica: NodeId) -> String {
+    if coordinator == replica { text!("its own vote").to_owned() } else { replica.to_string() }
 }
 
 /// Describes the vote count, as the end of a log line: `: 1 of 2 needed`. A vote beyond the needed number is described

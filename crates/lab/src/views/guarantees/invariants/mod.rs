@@ -196,12 +196,12 @@ impl InvariantStatus {
             Finding::Broken(violation) => {
                 text!("First broken at {at}. {why}", at = moment(violation.at), why = violation.why)
             }
-            Finding::Differs { key_count: keys, key } => {
+            Finding::Differs { key_count, key } => {
                 let key = client_text(key);
-                match keys {
+                match key_count {
                     1 => text!("The replicas of {key} differ now."),
-                    keys => count!(
-                        keys - 1,
+                    _ => count!(
+                        key_count - 1,
                         "The replicas of {key} and # other key differ now.",
                         "The replicas of {key} and # other keys differ now."
                     ),

@@ -56,8 +56,8 @@ pub(super) fn why_not_guaranteed(
                 )
                 .to_owned()
             };
-            let register_reason = (!settings.quorum.register).then(not_a_register);
-            register_reason
+            let non_register_reason = (!settings.quorum.register).then(not_a_register);
+            non_register_reason
                 .or_else(|| why_not_guaranteed(lab, Invariant::MonotonicReads, guarantee))
         }
     }
@@ -183,7 +183,7 @@ fn why_reads_are_not_monotonic(lab: &Lab) -> Option<String> {
     // With blocking read repair, a read replies only after updating the replicas that it asked. The next read is
     // sure to ask one of those replicas only if every two read quorums overlap.
     let has_blocking_repair =
-        settings.read_repair == ReadRepair::Blocking && reads_overlap(lab, quorum);
+        settings.read_repair == ReadRepair::Blocking && read_quorums_overlap(lab, quorum);
     let reason = if !settings.quorum.register && !has_blocking_repair && !reads_all_replicas(quorum)
     {
         text!("One read can see a write that is still in progress, and the next read can miss it.")
@@ -213,7 +213,7 @@ fn has_moved_keys(lab: &Lab) -> bool {
 }
 
 /// Whether every two read quorums share a replica.
-fn reads_overlap(lab: &Lab, quorum: Quorum) -> bool {
+fn read_quorums_overlap(lab: &Lab, quorum: Quorum) -> bool {
     // A placement assigns replicas to data centres. Without a placement, a read quorum is any R replicas.
     let Some(placement) = lab.run.cluster.placement() else {
         return 2 * quorum.r() > quorum.n();
