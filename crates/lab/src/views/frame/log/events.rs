@@ -54,17 +54,17 @@ fn describe_main_step(node: NodeId, event: &Event) -> Option<(Tone, String)> {
             (Tone::Step, text!("{node} does not need the answer from {from}"))
         }
         Event::Acknowledged { from, have, needed, .. } => {
-            let voter = name_or_own_vote(node, *from);
+            let sender = name_or_own_vote(node, *from);
             let votes = describe_vote_count(*have, *needed);
-            (Tone::Step, text!("{node} counts {whose}{votes}", whose = voter))
+            (Tone::Step, text!("{node} counts {whose}{votes}", whose = sender))
         }
         Event::Answered { from, have, needed, siblings, .. } => {
-            let voter = name_or_own_vote(node, *from);
+            let sender = name_or_own_vote(node, *from);
             let read_value = read_result(siblings);
             let votes = describe_vote_count(*have, *needed);
             (
                 Tone::Step,
-                text!("{node} counts {whose} ({what}){votes}", whose = voter, what = read_value),
+                text!("{node} counts {whose} ({what}){votes}", whose = sender, what = read_value),
             )
         }
         Event::Ignored { from, .. } => {
