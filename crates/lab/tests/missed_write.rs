@@ -6,6 +6,7 @@ use ringside_lab::explain::explain;
 use ringside_lab::frame::{Frame, OperationFrame};
 use ringside_lab::messages::related_operations;
 use ringside_lab::ring::{Narration, ring_frame};
+use ringside_lab::timeline::Timeline;
 use ringside_lab::{Anomaly, Focus, Instant, Lab, RequestId, Scenario};
 use serde_json::{Value as Json, json};
 
@@ -80,20 +81,24 @@ fn word_after(text: &str, prefix: &str) -> Option<String> {
 
 /// Returns the value of the missed write according to each place that names it.
 fn named_values(
-    lab: &Lab,
+    timeline: &mut Timeline,
     read: RequestId,
     answer: &Answer,
 ) -> Vec<(&'static str, Option<String>)> {
+    let related = related_operations(timeline.lab(), &operation(timeline.lab(), read));
+    let diagram = timeline.messages(&related);
+    let labelled = diagram.missed_writes.iter().find(|missed| missed.read == read);
+    let lab = timeline.lab();
     let ring = ring_frame(lab, &frame(lab, read), Narration::WithoutRepairs);
     let missed = ring.answer.expect("the read is selected").missed;
     let why = explain(lab, read).expect("the journal reaches back");
-    let related = related_operations(lab, &operation(lab, read));
     vec![
         ("the ring", missed.into_iter().flatten().next()),
         ("Why?", word_after(&why.reasons[0], " stored ")),
         ("the details of Why?", word_after(&why.details.join(" "), "It missed ")),
         ("the typed example", word_after(&answer.reason, "write of ")),
         ("Messages", related.get(1).and_then(|write| operation(lab, *write).value)),
+        ("the label in Messages", labelled.and_then(|missed| operation(lab, missed.write).value)),
     ]
 }
 
@@ -111,12 +116,14 @@ proptest! {
         let has_ended = recorder.advance(&mut lab, Instant::from_us(5_000_000), u64::MAX, &mut |_| {});
         prop_assert!(has_ended);
         let mut stale_reads = 0;
-        for answer in recorder.answers(&lab) {
+        let answers = recorder.answers(&lab);
+        let mut timeline = Timeline::new(lab);
+        for answer in answers {
             let request = answer.request_result().expect("nothing is shown").request;
-            let anomalies = operation(&lab, request).anomalies;
+            let anomalies = operation(timeline.lab(), request).anomalies;
             if anomalies.iter().any(|anomaly| matches!(anomaly, Anomaly::Stale { .. })) {
                 stale_reads += 1;
-                let named = named_values(&lab, request, &answer);
+                let named = named_values(&mut timeline, request, &answer);
                 let agree = named.iter().all(|(_, value)| value.is_some() && *value == named[0].1);
                 prop_assert!(agree, "{named:?}");
             }

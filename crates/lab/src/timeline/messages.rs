@@ -101,6 +101,7 @@ impl Timeline {
         let furthest = ahead.as_ref().unwrap_or(self.lab());
         let last_step = data.steps.last().map_or(0, |step| step.entry_number);
         data.add_anomalies(furthest);
+        data.add_missed_writes(furthest);
         data.add_faults(furthest, start..last_step.max(least_end));
         data
     }

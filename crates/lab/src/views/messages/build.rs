@@ -5,7 +5,8 @@ use ringside_sim::{Contents, Endpoint, Entry, EntryKind, Envelope, MessageKind, 
 use ringside_sorted::sort_by_key;
 use ringside_store::{Event, NodeId, Operation, Response};
 
-use super::{Arrow, MessageEnding, MessagesData, Step, StepKind};
+use super::{Arrow, MessageEnding, MessagesData, MissedWrite, Step, StepKind};
+use crate::analysis::OperationAnalysis;
 use crate::lab::Lab;
 use crate::views::frame::operation_frame;
 
@@ -29,6 +30,19 @@ impl MessagesData {
     pub(crate) fn add_anomalies(&mut self, lab: &Lab) {
         for operation in &mut self.operations {
             operation.anomalies = lab.checker.anomalies.for_request(operation.request).to_vec();
+        }
+    }
+
+    /// Adds the write that each stale read has missed.
+    pub(crate) fn add_missed_writes(&mut self, lab: &Lab) {
+        for read in &self.operations {
+            if let Some(analysis) = OperationAnalysis::of(lab, read.request, read.voters())
+                && analysis.is_stale()
+                && let Some(missed) = analysis.missed_write()
+            {
+                let write = missed.record.request;
+                self.missed_writes.push(MissedWrite { read: read.request, write });
+            }
         }
     }
 }

@@ -24,6 +24,8 @@ pub use related::related_operations;
 pub struct MessagesData {
     /// The operations as they will end, in the order of their beginnings.
     pub operations: Vec<OperationFrame>,
+    /// The writes that the stale reads among the operations have missed.
+    pub missed_writes: Vec<MissedWrite>,
     /// The faults that began before the first step, and still last then.
     pub earlier_faults: Vec<Fault>,
     /// The steps, oldest first.
@@ -40,6 +42,15 @@ impl MessagesData {
     pub fn operation(&self, request: RequestId) -> Option<&OperationFrame> {
         self.operations.iter().find(|operation| operation.request == request)
     }
+}
+
+/// A stale read, and the acknowledged write that it missed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct MissedWrite {
+    /// The stale read.
+    pub read: RequestId,
+    /// The write, which is the one that the caption and "Why?" name.
+    pub write: RequestId,
 }
 
 /// An event that the view draws.

@@ -7,7 +7,7 @@
 //! If `frame.paging` is set, the diagram shows one *page* of the list "All messages".
 
 use ringside_lab::frame::OperationFrame;
-use ringside_lab::messages::{MessageEnding, StepKind};
+use ringside_lab::messages::{MessageEnding, MissedWrite, StepKind};
 use ringside_lab::{ClientId, Contents, Duration, Endpoint, MessageKind};
 use ringside_language::{count, text};
 use ringside_sorted::sort_by_key;
@@ -67,17 +67,15 @@ pub(super) fn draw(scene: &mut Scene, diagram: &Diagram<'_>, partitions: &[Span<
 }
 
 impl Diagram<'_> {
-    /// If a column is the arrival of an acknowledged write at a replica that had already answered the selected stale
-    /// read, returns the time since that answer.
+    /// If a column is the arrival of the write that the selected read has missed, at a replica that had already
+    /// answered that read, returns the time since that answer.
     pub(super) fn lateness(&self, column: &Column<'_>) -> Option<Duration> {
         let sequence = &self.frame.sequence;
-        let read = sequence
-            .operation(self.frame.selected_request?)
-            .filter(|read| marks::is_stale(read))?;
+        let read = sequence.operation(self.frame.selected_request?)?;
         let arrow = column.step.arrow().filter(|arrow| arrow.kind == MessageKind::Write)?;
-        let write = sequence.operation(arrow.request)?;
-        let is_missed = write.outcome.as_ref().is_some_and(|end| end.ok && end.at <= read.invoked)
-            && read.outcome.as_ref()?.versions.iter().all(|version| version.value != write.value);
+        let is_missed = sequence
+            .missed_writes
+            .contains(&MissedWrite { read: read.request, write: arrow.request });
         let has_replica_answered =
             read.counted_votes.iter().any(|vote| Endpoint::Node(vote.node) == arrow.to);
         // This step delivers the read's request for data to the same replica.
