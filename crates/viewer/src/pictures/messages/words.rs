@@ -65,10 +65,10 @@ pub(super) fn short_label(operation: &OperationFrame, is_over: bool) -> String {
 /// Returns the label of an operation among operations on other keys: `write k3`.
 pub(super) fn label_with_key(operation: &OperationFrame, is_over: bool) -> String {
     let key = TextStyle::Word.fit(&operation.key, MAX_VALUE_WIDTH);
-    let action = if operation.operation == Operation::Get {
-        text!("read {key}")
-    } else {
-        text!("write {key}")
+    let action = match operation.operation {
+        Operation::Get => text!("read {key}"),
+        Operation::Delete => text!("delete {key}"),
+        _ => text!("write {key}"),
     };
     match operation.outcome.as_ref().filter(|_| is_over) {
         Some(outcome) if !outcome.ok => text!("{action}: failed"),
