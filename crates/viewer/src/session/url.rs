@@ -163,18 +163,25 @@ impl Session {
         self.url_state.fragment.is_none() && self.is_untouched_demo()
     }
 
-    /// Whether the URL has to be written again. A change of the position in time counts only while the run is paused,
-    /// so that the URL is not rewritten constantly during playback.
+    /// Whether the URL has to be written again. The position in time, and a selection that moves with the run, count
+    /// only while the run is paused, so that the URL is not rewritten constantly during playback.
     pub(crate) fn is_url_outdated(&self) -> bool {
         // The second window only mirrors the first, so it saves nothing.
         if self.matches_empty_url() || self.embedding() == Some(Embedding::SecondWindow) {
             return false;
         }
-        let Some((view_params, furthest)) = &self.url_state.saved else { return true };
-        let has_moved = view_params.position != Some(self.run.position())
-            || *furthest != self.run.timeline.furthest();
-        *view_params != ViewParams { position: view_params.position, ..self.view_params() }
-            || (has_moved && self.playback.is_paused())
+        let Some((saved, furthest)) = &self.url_state.saved else { return true };
+        let mut current = ViewParams { position: saved.position, ..self.view_params() };
+        if self.playback.is_paused() {
+            return *saved != current
+                || saved.position != Some(self.run.position())
+                || *furthest != self.run.timeline.furthest();
+        }
+        if self.selection_follows_run() {
+            current.operation = saved.operation;
+            current.key.clone_from(&saved.key);
+        }
+        *saved != current
     }
 
     /// Starts the timer that saves the URL, if the URL is outdated.

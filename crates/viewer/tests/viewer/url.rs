@@ -65,6 +65,22 @@ fn a_reload_while_time_runs_loses_nothing_and_neither_does_one_in_the_past() {
 }
 
 #[test]
+fn following_a_playing_run_does_not_rewrite_the_url() {
+    let mut tab = Tab::scenario("healthy");
+    tab.set_speed("1");
+    tab.play();
+    tab.wait_ms(1_000);
+    let fragment = tab.fragment();
+    let followed = tab.operation().request;
+    tab.wait_ms(7_000);
+    assert_ne!(tab.operation().request, followed);
+    assert_eq!(tab.fragment(), fragment);
+    tab.pause();
+    tab.wait_ms(800);
+    assert_eq!(Browser::default().open(&tab.fragment()).moment(), tab.moment());
+}
+
+#[test]
 fn a_long_link_is_replayed_over_several_frames() {
     let mut tab = Tab::scenario("healthy");
     tab.set_speed("100");
