@@ -1,50 +1,49 @@
-//! The rate of snapshots of the run for the view.
+//! Decides how often the view gets a new snapshot of the run.
 
-/// The shortest time between two snapshots.
-const SHORTEST_MS: f64 = 100.0;
+/// The minimum time between two snapshots, in milliseconds.
+const MIN_INTERVAL_MS: f64 = 100.0;
 
-/// The shortest time between two snapshots while the run is too fast for single messages: time to read a number.
-const HURRIED_MS: f64 = 400.0;
+/// The maximum time between two snapshots, in milliseconds. It applies while the run is too fast to follow single
+/// messages, and leaves the user time to read a number.
+const MAX_INTERVAL_MS: f64 = 500.0;
 
-/// The number of new journal entries from which snapshots come at the longest interval: more would be
-/// unreadable, and rendering them would take the time that the dots need.
+/// With more new journal entries than this, snapshots come at the maximum interval. Faster updates would be
+/// unreadable, and rendering them would take the time that the moving messages need.
 const MANY_ENTRIES: u64 = 300;
 
-/// The longest time between two snapshots.
-const LONGEST_MS: f64 = 500.0;
+/// The minimum number of frames between two snapshots.
+const FRAMES_PER_SNAPSHOT: f64 = 6.0;
 
-/// Frames per snapshot: six, at sixty frames a second.
-const FRAMES: f64 = 6.0;
-
-/// Decides which frames bring a snapshot: at most ten a second, and fewer if much happens or frames are slow,
-/// so that drawing panels does not keep a slow machine from moving the dots.
+/// Decides which frames build a snapshot: at most ten a second, and fewer if much happens or frames are slow. Drawing
+/// the panels then does not keep a slow machine from moving the messages.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct SnapshotRate {
-    /// The time of the last frame, in milliseconds like all times here.
-    last_frame: f64,
-    last_snapshot: f64,
+    last_frame_at_ms: f64,
+    last_snapshot_at_ms: f64,
     /// The number of journal entries at the last snapshot.
-    last_written: u64,
-    /// The running mean of the time between frames.
-    stride: f64,
+    last_entry_count: u64,
+    /// The moving average of the time between two frames.
+    average_frame_ms: f64,
 }
 
 impl SnapshotRate {
-    /// Whether a frame at `now_ms`, with `written` journal entries so far, is to bring a snapshot.
-    pub(crate) fn is_due(&mut self, now_ms: f64, written: u64, is_hurried: bool) -> bool {
-        let gap = (now_ms - self.last_frame).clamp(0.0, LONGEST_MS);
-        self.last_frame = now_ms;
-        self.stride += (gap - self.stride) * 0.1;
-        let crowded = written.abs_diff(self.last_written) > MANY_ENTRIES;
-        let usual = if is_hurried { HURRIED_MS } else { SHORTEST_MS };
-        let shortest = if crowded { LONGEST_MS } else { usual };
-        let interval = (self.stride * FRAMES).clamp(shortest, LONGEST_MS);
-        let due = now_ms - self.last_snapshot >= interval;
-        if due {
-            self.last_snapshot = now_ms;
-            self.last_written = written;
+    /// Whether the frame at `now_ms` should build a snapshot, given the number of journal entries so far.
+    pub(crate) fn is_due(&mut self, now_ms: f64, entry_count: u64, is_too_fast: bool) -> bool {
+        let frame_ms = (now_ms - self.last_frame_at_ms).clamp(0.0, MAX_INTERVAL_MS);
+        self.last_frame_at_ms = now_ms;
+        self.average_frame_ms += (frame_ms - self.average_frame_ms) * 0.1;
+        let is_crowded = entry_count.abs_diff(self.last_entry_count) > MANY_ENTRIES;
+        let interval_ms = if is_too_fast || is_crowded {
+            MAX_INTERVAL_MS
+        } else {
+            (self.average_frame_ms * FRAMES_PER_SNAPSHOT).clamp(MIN_INTERVAL_MS, MAX_INTERVAL_MS)
+        };
+        let is_due = now_ms - self.last_snapshot_at_ms >= interval_ms;
+        if is_due {
+            self.last_snapshot_at_ms = now_ms;
+            self.last_entry_count = entry_count;
         }
-        due
+        is_due
     }
 }
 
@@ -54,10 +53,10 @@ mod tests {
 
     /// Counts the snapshots in ten seconds of frames of `frame_ms`, with `entries` new journal entries each.
     fn snapshots(frame_ms: f64, entries: u64) -> usize {
-        let mut rhythm = SnapshotRate::default();
+        let mut rate = SnapshotRate::default();
         let frames = (10_000.0 / frame_ms) as u32;
         let is_due = |frame: &u32| {
-            rhythm.is_due(f64::from(*frame) * frame_ms, u64::from(*frame) * entries, false)
+            rate.is_due(f64::from(*frame) * frame_ms, u64::from(*frame) * entries, false)
         };
         (1..=frames).filter(is_due).count()
     }
