@@ -89,7 +89,7 @@ pub(crate) struct Row {
 }
 
 impl Row {
-    /// Whether the row's keys work anywhere in the app without Ctrl or Alt. The user can switch such shortcuts off.
+    /// Whether the row has single-key shortcuts: app-wide keys that need no Ctrl or Alt. The user can switch them off.
     pub(crate) const fn is_single_key(&self) -> bool {
         matches!(self.bindings, Bindings::Global(_) | Bindings::Stage(_))
     }

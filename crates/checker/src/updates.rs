@@ -20,7 +20,7 @@
 //! for (read, value) in reads.into_iter().zip(["2, by Ann", "2, by Ben"]) {
 //!     let process = history.get(read).unwrap().process;
 //!     let write = history.invoke(process, "likes", Call::Write(value));
-//!     history.modifies(write, read);
+//!     history.modifies(write, read); // Links the two as one update.
 //!     history.ok(write);
 //! }
 //! let last = history.invoke(0, "likes", Call::Read(None));
@@ -42,7 +42,7 @@ use crate::{Completion, History, Operation, OperationId};
 /// The result of checking the read-modify-writes of a history, which are called updates here.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UpdateReport<K> {
-    /// The number of updates that succeeded.
+    /// The number of acknowledged updates.
     pub updates: u64,
     /// The number of updates that replaced a version which an earlier update had already replaced.
     pub conflicting: u64,
@@ -104,7 +104,7 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
         let is_single_value = |read: &&Operation<K, V>| {
             read.call.observed().is_some_and(|value| split_siblings(value).is_empty())
         };
-        let last_single_value_read_start =
+        let last_single_value_read_invoked =
             key_operations.filter(is_single_value).map(|read| read.invoked).max();
         let mut replaced = ReplacedVersions::new();
         for (write, read) in updates {
@@ -129,7 +129,7 @@ pub fn check<K: Ord + Clone, V: Ord + Display>(
             report.conflicting += 1;
             let both_ended_at = earlier_end.max(operations[write.0 as usize].returned());
             report.is_lost |= !report.keeps_siblings
-                && last_single_value_read_start.is_some_and(|invoked| invoked > both_ended_at);
+                && last_single_value_read_invoked.is_some_and(|invoked| invoked > both_ended_at);
             if report.witness.is_none() {
                 let outcome = match (report.keeps_siblings, report.is_lost) {
                     (true, _) => "so the store has two versions",
@@ -205,7 +205,7 @@ impl<'history, V: Ord> ReplacedVersions<'history, V> {
     }
 }
 
-/// Lists the successful updates as `(write, read)`, in the order in which their writes ended.
+/// Lists the acknowledged updates as `(write, read)`, in the order in which their writes ended.
 fn acknowledged_updates<K, V>(
     history: &History<K, V>,
     ids: &[OperationId],

@@ -1,5 +1,5 @@
 //! `ringside advise`: recommends N, R and W for a set of latencies and an SLO. Each combination of N, R and W is called
-//! a choice.
+//! a *choice*. A choice is measured in *trials*, each of which simulates one write and one read.
 
 use std::num::NonZero;
 use std::ops::RangeInclusive;
@@ -42,7 +42,7 @@ pub(crate) struct Advise {
     slo: String,
 
     /// The values of N to consider, such as 3 or 1..5, in one data centre [default: 1..7, at most --nodes]
-    #[arg(short, long, value_name = "FROM..TO", value_parser = parse_replica_range, allow_negative_numbers = true)]
+    #[arg(short, long, value_name = "FROM..TO", value_parser = parse_n_range, allow_negative_numbers = true)]
     n: Option<RangeInclusive<u16>>,
 
     /// The SLO must also be met while this many of a key's replicas are down
@@ -107,12 +107,13 @@ pub(crate) fn advise(arguments: &Advise) -> Result<ExitCode> {
         [latencies.name.clone()].into_iter().chain(assumptions).filter(|name| !name.is_empty());
     let latency_labels: Vec<String> = latency_labels.collect();
     let mut deployment = Deployment::new(latencies.models);
-    (deployment.write_every, deployment.nodes) = (arguments.write_every, arguments.cluster.nodes);
-    // A read's coordinator is the coordinator of the preceding write, another node, or any node.
+    deployment.write_every = arguments.write_every;
+    deployment.nodes = arguments.cluster.nodes;
+    // This says whether a read uses the same coordinator as the preceding write.
     deployment.coordinator_relation = arguments.cluster.through();
     deployment.value_bytes = arguments.value_bytes;
-    let max_replicas = deployment.max_replicas().clamp(1, DEFAULT_MAX_N);
-    let n_range = arguments.n.clone().unwrap_or(1..=max_replicas);
+    let max_n = deployment.max_replicas().clamp(1, DEFAULT_MAX_N);
+    let n_range = arguments.n.clone().unwrap_or(1..=max_n);
     let slo = read_slo(&arguments.slo)?;
     let advisor = Advisor::new(deployment, slo, n_range, arguments.down, arguments.seed);
     // The error message names the option for the invalid field, such as `--write-every` for `write_every`. An error
@@ -164,7 +165,7 @@ fn read_slo(text: &str) -> Result<AdvisorSlo> {
 }
 
 /// Parses a range of replica counts, such as `3` or `1..5`. Both ends are included.
-fn parse_replica_range(text: &str) -> Result<RangeInclusive<u16>> {
+fn parse_n_range(text: &str) -> Result<RangeInclusive<u16>> {
     let (from, to) = text.split_once("..").unwrap_or((text, text));
     let from = values::replicas(from)?;
     let to = values::replicas(to.trim_start_matches('='))?;
@@ -172,7 +173,7 @@ fn parse_replica_range(text: &str) -> Result<RangeInclusive<u16>> {
     Ok(from..=to)
 }
 
-/// The legend that explains the table's columns.
+/// The legend of the table. Each explanation begins with column headers, such as `at once`, `500ms` or `stale`.
 const LEGEND: [&str; 3] = [
     "at once, and columns such as 500ms: the share of reads that are fresh that long after a \
      write.",
@@ -275,9 +276,9 @@ mod tests {
     #[test]
     fn a_range_of_replicas_is_read() {
         for (text, expected) in [("1..7", 1..=7), ("3", 3..=3), ("2..=4", 2..=4)] {
-            assert_eq!(parse_replica_range(text).expect(text), expected);
+            assert_eq!(parse_n_range(text).expect(text), expected);
         }
-        let error = |text| parse_replica_range(text).expect_err(text).to_string();
+        let error = |text| parse_n_range(text).expect_err(text).to_string();
         assert_eq!(error("5..3"), "5 is above 3");
         assert!(error("1..x").starts_with("this is not a whole number"));
     }

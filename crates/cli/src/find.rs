@@ -93,7 +93,7 @@ pub(crate) struct Find {
     options: ModelCheckOptions,
 }
 
-/// The result of a search, as JSON.
+/// The result of a search, as JSON. `searched_count` keeps its older name in the JSON, for compatibility.
 #[derive(Serialize)]
 struct SearchSummary {
     /// A description of the condition.
@@ -173,7 +173,7 @@ pub(crate) fn find(arguments: &Find) -> Result<ExitCode> {
 }
 
 /// Uses model checking to search every message interleaving of the scenario's scheduled requests for `condition`, and
-/// prints the result. Search conditions have the same type as the triggers of a story's steps.
+/// prints the result. `Trigger` is the type of a search condition.
 fn find_by_model_checking(
     arguments: &Find,
     scenario: Scenario,
@@ -238,8 +238,8 @@ fn find_by_model_checking(
                 scope_lines(scope, |_| true).join("\n")
             ));
         }
-        ModelCheckResult::Undecided { state_count: states, .. } => {
-            let suggestion = if *states >= options.limits().states {
+        ModelCheckResult::Undecided { state_count, .. } => {
+            let suggestion = if *state_count >= options.limits().states {
                 "To check more states, raise --states."
             } else {
                 "More states would need too much memory."

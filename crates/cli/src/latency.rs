@@ -231,8 +231,10 @@ fn read_for_tag(arguments: &LatencyArguments, tag: Option<&str>) -> Result<Chose
             (Setting::MeasuredAt, setup.measured_at.is_some()),
             (Setting::Level, setup.level.is_some()),
         ];
-        let ignored_flags =
-            round_trip_options.into_iter().filter(|entry| entry.1).map(|entry| flag_name(entry.0));
+        let ignored_flags = round_trip_options
+            .into_iter()
+            .filter(|(_, is_given)| *is_given)
+            .map(|(setting, _)| flag_name(setting));
         notes.extend(ignored_flags.map(|flag| {
             format!("{name}: {flag} is ignored, because the delays are already one-way")
         }));

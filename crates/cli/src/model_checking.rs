@@ -43,7 +43,7 @@ pub(crate) struct ModelCheckOptions {
 /// The default value of `--states`. It is enough to check three replicas with the store's default settings.
 const DEFAULT_MAX_STATES: u32 = 300_000;
 
-/// The answer to one question, as JSON.
+/// The answer to one question, as JSON. The `rename` attributes keep the field names of the published format.
 #[derive(Serialize)]
 pub(crate) struct ModelCheckSummary {
     /// Whether the anomaly can happen, or `None` if model checking could not decide.

@@ -63,6 +63,7 @@ struct SloWindowOutput {
     window_ms: f64,
     /// The factor by which the SLO's durations were divided for this window.
     compression: f64,
+    /// The status of each target. It is serialised as `objectives`, to keep the JSON format stable.
     #[serde(rename = "objectives")]
     slo_targets: Vec<TargetStatus>,
     alerts: Vec<AlertOutput>,
@@ -219,7 +220,7 @@ pub(crate) fn print_run_table(lab: &Lab, recorder: &Recorder) -> Result<()> {
     print_wrapped(&lines.join("\n"))
 }
 
-/// Returns the table of the messages that were sent, delivered and dropped.
+/// Returns the table of the messages that were sent, delivered and lost. The table calls lost messages "dropped".
 fn message_lines(report: &SummaryReport) -> Vec<String> {
     let mut lines = vec![
         String::new(),
@@ -288,7 +289,7 @@ fn staleness_lines(lab: &Lab) -> Vec<String> {
             "repair backlog", backlog.pairs, backlog.accrued, backlog.paid
         ),
     ];
-    // These count the read-modify-write updates. `lost` is a lower bound, so the text says "at least".
+    // `Updates` counts read-modify-writes. `lost` is a lower bound, so the text says "at least".
     let Updates { ok, lost, siblings } = lab.updates();
     if ok > 0 {
         let at_least = if lost > 0 { "at least " } else { "" };
@@ -300,7 +301,7 @@ fn staleness_lines(lab: &Lab) -> Vec<String> {
     lines
 }
 
-/// Returns a line with the count of each kind of anomaly that occurred, other than stale reads.
+/// Returns one line, with a count, for each kind of anomaly that occurred, other than stale reads.
 fn anomaly_lines(lab: &Lab) -> Vec<String> {
     let Measured { convergence_ms: convergence, sessions, conflicts, .. } = lab.measured();
     let counts = [

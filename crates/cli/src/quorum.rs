@@ -66,7 +66,7 @@ pub(crate) struct QuorumArguments {
     model_check: ModelCheckOptions,
 }
 
-/// The facts about a choice of N, R and W, as JSON.
+/// The facts about a choice of N, R and W, as JSON. Some fields keep older names in the JSON, for compatibility.
 #[derive(Serialize)]
 struct QuorumSummary {
     #[serde(flatten)]
@@ -112,7 +112,7 @@ pub(crate) fn quorum(arguments: &QuorumArguments) -> Result<()> {
     let scenario = scenario_for_model_checking(&facts, arguments)?;
     // A sloppy quorum uses fallbacks only for replicas that are suspected to be down, and suspicion needs gossip.
     let is_sloppy = scenario.store.quorum.sloppy && scenario.store.gossip.on;
-    // Each question asks whether one kind of anomaly can occur.
+    // Model checking answers one question for each kind of anomaly: can the anomaly occur?
     let model_check_answers = model_check_setup(scenario, arguments)?
         .map(|setup| arguments.model_check.check_all_questions(&setup));
     if arguments.json {

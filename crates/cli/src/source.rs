@@ -29,7 +29,7 @@ pub(crate) struct Source<'a> {
     is_link_argument: bool,
     /// The value of `--workload`. It replaces the scenario's workload before `--set` is applied.
     workload: Option<&'a str>,
-    /// The changes of `--set`, `-n`, `-r` and `-w`, each in the form `path=value`, such as `cluster.r=2`.
+    /// The fields that `--set`, `-n`, `-r` and `-w` override, each in the form `path=value`, such as `cluster.r=2`.
     overrides: Vec<String>,
 }
 
@@ -117,10 +117,10 @@ impl Source<'_> {
         // `setup` is the scenario with only the example's settings. `compile_on` adds the example's requests and
         // faults.
         let mut setup = script.setup(&title).with_context(|| name.clone())?;
-        let affects_setup = |setting: &&String| {
+        let affects_setup = |change: &&String| {
             ["cluster", "store", "network", "seed"]
                 .iter()
-                .any(|field| setting.trim_start().starts_with(field))
+                .any(|field| change.trim_start().starts_with(field))
         };
         let setup_overrides: Vec<String> =
             self.overrides.iter().filter(affects_setup).cloned().collect();
@@ -169,14 +169,14 @@ impl Source<'_> {
         // Find the last `--set` that changed the invalid field, or one of its parents or children. If there is such a
         // `--set`, the invalid value is not in the file, so the error gets no line number.
         let mut set_paths =
-            self.overrides.iter().filter_map(|setting| Some(setting.split_once('=')?.0.trim()));
+            self.overrides.iter().filter_map(|change| Some(change.split_once('=')?.0.trim()));
         let overridden_path = set_paths.rfind(|set_path| {
             field_path.starts_with(set_path) || set_path.starts_with(&field_path)
         });
-        if let Some(suggested_setting) =
+        if let Some(suggested_change) =
             overridden_path.and_then(|set_path| changes::suggest_setting(set_path, &self.overrides))
         {
-            anyhow!("{name}: {error}. For example: {suggested_setting}")
+            anyhow!("{name}: {error}. For example: {suggested_change}")
         } else if overridden_path.is_some() || BuiltIn::find(name).is_some() {
             anyhow!("{name}: {error}")
         } else {

@@ -37,7 +37,7 @@ pub(crate) struct Tell {
     json: bool,
 }
 
-/// A story with the time of each step, as JSON.
+/// A story with the time of each step, as JSON. A `serde(rename)` attribute keeps a field's published JSON name.
 #[derive(Serialize)]
 struct StoryOutput<'a> {
     title: &'a str,
@@ -177,8 +177,8 @@ fn tell_without_story(
     Ok(ExitCode::SUCCESS)
 }
 
-fn step_outputs<'a>(timed_story: &'a TimedStory, shown_at_ms: &[f64]) -> Vec<StepOutput<'a>> {
-    let steps = timed_story.steps.iter().zip(shown_at_ms);
+fn step_outputs<'a>(timed_story: &'a TimedStory, playback_times_ms: &[f64]) -> Vec<StepOutput<'a>> {
+    let steps = timed_story.steps.iter().zip(playback_times_ms);
     let to_output =
         |(timed_step, shown_at_ms): (&'a ringside_lab::story::TimedStep, &f64)| StepOutput {
             at_ms: timed_step.at.as_ms(),

@@ -19,7 +19,7 @@ use crate::scenario::{LatencyModel, Legs, Scenario, Service, Workload};
 /// The maximum number of journal entries that the cluster writes before the observers read them. It is small, so that
 /// the entries are still in the processor's cache when they are read.
 const ENTRIES_PER_SLICE: u64 = 512;
-/// The number of journal entries that are kept.
+/// The number of journal entries that are kept if the run's [`Interest`] asks for details. Otherwise none are kept.
 pub(crate) const JOURNAL_CAPACITY: u64 = 20_000;
 /// The number of journal entries that a checkpoint keeps. A few are enough, because a run that continues from the
 /// checkpoint fills its journal again.
@@ -42,7 +42,7 @@ pub struct Lab {
     /// The fraction of the ring that each node owns.
     pub(crate) shares: Shares,
     /// The number of journal entries that the checker and the observers have read.
-    observed_entries: u64,
+    observed_entry_count: u64,
     /// How much detail the caller wants to have recorded.
     interest: Interest,
 }
@@ -77,7 +77,7 @@ impl Lab {
             observers: Observers::begin(cluster),
             shares: Shares::of(cluster.ring(), cluster.quorum().n()),
             run,
-            observed_entries: 0,
+            observed_entry_count: 0,
             interest: Interest::default(),
         }
     }
@@ -348,7 +348,7 @@ impl Lab {
             checker: self.checker.clone_for_checkpoint(),
             observers: self.observers.clone_for_checkpoint(),
             shares: self.shares.clone(),
-            observed_entries: self.observed_entries,
+            observed_entry_count: self.observed_entry_count,
             interest: self.interest,
         }
     }
@@ -357,7 +357,7 @@ impl Lab {
     /// must have had the same commands up to this run's current time.
     pub(crate) fn with_commands_of(mut self, other: &Self) -> Self {
         self.run.set_commands(other.run.all_commands().to_vec());
-        // `other` may record a failure detector's phi for one pair of nodes. Record it for the same pair in this run.
+        // If `other` records how strongly one node suspects another (phi), record the same pair in this run.
         self.watch_phi(other.watched_phi());
         self
     }
@@ -376,7 +376,7 @@ impl Lab {
         let mut journal = std::mem::take(self.run.cluster.journal_mut());
         let mut observations = self.run.cluster.take_observations().into_iter();
         let has_details = self.interest.has_details();
-        for entry in journal.since(self.observed_entries) {
+        for entry in journal.since(self.observed_entry_count) {
             // Record the observations that were made before this entry. `observation.before` is the number of the
             // entry that follows the observation.
             let is_earlier = |observation: &Observation| observation.before <= entry.number;
@@ -394,9 +394,9 @@ impl Lab {
         }
         observations.for_each(|observation| self.record_observation(observation));
         self.checker.advance_to(self.run.now(), &journal);
-        self.observed_entries = journal.written();
+        self.observed_entry_count = journal.written();
         let capacity = if has_details { JOURNAL_CAPACITY } else { 0 };
-        journal.forget_before(self.observed_entries.saturating_sub(capacity));
+        journal.forget_before(self.observed_entry_count.saturating_sub(capacity));
         *self.run.cluster.journal_mut() = journal;
         self.shares.recompute_if_changed(self.run.cluster.ring(), self.run.cluster.quorum().n());
     }

@@ -9,7 +9,8 @@
 //! ```
 //! use ringside_language::{count, label, text};
 //!
-//! let (apart, keys) = ("2 s", 2_u64);
+//! let apart = "2 s";
+//! let keys = 2_u64;
 //! assert_eq!(text!("Copy link"), "Copy link");
 //! assert_eq!(text!("{apart} later"), "2 s later");
 //! assert_eq!(count!(keys, "# key", "# keys"), "2 keys");

@@ -51,7 +51,7 @@ pub enum Progress {
 /// The parent state and the step by which the search first reached a state.
 #[derive(Debug)]
 struct Origin {
-    /// The index of the parent state in `Explorer::states`.
+    /// The index of the parent state in `Explorer::known_states`.
     parent: u32,
     step: CompactStep,
     /// The state's sleep set: bit `i` is set if the search need not deliver the message `State::in_flight[i]` next,
@@ -76,7 +76,7 @@ pub struct Explorer {
     space: StateSpace,
     limits: Limits,
     /// The states in order of discovery, which is also the order of their depths.
-    states: HashTable<State, Origin>,
+    known_states: HashTable<State, Origin>,
     /// The index of the first state that has not been expanded.
     next_state: usize,
     /// The number of steps from the initial state to the state at `next_state`.
@@ -101,7 +101,7 @@ impl Explorer {
         assert!(plan.operations.len() <= MAX_OPERATIONS && (1..=32).contains(&plan.nodes.len()));
         let (space, initial_state) = StateSpace::new(plan);
         // The initial state has no origin, so its `parent` and `step` are placeholders that are never used.
-        let states =
+        let known_states =
             [(initial_state, Origin { parent: 0, step: CompactStep::Timeout, sleep_set: 0 })]
                 .into_iter()
                 .collect();
@@ -110,7 +110,7 @@ impl Explorer {
         Self {
             space,
             limits,
-            states,
+            known_states,
             next_state: 0,
             depth: 0,
             next_depth_start: 1,
@@ -122,7 +122,7 @@ impl Explorer {
 
     /// Returns the number of distinct states found so far.
     pub fn states(&self) -> u32 {
-        self.states.len() as u32
+        self.known_states.len() as u32
     }
 
     /// Returns the number of steps tried so far.
@@ -140,18 +140,18 @@ impl Explorer {
         u64::from(self.states()) * STATE_BYTES + self.space.interner.estimated_bytes()
     }
 
-    /// Continues the search until it finds a new outcome, reaches a new depth, or has expanded `max_states` states.
-    pub fn advance(&mut self, max_states: u32) -> Progress {
-        for _ in 0..max_states {
+    /// Continues the search until it finds a new outcome, reaches a new depth, or has expanded `batch_size` states.
+    pub fn advance(&mut self, batch_size: u32) -> Progress {
+        for _ in 0..batch_size {
             if let Some((state_index, step)) = self.pending_outcomes.pop_front() {
                 return Progress::Outcome(self.run_to(state_index, step));
             }
-            if self.next_state == self.states.len() {
+            if self.next_state == self.known_states.len() {
                 return Progress::Exhausted;
             }
             if self.next_state == self.next_depth_start {
                 self.depth += 1;
-                self.next_depth_start = self.states.len();
+                self.next_depth_start = self.known_states.len();
                 return Progress::Searching;
             }
             if self.states() >= self.limits.states
@@ -167,7 +167,7 @@ impl Explorer {
 
     /// Tries each step that is possible in the state at `next_state`, and adds the resulting states.
     fn expand_next_state(&mut self) {
-        let Some((state, &Origin { sleep_set, .. })) = self.states.get_index(self.next_state)
+        let Some((state, &Origin { sleep_set, .. })) = self.known_states.get_index(self.next_state)
         else {
             return;
         };
@@ -222,7 +222,7 @@ impl Explorer {
         if ends_operation {
             self.record_outcome(&state, &origin, true);
         }
-        if let Some((index, _, known_origin)) = self.states.get_full_mut(&state) {
+        if let Some((index, _, known_origin)) = self.known_states.get_full_mut(&state) {
             // The state is already known. If it lies at the next depth, the new path is as short as the first path, so
             // a delivery may be skipped only if both paths allow that. If the state was found at a smaller depth, the
             // new path is longer and cannot be part of a shortest run, so the sleep set does not change.
@@ -235,7 +235,7 @@ impl Explorer {
         if !ends_operation && ended_mask != 0 && self.space.plan.watches_disks {
             self.record_outcome(&state, &origin, false);
         }
-        self.states.insert(state, origin);
+        self.known_states.insert(state, origin);
     }
 
     /// Queues the outcome of `state` for [`Self::advance`] to return, unless that outcome was found before.
@@ -263,7 +263,7 @@ impl Explorer {
     fn run_to(&mut self, mut index: usize, last_step: CompactStep) -> Run {
         let mut path = vec![(index, last_step)];
         while index > 0 {
-            let Origin { parent, step, .. } = self.states[index];
+            let Origin { parent, step, .. } = self.known_states[index];
             path.push((parent as usize, step));
             index = parent as usize;
         }
@@ -295,7 +295,7 @@ impl Explorer {
             });
             // Repeat the step, to get the new history and to fill `self.space.sent` with the messages that the step
             // sends.
-            if let Some((state, _)) = self.states.get_index(parent) {
+            if let Some((state, _)) = self.known_states.get_index(parent) {
                 history_id = self.space.state_after(state, step).history_id;
             }
             for &message_id in &self.space.sent {

@@ -23,7 +23,7 @@ pub(crate) struct State {
     /// The nodes that have coordinated an operation, as a bit mask. Unused nodes that differ only in their names are
     /// interchangeable, so the search tries just one of them as a coordinator.
     used_coordinators: u32,
-    /// The microseconds since the plan's beginning.
+    /// The virtual time since the initial state, in microseconds.
     pub(crate) elapsed_us: u64,
     /// The ID of each node's state, indexed by node.
     pub(crate) node_state_ids: SmallVec<[u32; 4]>,
@@ -90,9 +90,9 @@ impl StateSpace {
         (Self { histories: Histories::new(&plan), plan, interner, sent: Vec::new() }, state)
     }
 
-    /// Lists the steps that are possible in a state. Normally there are none once all operations have ended. But
-    /// `plan.watches_disks` means that the plan also checks what the disks hold. The search then continues, because
-    /// messages and crashes can still change the disks.
+    /// Lists the steps that are possible in a state. There are none once all operations have ended, unless the plan
+    /// also checks what the disks hold (`watches_disks`). In that case, messages and crashes can still change the
+    /// outcome.
     pub(crate) fn steps(&self, state: &State) -> SmallVec<[CompactStep; 16]> {
         let plan = &self.plan;
         let clients = self.histories.clients(state.history_id);
@@ -142,7 +142,7 @@ impl StateSpace {
         }
         match step {
             CompactStep::Begin(operation, node) => {
-                // Extend the history. `None`, in place of an answer, means that the operation begins.
+                // Extend the history. Passing `None` as the answer records that the operation begins.
                 next.history_id =
                     self.histories.after(&self.plan, state.history_id, operation, None);
                 next.used_coordinators |= 1 << node.0;
@@ -193,7 +193,7 @@ impl StateSpace {
     fn apply_input(&mut self, state: &mut State, node: NodeId, input: Input) {
         // A client's context is the versions that the client has seen.
         let contexts = &self.histories.clients(state.history_id).contexts;
-        // `effect` passes the input to the node only if no result is cached for `cache_key`.
+        // `Interner::effect` runs the node on the input, unless the result is already cached for `cache_key`.
         let cache_key = (state.node_state_ids[node.index()], input, state.elapsed_us);
         let effect = self.interner.effect(&self.plan, contexts, cache_key);
         state.node_state_ids[node.index()] = effect.node_state_id;

@@ -76,9 +76,9 @@ pub(crate) struct Clients {
 impl Clients {
     /// Allocates the id of this client's next request.
     pub(crate) fn allocate_request_id(&mut self, client: ClientId) -> RequestId {
-        let ordinal = self.request_counts.entry(client).or_default();
-        let id = client.request(*ordinal);
-        *ordinal += 1;
+        let request_count = self.request_counts.entry(client).or_default();
+        let id = client.request(*request_count);
+        *request_count += 1;
         id
     }
 
@@ -189,7 +189,7 @@ impl Clients {
         response: &Response,
     ) {
         // A failure teaches the client nothing. Neither does a read that returns no version, unless the response names
-        // the replica that answered `first`.
+        // the fastest replica (the field `first`).
         let fastest_replica = match response {
             Response::Found { siblings, first } if !siblings.is_empty() || first.is_some() => {
                 *first

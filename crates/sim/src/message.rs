@@ -6,13 +6,17 @@ use ringside_store::{
 };
 use serde::{Deserialize, Serialize};
 
-/// The ID of a client. The range of the number says what kind of client it is.
+/// The ID of a client. Each kind of client has its own range of IDs:
 ///
-/// Client 0 is the user, and the workload's clients count up from 1. A *person* is a named client, such as Ben in the
-/// example line `Ben reads x`. The user is person 0, and the IDs of the other people count down from `0x3FFF`.
+/// | ID | client |
+/// |---|---|
+/// | 0 | the user |
+/// | 1 and up | the workload's clients |
+/// | `0x3FFF` and down | person 1, person 2, and so on |
+/// | `0x4000 + n` | the background work of node `n` |
+/// | `0x8000 + n` | the *client at* node `n`, through which the user sends requests to that node only |
 ///
-/// `0x4000 + n` stands for the background work of node `n`. `0x8000 + n` is the *client at* node `n`, through which the
-/// user sends requests to that node only.
+/// A *person* is a named client, such as Ben in the example line `Ben reads x`. The user is person 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct ClientId(pub u16);
@@ -162,7 +166,7 @@ impl Endpoint {
     }
 }
 
-/// The content of a message.
+/// The data that a message carries.
 #[derive(Clone, Debug)]
 pub(crate) enum Payload {
     /// A client's request. It is boxed because a put, which carries a vector clock, is far larger than any other
@@ -174,7 +178,7 @@ pub(crate) enum Payload {
     Node(Message),
 }
 
-/// A summary of a message's contents, from which the app draws the message.
+/// A summary of a message's payload, from which the app draws the message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Contents {
     /// A value.
@@ -213,7 +217,6 @@ impl Payload {
     /// Returns the contents, and the key if the message has one. An anti-entropy message can carry many keys, and
     /// the result then describes only `key_of_interest`.
     pub(crate) fn contents(&self, key_of_interest: Option<&Key>) -> (Contents, Option<&Key>) {
-        let summarize = Contents::of;
         match self {
             Self::Request(request) | Self::Node(Message::Forward { update: request, .. }) => {
                 let contents = match &**request {
@@ -229,12 +232,12 @@ impl Payload {
                 | Message::Repair { key, siblings, .. }
                 | Message::Hint { key, siblings, .. }
                 | Message::HandOff { key, siblings, .. },
-            ) => (summarize(siblings), Some(key)),
+            ) => (Contents::of(siblings), Some(key)),
             Self::Node(Message::Read { key, .. }) => (Contents::Question, Some(key)),
-            Self::Node(Message::ReadAnswer { siblings, .. }) => (summarize(siblings), None),
+            Self::Node(Message::ReadAnswer { siblings, .. }) => (Contents::of(siblings), None),
             Self::Reply(response) | Self::Node(Message::ForwardReply { response, .. }) => {
                 match response {
-                    Response::Found { siblings, .. } => (summarize(siblings), None),
+                    Response::Found { siblings, .. } => (Contents::of(siblings), None),
                     Response::Stored { .. } => (Contents::Acknowledgement, None),
                     Response::Unavailable { .. } => (Contents::Failure, None),
                 }
@@ -247,7 +250,7 @@ impl Payload {
             }
             Self::Node(Message::TreeVersions { items, .. }) => {
                 match items.iter().find(|(key, _)| Some(key) == key_of_interest) {
-                    Some((key, siblings)) => (summarize(siblings), Some(key)),
+                    Some((key, siblings)) => (Contents::of(siblings), Some(key)),
                     // The message does not carry the key of interest, so it is drawn as a request for the peer's
                     // versions.
                     None => (Contents::Question, None),
@@ -284,8 +287,8 @@ pub struct InFlight {
     pub to: Endpoint,
     /// The time at which it was sent.
     pub sent: Instant,
-    /// The time at which it arrives, unless it is lost on the way. For a held message, this time does not yet include
-    /// the current wait, which is added on release.
+    /// The time at which it arrives, unless it is lost on the way. When a held message is released, this time
+    /// moves later by as long as the message was held.
     pub arrives: Instant,
     /// The time since which it has been held, or `None` if it is moving.
     pub held: Option<Instant>,

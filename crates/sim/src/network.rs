@@ -117,7 +117,7 @@ pub(crate) struct Identity {
 
 /// Labels that are passed to `Seed::child` to derive independent seeds from a message's seed. They start at 2^32, so
 /// that they cannot collide with `Identity::sequence_number`, which is also used as a label.
-const DUPLICATE_LABEL: u64 = 1 << 32;
+const IS_DUPLICATE_LABEL: u64 = 1 << 32;
 const DUPLICATION_DRAW_LABEL: u64 = 2 << 32;
 const REORDERING_DRAW_LABEL: u64 = 3 << 32;
 
@@ -134,7 +134,7 @@ impl Identity {
             seed = seed.child(self.sequence_number as u64);
         }
         if self.is_duplicate {
-            seed = seed.child(DUPLICATE_LABEL);
+            seed = seed.child(IS_DUPLICATE_LABEL);
         }
         seed
     }

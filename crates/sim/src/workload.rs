@@ -172,7 +172,7 @@ impl Workload {
         Key::new(&format!("k{number}"))
     }
 
-    /// Returns the value that the workload's operation number `ordinal` writes: `v` followed by that number.
+    /// Returns the value that the arrival with this `ordinal` writes: `v` followed by the ordinal.
     pub(crate) fn value(ordinal: u64) -> Value {
         // Write the digits by hand, from right to left, which takes a tenth of the instructions of `format!`. The
         // buffer has room for `v` and the 20 digits of a `u64`.
@@ -250,7 +250,7 @@ impl Arrivals {
         &self.workload
     }
 
-    /// Returns the time from arrival number `ordinal - 1` to number `ordinal`.
+    /// Returns the time from the previous arrival to the arrival with this `ordinal`.
     pub(crate) fn gap(&self, ordinal: u64) -> Duration {
         let mut draws = self.draws(ordinal);
         // An exponentially distributed gap makes the arrivals a Poisson process.
@@ -259,7 +259,8 @@ impl Arrivals {
         Duration::from_us((seconds * 1e6 + 0.5) as u64)
     }
 
-    /// Returns arrival number `ordinal`. Its key is one of the workload's initial keys or a visible inserted key.
+    /// Returns the arrival with this `ordinal`. Unless it is an insert, its key is an initial key or a visible
+    /// inserted key.
     pub(crate) fn arrival(&mut self, ordinal: u64, inserted: &InsertedKeys) -> Arrival {
         self.popularity.grow_to(self.workload.keys.saturating_add(inserted.visible_count()));
         let mut draws = self.draws(ordinal);
@@ -313,7 +314,7 @@ impl Arrivals {
         self.key_cache[index].get_or_insert_with(create_key).clone()
     }
 
-    /// Returns the random draws of arrival number `ordinal`. Every call starts the same sequence from its beginning.
+    /// Returns the random draws of the arrival with this `ordinal`. Every call restarts the same sequence.
     fn draws(&self, ordinal: u64) -> Draws {
         self.seed.child(ordinal).draws()
     }

@@ -9,6 +9,7 @@
 //!
 //! The field names are also the names in output files, so some keep an older financial metaphor: `debt` is the repair
 //! backlog, `accrued` pairs have entered it, `paid` pairs were repaired, and `written_off` pairs left it unrepaired.
+//! A field named `most` is the peak value so far.
 
 use serde::{Deserialize, Serialize};
 
@@ -99,7 +100,7 @@ pub struct Convergence {
     /// Acknowledged writes that are gone from every node, because the store wrongly replaced them, or because the disks
     /// that held them were wiped. This includes the writes in `lost_later`.
     pub lost: u64,
-    /// Lost writes that had converged before they were lost.
+    /// Writes that converged, and were lost afterwards.
     pub lost_later: u64,
     /// Writes that the oracle stopped tracking before they converged, because too many were pending.
     pub given_up: u64,
@@ -112,7 +113,7 @@ pub struct Conflicts {
     pub reads: u64,
     /// Merges at replicas that increased the number of siblings.
     pub merges: u64,
-    /// The total number of siblings, summed over all the reads and merges that the two fields above count.
+    /// The total number of siblings, summed over all the reads and merges counted in `reads` and `merges`.
     pub conflict_versions_total: u64,
 }
 

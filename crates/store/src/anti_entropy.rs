@@ -2,8 +2,8 @@
 //! section 4.7).
 //!
 //! A node keeps one tree for each range of the ring that it replicates. Each leaf covers a part of that range, called a
-//! *bucket*. Once per period, the node begins a *round*, in which it starts an *exchange* with peers that share a
-//! range.
+//! *bucket*. Once per period, the node begins a *round*, in which it begins an *exchange* with peers that share a
+//! range. A plain "node" is a node of the cluster, and a node of a Merkle tree is always called a *tree node*.
 //!
 //! The initiator of an exchange sends the roots of all trees that both nodes hold. The two sides then take turns. They
 //! send the children of the tree nodes whose hashes differ, then the keys of the buckets that differ, and finally the
@@ -13,7 +13,7 @@
 //!   A   roots ───────────▶  B        only subtrees whose hashes differ are visited
 //!   A   ◀─── their children  B
 //!   A   keys of buckets ─▶  B
-//!   A   ◀─ versions, wants   B        B sends its versions of differing keys and asks for A's
+//!   A   ◀─ versions, wanted  B        B sends its versions of differing keys and asks for A's
 //!   A   versions ────────▶  B
 //! ```
 //!
@@ -38,7 +38,7 @@ const TIMEOUT_FACTOR: u64 = 4;
 /// once.
 const STAGGER_SLOTS: u64 = 8;
 
-/// For each range, some nodes of its Merkle tree as pairs of index and hash. The root has index 1.
+/// For each range, some of its tree nodes as pairs of index and hash. The root has index 1.
 type TreeHashesByRange = Vec<(Range, Vec<(u32, u64)>)>;
 /// Buckets, each with its keys and the digest of each key's versions.
 type Buckets = Vec<(Range, Vec<(Key, u64)>)>;
@@ -156,7 +156,9 @@ impl Node {
         let timed_out =
             self.exchanges.active.iter().filter(|(_, exchange)| exchange.deadline <= now);
         let timed_out: Vec<RequestId> = timed_out.map(|(id, _)| *id).collect();
-        timed_out.into_iter().for_each(|exchange| self.end_exchange(now, exchange, false));
+        for exchange in timed_out {
+            self.end_exchange(now, exchange, false);
+        }
         if self.exchanges.next_round.is_none_or(|next| now < next) {
             return;
         }
@@ -353,10 +355,11 @@ impl Node {
             let differs = |key: &Key| mine.get(key).copied() != theirs.get(key).copied();
             let mut differing: Vec<Key> = mine.keys().filter(|key| differs(key)).cloned().collect();
             keys_to_send.extend(differing.iter().cloned());
-            let to_request = theirs.keys().filter(|key| differs(key)).map(|&key| key.clone());
-            let to_request: Vec<Key> = to_request.collect();
-            differing.extend(to_request.iter().filter(|key| !mine.contains_key(key)).cloned());
-            wanted.extend(to_request);
+            let wanted_in_bucket: Vec<Key> =
+                theirs.keys().filter(|key| differs(key)).map(|&key| key.clone()).collect();
+            let only_theirs = wanted_in_bucket.iter().filter(|key| !mine.contains_key(key));
+            differing.extend(only_theirs.cloned());
+            wanted.extend(wanted_in_bucket);
             let same_count = mine.keys().filter(|key| !differs(key)).count() as u32;
             let peer = from;
             let bucket = *bucket;
@@ -421,9 +424,9 @@ impl Node {
         keys: Vec<Key>,
     ) -> Vec<(Key, Siblings)> {
         let granted = self.exchanges.throttle.take(keys.len() as u32, now);
-        let skipped = keys.len() as u32 - granted;
-        if skipped > 0 {
-            self.replica.emit(Event::ExchangeThrottled { exchange, left: skipped });
+        let deferred_count = keys.len() as u32 - granted;
+        if deferred_count > 0 {
+            self.replica.emit(Event::ExchangeThrottled { exchange, left: deferred_count });
         }
         let with_versions =
             |key: Key| self.replica.disk.get(&key).cloned().map(|siblings| (key, siblings));

@@ -17,6 +17,7 @@ use crate::{Config, Duration, Instant, NodeId, Position, PreferenceList, Request
 #[derive(Clone, Debug)]
 pub(crate) struct ClusterView {
     pub(crate) own_id: NodeId,
+    /// The current ring, which the node's reads use.
     pub(crate) ring: Arc<Ring>,
     /// The nodes that are joining or leaving, with the joining nodes first. Each comes with the ring that would result
     /// from its transition alone.

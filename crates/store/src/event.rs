@@ -5,7 +5,7 @@
 //!
 //! Field names are part of the format of the journal, which records a run's events. Where an event counts answers,
 //! `have` is the count so far and `needed` is the quorum. `siblings` is either a set of versions or the number of
-//! versions, as each field's comment says.
+//! versions, as each field's comment says. A `cause` of type `RequestId` identifies a node's background task.
 
 use serde::{Serialize, Serializer};
 
@@ -25,9 +25,9 @@ pub enum Event {
     Coordinating {
         /// The request.
         request: RequestId,
-        /// Its kind.
+        /// The kind of operation.
         operation: Operation,
-        /// Its key.
+        /// The key.
         key: Key,
         /// The replicas asked, in ring order.
         asked: PreferenceList,
@@ -243,7 +243,7 @@ pub enum Event {
         key: Key,
         /// The replica that the hint is for.
         target: NodeId,
-        /// The number of hints that the node keeps now, for all replicas.
+        /// The number of hints that the node holds now, for all replicas.
         held: u32,
         /// The total size of these hints, in bytes.
         bytes: u64,
@@ -265,7 +265,7 @@ pub enum Event {
         target: NodeId,
         /// The number of hints that were dropped.
         dropped: u32,
-        /// The number of hints that the node keeps now, for all replicas.
+        /// The number of hints that the node holds now, for all replicas.
         held: u32,
     },
     /// The node hands a key over to another node.
@@ -280,7 +280,7 @@ pub enum Event {
         /// key.
         hint: bool,
     },
-    /// The node accepted a key that another node handed over.
+    /// The node accepted a key that another node handed over. The journal's format calls this event `took_over`.
     #[serde(rename = "took_over")]
     AcceptedHandoff {
         /// The background task.
@@ -302,7 +302,7 @@ pub enum Event {
         target: NodeId,
         /// Whether the versions were kept as a hint.
         hint: bool,
-        /// The number of hints that the node keeps now, for all replicas.
+        /// The number of hints that the node holds now, for all replicas.
         held: u32,
     },
     /// The node begins to compare its Merkle trees with a peer's.
@@ -464,12 +464,12 @@ pub enum HintRefusal {
     Window,
 }
 
-/// The hashes that two replicas have for the same node of a Merkle tree.
+/// The hashes that two replicas have for the same subtree of a Merkle tree.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct HashPair {
     /// The tree's range.
     pub range: Range,
-    /// The node in the tree: 1 is the root, and 2i and 2i + 1 are the children of i.
+    /// The index of the subtree's top node: 1 is the root, and 2i and 2i + 1 are the children of i.
     pub node: u32,
     /// The hash in the tree of the replica that emits the event.
     pub mine: u64,

@@ -120,7 +120,7 @@ impl Node {
             is_waiting
         });
         self.handoffs.debug_assert_consistent();
-        // `holds_hints` means that hints are held back until the code that drives the node calls `deliver_hints`.
+        // With `holds_hints`, delivery is manual: the code that drives the node calls `deliver_hints`.
         if self.config.settings.hints.on && !self.config.holds_hints {
             self.deliver_hints(now);
         }

@@ -26,10 +26,11 @@ pub struct HintStore {
     by_target: BTreeMap<NodeId, BTreeMap<Key, Hint>>,
     /// An index of the hints by age, to find the oldest hint.
     by_age: BTreeSet<(Instant, NodeId, Key)>,
+    /// The total size of the current hints.
     bytes: u64,
     /// The number of changes so far.
     revision: u64,
-    /// The number of hints that were ever kept.
+    /// The number of hints that were ever added, including those that have since been removed.
     total_kept: u64,
     /// The number of hints that were *adopted*: moved into the node's own storage, because they could not be delivered.
     total_adopted: u64,
@@ -39,7 +40,7 @@ pub struct HintStore {
 }
 
 impl HintStore {
-    /// Stores versions as a hint for a replica. If there is already a hint for this target and key, the versions are
+    /// Keeps versions as a hint for a replica. If there is already a hint for this target and key, the versions are
     /// merged into it. Returns `false` if a new hint is needed and `max_hints` hints are already kept for `target`.
     pub(crate) fn keep(
         &mut self,
@@ -136,7 +137,7 @@ impl HintStore {
         Some(hint)
     }
 
-    /// Removes the hints for a replica that are older than `max_age`, and returns their number.
+    /// Removes the hints for a replica that are older than `max_age`, and returns how many were removed.
     pub(crate) fn drop_expired(&mut self, target: NodeId, max_age: Duration, now: Instant) -> u32 {
         let hints = self.by_target.get(&target);
         let expired =
@@ -191,7 +192,8 @@ impl HintStore {
         self.by_age.first().map(|(first_kept_at, ..)| *first_kept_at)
     }
 
-    /// The number of hints that were ever kept. Merging a write into an existing hint does not count.
+    /// The number of hints that were ever added, including those that have since been removed. Merging a write into an
+    /// existing hint does not count.
     pub const fn kept(&self) -> u64 {
         self.total_kept
     }

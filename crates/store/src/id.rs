@@ -72,9 +72,8 @@ impl NodeId {
 
 impl fmt::Display for NodeId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // There are two sets of node names. `Names::with_shown_names` gives the names that this thread shows to the
-        // user. `Names::with_file_names` gives the names in the file that is being read or written, for serialization
-        // and parsing.
+        // `with_shown_names` gives the node names for display. Serialization and parsing use `with_file_names`, which
+        // gives the names in the file that is being read or written.
         f.pad(&Names::with_shown_names(|names| names.of(*self)))
     }
 }

@@ -83,7 +83,7 @@ pub enum Message {
     },
     /// A node hands over the versions of a key: either a hint, or a key that the receiver now owns.
     HandOff {
-        /// The background task.
+        /// The background task that caused the message.
         cause: RequestId,
         /// The key.
         key: Key,
@@ -92,12 +92,12 @@ pub enum Message {
     },
     /// A node acknowledges a handoff.
     HandOffAck {
-        /// The background task.
+        /// The background task that caused the message.
         cause: RequestId,
     },
     /// A node sends a peer its view of the membership.
     Gossip {
-        /// The background task.
+        /// The background task that caused the message.
         cause: RequestId,
         /// All members that the sender knows.
         members: Vec<Member>,
@@ -106,7 +106,7 @@ pub enum Message {
     },
     /// A peer answers gossip with the members about which it has newer information.
     GossipAnswer {
-        /// The background task.
+        /// The background task that caused the message.
         cause: RequestId,
         /// The members that the gossip lacked, or for which it had older information.
         members: Vec<Member>,
@@ -180,7 +180,7 @@ pub enum Message {
         /// The options of the client's request.
         options: RequestOptions,
     },
-    /// The replica sends the response to a forwarded update.
+    /// A replica sends the response to a forwarded update.
     ForwardReply {
         /// The request.
         request: RequestId,

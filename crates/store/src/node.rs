@@ -70,7 +70,7 @@ pub struct Node {
 
 /// Start and stop.
 impl Node {
-    /// Starts a node on its disk, empty or as a crash left it.
+    /// Starts a node from a disk, which may be empty or hold the data from before a crash.
     pub fn new(config: Config, disk: Disk, now: Instant) -> Self {
         let settings = Arc::clone(&config.settings);
         let replica = Replica::new(disk, config.order(), Arc::clone(&settings));
@@ -247,7 +247,7 @@ impl Node {
         }
     }
 
-    /// Performs everything that is due. An early or repeated call does nothing.
+    /// Handles all timers that are due. An early or repeated call does nothing.
     pub fn handle_timeout(&mut self, now: Instant) {
         self.handle_deadlines(now);
         self.gossip_round(now);
@@ -301,7 +301,7 @@ impl Node {
             }
         };
         keep_earlier(self.speculation_deadlines.next());
-        // A collection expires values and drops old tombstones.
+        // Garbage collection expires values and drops old tombstones.
         keep_earlier(self.next_collection());
         keep_earlier(self.cluster_view.next_round_at());
         keep_earlier(self.handoffs.next_check());
@@ -359,7 +359,7 @@ impl Node {
         self.coordinations.len()
     }
 
-    /// Whether the node still counts answers to a request.
+    /// Whether the node is coordinating a request. It may still be collecting answers after it has replied.
     pub fn is_coordinating(&self, request: RequestId) -> bool {
         self.coordinations.contains_key(&request)
     }

@@ -125,14 +125,14 @@ fn assign_owners(nodes: &[NodeId], partition_count: usize) -> Vec<usize> {
     // The second pass ignores the spacing, so that the partitions left over from the first pass get an owner too.
     for spacing in [spacing, 0] {
         for &(node, partition) in &pairs {
-            if assignment.unassigned_count == 0 {
+            if assignment.unowned_count == 0 {
                 break;
             }
             assignment.try_assign(node, partition, spacing);
         }
     }
     debug_assert_eq!(
-        assignment.unassigned_count,
+        assignment.unowned_count,
         0,
         "every partition must have an owner, but some of {partition_count} have none among {} nodes",
         nodes.len()
@@ -186,7 +186,7 @@ struct Assignment {
     min_per_node: usize,
     /// The number of nodes that may still get one partition more than `min_per_node`.
     extra_partitions_left: usize,
-    unassigned_count: usize,
+    unowned_count: usize,
 }
 
 /// The owner of a partition that is not assigned yet.
@@ -199,7 +199,7 @@ impl Assignment {
             owned_counts: vec![0; node_count],
             min_per_node: partition_count / node_count,
             extra_partitions_left: partition_count % node_count,
-            unassigned_count: partition_count,
+            unowned_count: partition_count,
         }
     }
 
@@ -218,7 +218,7 @@ impl Assignment {
         self.extra_partitions_left -= usize::from(count == self.min_per_node);
         self.owned_counts[node] += 1;
         self.owners[partition] = node;
-        self.unassigned_count -= 1;
+        self.unowned_count -= 1;
     }
 
     /// Fixes the few partitions that are within `spacing` of another partition of the same owner. For each such

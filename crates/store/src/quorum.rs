@@ -119,15 +119,15 @@ impl Needed {
     /// Returns the minimum number of replicas that a quorum for `self` and a quorum for `other` share. If the result
     /// is zero or negative, the quorums may be disjoint.
     pub fn overlap(&self, other: &Self, replicas_per_centre: &[u16]) -> i32 {
-        let minimum_overlap = |(one, other, replica_count): (u16, u16, u16)| {
-            i32::from(one) + i32::from(other) - i32::from(replica_count)
+        let minimum_overlap = |(own_size, other_size, replica_count): (u16, u16, u16)| {
+            i32::from(own_size) + i32::from(other_size) - i32::from(replica_count)
         };
         // If both quorums are per data centre, add up their overlaps within each data centre. In any other case, or if
         // they overlap in no data centre, compute the overlap from the totals.
-        if let (Self::OfCentres(one), Self::OfCentres(other)) = (self, other) {
-            let centres = one.iter().zip(other).zip(replicas_per_centre);
-            let overlaps = centres.map(|((one, other), replica_count)| {
-                minimum_overlap((*one, *other, *replica_count)).max(0)
+        if let (Self::OfCentres(own_by_centre), Self::OfCentres(other_by_centre)) = (self, other) {
+            let centres = own_by_centre.iter().zip(other_by_centre).zip(replicas_per_centre);
+            let overlaps = centres.map(|((own_size, other_size), replica_count)| {
+                minimum_overlap((*own_size, *other_size, *replica_count)).max(0)
             });
             let sum: i32 = overlaps.sum();
             if sum > 0 {

@@ -61,7 +61,7 @@ pub struct Ring {
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct RingPlacement {
     placement: Arc<Placement>,
-    /// The number of replicas that each data centre needs at the start of a walk that may choose any node of the ring.
+    /// The number of replicas to choose in each data centre, if all nodes of the ring are eligible.
     vacancies: Vacancies,
 }
 

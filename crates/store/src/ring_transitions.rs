@@ -138,8 +138,8 @@ impl Node {
     /// have been lost.
     fn notify_leaver(&mut self, now: Instant) {
         let own_id = self.replica.id;
+        // Only a leaving node is on the current ring during its transition. A joining node needs no notice.
         let Some(&(leaver, _)) = self.cluster_view.transitions().first() else { return };
-        // A node in transition is leaving if it is on the current ring, and joining otherwise.
         let is_leaving = self.cluster_view.ring().nodes().contains(&leaver);
         if leaver == own_id
             || !is_leaving
@@ -175,7 +175,7 @@ impl Node {
     pub(crate) fn finish_transition(&mut self, now: Instant) {
         let is_streaming_on = self.config.settings.streaming.on;
         let node_in_transition = self.cluster_view.transitions().first().map(|(node, _)| *node);
-        // The view is settled once all running nodes have heard of the transition.
+        // The cluster view is settled once all running nodes have heard of the transition.
         if node_in_transition != Some(self.replica.id) || !self.cluster_view.is_settled(now) {
             return;
         }

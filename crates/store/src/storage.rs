@@ -1,9 +1,10 @@
 //! Storage of one node's keys: the versions of each key, and indices of the expiring values and the tombstones.
 //!
 //! A dot identifies a write of a key. It consists of an actor, which is the node that coordinated the write, and a
-//! *dot counter*, which numbers that actor's writes to the key. The phrase "a counter or a set" refers to a key's data
-//! type. A key is *live* if it has a value to read, and *dead* if it has only tombstones. A parameter called `wall` is
-//! a time on this node's wall clock.
+//! *dot counter*, which numbers that actor's writes to the key. (A *counter* alone is a data type.)
+//!
+//! A key is *live* if it has a value to read, and *dead* if it has only tombstones. A parameter called `wall` is a time
+//! on this node's wall clock.
 
 use std::collections::BTreeSet;
 use std::hash::{Hash, Hasher};
@@ -31,7 +32,7 @@ struct Record {
     write_times: Vec<(Actor, Instant)>,
     /// Whether the key is listed in `Storage::expiring` or `Storage::tombstones`. Most keys are in neither index, and
     /// this flag lets a change of such a key skip the removal of old index entries.
-    indexed: bool,
+    is_indexed: bool,
 }
 
 impl Record {
@@ -149,7 +150,7 @@ impl Storage {
         });
         let was_live = record.siblings.is_live();
         let was_stored = !record.siblings.is_empty();
-        let old_indexed_versions = record.indexed.then(|| record.siblings.clone());
+        let old_indexed_versions = record.is_indexed.then(|| record.siblings.clone());
         let changed = modify(&mut record.siblings);
         let is_live = record.siblings.is_live();
         let is_stored = !record.siblings.is_empty();
@@ -165,9 +166,9 @@ impl Storage {
                     (None, None) => {}
                 }
             }
-            record.indexed = false;
+            record.is_indexed = false;
             for version in record.siblings.iter() {
-                record.indexed |= match index_times(version) {
+                record.is_indexed |= match index_times(version) {
                     (Some(since), _) => self.tombstones.insert((since, key.clone())),
                     (None, Some(at)) => self.expiring.insert((at, key.clone())),
                     (None, None) => continue,

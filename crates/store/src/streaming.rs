@@ -45,14 +45,14 @@ pub struct Fetch {
 pub(crate) struct FetchJob {
     /// The nodes that hold the range, in order of preference.
     pub(crate) sources: PreferenceList,
-    /// The number of timeouts, which encodes two things. `timeouts / TIMEOUTS_PER_SOURCE` selects the source, and
-    /// `timeouts % TIMEOUTS_PER_SOURCE` is the number of consecutive timeouts of that source.
+    /// A count of timeouts. `timeouts / TIMEOUTS_PER_SOURCE` selects the source, and the remainder is the number of
+    /// consecutive timeouts of that source.
     timeouts: u32,
     /// The stream, if it has started.
     running: Option<RunningStream>,
 }
 
-/// A stream in progress. Its requests are numbered by a `step`, which the source repeats in its answer.
+/// A stream in progress. Each request has a sequence number, its *step*, which the source repeats in its answer.
 #[derive(Clone, Copy, Debug)]
 struct RunningStream {
     stream: RequestId,
@@ -84,7 +84,7 @@ pub(crate) struct Streams {
     /// A token bucket that limits how many keys this node sends per second.
     throttle: Throttle,
     /// Whether a requested part is ready, but has to wait until the throttle allows more keys.
-    throttled: bool,
+    is_throttled: bool,
     /// For each other node, the ranges that it has reported as completely fetched.
     pub(crate) fetched_by_node: SortedMap<NodeId, RangeSet>,
     /// The ring positions that this node replicates now or will replicate after a pending transition. It is `None` if
@@ -116,7 +116,7 @@ impl Streams {
             jobs: SortedMap::new(),
             part_requests: VecDeque::new(),
             throttle: Throttle::new(settings.streaming.keys_per_second, now),
-            throttled: false,
+            is_throttled: false,
             fetched_by_node: SortedMap::new(),
             own_positions: None,
             next_check: None,
@@ -137,13 +137,13 @@ impl Streams {
     /// Returns the next time at which streaming has work to do: a request times out, the throttle allows another key to
     /// be sent, or `next_check` is due.
     pub(crate) fn next_timeout(&self) -> Option<Instant> {
-        if self.jobs.is_empty() && !self.throttled {
+        if self.jobs.is_empty() && !self.is_throttled {
             return self.next_check;
         }
         let running_streams = self.jobs.values().filter_map(|job| job.running);
         let deadline = running_streams.map(|running| running.deadline).min();
         let next_token_at =
-            self.throttled.then(|| self.throttle.next_token_at(self.last_active_at));
+            self.is_throttled.then(|| self.throttle.next_token_at(self.last_active_at));
         [deadline, next_token_at, self.next_check].into_iter().flatten().min()
     }
 }
@@ -301,7 +301,7 @@ impl Node {
     }
 
     /// Handles another node's request for the next part of a range. If `done` is set, the message asks for nothing, and
-    /// only reports that the sender has fetched the whole range.
+    /// only reports that the requester has fetched the whole range.
     pub(crate) fn handle_stream_request(&mut self, now: Instant, request: PartRequest, done: bool) {
         let PartRequest { from, stream, step, range, .. } = request;
         self.streams.last_active_at = now;
@@ -319,8 +319,7 @@ impl Node {
         }
         self.send_ready_parts(now);
         if self.streams.part_requests.iter().any(is_same_fetch) {
-            // The request could not be answered yet. Send an empty part, so that the requester knows that this node is
-            // up.
+            // The request could not be answered yet. Send an empty part, to show that this node is up.
             let keep_alive = Message::StreamPart { stream, step, items: Vec::new(), last: false };
             self.replica.send(from, keep_alive);
         }
@@ -329,7 +328,7 @@ impl Node {
     /// Sends the parts that other nodes wait for, as fast as the throttle permits.
     pub(crate) fn send_ready_parts(&mut self, now: Instant) {
         let max_keys = usize::from(self.config.settings.streaming.keys_per_message);
-        self.streams.throttled = false;
+        self.streams.is_throttled = false;
         while let Some(index) =
             self.streams.part_requests.iter().position(|request| self.can_send_part(request))
         {
@@ -346,7 +345,7 @@ impl Node {
             if !items.is_empty() {
                 let granted = self.streams.throttle.take(items.len() as u32, now) as usize;
                 if granted == 0 {
-                    self.streams.throttled = true;
+                    self.streams.is_throttled = true;
                     return;
                 }
                 last &= granted >= items.len();

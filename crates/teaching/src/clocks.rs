@@ -173,7 +173,7 @@ impl Clocks {
         let exclusive_writes = [writes_ahead(first, &common), writes_ahead(second, &common)];
         let write_count: u64 = counters(&common)
             .chain(exclusive_writes.iter().flatten().copied())
-            .map(|entry| entry.1)
+            .map(|(_, count)| count)
             .sum();
         if write_count == 0 {
             let reason = text!("both clocks are empty, so there is no write to show");
@@ -204,7 +204,7 @@ impl Clocks {
         schedule.push_writes(&counters(&common).collect::<Vec<_>>(), last_common_value);
         if is_conflict {
             schedule.push(Command::Partition(
-                exclusive_writes[0].iter().map(|entry| entry.0).collect(),
+                exclusive_writes[0].iter().map(|(node, _)| *node).collect(),
             ));
         }
         for (writes, value) in exclusive_writes.iter().zip(VALUES) {

@@ -67,7 +67,7 @@ struct AnimationLoop {
     /// The time of the last paint, in milliseconds.
     last_paint_at_ms: f64,
     /// Whether the last frame built a snapshot.
-    built_snapshot: bool,
+    did_last_frame_build_snapshot: bool,
 }
 
 impl Viewer {
@@ -99,7 +99,7 @@ impl Viewer {
         self.dispatch();
         match timer {
             Some(Timer::Work) => self.work_in_background(),
-            // This is the second window, which builds its view models on a timer.
+            // The second window builds its view models on a timer, and not for each message.
             None if self.session.embedding() == Some(Embedding::SecondWindow) => {
                 self.session.start_timer(Timer::Refresh, SECOND_WINDOW_REFRESH_MS);
                 self.paint();
@@ -138,15 +138,15 @@ impl Viewer {
             // An exponential moving average, in which this frame has a weight of 0.1.
             self.animation.average_work_ms += (work_ms - self.animation.average_work_ms) * 0.1;
         }
-        let builds_snapshot = is_snapshot_due || self.session.is_view_model_outdated;
-        if builds_snapshot {
+        let should_build_snapshot = is_snapshot_due || self.session.is_view_model_outdated;
+        if should_build_snapshot {
             self.rebuild_model();
         }
         if should_advance && self.is_paint_due(now_ms) {
             self.animation.last_paint_at_ms = now_ms;
             self.paint();
         }
-        self.animation.built_snapshot = builds_snapshot;
+        self.animation.did_last_frame_build_snapshot = should_build_snapshot;
         self.request_frame_or_timer();
     }
 
@@ -347,10 +347,11 @@ impl Viewer {
         }
         // While network messages are too fast to be drawn, only a new snapshot changes the picture. Paint only in the
         // frame after a snapshot, so that the two costs fall into different frames.
-        let has_changed = !self.session.are_messages_too_fast() || self.animation.built_snapshot;
-        let has_waited =
+        let has_changed =
+            !self.session.are_messages_too_fast() || self.animation.did_last_frame_build_snapshot;
+        let has_paint_interval_passed =
             now_ms - self.animation.last_paint_at_ms >= REDUCED_MOTION_PAINT_INTERVAL_MS;
-        has_changed && (has_waited || !self.session.environment.reduced_motion)
+        has_changed && (has_paint_interval_passed || !self.session.environment.reduced_motion)
     }
 
     fn paint(&mut self) {

@@ -116,7 +116,7 @@ pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
         context.set_changes(changes);
     }
     let programs: Vec<&Program> = checks.iter().flat_map(|check| check.programs).collect();
-    let may_install = programs::install_missing(&context.project, &programs)?;
+    let has_declined_install = !programs::install_missing(&context.project, &programs)?;
     // Start to build the site in the background while the earlier checks run. With --fail-fast this could be wasted
     // work, because a failure may stop the run before the check `site`.
     if !options.fail_fast && checks.iter().any(|check| check.name == "site") {
@@ -132,7 +132,7 @@ pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
             check.prerequisites.iter().find(|prerequisite| !report.has_passed(prerequisite))
         {
             report.not_run(check.name, &format!("it needs {prerequisite}"));
-        } else if let Some(program) = missing_program.filter(|_| !may_install) {
+        } else if let Some(program) = missing_program.filter(|_| has_declined_install) {
             report.not_run(
                 check.name,
                 &format!("{} is missing, and you declined to install it", program.title),

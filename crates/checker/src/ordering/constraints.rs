@@ -72,8 +72,8 @@ impl<'problem> Constraints<'problem> {
         Self { problem, sources, checked_process, successors, is_required }
     }
 
-    /// Whether a valid order must explain this step, which means that the step must read the latest write before it.
-    /// This applies if the step is a read or a compare-and-set, and its process is being checked.
+    /// Whether this step must read the latest write before it. That is the case if the step is a read or a
+    /// compare-and-set, and its process is being checked.
     pub(super) fn must_explain(&self, index: usize) -> bool {
         let step = &self.problem.steps[index];
         step.reads.is_some()
@@ -124,7 +124,7 @@ impl<'problem> Constraints<'problem> {
         is_first_rule: bool,
         budget: &mut SearchBudget,
     ) -> Result<bool, Exhausted> {
-        let mut has_added = false;
+        let mut has_added_edge = false;
         for (read, step) in self.problem.steps.iter().enumerate() {
             // If a value was written several times, `sources[read]` is only a guess, so the rules skip that read.
             let has_one_source = || self.problem.possible_sources(read).nth(1).is_none();
@@ -138,7 +138,7 @@ impl<'problem> Constraints<'problem> {
             // Visit the writes backwards for the first rule, and forwards for the second. In that order, an edge that
             // was just added often implies the next edge. For example, if `v1` is before `v2`, the edge "`v2` before
             // `w`" makes "`v1` before `w`" unnecessary.
-            let mut last_added: Option<usize> = None;
+            let mut write_of_last_edge: Option<usize> = None;
             for offset in 0..key_writes.len() {
                 let other_write =
                     key_writes[if is_first_rule { key_writes.len() - 1 - offset } else { offset }];
@@ -159,24 +159,24 @@ impl<'problem> Constraints<'problem> {
                     Source::Initial if !is_first_rule => (read, other_write, Why::NotYetReplaced),
                     _ => continue,
                 };
-                let is_implied = last_added.is_some_and(|last_added| {
+                let is_implied = write_of_last_edge.is_some_and(|write_of_last_edge| {
                     if is_first_rule {
-                        closure.is_before(other_write, last_added)
+                        closure.is_before(other_write, write_of_last_edge)
                     } else {
-                        closure.is_before(last_added, other_write)
+                        closure.is_before(write_of_last_edge, other_write)
                     }
                 });
                 if !is_implied && !closure.is_before(earlier, later) {
-                    // Charge for the new edge. `spend_memory` adds a fixed overhead to each charge, and that overhead
-                    // alone covers an edge, so the length is 0.
+                    // Charge for the new edge. The argument is 0 because `spend_memory` adds a fixed overhead to each
+                    // charge, and that overhead covers an edge.
                     budget.spend_memory(0)?;
                     self.successors[earlier].push((later, why));
-                    last_added = Some(other_write);
-                    has_added = true;
+                    write_of_last_edge = Some(other_write);
+                    has_added_edge = true;
                 }
             }
         }
-        Ok(has_added)
+        Ok(has_added_edge)
     }
 
     /// Returns the transitive closure, or `None` if there is a cycle.

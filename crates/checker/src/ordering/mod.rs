@@ -137,7 +137,7 @@ pub fn check<K: Ord, V: Ord>(
     model: Model,
     limits: SearchLimits,
 ) -> OrderingVerdict {
-    // A `Problem` holds the operations that may have taken effect. It calls each of them a step.
+    // The `steps` of a `Problem` are the operations that may have taken effect.
     let problem = Problem::from_history(history, initial);
     let is_cas = |id: &OperationId| {
         history.get(*id).is_some_and(|operation| matches!(operation.call, Call::Cas { .. }))

@@ -3,6 +3,9 @@
 //!
 //! The operations are called steps, and are identified by their index. To place a step is to append it to the order.
 //! Keys and values are numbers, and no two keys share a value number.
+//!
+//! A step is *required* if a valid order must contain it. A write of unknown outcome may be optional. A read is
+//! *checked* if it belongs to one of the processes whose reads the order must explain.
 
 use std::collections::BTreeSet;
 
@@ -25,12 +28,11 @@ struct Prefix<'search> {
     /// The unplaced steps whose predecessors are all placed. Each entry holds the time at which the step returned, and
     /// the step's index. The set is thus sorted by that time, and the search prefers the steps that returned earliest.
     ready: BTreeSet<(u32, usize)>,
-    /// For each value, the number of unplaced steps that must read it and are required (see `unplaced_required`).
+    /// For each value, the number of unplaced steps that read it. Only required steps with checked reads count.
     unplaced_reads: Vec<u32>,
     /// For each value, the number of unplaced steps that write this value.
     unplaced_writes: Vec<u32>,
-    /// The number of unplaced steps that are required, which means that a valid order must contain them. A write of
-    /// unknown outcome may be optional.
+    /// The number of unplaced steps that are required.
     unplaced_required: usize,
 }
 
@@ -127,7 +129,6 @@ impl<'search> Prefix<'search> {
         self.ready.iter().map(|(_, index)| *index).filter(move |&index| {
             let step = &self.constraints.problem.steps[index];
             let value = self.state[self.values_offset + step.key] as usize;
-            // A read is checked if it belongs to one of the processes whose reads the order must explain.
             let is_checked_read = self.constraints.must_explain(index);
             if step.writes.is_some() != wants_writes
                 || (is_checked_read && step.reads != Some(value))
@@ -135,10 +136,10 @@ impl<'search> Prefix<'search> {
                 return false;
             }
             // A write must not overwrite a value that an unplaced read still needs, unless another write can restore
-            // the value. A compare-and-set also reads the value that it overwrites, so `own_reads` discounts that read.
-            let own_reads = u32::from(is_checked_read && self.constraints.is_required[index]);
+            // the value. A compare-and-set's own read of that value does not count.
+            let own_read_count = u32::from(is_checked_read && self.constraints.is_required[index]);
             !wants_writes
-                || self.unplaced_reads[value] == own_reads
+                || self.unplaced_reads[value] == own_read_count
                 || self.unplaced_writes[value] > 0
         })
     }

@@ -18,9 +18,9 @@ struct OpenOperation {
     key: Datum,
     line: u32,
     time: Option<Time>,
-    /// The start time and the line of the latest-starting operation that had already ended when this invocation was
-    /// read. If this operation ends before that start time, the order of the lines contradicts the timestamps.
-    preceding_invocation: Option<(Time, u32)>,
+    /// The value of `HistoryBuilder::latest_start_of_ended` when this invocation was read. If this operation ends
+    /// before that time, the order of the lines contradicts the timestamps.
+    latest_start_of_ended: Option<(Time, u32)>,
 }
 
 /// The events that have been read from a file.
@@ -64,7 +64,7 @@ impl Events {
             EventOrder::Lines => self.from_clients.iter_mut().for_each(|fields| fields.time = None),
             EventOrder::Times => self.sort_by_time()?,
         }
-        let keys_in_values = keys_in_values(&self.from_clients)?;
+        let keys_in_values = are_keys_in_values(&self.from_clients)?;
         let mut builder = HistoryBuilder {
             // Only files with read-modify-writes need `operations_by_file_id`.
             has_read_modify_writes: self
@@ -132,7 +132,7 @@ impl Events {
 
 /// Whether the file puts each key inside the value, as `[key value]`. In such a file every invocation has a pair, even
 /// a read, which has `[key nil]`. Fails if the invocations disagree on where the key is.
-fn keys_in_values(events: &[EventFields]) -> Result<bool, ReadError> {
+fn are_keys_in_values(events: &[EventFields]) -> Result<bool, ReadError> {
     let invocations = events.iter().filter(|event| event.phase == Phase::Invoke);
     let locations: Vec<(KeyLocation, u32)> =
         invocations.map(|event| (event.key_location(), event.line)).collect();
@@ -171,8 +171,8 @@ struct HistoryBuilder {
     /// Maps each operation ID in the file to the latest operation with that ID. It is filled only if the file has
     /// read-modify-writes.
     operations_by_file_id: BTreeMap<Datum, OperationId>,
-    /// The latest time at which any ended operation was invoked, with the line of that invocation.
-    latest_ended_invocation: Option<(Time, u32)>,
+    /// The latest start time among the operations that have ended, with the line of that operation's invocation.
+    latest_start_of_ended: Option<(Time, u32)>,
 }
 
 impl HistoryBuilder {
@@ -219,7 +219,7 @@ impl HistoryBuilder {
             key,
             line,
             time,
-            preceding_invocation: self.latest_ended_invocation.clone(),
+            latest_start_of_ended: self.latest_start_of_ended.clone(),
         });
         self.invocation_lines.push(line);
         if let Some(read_id) = preceding_read_id {
@@ -232,8 +232,7 @@ impl HistoryBuilder {
     /// Records that `write` is the second half of a read-modify-write. `read_id` is the file's ID of the first half.
     fn link_to_read(&mut self, write: OperationId, read_id: &Datum) -> Result<(), String> {
         if let Some(read_operation) = self.operations_by_file_id.get(read_id) {
-            // `History::modifies` links the write to the read only if they form a valid read-modify-write. The check
-            // below finds out whether it did.
+            // This call sets the write's field `modifies`, but only if the two form a valid read-modify-write.
             self.history.modifies(write, *read_operation);
         }
         if self.history.operations()[write.0 as usize].modifies.is_some() {
@@ -323,14 +322,14 @@ impl HistoryBuilder {
     /// before A began. A mere overlap of their times is accepted, because a program reads the clock shortly before it
     /// writes a line.
     ///
-    /// Also updates `latest_ended_invocation`, for checking later operations.
+    /// Also updates `latest_start_of_ended`, for checking later operations.
     fn check_and_record_times(
         &mut self,
         operation: OpenOperation,
         end_time: Option<&Time>,
     ) -> Result<(), String> {
         if let (Some((other_start_time, other_line)), Some(end_time)) =
-            (&operation.preceding_invocation, end_time)
+            (&operation.latest_start_of_ended, end_time)
             && end_time < other_start_time
         {
             return Err(format!(
@@ -340,8 +339,8 @@ impl HistoryBuilder {
             ));
         }
         let invocation = operation.time.map(|time| (time, operation.line));
-        if invocation > self.latest_ended_invocation {
-            self.latest_ended_invocation = invocation;
+        if invocation > self.latest_start_of_ended {
+            self.latest_start_of_ended = invocation;
         }
         Ok(())
     }

@@ -47,7 +47,7 @@ impl Function {
     }
 }
 
-/// The location of the key within an event.
+/// The location, within an event, of the key that names the register.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum KeyLocation {
     /// The key has its own field.
@@ -56,8 +56,8 @@ pub(super) enum KeyLocation {
     Value,
     /// The event has no key field, and its value does not have any of the forms that contain a key.
     NotInValue,
-    /// The event is a read or a delete with neither a key field nor a value. So the file's keys are not inside
-    /// its values. If they were, even a read would have the value `[key nil]`.
+    /// The event is a read or a delete with neither a key field nor a value. This proves that the file does not put
+    /// keys inside values, because the event's value would then be `[key nil]`.
     NoValue,
 }
 

@@ -69,10 +69,10 @@ pub(super) fn register_ops<K, V: Ord>(
     ids: &[OperationId],
     initial: &V,
 ) -> Vec<RegisterOp> {
-    // `may_count` means that the operation certainly or possibly took effect.
-    let unfailed_ids = ids.iter().filter(|id| history.operations()[id.0 as usize].may_count());
+    // `may_count` is `false` if the operation certainly had no effect.
+    let relevant_ids = ids.iter().filter(|id| history.operations()[id.0 as usize].may_count());
     let mut values: Vec<&V> = Vec::with_capacity(ids.len());
-    for &id in unfailed_ids.clone() {
+    for &id in relevant_ids.clone() {
         let call = &history.operations()[id.0 as usize].call;
         values.extend(call.observed().into_iter().chain(call.written()));
     }
@@ -86,7 +86,7 @@ pub(super) fn register_ops<K, V: Ord>(
         (Ok(index) | Err(index), _) => index as ValueId + 1,
     };
     let mut ops = Vec::with_capacity(ids.len());
-    for &id in unfailed_ids {
+    for &id in relevant_ids {
         let operation = &history.operations()[id.0 as usize];
         let effect = match &operation.call {
             Call::Read(None) => continue,
@@ -109,10 +109,11 @@ pub(super) fn register_ops<K, V: Ord>(
 /// remove the other operations from a valid order, and all reads still find the same values. So if a sound subset is
 /// not linearizable, neither is the whole history.
 ///
-/// An update U cannot have supplied the value of a read R in two cases:
+/// An update cannot have supplied the value of a read in two cases:
 ///
-/// - U began after R had returned.
-/// - U was certainly overwritten: another update in the subset began after U had returned, and returned before R began.
+/// - The update began after the read had returned.
+/// - The update was certainly overwritten: another update in the subset began after it had returned, and returned
+///   before the read began.
 pub(super) struct UpdateIndex {
     /// The updates that wrote each value, in the order of their invocations.
     updates: BTreeMap<ValueId, Vec<RegisterOp>>,
@@ -152,12 +153,12 @@ impl UpdateIndex {
                 SortedSet::from_unsorted(subset.iter().filter_map(|op| op.effect.observed()));
             let updates = observed.iter().filter_map(|value| self.updates.get(value)).flatten();
             let omitted = OmittedUpdates::new(updates.filter(|op| !is_in_subset(op)), &subset);
-            let lacks_source = |op: &RegisterOp| {
+            let depends_on_omitted = |op: &RegisterOp| {
                 omitted.may_have_supplied(op)
                     || self.source_update(op).is_some_and(|source| !is_in_subset(source))
             };
             let remaining: Vec<RegisterOp> =
-                subset.iter().filter(|op| !lacks_source(op)).copied().collect();
+                subset.iter().filter(|op| !depends_on_omitted(op)).copied().collect();
             if remaining.len() == subset.len() {
                 return subset;
             }
@@ -180,9 +181,9 @@ impl UpdateIndex {
 
 /// For each value, the updates that wrote it but are not in a subset, in the order of their invocations.
 ///
-/// Each entry is `(invoked, overwritten_at)`. `invoked` is the position at which the omitted update began. By the
-/// position `overwritten_at`, updates in the subset had certainly overwritten this omitted update and all earlier
-/// omitted updates of the same value.
+/// Each entry is `(invoked, overwritten_at)`. `invoked` is the position at which the omitted update began.
+/// `overwritten_at` is the position by which updates in the subset had certainly overwritten that update, and also all
+/// earlier omitted updates of the same value.
 struct OmittedUpdates(BTreeMap<ValueId, Vec<(u32, u32)>>);
 
 impl OmittedUpdates {

@@ -124,7 +124,7 @@ struct Search<'ops> {
     effect_ids: Vec<usize>,
     /// For each effect ID, the update that returns first among the updates that may come next.
     earliest_by_effect: Vec<EarliestUpdate>,
-    /// The number of calls of `begin_choice`. Increasing it invalidates all of `earliest_by_effect` at once.
+    /// How many times `begin_choice` has been called. Increasing it invalidates all of `earliest_by_effect`.
     round: u64,
     /// For each operation, its index in `taken_certain` or in `taken_uncertain`.
     bit_index: Vec<usize>,
@@ -139,7 +139,7 @@ struct Search<'ops> {
     /// The number of operations that certainly took effect.
     certain_count: usize,
     /// The number of certain operations that are not taken yet.
-    certain_remaining: usize,
+    remaining_certain_count: usize,
     /// The register's current value.
     value: ValueId,
     /// Whether an update of unknown outcome wrote the current value, and no operation has observed the value yet.
@@ -191,7 +191,7 @@ impl<'ops> Search<'ops> {
             taken_uncertain: vec![0; uncertain_count.div_ceil(64)],
             taken: Vec::new(),
             certain_count,
-            certain_remaining: certain_count,
+            remaining_certain_count: certain_count,
             value: INITIAL,
             needs_observer: false,
             visited_states: BTreeSet::new(),
@@ -205,7 +205,7 @@ impl<'ops> Search<'ops> {
             return SearchOutcome::Exhausted(exhausted);
         }
         let mut entry = self.begin_choice();
-        while self.certain_remaining > 0 {
+        while self.remaining_certain_count > 0 {
             if let Err(exhausted) = budget.step() {
                 return SearchOutcome::Exhausted(exhausted);
             }
@@ -359,7 +359,7 @@ impl<'ops> Search<'ops> {
         let mask = 1 << (self.bit_index[op_index] % 64);
         if self.ops[op_index].is_certain() {
             self.unlink(return_entry(op_index));
-            self.certain_remaining -= 1;
+            self.remaining_certain_count -= 1;
             self.taken_certain[word] |= mask;
             while self.taken_certain.get(self.full_word_count) == Some(&u64::MAX) {
                 self.full_word_count += 1;
@@ -377,7 +377,7 @@ impl<'ops> Search<'ops> {
             let mask = 1 << (self.bit_index[op_index] % 64);
             if self.ops[op_index].is_certain() {
                 self.relink(return_entry(op_index));
-                self.certain_remaining += 1;
+                self.remaining_certain_count += 1;
                 self.taken_certain[word] &= !mask;
                 self.full_word_count = self.full_word_count.min(word);
             } else {
@@ -409,7 +409,7 @@ impl<'ops> Search<'ops> {
     /// `taken_certain` begins with words that are all ones, and ends with words that are all zeros. Only the words in
     /// between are stored, so that the state stays small even for a long history.
     fn packed_state(&self) -> Box<[u64]> {
-        let taken_certain_count = self.certain_count - self.certain_remaining;
+        let taken_certain_count = self.certain_count - self.remaining_certain_count;
         let mut ones_so_far = self.full_word_count * 64;
         let middle_words = self.taken_certain[self.full_word_count..].iter().take_while(|word| {
             let is_needed = ones_so_far < taken_certain_count;

@@ -74,7 +74,7 @@ pub enum Contradiction {
 }
 
 impl RegisterWitness {
-    /// Builds the witness for `ops`, which are not linearizable. `all_updates` indexes all writes and compare-and-sets
+    /// Builds the witness for `ops`, which are not linearizable. `all_updates` holds all writes and compare-and-sets
     /// of the key, including those outside `ops`.
     pub(super) fn new<K: PartialEq, V: Ord + Display>(
         history: &History<K, V>,
@@ -141,7 +141,7 @@ impl<K: PartialEq, V: Ord + Display> WitnessExplainer<'_, K, V> {
         };
         let mut operations = self.history.operations().iter().zip(0..);
         let failed_write = operations.find(|(write, _)| is_failed_source(write));
-        let failed_write = failed_write.map(|(_, number)| OperationId(number));
+        let failed_write = failed_write.map(|(_, index)| OperationId(index));
         let name = self.describe(read.id);
         let why = match failed_write {
             None => format!("{name} returned a value that was never written"),

@@ -8,16 +8,16 @@
 //! The value was written no later than the first end, and was not overwritten before the last beginning. The
 //! interval between these two times is the cluster's *zone*. If the first end is earlier than the last beginning, the
 //! register holds the value throughout the zone (a *forward zone*). Otherwise the register holds the value at some time
-//! in the zone (a *backward zone*). There is a violation if two forward zones overlap, or if a backward zone lies
+//! in the zone (a *backward zone*). There is a conflict if two forward zones overlap, or if a backward zone lies
 //! within a forward zone:
 //!
 //! ```text
 //!   |--write 1--|                        |--read 1--|
 //!               [=====forward zone of 1==]
 //!          |--write 2--|    |------read 2------|
-//!                      [====]                          violation: forward zone of 2 overlaps that of 1
+//!                      [====]                          conflict: forward zone of 2 overlaps that of 1
 //!                 |-write 3-|
-//!                 [---------]                          violation: backward zone of 3 is within that of 1
+//!                 [---------]                          conflict: backward zone of 3 is within that of 1
 //! ```
 //!
 //! The paper covers only completed operations. Here a write of unknown outcome is treated as a write that never ends.
@@ -137,9 +137,9 @@ pub(super) fn check(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>> {
         // The forward zones are disjoint, so a backward zone can lie only within the last forward zone that begins
         // before it.
         for inner in clusters.iter().filter(|cluster| !cluster.is_forward()) {
-            let begun_count =
+            let earlier_zone_count =
                 forward.partition_point(|outer| outer.first_end() < inner.last_beginning());
-            let outer = begun_count.checked_sub(1).map(|index| forward[index]);
+            let outer = earlier_zone_count.checked_sub(1).map(|index| forward[index]);
             if let Some(outer) = outer.filter(|outer| inner.first_end() < outer.last_beginning()) {
                 conflicts.push(conflict_ops(outer, inner));
             }
@@ -185,7 +185,7 @@ fn conflict_ops(a: &Cluster, b: &Cluster) -> Vec<RegisterOp> {
 ///
 /// If the whole history is linearizable, so are the operations on those values alone: after all other operations are
 /// removed from a valid order, each read still follows its write. A conflict among these operations is therefore a
-/// violation of the whole history. Finding no conflict proves nothing.
+/// conflict in the whole history. Finding no conflict proves nothing.
 pub(super) fn check_unique_values(ops: &[RegisterOp]) -> Option<Vec<RegisterOp>> {
     let is_unique = uniqueness_by_value(ops);
     let has_unique_value = |op: &&RegisterOp| {

@@ -27,8 +27,7 @@ use super::versions::{KeyOps, SessionOp, VersionId};
 use super::{Guarantee, SessionWitness};
 use crate::{Completion, History, OperationId};
 
-/// A write that is a predecessor of a session's later writes, with the operation by which the session wrote or read
-/// that write's version.
+/// A predecessor of a session's later writes: an earlier write whose version the session has written or read.
 #[derive(Clone, Copy)]
 struct Predecessor {
     /// The position at which `operation` returned. `write` is a predecessor of the writes that begin later.

@@ -121,12 +121,12 @@ fn list_constraints(ops: &[SessionOp], guarantee: Guarantee) -> Vec<Constraint> 
             constraints.push(Constraint { older, newer, reason: Reason::Cas(op.id) });
         }
     }
-    // `rules` returns two rules. One is the guarantee itself. The other is assumed to hold, and supplies the opposing
-    // constraints of a cycle. That rule is either monotonic reads, or the real-time order of writes.
+    // A cycle combines constraints from two rules: the guarantee itself, and a second rule that is assumed to hold.
+    // The second rule is either monotonic reads or the real-time order of writes.
     for rule in rules(guarantee) {
         let real_ops = ops.iter().map(|op| (*op, false));
-        // If a read's value could come from several writes, `placeholder_write` makes up a single write whose time span
-        // covers all of them. The boolean in each pair becomes `ConstrainedOp::is_source_write`.
+        // If a read's value could come from several writes, `placeholder_write` makes up a single source write whose
+        // time span covers all of them. The boolean in each pair is `is_source_write`.
         let source_writes = ops.iter().filter_map(placeholder_write).map(|op| (op, true));
         let candidates: Vec<(SessionOp, bool)> = if rule == OrderingRule::WritesInRealTime {
             real_ops.chain(source_writes).collect()

@@ -177,11 +177,10 @@ impl<K> SessionReport<K> {
             .map_or(&first.1, |(_, verdict)| verdict)
     }
 
-    /// Whether a guarantee is *kept*, or `None` if that is unknown. This is stricter than [`GuaranteeVerdict::Holds`].
+    /// Whether a guarantee holds and no other verdict casts doubt on it, or `None` if that is unknown.
     ///
-    /// *Read your writes* and *monotonic reads* count as kept only if both guarantees for writes hold too.
-    /// The reason is that a contested verdict on a guarantee for writes may really be caused by a read that returned an
-    /// old version.
+    /// For *read your writes* and *monotonic reads*, `Some(true)` also requires that *monotonic writes* and *writes
+    /// follow reads* hold, because a contested verdict on those two may really be caused by a stale read.
     pub fn is_kept(&self, guarantee: Guarantee) -> Option<bool> {
         let write_guarantees_hold = || {
             let write_verdicts =
@@ -261,8 +260,7 @@ pub fn check_with_siblings<K: Ord + Clone + Display, V: Ord + Display>(
         } else {
             smallest_witness.map(|witness| verdict_for_witness(history, witness))
         };
-        // If there is no violation, look for a key on which the history shows too little to say that the guarantee
-        // holds.
+        // If there is no violation, look for a key on which the history shows too little to decide.
         let find_undecided = || {
             let mut indexed_keys = ids_by_key.iter().zip(&ops_by_key).enumerate();
             indexed_keys.find_map(|(key_index, ((key, ids), (_, key_ops)))| {
@@ -324,7 +322,7 @@ fn verdict_for_witness<K: Clone, V: Display>(
     }
 }
 
-/// Shrinks a contradiction to a minimal witness, and describes it.
+/// Shrinks the operations of a cycle to a minimal witness, and describes it.
 fn minimal_witness<K: Clone, V: Ord + Display>(
     history: &History<K, V>,
     initial: &V,

@@ -26,7 +26,9 @@ pub(super) struct Span {
 pub(super) struct SessionOp {
     pub(super) id: OperationId,
     pub(super) process: u64,
+    /// The version that the operation read, if any.
     pub(super) read: Option<VersionId>,
+    /// The version that the operation wrote, if any.
     pub(super) written: Option<VersionId>,
     pub(super) invoked: u32,
     /// The position of the return, or [`u32::MAX`] if the outcome is unknown.
@@ -105,7 +107,7 @@ impl KeyOps {
         };
         let writes_by_value = key_ops.add_writes(history, ids, initial);
         let operations = history.operations();
-        let mut unwritten_versions: BTreeMap<&V, VersionId> = BTreeMap::new();
+        let mut never_written_versions: BTreeMap<&V, VersionId> = BTreeMap::new();
         for index in 0..key_ops.ops.len() {
             let op = key_ops.ops[index];
             let found_tombstone = operations[op.id.0 as usize].is_partial;
@@ -153,8 +155,8 @@ impl KeyOps {
                 )
             } else {
                 key_ops.record_ambiguity(Ambiguity::NeverWritten(op.id));
-                let value_id = (writes_by_value.len() + unwritten_versions.len()) as u32;
-                let version = unwritten_versions
+                let value_id = (writes_by_value.len() + never_written_versions.len()) as u32;
+                let version = never_written_versions
                     .entry(value)
                     .or_insert_with(|| key_ops.add_version(vec![value_id], None));
                 (*version, None)
@@ -187,7 +189,7 @@ impl KeyOps {
         add_write(self, initial, Span { begin: 0, end: 0 });
         for &id in ids {
             let operation = &history.operations()[id.0 as usize];
-            // `may_count` is `false` if the operation certainly had no effect, so that no check needs it.
+            // `may_count` is `false` if the operation certainly had no effect.
             if !operation.may_count() {
                 continue;
             }
@@ -224,9 +226,8 @@ impl KeyOps {
         unordered_ops.find(|op| op.returned != u32::MAX || was_read(op)).map(|op| op.id)
     }
 
-    /// Records an ambiguity, unless the key already has one. As an exception, any other kind of ambiguity replaces
-    /// `RepeatedValue`. This is because a [`SourceAssumption`] can resolve only repeated values, so the caller must
-    /// learn of any ambiguity that would remain.
+    /// Records the key's first ambiguity, but prefers any other kind to `RepeatedValue`. A [`SourceAssumption`] can
+    /// resolve only repeated values, so the caller must learn of the ambiguities that it cannot resolve.
     fn record_ambiguity(&mut self, ambiguity: Ambiguity) {
         let is_replaceable = matches!(self.ambiguity, None | Some(Ambiguity::RepeatedValue(_)));
         if self.ambiguity.is_none()
@@ -281,10 +282,10 @@ impl KeyOps {
     /// Whether two versions certainly differ. A placeholder may stand for any version with the same value, so it
     /// certainly differs only from versions with other values.
     pub(super) fn certainly_differ(&self, one: VersionId, other: VersionId) -> bool {
-        let is_known = |version: VersionId| self.write_spans[version as usize].is_some();
+        let has_known_write = |version: VersionId| self.write_spans[version as usize].is_some();
         let value_ids = |version: VersionId| &self.value_ids[version as usize];
         one != other
-            && (is_known(one) && is_known(other)
+            && (has_known_write(one) && has_known_write(other)
                 || value_ids(one).iter().all(|value_id| !value_ids(other).contains(value_id)))
     }
 }

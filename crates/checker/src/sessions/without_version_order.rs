@@ -40,8 +40,8 @@ pub(super) enum OrderingRule {
 }
 
 /// Returns the two rules that add constraints when a guarantee is checked. The first rule is the guarantee itself. The
-/// second rule is assumed to hold, and provides an independent order of versions, which the guarantee's constraints may
-/// contradict.
+/// second rule is assumed to hold. It orders the versions independently, so that a contradiction between the two rules
+/// shows a violation of the guarantee.
 pub(super) const fn rules(guarantee: Guarantee) -> [OrderingRule; 2] {
     let assumed_rule = if guarantee.constrains_writes() {
         OrderingRule::Session(Guarantee::MonotonicReads)
@@ -65,8 +65,8 @@ impl OrderingRule {
         Some((earlier.version(earlier_is_write)?, later.version(later_is_write)?))
     }
 
-    /// Returns the session of an operation, or `None` if the rule applies across sessions. The rule relates only
-    /// operations with the same scope.
+    /// Returns an operation's *scope*: its session, or `None` if the rule applies across sessions. The rule relates
+    /// only operations with the same scope.
     const fn scope(self, op: &SessionOp) -> Option<u64> {
         match self {
             Self::Session(_) => Some(op.process),
@@ -162,19 +162,19 @@ fn ops_in_component(
     component: u32,
 ) -> Vec<SessionOp> {
     let is_inside = |version: VersionId| component_by_vertex[version as usize] == component;
-    let mut unknown_outcome_versions: BTreeSet<VersionId> = BTreeSet::new();
+    // The versions of the listed writes whose outcome is unknown.
+    let mut uncertain_versions: BTreeSet<VersionId> = BTreeSet::new();
     loop {
         let is_involved = |op: &&SessionOp| {
             [op.read, op.written].into_iter().flatten().any(is_inside)
-                || op.read.is_some_and(|version| unknown_outcome_versions.contains(&version))
+                || op.read.is_some_and(|version| uncertain_versions.contains(&version))
         };
         let involved_ops: Vec<SessionOp> = ops.iter().filter(is_involved).copied().collect();
-        let unknown_outcome_ops = involved_ops.iter().filter(|op| op.returned == u32::MAX);
-        let previous_count = unknown_outcome_versions.len();
-        let new_versions: Vec<VersionId> =
-            unknown_outcome_ops.filter_map(|op| op.written).collect();
-        unknown_outcome_versions.extend(new_versions);
-        if unknown_outcome_versions.len() == previous_count {
+        let uncertain_ops = involved_ops.iter().filter(|op| op.returned == u32::MAX);
+        let previous_count = uncertain_versions.len();
+        let new_versions: Vec<VersionId> = uncertain_ops.filter_map(|op| op.written).collect();
+        uncertain_versions.extend(new_versions);
+        if uncertain_versions.len() == previous_count {
             return involved_ops;
         }
     }

@@ -118,10 +118,9 @@ fn collect_submissions(argument: &str, submissions: &mut Vec<Submission>) -> Res
     let path = Path::new(argument);
     let next_numbered_name = |submissions: &[Submission]| (submissions.len() + 1).to_string();
     // An argument such as `class.csv` is treated as a file even if it does not exist, so that the user gets an error
-    // about the missing file. `link_score` is 0 for a word that does not look like a link.
-    let looks_like_file_name = path.extension().is_some()
-        && !argument.contains('#')
-        && class_list::link_score(argument) == 0;
+    // about the missing file.
+    let looks_like_link = argument.contains('#') || class_list::link_score(argument) != 0;
+    let looks_like_file_name = path.extension().is_some() && !looks_like_link;
     if !input::is_standard_stream(path) && !path.exists() && !looks_like_file_name {
         submissions.push(Submission {
             name: next_numbered_name(submissions),

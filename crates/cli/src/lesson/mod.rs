@@ -75,7 +75,7 @@ struct CheckJson<'a> {
     flaws: Vec<String>,
 }
 
-/// A question with its answer, as JSON.
+/// A question with its answer, as JSON. The serde rename keeps the established JSON field name.
 #[derive(Serialize)]
 struct QuestionJson<'a> {
     question: &'a str,
@@ -85,7 +85,8 @@ struct QuestionJson<'a> {
     correct_index: usize,
 }
 
-/// A row of `ringside lessons`, for both the table and the JSON.
+/// A row of `ringside lessons`, for both the table and the JSON. The serde renames keep the established JSON field
+/// names.
 #[derive(Serialize)]
 struct LessonRow {
     name: String,

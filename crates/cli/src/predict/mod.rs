@@ -1,7 +1,7 @@
 //! `ringside predict`: predicts staleness and latency from message delays, by Monte Carlo trials.
 //!
 //! The trials use the WARS model of PBS ([`Wars`]), which needs the one-way delays of four message legs: the write, its
-//! acknowledgement, the read and its response. Most latency files measure round trips, which can be split into legs in
+//! acknowledgement, the read and its answer. Most latency files measure round trips, which can be split into legs in
 //! several ways. Each way is called an assumption (a "splitting" in the JSON), and gets its own prediction.
 
 mod table;
@@ -183,7 +183,7 @@ fn model_error(error: &WarsError, arguments: &Predict, latency_name: &str) -> an
 }
 
 /// Returns the mean delay of each leg, as text. The legs are the write (`w`), its acknowledgement (`a`), the read (`r`)
-/// and its response (`s`).
+/// and its answer (`s`).
 fn describe_mean_delays(legs: &Legs) -> String {
     let named_legs = [("w", &legs.w), ("a", &legs.a), ("r", &legs.r), ("s", &legs.s)];
     let describe_mean = |(name, leg): (&str, &Delay)| match leg.mean_ms() {

@@ -13,8 +13,7 @@ use super::{AssumptionResults, PredictionSummary};
 pub(super) fn format_table(summary: &PredictionSummary<'_>) -> String {
     let PredictionSummary { latency_name, reads_to, coordinator, seed, results, .. } = summary;
     let assumptions = results.all();
-    // `summary.centres` has the settings for data centres. If its `read_level` is set, reads use a consistency level
-    // such as `LOCAL_QUORUM` in place of R.
+    // If `read_level` is set, reads use a consistency level such as `LOCAL_QUORUM` in place of R.
     let replicas_asked = match reads_to {
         pbs::ReadsTo::All if summary.centres.read_level.is_some() => "all replicas that count",
         pbs::ReadsTo::All => "all replicas",
@@ -146,9 +145,10 @@ fn freshness_row(points: &[&Point]) -> String {
 
 /// Returns a row for each percentile of one predicted duration, such as the read latency.
 ///
-/// `select_quantiles` picks two lists from a prediction. The first list has the duration's known quantiles. Each has a
-/// probability, such as 0.999 (the field `quantile`), and a value. The second list has the probabilities whose values
-/// are unknown, because the latency file has too little data. An unknown value is shown as `?`.
+/// `select_quantiles` picks two lists from a prediction:
+///
+/// - The known quantiles. Each has a probability, such as 0.999, in its field `quantile`, and a value in milliseconds.
+/// - The probabilities whose values are unknown, because the latency file has too little data. These are shown as `?`.
 fn percentile_rows(
     name: &str,
     assumptions: &[AssumptionResults],
@@ -170,15 +170,16 @@ fn percentile_rows(
                 .find(|quantile| quantile.quantile.total_cmp(&probability).is_eq())
                 .copied()
         };
-        let per_assumption: Vec<Option<Quantile>> = assumptions.iter().map(find_quantile).collect();
-        let values: Vec<String> = per_assumption
+        let quantile_per_assumption: Vec<Option<Quantile>> =
+            assumptions.iter().map(find_quantile).collect();
+        let values: Vec<String> = quantile_per_assumption
             .iter()
             .map(|quantile| {
                 quantile.map_or("?".to_owned(), |quantile| format_ms(quantile.value_ms))
             })
             .collect();
         // The range is known only if the quantile is known under every assumption.
-        let range = per_assumption.into_iter().collect::<Option<Vec<Quantile>>>().map_or(
+        let range = quantile_per_assumption.into_iter().collect::<Option<Vec<Quantile>>>().map_or(
             "not measured".to_owned(),
             |quantiles| {
                 let low_ms =

@@ -1,8 +1,8 @@
 //! `ringside sweep` and `ringside merge`.
 //!
-//! A *sweep* runs a scenario for every combination of the varied settings, each with several seeds. Each of these runs
-//! is a *cell*. A *shard* is a subset of the cells, so that several machines can share a sweep. Finished cells are
-//! saved in a *shard file*, from which an interrupted sweep continues.
+//! A *sweep* runs a scenario for every combination of the varied settings, each with several seeds. A *cell* is one
+//! combination with one seed, so there is one run for each cell. A *shard* is a subset of the cells, so that several
+//! machines can share a sweep. Finished runs are saved in a *shard file*, from which an interrupted sweep continues.
 
 mod arguments;
 mod merge;
@@ -18,7 +18,7 @@ use std::thread;
 use anyhow::{Result, anyhow, bail};
 use ringside_lab::{Instant, Scenario};
 use ringside_planning::sweep::{
-    FinishedRuns, PlanError, RowMode, Sweep as PlannedSweep, SweepPlan,
+    FinishedRuns, PlanError, RowMode, Sweep as CheckedSweep, SweepPlan,
 };
 
 use crate::identity::check_no_overwrite;
@@ -52,9 +52,9 @@ pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode> {
             Some(ShardFile::open(&out.shard_path(), &sweep, &mut finished_runs, arguments.shard)?)
         }
     };
-    let previously_finished = finished_runs.count();
-    if previously_finished > 0 {
-        note(&format!("{previously_finished} of {} runs are already finished", sweep.cell_count()));
+    let earlier_run_count = finished_runs.count();
+    if earlier_run_count > 0 {
+        note(&format!("{earlier_run_count} of {} runs are already finished", sweep.cell_count()));
     }
     let mut remaining_cells = finished_runs.missing_cells(&sweep);
     remaining_cells
@@ -87,14 +87,14 @@ pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode> {
         &sweep,
         &finished_runs,
         shard_file,
-        previously_finished,
+        earlier_run_count,
         has_run_all_remaining,
     )?;
     Ok(if has_run_all_remaining { ExitCode::SUCCESS } else { ExitCode::from(STOPPED) })
 }
 
 /// Returns the sweep that the command line asks for.
-fn plan_sweep(arguments: &Sweep) -> Result<PlannedSweep> {
+fn plan_sweep(arguments: &Sweep) -> Result<CheckedSweep> {
     let name = &arguments.scenario;
     let source = Source::read(name, &arguments.changes)?;
     if source.link().is_some() {
@@ -111,7 +111,7 @@ fn plan_sweep(arguments: &Sweep) -> Result<PlannedSweep> {
     }
     let scenario = source.scenario_json()?;
     // Warn about events that are scheduled after the end of the run. The scenario may be invalid until `--vary` is
-    // applied, so ignore errors here. `PlannedSweep::new` below checks the scenario with the varied values.
+    // applied, so ignore errors here. `CheckedSweep::new` below checks the scenario with the varied values.
     if let Ok(base) = Scenario::from_value(scenario.clone()) {
         let end =
             Instant::ZERO + arguments.until.map_or(base.duration, |until| until.max(base.duration));
@@ -127,7 +127,7 @@ fn plan_sweep(arguments: &Sweep) -> Result<PlannedSweep> {
         trials: arguments.trials,
         skip_impossible: arguments.skip_impossible,
     };
-    PlannedSweep::new(plan).map_err(|error| match error {
+    CheckedSweep::new(plan).map_err(|error| match error {
         PlanError::Grid(_) | PlanError::Impossible { .. } => anyhow!("--vary: {error}"),
         PlanError::Seeds | PlanError::TooManyCells => {
             anyhow!("--seeds {}: {error}", arguments.seeds)
@@ -136,18 +136,18 @@ fn plan_sweep(arguments: &Sweep) -> Result<PlannedSweep> {
     })
 }
 
-/// Writes and prints the results so far. `previously_finished` is the number of cells that were finished before this
-/// command started. `has_run_all_remaining` says whether this command finished all the cells that it had to run.
+/// Writes and prints the results so far. `earlier_run_count` is the number of runs that were finished before this
+/// command started. `has_run_all_remaining` says whether this command finished all the runs that it had to do.
 fn output_results(
     arguments: &Sweep,
-    sweep: &PlannedSweep,
+    sweep: &CheckedSweep,
     finished_runs: &FinishedRuns,
     shard_file: Option<ShardFile>,
-    previously_finished: u64,
+    earlier_run_count: u64,
     has_run_all_remaining: bool,
 ) -> Result<()> {
     let mut summary =
-        SweepSummary::new(sweep, finished_runs, finished_runs.count() - previously_finished);
+        SweepSummary::new(sweep, finished_runs, finished_runs.count() - earlier_run_count);
     summary.out = arguments.out.as_ref().map(Out::to_string);
     let progress_text = format!("{} of {} runs", finished_runs.count(), sweep.cell_count());
     if let Some(out @ Out::ShardFile(_)) = &arguments.out {

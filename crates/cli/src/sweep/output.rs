@@ -11,7 +11,7 @@ use serde::Serialize;
 use crate::output::spreadsheet_text;
 use crate::terminal::warn;
 
-/// The JSON object of a sweep.
+/// The JSON object of a sweep. Some fields are serialised under other names, to keep the JSON format stable.
 #[derive(Serialize)]
 pub(super) struct SweepSummary<'a> {
     pub(super) title: &'a str,
@@ -26,8 +26,8 @@ pub(super) struct SweepSummary<'a> {
     pub(super) program_versions: BTreeSet<String>,
     /// The combinations of settings that were not run because they are invalid, such as R greater than N.
     pub(super) skipped: &'a [ImpossibleCombination],
-    /// The table of results, or `None` if the output is a shard file. A shard file holds only a part of the sweep, and
-    /// `ringside merge` combines the parts.
+    /// The table of results, or `None` if the output is a shard file. A shard file holds only some of the runs, and
+    /// `ringside merge` combines the shards.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) rows: Option<&'a SweepTable>,
 }

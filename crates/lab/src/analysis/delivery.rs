@@ -74,7 +74,7 @@ pub(crate) fn arrivals(
     let entries = entries_of(lab, write.request);
     let arrival = |node, before_entry| {
         arrival_if_stored(lab, write, node, before_entry)
-            .unwrap_or_else(|| why_unstored(lab, &entries, node))
+            .unwrap_or_else(|| arrival_if_not_stored(lab, &entries, node))
     };
     nodes.map(|(node, before_entry)| (node, arrival(node, before_entry))).collect()
 }
@@ -95,8 +95,8 @@ impl OperationAnalysis<'_> {
     }
 }
 
-/// Finds what had become of `earlier` at the first replica that stored `later`, when that replica stored `later`. This
-/// shows whether the later writer could have seen the earlier write there.
+/// Finds the first replica that stored the write `later`, and what had become of the write `earlier` there by then.
+/// This shows whether the later writer could have seen the earlier write at that replica.
 pub(crate) fn arrival_before_sibling(
     lab: &Lab,
     earlier: &OperationRecord,
@@ -106,7 +106,8 @@ pub(crate) fn arrival_before_sibling(
     arrivals(lab, earlier, [(first.node, first.time.number)].into_iter()).pop()
 }
 
-/// Returns the state of a replica's vote, or else of the request to that replica. `entries` are those of the operation.
+/// Returns the delivery of a replica's vote or, if it sent none, of the request to that replica. `entries` are the
+/// operation's journal entries.
 pub(crate) fn vote_delivery(lab: &Lab, entries: &[&Entry], node: NodeId) -> Option<Delivery> {
     let node = Endpoint::Node(node);
     let is_vote = |message: &Envelope| VOTES.contains(&message.kind) && message.from == node;
@@ -151,8 +152,8 @@ fn arrival_if_stored(
     })
 }
 
-/// Finds why `node` had not stored a write. `entries` are those of the write.
-fn why_unstored(lab: &Lab, entries: &[&Entry], node: NodeId) -> Arrival {
+/// Finds why `node` had not stored a write. `entries` are the write's journal entries.
+fn arrival_if_not_stored(lab: &Lab, entries: &[&Entry], node: NodeId) -> Arrival {
     let is_write = |message: &Envelope| {
         message.kind == MessageKind::Write && message.to == Endpoint::Node(node)
     };
@@ -179,7 +180,7 @@ fn why_unstored(lab: &Lab, entries: &[&Entry], node: NodeId) -> Arrival {
     arrival
 }
 
-/// Returns the latest state among the messages that `is_wanted` accepts.
+/// Finds the last entry about a message that `is_wanted` accepts, and returns that message with its state.
 fn latest_delivery(
     lab: &Lab,
     entries: &[&Entry],
@@ -203,20 +204,28 @@ fn latest_delivery(
     })
 }
 
-/// Returns the fault that caused the loss of a message in the entry `loss_entry`, if a fault caused it.
-fn fault_behind(lab: &Lab, message: &Envelope, loss: Loss, loss_entry: u64) -> Option<Fault> {
+/// Returns the fault that caused the loss of a message in the entry `loss_entry_number`, if a fault caused it.
+fn fault_behind(
+    lab: &Lab,
+    message: &Envelope,
+    loss: Loss,
+    loss_entry_number: u64,
+) -> Option<Fault> {
     let is_link =
         |from, to| message.from == Endpoint::Node(from) && message.to == Endpoint::Node(to);
-    let entry = last_intervention(lab, loss_entry, &|intervention| match (loss, intervention) {
-        (Loss::Cut, Intervention::Cut(links)) => links.iter().any(|&(from, to)| is_link(from, to)),
-        (Loss::Down, Intervention::Crash(node) | Intervention::Wipe(node)) => {
-            message.to == Endpoint::Node(*node)
-        }
-        (Loss::Chance, Intervention::LossyLink { from, to, .. }) => is_link(*from, *to),
-        _ => false,
-    })?;
+    let entry =
+        last_intervention(lab, loss_entry_number, &|intervention| match (loss, intervention) {
+            (Loss::Cut, Intervention::Cut(links)) => {
+                links.iter().any(|&(from, to)| is_link(from, to))
+            }
+            (Loss::Down, Intervention::Crash(node) | Intervention::Wipe(node)) => {
+                message.to == Endpoint::Node(*node)
+            }
+            (Loss::Chance, Intervention::LossyLink { from, to, .. }) => is_link(*from, *to),
+            _ => false,
+        })?;
     let loss_share = match entry.kind {
-        // Without a share, the intervention has made the link normal again.
+        // A `share` of `None` restored the link's usual loss rate, so no fault caused this loss.
         EntryKind::Intervention(Intervention::LossyLink { share, .. }) => Some(share?),
         _ => None,
     };

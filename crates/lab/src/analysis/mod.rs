@@ -20,13 +20,13 @@ use crate::observers::metrics::Write;
 use crate::observers::{Anomaly, OperationRecord, VersionRule};
 pub(crate) use surprises::{Disagreement, DroppedWrite, SeenWrite, Tiebreak};
 
-/// The number of other operations on the key that an analysis examines.
-const MAX_EXAMINED: usize = 200;
+/// The number of other operations on the key that an analysis examines. It is exceeded only to reach an earlier write.
+const MAX_EXAMINED_OPERATIONS: usize = 200;
 
 /// An operation, with the other operations on its key that can explain its answer.
 pub(crate) struct OperationAnalysis<'run> {
     pub(crate) operation: OperationRecord,
-    /// The nodes whose votes counted towards the quorum, in the order of their votes.
+    /// The nodes whose answers counted towards the quorum, in the order of their answers.
     pub(crate) voters: Vec<NodeId>,
     pub(crate) anomalies: &'run [Anomaly],
     /// The latest other operations on the key that began before this operation ended, the latest first.
@@ -50,8 +50,8 @@ pub(crate) enum Unconfirmed {
 }
 
 impl<'run> OperationAnalysis<'run> {
-    /// Analyses an operation of a run that records details. Returns `None` if the operation's beginning is no longer
-    /// kept.
+    /// Analyses an operation from the run's operation log, or else from its journal entries. Returns `None` if the
+    /// operation's beginning is no longer kept.
     pub(crate) fn of(lab: &'run Lab, request: RequestId, voters: Vec<NodeId>) -> Option<Self> {
         let log = &lab.observers.operation_log;
         let operation = log.get(request).cloned().or_else(|| rebuild_record(lab, request))?;
@@ -76,12 +76,12 @@ impl<'run> OperationAnalysis<'run> {
                 continue;
             }
             let is_earlier_write = other.acknowledged().is_some() && other.precedes(&operation);
-            // Many reads in a row must not hide the last write.
-            if others.len() < MAX_EXAMINED || is_earlier_write {
+            // Continue past the limit until an earlier write is found, so that many reads cannot hide it.
+            if others.len() < MAX_EXAMINED_OPERATIONS || is_earlier_write {
                 others.push(other);
             }
             has_earlier_write |= is_earlier_write;
-            if others.len() >= MAX_EXAMINED && has_earlier_write {
+            if others.len() >= MAX_EXAMINED_OPERATIONS && has_earlier_write {
                 break;
             }
         }
@@ -89,9 +89,9 @@ impl<'run> OperationAnalysis<'run> {
         Self { operation, voters, anomalies, others }
     }
 
-    /// Whether the key has more operations than the analysis examines.
+    /// Whether the analysis has reached its limit, so that it may have left out older operations on the key.
     pub(crate) const fn is_cut_short(&self) -> bool {
-        self.others.len() >= MAX_EXAMINED
+        self.others.len() >= MAX_EXAMINED_OPERATIONS
     }
 
     /// Whether the operation is a read that the checker found to be stale.
@@ -104,11 +104,11 @@ impl<'run> OperationAnalysis<'run> {
         self.last_write_where(&|_| true)
     }
 
-    /// Returns the write that a read missed: of the writes that were acknowledged before the read began and that its
-    /// result lacks, the one that was acknowledged last.
+    /// Returns the latest write that a read missed. A write is missed if it was acknowledged before the read began, but
+    /// the read's result neither contains nor replaces it.
     ///
     /// A read that is not stale can still miss a write that is concurrent with its result. Such a write counts only if
-    /// its value is still current, because an empty replica is right about a value that was deleted or has expired.
+    /// the read returned a value, and the write had not been deleted, replaced or expired.
     pub(crate) fn missed_write(&self) -> Option<AcknowledgedWrite<'run>> {
         let result = self.operation.found()?;
         let is_stale = self.is_stale();
@@ -223,7 +223,7 @@ impl<'run> OperationAnalysis<'run> {
 
 /// Lists the journal entries of an operation that are still kept, oldest first.
 pub(crate) fn entries_of(lab: &Lab, request: RequestId) -> Vec<&Entry> {
-    // The entries of the user's own operations are kept for longer than the journal.
+    // The entries of the user's own operations are kept even after the journal has dropped them.
     if let Some(entries) = lab.observers.user_operations.get(request) {
         return entries.iter().collect();
     }

@@ -150,7 +150,7 @@ pub(super) fn describe_clocks(lab: &Lab, key: &str) -> Vec<String> {
             text!("The timestamp of {name} is {time} ms.", time = version.written.as_ms())
         } else if version.past.beyond().is_empty() && clock.get(actor) + 1 >= counter {
             clock.raise(actor, counter);
-            text!("The clock of {name} is {clock}.", clock = format_counters(clock.iter()))
+            text!("The clock of {name} is {clock}.", clock = format_clock_entries(clock.iter()))
         } else {
             // The clock has a gap, which a vector cannot express, so list the dots separately. For example, if the
             // write A3 has seen only A1, the vector `[(A,3)]` would wrongly claim that A3 has also seen A2.
@@ -158,8 +158,8 @@ pub(super) fn describe_clocks(lab: &Lab, key: &str) -> Vec<String> {
             let dots = extra_dots.chain([(actor, counter)]);
             text!(
                 "The clock of {name} is {clock}, plus the writes {dots}.",
-                clock = format_counters(version.past.vector().iter()),
-                dots = format_counters(dots)
+                clock = format_clock_entries(version.past.vector().iter()),
+                dots = format_clock_entries(dots)
             )
         };
         if !sentences.contains(&sentence) {
@@ -169,9 +169,9 @@ pub(super) fn describe_clocks(lab: &Lab, key: &str) -> Vec<String> {
     sentences
 }
 
-/// Writes counters as the Dynamo paper does: `[(A,2),(B,1)]`.
-fn format_counters(counters: impl Iterator<Item = (Actor, u64)>) -> String {
+/// Formats the entries of a clock, or a list of dots, as the Dynamo paper does: `[(A,2),(B,1)]`.
+fn format_clock_entries(entries: impl Iterator<Item = (Actor, u64)>) -> String {
     let pairs: Vec<String> =
-        counters.map(|(actor, counter)| format!("({actor},{counter})")).collect();
+        entries.map(|(actor, counter)| format!("({actor},{counter})")).collect();
     format!("[{}]", pairs.join(","))
 }

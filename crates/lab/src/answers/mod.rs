@@ -1,5 +1,5 @@
-//! The answers of a run. An [`Answer`] is the result of a request that the user made or the scenario scheduled, with the
-//! reason if the result is surprising. Requests of the background workload get no `Answer`. A `show` command, which
+//! The answers of a run. An [`Answer`] is the result of a request that the user made or the scenario scheduled, with
+//! the reason if the result is surprising. Requests of the background workload get no `Answer`. A `show` command, which
 //! lists the values of a key on each node, does get one.
 //!
 //! ```

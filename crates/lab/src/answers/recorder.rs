@@ -24,7 +24,7 @@ use crate::lab::Lab;
 use crate::observers::{OperationRecord, VersionRule};
 use crate::scenario::Command;
 
-/// Records the requests that the user makes or the scenario schedules. It ignores the requests of the workload.
+/// Records the requests that the user makes or the scenario schedules, but not the requests of the workload.
 #[derive(Debug)]
 pub struct Recorder {
     requests: Vec<RecordedRequest>,
@@ -32,9 +32,9 @@ pub struct Recorder {
     /// The scenario's future commands, other than `show`, in order of time. The `usize` is the command's index in the
     /// scenario's events.
     pending_commands: VecDeque<(Instant, usize, Command)>,
-    /// The scenario's future `show` commands, in the same form.
+    /// The scenario's future `show` commands, in the same form as `pending_commands`.
     pending_shows: VecDeque<(Instant, usize, Command)>,
-    show_answers: Vec<Answer>,
+    answers_to_shows: Vec<Answer>,
     /// The rule that currently orders versions.
     version_rule: VersionRule,
     has_workload: bool,
@@ -56,7 +56,7 @@ impl Recorder {
             request_indices_by_id: BTreeMap::new(),
             pending_commands: other_commands,
             pending_shows,
-            show_answers: Vec::new(),
+            answers_to_shows: Vec::new(),
             version_rule: VersionRule::of(&lab.scenario().store),
             has_workload: false,
         }
@@ -92,7 +92,7 @@ impl Recorder {
             if matches!(command, Command::ShowClocks(_)) {
                 remarks.extend(describe_clocks(lab, key));
             }
-            self.show_answers.push(Answer {
+            self.answers_to_shows.push(Answer {
                 line: example_line(lab, event_index),
                 at,
                 ended_at: Some(at),
@@ -180,7 +180,7 @@ impl Recorder {
             let analysis = OperationAnalysis::among(lab, record.clone(), voters, &mut latest_first);
             answers.push(self.build_answer(lab, request, &analysis));
         }
-        answers.extend(self.show_answers.iter().cloned());
+        answers.extend(self.answers_to_shows.iter().cloned());
         sort_by_key(&mut answers, |answer| answer.at);
         answers
     }

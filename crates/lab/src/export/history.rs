@@ -37,9 +37,9 @@ const EXPIRY_PROCESS: u64 = 1 << 16;
 /// - If a value has a time to live, process 65536 writes `null` at an unknown time after the put.
 /// - A read-modify-write is a read followed by a write. The write's `modifies` field names the read.
 /// - A result is `partial` if the read found a tombstone beside a value.
-/// - A result is `unordered` if the client had already seen a version that the operation's versions neither include
-///   nor replace. If a write got no answer, its version is unknown, so the write counts as `unordered` if its client
-///   had seen any version of the key.
+/// - A result is `unordered` if it does not cover everything that the client had seen: some version that the client
+///   had seen is neither in the result nor replaced by it. If a write got no answer, its version is unknown, so the
+///   write counts as `unordered` if its client had seen any version of the key.
 ///
 /// A `Transcript` keeps the state that it needs for later lines, but not the lines that it has already written.
 #[derive(Clone, Debug)]
@@ -60,8 +60,8 @@ pub struct Transcript {
     /// Whether a key keeps only one version, regardless of which versions its writer had seen. This is so with last
     /// write wins, and with linearizable registers.
     keeps_only_latest: bool,
-    /// The latest read that ended. In a read-modify-write, the put directly follows the read, so remembering one read
-    /// is enough to fill in `modifies`.
+    /// The latest read that succeeded. In a read-modify-write, the put directly follows the read, so remembering
+    /// one read is enough to fill in `modifies`.
     last_read: Option<(RequestId, OperationId)>,
 }
 

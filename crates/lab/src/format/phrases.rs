@@ -19,7 +19,7 @@ pub fn client_name(client: ClientId) -> String {
 
 /// Returns the name of a message's sender or receiver within a sentence: `A`, `Ann`, `the client` or `client 3`.
 ///
-/// The node that a client is at is left out, because it is the other endpoint of the message.
+/// Unlike [`client_name`], this does not name a client's node, because that node is the message's other endpoint.
 pub fn endpoint_name(endpoint: Endpoint) -> String {
     match endpoint {
         Endpoint::Client(client) if let Some(person) = Person::of(client) => person.name(),

@@ -1,4 +1,4 @@
-//! Turns the error codes of the crates below `lab` into messages for the user.
+//! Turns the error types of the crates that `lab` depends on into messages for the user.
 //!
 //! `text!` is like `format!`, but translates its text into the user's language.
 

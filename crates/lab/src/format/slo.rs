@@ -3,7 +3,7 @@
 //! An SLO sets a target for an *indicator*, which is a measurement such as the stale-read rate. Indicators are measured
 //! over a sliding *window* of time, which is divided into *parts*. An *alert rule* fires if an indicator is above a
 //! limit. Some rules fire at once, and others only when the indicator has been above the limit for some time.
-//! [`Lasting`] says how long a rule requires. The *runbook* lists what an operator should check when a rule fires.
+//! [`Lasting`] specifies that time. The *runbook* lists what an operator should check when a rule fires.
 
 use ringside_language::{number, text};
 use ringside_staleness::slo::{AlertEnd, Indicator, Lasting, RunbookEntry, Severity, Standing};

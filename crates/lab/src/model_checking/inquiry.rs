@@ -53,7 +53,7 @@ pub enum ModelCheckResult {
 /// The shortest run that shows an anomaly.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ShortestRun {
-    /// The packed run, for a link that opens the run just after the anomaly.
+    /// The run, encoded as the text of a link. The link opens the run just after the anomaly.
     pub link: String,
     /// The time at which the link opens the run.
     pub at: Instant,
@@ -308,8 +308,8 @@ impl ShortestRun {
             .push(Step { stop: true, ..story_step(self.at, format!("{}.", question.describe())) });
         story_steps[0].caption = self.first_caption(&story_steps[0].caption);
         // The second caption explains held messages, because the app first shows them when that step begins.
-        let holding = text!("Messages between nodes are held until a step delivers them.");
-        story_steps[1].caption = format!("{} {holding}", story_steps[1].caption);
+        let held_note = text!("Messages between nodes are held until a step delivers them.");
+        story_steps[1].caption = format!("{} {held_note}", story_steps[1].caption);
         // A story's `rules` are its conclusions: a sentence or two for the reader to remember.
         let conclusion = if self.is_shortest {
             text!("No run of these operations shows this in fewer steps.")

@@ -25,7 +25,7 @@ pub struct Replay {
     pub(super) start_description: Vec<String>,
     /// The time and the description of each step.
     pub steps: Vec<(Instant, String)>,
-    /// The time that every message takes, if it is not held.
+    /// The time that a message takes to arrive, unless it is held.
     message_delay: Duration,
     /// The progress of each operation of the script:
     ///
@@ -118,7 +118,7 @@ impl Replay {
                 self.wait_half_delays(1);
                 self.execute(Command::Restart(node)).map(|()| 0)?
             }
-            RunStep::Timeout => return self.time_out(),
+            RunStep::Timeout => return self.time_out_operations(),
         };
         self.wait_half_delays(half_delays);
         self.hold_new_messages()?;
@@ -131,7 +131,7 @@ impl Replay {
     }
 
     /// Lets all operations in progress time out.
-    fn time_out(&mut self) -> Option<()> {
+    fn time_out_operations(&mut self) -> Option<()> {
         let end = self.lab.now() + MAX_CLIENT_WAIT;
         while let Some(due) = self.lab.cluster().next_due().filter(|due| *due < end) {
             self.advance_to(due);
@@ -183,7 +183,7 @@ impl Replay {
         let mut record_answer = |entry: &Entry| {
             if let EntryKind::Returned { request, outcome } = &entry.kind
                 && let Some((_, answer_dots)) =
-                    operations.iter_mut().flatten().find(|operation| operation.0 == *request)
+                    operations.iter_mut().flatten().find(|(id, _)| *id == *request)
             {
                 let response =
                     if let Outcome::Answered(response) = outcome { Some(response) } else { None };

@@ -26,7 +26,8 @@ pub struct Scope {
     pub faults: Vec<String>,
     /// The states in which the search begins.
     pub starting_states: Vec<String>,
-    /// The behaviours that an ordinary run can have, but that the search does not cover.
+    /// The behaviours that an ordinary run can have, but that the search does not cover. JSON calls this field
+    /// `left_out`, like its heading.
     #[serde(rename = "left_out")]
     pub omissions: Vec<String>,
 }
@@ -54,18 +55,18 @@ impl Scope {
         }
     }
 
-    /// Adds to `omissions` the parts of a scenario that the search does not cover. `checked_requests` is the number of
+    /// Adds to `omissions` the parts of a scenario that the search does not cover. `checked_count` is the number of
     /// the scenario's scheduled requests that are in the script.
-    pub(super) fn add_scenario_omissions(&mut self, scenario: &Scenario, checked_requests: usize) {
+    pub(super) fn add_scenario_omissions(&mut self, scenario: &Scenario, checked_count: usize) {
         let commands = || scenario.events.iter().map(|event| &event.command);
         let mut clauses = Vec::new();
         if scenario.workload.on {
             clauses.push(text!("the scenario\u{2019}s workload").to_owned());
         }
-        let unchecked_requests = commands().filter_map(Command::request).count() - checked_requests;
-        if unchecked_requests > 0 {
+        let omitted_count = commands().filter_map(Command::request).count() - checked_count;
+        if omitted_count > 0 {
             clauses.push(count!(
-                unchecked_requests as u64,
+                omitted_count as u64,
                 "# scheduled request",
                 "# scheduled requests"
             ));

@@ -56,8 +56,8 @@ impl Default for Script {
 
 impl Script {
     /// Builds a script from a scenario's scheduled requests. It picks the earliest three requests on one key that
-    /// together could show the anomaly that `question` asks about. If a key has only one or two requests, they are
-    /// tried together. Returns `None` if no key has suitable requests.
+    /// together could show the anomaly that `question` asks about. If a key has fewer than three requests, it picks
+    /// them all if they could show the anomaly. Returns `None` if no key has suitable requests.
     pub(super) fn of_scenario(
         scenario: &Scenario,
         question: Question,
@@ -66,10 +66,10 @@ impl Script {
         let mut events: Vec<_> = scenario.events.iter().collect();
         ringside_sorted::sort_by_key(&mut events, |event| event.at);
         let requests = || events.iter().filter_map(|event| event.command.request());
-        let mut by_key: SortedMap<&str, Vec<ScriptedOperation>> = SortedMap::new();
+        let mut candidates_by_key: SortedMap<&str, Vec<ScriptedOperation>> = SortedMap::new();
         // Skip counters and sets, which model checking does not support.
         for request in requests().filter(|request| scenario.data_type(request.key).is_none()) {
-            let candidates = by_key.entry(request.key).or_default();
+            let candidates = candidates_by_key.entry(request.key).or_default();
             if candidates.len() < MAX_CANDIDATES {
                 candidates.push(ScriptedOperation {
                     client: request.client,
@@ -82,8 +82,8 @@ impl Script {
         }
         // Try the keys in the order of their first requests. `remove` ensures that each key is tried once.
         requests().find_map(|request| {
-            let candidates = by_key.remove(request.key)?;
-            let chosen = choose_three(&candidates, |operations| {
+            let candidates = candidates_by_key.remove(request.key)?;
+            let chosen = choose_up_to_three(&candidates, |operations| {
                 can_show_anomaly(operations, question, may_wipe_disks)
             })?;
             Some(Self {
@@ -119,7 +119,7 @@ impl Script {
         self.add(person, Operation::Get, None, false)
     }
 
-    /// Adds a get that begins when all operations so far have ended.
+    /// Adds a get by `person` that begins when all operations so far have ended.
     #[must_use]
     pub fn then_get(self, person: Person) -> Self {
         self.add(person, Operation::Get, None, true)
@@ -187,7 +187,7 @@ impl Script {
 
 /// Returns the earliest three candidates that `is_suitable` accepts together. If there are fewer than three candidates,
 /// returns them all if `is_suitable` accepts them.
-fn choose_three(
+fn choose_up_to_three(
     candidates: &[ScriptedOperation],
     is_suitable: impl Fn(&[&ScriptedOperation]) -> bool,
 ) -> Option<Vec<ScriptedOperation>> {

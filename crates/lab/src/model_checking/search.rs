@@ -48,9 +48,9 @@ pub struct OutcomeSearch {
     subsearches: Vec<Subsearch>,
     /// If some subsearches were abandoned at a limit, the depth up to which all runs had been checked by then.
     abandoned_at_depth: Option<u32>,
-    /// The number of states that the ended subsearches explored.
+    /// The number of states explored by the subsearches that have finished or were abandoned.
     ended_subsearch_states: u32,
-    /// The number of steps that the ended subsearches tried.
+    /// The number of steps tried by the same subsearches.
     ended_subsearch_steps: u64,
 }
 
@@ -180,7 +180,7 @@ impl OutcomeSearch {
             client: client_index(scripted.client),
             operation: scripted.operation,
             value: scripted.value.as_deref().map(Value::new),
-            // The nodes that may coordinate the operation.
+            // `through` says which nodes may coordinate the operation.
             through: scripted.through,
             waits: scripted.waits_for_others,
         });

@@ -26,6 +26,7 @@ pub enum Anomaly {
         age: Duration,
     },
     /// The read missed a version that its client had read before, which violates monotonic reads.
+    /// It is serialised as `went_back`, to keep the format stable.
     #[serde(rename = "went_back")]
     BackwardRead,
     /// The read missed a version that its client had written before, which violates read-your-writes.
@@ -35,12 +36,12 @@ pub enum Anomaly {
         /// The number of versions.
         versions: u16,
     },
-    /// The write was acknowledged and then dropped, although no later write replaced it.
+    /// A lost write: the write was acknowledged and then dropped, although no later write replaced it.
     Lost {
         /// The time at which the replicas converged without the write.
         at: Instant,
     },
-    /// The write was part of a read-modify-write, and a concurrent read-modify-write replaced the same version.
+    /// A lost update: the write was part of a read-modify-write, and a concurrent one replaced the same version.
     Overwritten {
         /// The put of the concurrent read-modify-write.
         by: RequestId,
@@ -147,9 +148,9 @@ impl Anomalies {
     /// Adds an anomaly of an operation.
     pub(crate) fn add(&mut self, request: RequestId, anomaly: Anomaly) {
         let anomalies = self.by_request.entry(request).or_default();
-        let is_first = anomalies.is_empty();
+        let is_new_request = anomalies.is_empty();
         anomalies.push(anomaly);
-        if is_first && !ClientId::of(request).is_user() {
+        if is_new_request && !ClientId::of(request).is_user() {
             self.workload_requests.push_back(request);
             self.keep_latest(MAX_WORKLOAD_OPERATIONS);
         }

@@ -27,7 +27,7 @@ pub struct Mark {
     pub request: Option<RequestId>,
 }
 
-/// The kind of a mark.
+/// The kind of a mark. Some variants are serialized under other names, to keep the output format stable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum MarkKind {
@@ -42,8 +42,8 @@ pub enum MarkKind {
     MissedOwnWrite,
     /// A read that returned siblings.
     Conflict,
-    /// A lost write: a write that was acknowledged and then dropped. It is serialized as `lost_update` to keep the
-    /// output format stable, but it is not the same as [`Self::LostUpdate`].
+    /// A lost write: a write that was acknowledged and then dropped. Despite its serialized name, it is not the same as
+    /// [`Self::LostUpdate`].
     #[serde(rename = "lost_update")]
     LostWrite,
     /// An operation that got no quorum or no answer.

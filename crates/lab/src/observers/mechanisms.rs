@@ -7,6 +7,8 @@ use ringside_store::{Event, NodeId, Response};
 use serde::Serialize;
 
 /// Counters of each mechanism, updated from the journal.
+///
+/// Some fields in this file have a `serde(rename)`, which keeps their names in exported JSON stable.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Mechanisms {
     /// Hinted handoff.
@@ -28,7 +30,7 @@ pub struct Mechanisms {
     /// Digest reads and speculative reads.
     #[serde(rename = "asking")]
     pub read_strategies: ReadStrategyCounters,
-    /// The hint counts that each node last reported. Nodes report running totals, so `record` needs the previous counts
+    /// The hint counts that each node last reported. Nodes report running totals, so the previous counts are needed
     /// to compute the increase.
     #[serde(skip)]
     hints_by_disk: SortedMap<NodeId, DiskHintCounts>,
@@ -39,20 +41,20 @@ pub struct Mechanisms {
 struct DiskHintCounts {
     /// The number of hints that the disk holds now.
     held: u64,
-    /// The total number of hints that the disk has ever stored.
+    /// The total number of hints that the disk has ever kept.
     kept: u64,
     /// The total number of hints that the node turned into its own data, because the intended replica left the cluster.
     adopted: u64,
 }
 
-/// Counters of hinted handoff. Every stored hint has been delivered, has expired, was dropped, or is still held.
+/// Counters of hinted handoff. Every hint that was kept has been delivered, has expired, was dropped, or is still held.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct HintCounters {
-    /// Writes that were stored in a hint for an unavailable replica.
+    /// Writes that were kept in a hint for an unavailable replica.
     pub writes: u64,
-    /// Hints that were stored. This can be less than `writes`, because several writes to one key share one hint.
+    /// Hints that were kept. This can be less than `writes`, because several writes to one key share one hint.
     pub kept: u64,
-    /// Writes that a node refused to store as a hint, because it held too many hints or the replica had been
+    /// Writes that a node refused to keep as a hint, because it held too many hints or the replica had been
     /// unavailable for too long.
     pub refused: u64,
     /// Hints that were delivered to their replica.
@@ -92,7 +94,7 @@ pub struct ExchangeCounters {
     pub keys_differing: u64,
     /// Received keys that changed the receiving replica.
     pub keys_fixed: u64,
-    /// Differing keys that were left for a later exchange, because the rate of repair is limited.
+    /// Differing keys that were postponed to a later exchange, because repair is throttled (rate-limited).
     pub throttled: u64,
 }
 
@@ -217,12 +219,12 @@ impl Mechanisms {
         }
     }
 
-    /// Observes one entry of the journal.
+    /// Updates the counters for one entry of the journal.
     pub(crate) fn observe(&mut self, entry: &Entry) {
         match &entry.kind {
             EntryKind::Node { event, .. } => {
-                self.observe_operation(event);
-                self.observe_background(event);
+                self.count_operation_event(event);
+                self.count_background_event(event);
             }
             EntryKind::Queued { waiting, .. } => {
                 self.mailbox.queued += 1;
@@ -244,7 +246,7 @@ impl Mechanisms {
     }
 
     /// Counts a node's event, if a client's read or write caused it.
-    fn observe_operation(&mut self, event: &Event) {
+    fn count_operation_event(&mut self, event: &Event) {
         match event {
             Event::Stored { siblings, .. } => {
                 update_max(&mut self.siblings.max_versions, u64::from(*siblings));
@@ -272,7 +274,7 @@ impl Mechanisms {
     }
 
     /// Counts a node's event, if it belongs to background work such as hint delivery, anti-entropy or gossip.
-    fn observe_background(&mut self, event: &Event) {
+    fn count_background_event(&mut self, event: &Event) {
         match event {
             Event::HintsExpired { dropped, .. } => self.hints.expired += u64::from(*dropped),
             Event::HandedOff { hint: true, .. } => self.hints.delivered += 1,

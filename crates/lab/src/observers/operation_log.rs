@@ -17,7 +17,7 @@ const MIN_RECORDS: usize = 1_500;
 /// The number of operations that a checkpoint keeps, to match its shorter journal.
 const CHECKPOINT_RECORDS: usize = 150;
 
-/// The place of a journal entry. Events at the same time are ordered by their entry numbers.
+/// The number and the time of a journal entry. Events at the same time are ordered by their entry numbers.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct EntryTime {
     pub(crate) number: u64,
@@ -44,13 +44,13 @@ impl VersionRule {
         Self { order: settings.versions.order, is_sole_rule }
     }
 
-    /// Whether `order` alone decides which version replaces which.
+    /// Whether the rule is the given `order`, with no other setting that affects which version replaces which.
     pub(crate) fn is_only(self, order: Order) -> bool {
         self.is_sole_rule && self.order == order
     }
 }
 
-/// A node's storing of a write.
+/// Where and when a write was stored.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Stored {
     pub(crate) node: NodeId,
@@ -141,15 +141,17 @@ impl OperationRecord {
         self.end_number() < other.invoked.number
     }
 
-    /// Whether `node` had stored the write, or a hint for it, before the entry `before`.
-    pub(crate) fn had_reached(&self, node: NodeId, before: u64) -> bool {
-        self.stored.iter().any(|stored| stored.node == node && stored.time.number < before)
+    /// Whether `node` had stored the write, or a hint for it, before the entry numbered `before_entry`.
+    pub(crate) fn had_reached(&self, node: NodeId, before_entry: u64) -> bool {
+        self.stored.iter().any(|stored| stored.node == node && stored.time.number < before_entry)
     }
 
-    /// Lists the replicas that had stored the write before the entry `before`, in the order of their IDs.
-    pub(crate) fn stored_on(&self, before: u64) -> Vec<NodeId> {
-        let stored =
-            self.stored.iter().filter(|stored| !stored.is_hint && stored.time.number < before);
+    /// Lists the replicas that had stored the write before the entry numbered `before_entry`, sorted by ID.
+    pub(crate) fn stored_on(&self, before_entry: u64) -> Vec<NodeId> {
+        let stored = self
+            .stored
+            .iter()
+            .filter(|stored| !stored.is_hint && stored.time.number < before_entry);
         let nodes: SortedSet<NodeId> = stored.map(|stored| stored.node).collect();
         nodes.into_iter().collect()
     }

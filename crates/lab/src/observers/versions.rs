@@ -12,15 +12,15 @@ use ringside_store::{
 
 use super::{Anomalies, Observer};
 
-/// The maximum number of events in the shared log, which holds the events of all keys that have no log of their own.
+/// The maximum number of events in the shared log, which holds the events of all keys that have no dedicated log.
 const MAX_SHARED_EVENTS: usize = 4_000;
 /// The maximum number of shared-log events that a checkpoint keeps. A checkpoint is a saved state for rewinding the
 /// run.
 const MAX_SHARED_EVENTS_AT_CHECKPOINT: usize = 500;
-/// The maximum number of keys that have their own log. A key gets its own log when the user sends a request for it.
-const MAX_USER_KEYS: usize = 8;
-/// The maximum number of events in one key's own log.
-const MAX_EVENTS_PER_USER_KEY: usize = 256;
+/// The maximum number of dedicated logs. A key gets a dedicated log when the user sends a request for it.
+const MAX_DEDICATED_LOGS: usize = 8;
+/// The maximum number of events in a dedicated log.
+const MAX_EVENTS_PER_DEDICATED_LOG: usize = 256;
 
 /// An event in the history of versions, with its time.
 #[derive(Clone, Debug)]
@@ -97,13 +97,13 @@ impl EventLog {
 
 /// The recent history of the versions of all keys.
 ///
-/// The latest keys that the user has sent requests for each have their own log, so that a fast workload cannot push
-/// their events out of the history.
+/// The latest keys that the user has sent requests for each have a *dedicated log*, so that a fast workload cannot
+/// push their events out of the history.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct VersionLogs {
     shared_log: EventLog,
     /// The logs of the keys that the user has sent requests for, the most recently used last.
-    user_logs: Vec<(Key, EventLog)>,
+    dedicated_logs: Vec<(Key, EventLog)>,
     /// The operations that have not ended, each with its key, its kind, and the value that it writes.
     open_operations: HashTable<RequestId, (Key, Operation, Option<Value>)>,
 }
@@ -118,7 +118,7 @@ impl Observer for VersionLogs {
         match &entry.kind {
             EntryKind::Invoked { request, operation, key, value, .. } => {
                 if ClientId::of(*request).is_user() {
-                    self.track_user_key(at, key);
+                    self.dedicate_log_to(at, key);
                 }
                 self.open_operations.insert(*request, (key.clone(), *operation, value.clone()));
             }
@@ -163,10 +163,10 @@ impl Observer for VersionLogs {
             ObservationKind::Wiped(node) => {
                 let at = observation.at;
                 let kind = VersionEvent::Wiped(*node);
-                for (_, log) in &mut self.user_logs {
+                for (_, log) in &mut self.dedicated_logs {
                     log.push(
                         TimedEvent { key: None, at, kind: kind.clone() },
-                        MAX_EVENTS_PER_USER_KEY,
+                        MAX_EVENTS_PER_DEDICATED_LOG,
                     );
                 }
                 self.shared_log.push(TimedEvent { key: None, at, kind }, MAX_SHARED_EVENTS);
@@ -175,43 +175,43 @@ impl Observer for VersionLogs {
         }
     }
 
-    /// Keeps only the latest events of the shared log. The logs of the user's keys are cloned in full.
+    /// Keeps only the latest events of the shared log. The dedicated logs are cloned in full.
     fn clone_for_checkpoint(&self) -> Self {
         let shared_log = self.shared_log.clone_latest(MAX_SHARED_EVENTS_AT_CHECKPOINT);
         Self {
             shared_log,
-            user_logs: self.user_logs.clone(),
+            dedicated_logs: self.dedicated_logs.clone(),
             open_operations: self.open_operations.clone(),
         }
     }
 }
 
 impl VersionLogs {
-    /// Appends an event to the key's own log if it has one, or else to the shared log.
+    /// Appends an event to the key's dedicated log if it has one, or else to the shared log.
     fn push_event(&mut self, at: Instant, key: &Key, kind: VersionEvent) {
         let event = TimedEvent { key: Some(key.clone()), at, kind };
-        match self.user_logs.iter_mut().find(|(user_key, _)| user_key == key) {
-            Some((_, log)) => log.push(event, MAX_EVENTS_PER_USER_KEY),
+        match self.dedicated_logs.iter_mut().find(|(log_key, _)| log_key == key) {
+            Some((_, log)) => log.push(event, MAX_EVENTS_PER_DEDICATED_LOG),
             None => self.shared_log.push(event, MAX_SHARED_EVENTS),
         }
     }
 
-    /// Gives a key its own log, starting with its events from the shared log. If the key already has a log, marks that
-    /// log as the most recently used.
-    fn track_user_key(&mut self, at: Instant, key: &Key) {
-        if let Some(index) = self.user_logs.iter().position(|(user_key, _)| user_key == key) {
-            self.user_logs[index..].rotate_left(1);
+    /// Gives a key a dedicated log, starting with its events from the shared log. If the key already has a dedicated
+    /// log, marks that log as the most recently used.
+    fn dedicate_log_to(&mut self, at: Instant, key: &Key) {
+        if let Some(index) = self.dedicated_logs.iter().position(|(log_key, _)| log_key == key) {
+            self.dedicated_logs[index..].rotate_left(1);
             return;
         }
-        if self.user_logs.len() == MAX_USER_KEYS {
-            self.user_logs.remove(0);
+        if self.dedicated_logs.len() == MAX_DEDICATED_LOGS {
+            self.dedicated_logs.remove(0);
             // The evicted key's events are not in the shared log, so the shared log is complete only from now on.
             self.shared_log.complete_since = Some(at);
         }
         let events = self.shared_log.events_of(key).cloned().collect();
         let mut log = EventLog { complete_since: self.shared_log.complete_since, events };
-        log.keep_latest(MAX_EVENTS_PER_USER_KEY);
-        self.user_logs.push((key.clone(), log));
+        log.keep_latest(MAX_EVENTS_PER_DEDICATED_LOG);
+        self.dedicated_logs.push((key.clone(), log));
     }
 
     /// Returns the time since which a key's history is complete, and the key's events, oldest first. The time is `None`
@@ -220,7 +220,7 @@ impl VersionLogs {
         &'log self,
         key: &'log Key,
     ) -> (Option<Instant>, Vec<&'log TimedEvent>) {
-        match self.user_logs.iter().find(|(user_key, _)| user_key == key) {
+        match self.dedicated_logs.iter().find(|(log_key, _)| log_key == key) {
             Some((_, log)) => (log.complete_since, log.events.iter().collect()),
             None => (self.shared_log.complete_since, self.shared_log.events_of(key).collect()),
         }

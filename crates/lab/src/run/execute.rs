@@ -28,9 +28,9 @@ impl Run {
             | Command::Ask { .. }
             | Command::Request(_) => return self.start_request(command).map(Some),
             Command::Retry(person) => {
-                let last_command = self.last_requests.get(person).cloned();
+                let last_request = self.last_requests.get(person).cloned();
                 return self
-                    .start_request(&last_command.ok_or(CommandError::NothingToRetry(*person))?)
+                    .start_request(&last_request.ok_or(CommandError::NothingToRetry(*person))?)
                     .map(Some);
             }
             // Gives the key a starting value on all its replicas.
@@ -46,8 +46,9 @@ impl Run {
             Command::Sync(node, peer) => cluster.sync(*node, *peer)?,
             // These commands only ask for output. They do not change the cluster.
             Command::Show(_) | Command::ShowClocks(_) => {}
-            // Both commands let clients learn of the key's versions without a read, so that their next writes replace
-            // those versions. `Inform` tells one of the user's clients. `InformPeople` tells every person.
+            // Both commands tell clients about the key's versions without a read, so that their next writes replace
+            // those versions. `Inform` tells the client that the user has for the coordinator `through`.
+            // `InformPeople` tells every person.
             Command::Inform { key, through } => cluster.inform(&cluster.key(key), *through)?,
             Command::InformPeople { key } => cluster.inform_people(&cluster.key(key)),
             Command::Quorum { n, r, w } => {
@@ -219,7 +220,7 @@ impl Run {
         Ok(())
     }
 
-    /// Removes the command with this number from the schedule.
+    /// Removes a command from the schedule. `number` identifies the command.
     ///
     /// # Errors
     ///

@@ -19,9 +19,8 @@ use crate::scenario::Command;
 use crate::scenario::Scenario;
 
 /// The version of the link format. It covers only the encoding, not the behaviour of the run: a fix in the store may
-/// change a run's journal, and the run's link still opens. Raise the version only if the decoder could not otherwise
-/// tell links in the old encoding from links in the new encoding. Even then, the decoder must continue to read version
-/// 3.
+/// change a run's journal, and the run's link still opens. Raise the version only if the decoder cannot tell a new
+/// encoding from the old encoding in any other way. The decoder must always be able to read version 3.
 pub(crate) const FORMAT: u8 = 3;
 
 /// The maximum length of a link that is accepted.
@@ -74,11 +73,11 @@ impl LinkContent {
     pub(crate) fn unpack(link: &str) -> Result<Self, LinkError> {
         let link = clean_link(link);
         // Drop the view part, which only the app reads.
-        let link = link.split_once('?').map_or(&*link, |(run_part, _)| run_part);
-        if link.len() > MAX_LINK_BYTES {
+        let run_part = link.split_once('?').map_or(&*link, |(run_part, _)| run_part);
+        if run_part.len() > MAX_LINK_BYTES {
             return Err(LinkError::Damaged);
         }
-        let bytes = URL_SAFE_NO_PAD.decode(link).map_err(|_| LinkError::Damaged)?;
+        let bytes = URL_SAFE_NO_PAD.decode(run_part).map_err(|_| LinkError::Damaged)?;
         // The header is the format byte and the four bytes of the checksum.
         let (header, body) = bytes.split_at_checked(5).ok_or(LinkError::Damaged)?;
         if header[1..] != checksum(body) {

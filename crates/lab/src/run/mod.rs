@@ -9,8 +9,7 @@
 //!
 //! A *link* in this file is a URL that shares a run, not a network link.
 //!
-//! Observers only read a run, so they cannot change it. The same scenario, seed and commands give the same journal,
-//! however the time is divided into steps.
+//! The same scenario, seed and commands give the same journal, whether time advances in small steps or in large steps.
 
 mod error;
 mod execute;
@@ -58,8 +57,8 @@ pub(crate) struct Run {
     pub(crate) journal_translations: JournalTranslations,
     /// The user's commands with their times. After a rewind, or when a link was just opened, the list includes future
     /// commands that are still to be replayed.
-    commands: Vec<(Instant, Command)>,
-    /// The number of commands at the start of `commands` that have been executed.
+    all_commands: Vec<(Instant, Command)>,
+    /// The number of commands at the start of `all_commands` that have been executed.
     executed_count: usize,
     /// The lowest R that a request has used in place of the cluster's R, or `u16::MAX` if no request has done so.
     pub(crate) min_request_r: u16,
@@ -98,7 +97,7 @@ impl Run {
             scenario,
             cluster,
             schedule,
-            commands: Vec::new(),
+            all_commands: Vec::new(),
             journal_translations: JournalTranslations::default(),
             executed_count: 0,
             min_request_r: u16::MAX,
@@ -134,7 +133,7 @@ impl Run {
             }
         }
         let run = Self::open(scenario)?;
-        Ok((Self { commands, ..run }, copied_at))
+        Ok((Self { all_commands: commands, ..run }, copied_at))
     }
 
     /// Returns the virtual time.
@@ -154,7 +153,7 @@ impl Run {
     /// rewind. The link opens at that time, or at the last command if that is later.
     pub(crate) fn link_with_future_commands(&self, furthest: Instant) -> LinkContent {
         let scenario = self.scenario.clone();
-        let commands = self.commands.clone();
+        let commands = self.all_commands.clone();
         let opens_at = commands.last().map_or(furthest, |(at, _)| furthest.max(*at));
         LinkContent { scenario, commands, copied_at: opens_at }
     }
@@ -197,30 +196,30 @@ impl Run {
 
     /// The user's commands up to now, each with its time.
     pub(crate) fn commands(&self) -> &[(Instant, Command)] {
-        &self.commands[..self.executed_count]
+        &self.all_commands[..self.executed_count]
     }
 
     /// The user's commands, including the future commands that are still to be replayed.
     pub(crate) fn all_commands(&self) -> &[(Instant, Command)] {
-        &self.commands
+        &self.all_commands
     }
 
     /// Replaces the user's commands. The commands that were already executed must stay the same.
     pub(crate) fn set_commands(&mut self, commands: Vec<(Instant, Command)>) {
-        self.commands = commands;
+        self.all_commands = commands;
     }
 
     /// Records a command that the user has just given, and discards the future commands that were still to be replayed.
     pub(crate) fn add_command(&mut self, command: Command) {
-        self.commands.truncate(self.executed_count);
-        self.commands.push((self.now(), command));
+        self.all_commands.truncate(self.executed_count);
+        self.all_commands.push((self.now(), command));
         self.executed_count += 1;
     }
 
     /// Returns the time of the next scheduled command and the time of the user's next command.
     fn next_due_times(&self) -> (Option<Instant>, Option<Instant>) {
         let scheduled_at = self.schedule.next_at();
-        let user_at = self.commands.get(self.executed_count).map(|(at, _)| *at);
+        let user_at = self.all_commands.get(self.executed_count).map(|(at, _)| *at);
         (scheduled_at, user_at)
     }
 
@@ -240,7 +239,7 @@ impl Run {
             self.schedule.pop()
         } else {
             self.executed_count += 1;
-            self.commands.get(self.executed_count - 1).map(|(_, command)| command.clone())
+            self.all_commands.get(self.executed_count - 1).map(|(_, command)| command.clone())
         };
         let command = command?;
         match self.execute(&command) {

@@ -63,11 +63,11 @@ pub enum Command {
     /// quorum, and any W form a write quorum. If the cluster has data centres, N is the sum of their replica counts and
     /// can't be changed.
     Quorum {
-        /// Replicas of a key.
+        /// The number of replicas of a key.
         n: u16,
-        /// Answers that a read needs.
+        /// The number of answers that a read needs.
         r: u16,
-        /// Acknowledgements that a write needs.
+        /// The number of acknowledgements that a write needs.
         w: u16,
     },
     /// Change the clients' workload.
@@ -252,7 +252,7 @@ pub enum Command {
     /// Release the late messages that are addressed to these nodes, or to any node if the list is empty. A late message
     /// is one that a fault of a [`Command::Request`] has held back.
     Deliver(Vec<NodeId>),
-    /// Make nodes keep their hints until [`Command::DeliverHints`], from now on.
+    /// From now on, make nodes keep their hints until [`Command::DeliverHints`] is given.
     HoldHints,
     /// Let every node deliver its hints to the replicas that it believes to be up.
     DeliverHints,

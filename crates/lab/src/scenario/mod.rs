@@ -88,7 +88,7 @@ pub struct Scenario {
     pub store: Settings,
     /// The latency, loss and regions of the network.
     pub network: Network,
-    /// The workload: operations that the clients send automatically.
+    /// The workload: operations that the clients send automatically. Files call this field `load`.
     #[serde(rename = "load")]
     pub workload: Workload,
     /// The staleness SLOs, and the rules for their alerts.
@@ -117,7 +117,7 @@ pub struct ExampleText {
     pub lines: Vec<u32>,
 }
 
-/// The nodes of a scenario.
+/// The cluster of a scenario: its nodes, its ring and its quorums.
 // `remote = "Self"` has the same purpose as on `Scenario`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(remote = "Self", default, deny_unknown_fields)]
@@ -218,7 +218,7 @@ pub struct Link {
 pub struct Event {
     /// The time at which the command is executed, from the start of the run.
     pub at: Duration,
-    /// The command to execute.
+    /// The command to execute. Files call this field `do`, which is a reserved word in Rust.
     #[serde(rename = "do")]
     pub command: Command,
 }

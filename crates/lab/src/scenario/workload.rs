@@ -189,8 +189,8 @@ fn is_zero(share: &f64) -> bool {
     *share == 0.0
 }
 
-/// The part of a workload's binary form that holds `keys`. The two shares were added to the link format later, and are
-/// stored here so that older links stay valid.
+/// The part of a workload's binary form that holds `keys`. `modify_share` and `insert_share` were added to the link
+/// format later, and are stored here so that older links stay valid.
 struct KeyCountAndShares {
     key_count: u32,
     modify_share: f64,

@@ -30,7 +30,7 @@ pub enum Trigger {
     StaleRead(OperationFilter),
     /// A read misses a version that its client had read before.
     BackwardRead(OperationFilter),
-    /// A read misses a version that its client had written before.
+    /// A read misses a version that its client had written before. Files spell this trigger `missed_write`.
     #[serde(rename = "missed_write")]
     #[strum(serialize = "missed_write")]
     MissedOwnWrite(OperationFilter),
@@ -79,7 +79,7 @@ pub enum Trigger {
     Joined(NodeFilter),
     /// A node learns that its peer, or the node itself, has left the ring.
     Left(NodeFilter),
-    /// A value expires at a node.
+    /// A value reaches the end of its time to live at a node.
     Expired(NodeFilter),
     /// A node drops the tombstones of a key.
     TombstoneDropped(NodeFilter),
@@ -104,7 +104,7 @@ pub struct OperationFilter {
     /// The key.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub key: Option<String>,
-    /// The value that a put writes, or one of the values that a get returns.
+    /// The value that a write stores, or one of the values that a read returns.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub value: Option<String>,
     /// The node that the user chose as the coordinator.
@@ -145,11 +145,11 @@ pub enum ClusterChange {
     Cut,
     /// Some or all links were healed.
     Heal,
-    /// N, R or W changed.
+    /// N, R, W or a consistency level changed.
     Quorum,
     /// The settings of the store changed.
     Settings,
-    /// The workload changed.
+    /// The workload changed. Files call the workload `load`.
     #[serde(rename = "load")]
     Workload,
     /// The network's delays changed: the general latency, the delays of writes and reads, or the regions.

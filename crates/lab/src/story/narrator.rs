@@ -4,7 +4,7 @@
 //! assume the default pace, at which the user has neither sped the story up nor slowed it down.
 //!
 //! A *gap* is the virtual time between one step's operation and the next step's operation. The run fast-forwards over
-//! gaps. Elsewhere, `pace::pace` chooses a speed that suits what the user is watching, which an `Attention` names.
+//! gaps. Elsewhere, the function `pace` chooses a speed that suits what the user is watching (an `Attention`).
 
 use ringside_store::Instant;
 

@@ -31,10 +31,10 @@ const WRITE_COORDINATOR: NodeId = NodeId(0);
 const READ_COORDINATOR: NodeId = NodeId(4);
 /// The number of rounds. The limit ensures that a forgotten browser tab becomes idle, and that its link stays short.
 const ROUNDS: usize = 30;
-/// The real time for which the run pauses before a write, in milliseconds.
-const PAUSE_BEFORE_WRITE_MS: f64 = 2_400.0;
-/// The real time for which the run pauses between a write and its read, in milliseconds.
-const PAUSE_BEFORE_READ_MS: f64 = 1_000.0;
+/// The real time for which the opening waits before a write, in milliseconds.
+const WAIT_BEFORE_WRITE_MS: f64 = 2_400.0;
+/// The real time for which the opening waits between a write and its read, in milliseconds.
+const WAIT_BEFORE_READ_MS: f64 = 1_000.0;
 /// The virtual time between planning an operation and its start. A command can only be planned for the future.
 const PLANNING_DELAY: Duration = Duration::from_ms(1);
 
@@ -81,7 +81,7 @@ pub enum OpeningCue {
     Run(Stretch),
     /// Execute this command, and call [`Opening::cue`] again.
     Execute(Command),
-    /// Pause the run until the user continues it.
+    /// Stop the run until the user continues it.
     Stop,
     /// All rounds are over.
     End,
@@ -95,7 +95,7 @@ pub enum OpeningStage {
     BeforeFirstRound,
     /// The first write or the first read is being shown.
     FirstRound,
-    /// The first read has its answer, and the run is paused so that the user can look at it.
+    /// The first read has its answer, and the run is stopped so that the user can look at it.
     Answered,
     /// The second round or a later round is being shown.
     LaterRounds,
@@ -150,13 +150,13 @@ impl Opening {
                 return OpeningCue::Stop;
             }
             (OpeningStage::Answered, _) => {
-                // The user has continued after the stop, so count the pause before the next write as already over.
-                (self.stage, self.idle_ms) = (OpeningStage::LaterRounds, PAUSE_BEFORE_WRITE_MS);
+                // The user has continued after the stop, so count the wait before the next write as already over.
+                (self.stage, self.idle_ms) = (OpeningStage::LaterRounds, WAIT_BEFORE_WRITE_MS);
             }
             _ => {}
         }
         let is_write_next = self.planned_count.is_multiple_of(2);
-        if self.idle_ms < if is_write_next { PAUSE_BEFORE_WRITE_MS } else { PAUSE_BEFORE_READ_MS } {
+        if self.idle_ms < if is_write_next { WAIT_BEFORE_WRITE_MS } else { WAIT_BEFORE_READ_MS } {
             return OpeningCue::Run(Stretch::paused(now));
         }
         // Before the next write, let the remaining messages of the previous round arrive.

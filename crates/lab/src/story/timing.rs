@@ -19,7 +19,7 @@ use crate::observers::Mark;
 use crate::scenario::Scenario;
 use crate::scenario::ScenarioError;
 
-/// The number of journal entries that are examined at once.
+/// The number of journal entries that the search simulates before it tests them against the triggers.
 const ENTRIES_PER_SLICE: u64 = 2_000;
 
 /// A story with the times at which its steps happen in one run.

@@ -237,27 +237,33 @@ impl FrameDiff {
         let (earlier, later) = if self.is_backward { (to, from) } else { (from, to) };
         let earlier = &earlier.totals;
         let later = &later.totals;
-        let stale = later.stale_reads.saturating_sub(earlier.stale_reads);
+        let stale_reads = later.stale_reads.saturating_sub(earlier.stale_reads);
         let reads = EndedOperations::between(&earlier.reads, &later.reads);
         let writes = EndedOperations::between(&earlier.writes, &later.writes);
-        let counts = [
+        let count_texts = [
             (reads.total > 0)
-                .then(|| reads.with_details(count!(reads.total, "# read", "# reads"), stale)),
+                .then(|| reads.with_details(count!(reads.total, "# read", "# reads"), stale_reads)),
             (writes.total > 0)
                 .then(|| writes.with_details(count!(writes.total, "# write", "# writes"), 0)),
         ];
-        let counts: Vec<String> = counts.into_iter().flatten().collect();
-        let operations = list(&counts);
+        let count_texts: Vec<String> = count_texts.into_iter().flatten().collect();
+        let operations = list(&count_texts);
         self.add_phrase_if(
-            !counts.is_empty(),
+            !count_texts.is_empty(),
             || operations.as_str(),
             || text!("{operations} were still to come"),
         );
-        let lost = later.lost.saturating_sub(earlier.lost);
+        let lost_messages = later.lost.saturating_sub(earlier.lost);
         self.add_phrase_if(
-            lost > 0,
-            || count!(lost, "# message lost", "# messages lost"),
-            || count!(lost, "# message had not been lost yet", "# messages had not been lost yet"),
+            lost_messages > 0,
+            || count!(lost_messages, "# message lost", "# messages lost"),
+            || {
+                count!(
+                    lost_messages,
+                    "# message had not been lost yet",
+                    "# messages had not been lost yet"
+                )
+            },
         );
     }
 }

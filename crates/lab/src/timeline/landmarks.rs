@@ -24,7 +24,7 @@ pub enum Landmark {
     AnyEnd,
     /// An anti-entropy exchange begins.
     Exchange,
-    /// An exchange compares hashes or keys, sends versions, or ends.
+    /// The anti-entropy exchange with this ID compares hashes or keys, sends versions, or ends.
     ExchangeStep(RequestId),
 }
 
@@ -33,7 +33,7 @@ impl Landmark {
     fn matches(self, entry: &Entry) -> bool {
         match self {
             Self::Message(request) => {
-                let is_message_event = matches!(
+                let is_message_or_end = matches!(
                     entry.kind,
                     EntryKind::Sent { .. }
                         | EntryKind::Delivered { .. }
@@ -41,7 +41,7 @@ impl Landmark {
                         | EntryKind::Lost { .. }
                         | EntryKind::Returned { .. }
                 );
-                is_message_event && entry.kind.request() == Some(request)
+                is_message_or_end && entry.kind.request() == Some(request)
             }
             Self::End(wanted_id) => {
                 matches!(&entry.kind, EntryKind::Returned { request, .. } if *request == wanted_id)
@@ -117,7 +117,7 @@ pub enum SearchForward {
     },
     /// The landmark is not in this slice. Search again to continue.
     NotYet,
-    /// The run has no further events, so the landmark will never come.
+    /// The run has no further steps, so the landmark will never come.
     Nothing,
 }
 
@@ -125,8 +125,8 @@ impl Timeline {
     /// Returns the number of the first journal entry that belongs to the present, which is where a backward search
     /// starts.
     ///
-    /// - If the user has just jumped to an entry (a *seek*), the present begins with the simulator event that wrote
-    ///   this entry. One event can write several entries, and the result is the first of them.
+    /// - If the user has just jumped to an entry (a *seek*), the present begins with the simulator step that wrote
+    ///   this entry. One step can write several entries, and the result is the first of them.
     /// - Otherwise, the result is the first entry that has the current time.
     /// - If no entry has the current time, the result is the number that the next entry will get.
     pub fn first_present_entry(&self) -> u64 {
@@ -177,7 +177,7 @@ impl Timeline {
         last_match.unwrap_or(result_without_match)
     }
 
-    /// Runs until just after the next landmark, but executes at most `max_steps` simulator events.
+    /// Runs until just after the next landmark, but for at most `max_steps` simulator steps.
     pub fn search_forward(&mut self, landmark: Landmark, max_steps: u32) -> SearchForward {
         for _ in 0..max_steps {
             let written_before = self.lab.entries_written();

@@ -369,7 +369,7 @@ impl Timeline {
             return false;
         }
         self.restore_checkpoint(|lab| lab.entries_written() < entries_written);
-        self.checkpoint_shortly_before(entries_written);
+        self.save_checkpoint_shortly_before(entries_written);
         let saved_lab = self.lab.clone();
         // One step can write several entries, so count the steps up to the old position, and replay all but the last.
         let mut step_count = 0_u32;
@@ -414,7 +414,7 @@ impl Timeline {
     }
 
     /// If the entry with this number is far ahead, runs to shortly before it and saves a checkpoint there.
-    fn checkpoint_shortly_before(&mut self, entry_number: u64) {
+    fn save_checkpoint_shortly_before(&mut self, entry_number: u64) {
         let distance = entry_number
             .saturating_sub(NEAR_CHECKPOINT_DISTANCE)
             .saturating_sub(self.lab.entries_written());
@@ -447,7 +447,7 @@ impl Timeline {
         self.checkpoints.save_if_due(&mut self.lab);
     }
 
-    /// Returns the result of the last seek to an entry, or `None` if the run has moved since.
+    /// Returns `last_seek` if the run is still where that seek ended, and `None` otherwise.
     fn current_seek(&self) -> Option<EntrySeek> {
         self.last_seek.filter(|seek| {
             (seek.at, seek.entries_written) == (self.now(), self.lab.entries_written())

@@ -24,9 +24,9 @@ pub(super) struct Comparison {
     open_requests: [SortedMap<RequestId, ClientRequest>; 2],
     /// For each run, the operations that have ended in that run but not yet in the other run.
     unpaired_operations: [SortedMap<RequestId, EndedOperation>; 2],
-    /// The checkers that measure each ended operation, for example whether a read was stale.
+    /// The checkers that give each ended operation a finding, such as whether a read was stale.
     checkers: [AnswerChecker; 2],
-    /// The measurements of the operations that have ended in both runs.
+    /// The meters that sum up the checkers' findings, but only for operations that have ended in both runs.
     meters: [Meter; 2],
     /// Of the operations whose answers or latencies differ, the one that was requested first.
     first_difference: Option<FirstDifference>,
@@ -59,10 +59,11 @@ struct ClientRequest {
 #[derive(Clone, Debug)]
 struct EndedOperation {
     client_request: ClientRequest,
+    /// The parts of `outcome` that are compared between the runs.
     answer: ClientAnswer,
     outcome: Outcome,
     latency_us: u64,
-    /// What the checker measured for the operation, such as its staleness.
+    /// The checker's finding on the operation, such as whether it was stale.
     finding: Option<Finding>,
 }
 
@@ -110,7 +111,7 @@ pub struct Difference {
     pub invoked: Instant,
     /// A description of the operation, such as `Client 2: get k7`.
     pub description: String,
-    /// The answer in each run.
+    /// The answer in each run. It is serialised as `told`, to keep the JSON format stable.
     #[serde(rename = "told")]
     pub answers: [String; 2],
     /// The time that the client waited in each run, in milliseconds.
@@ -295,9 +296,9 @@ fn keep_if_earlier(
     request_id: RequestId,
     operations: &[EndedOperation; 2],
 ) {
-    let order_key = (operations[0].client_request.at, request_id);
+    let request_order = (operations[0].client_request.at, request_id);
     let is_earlier = |current: &FirstDifference| {
-        order_key < (current.difference.invoked, current.difference.request)
+        request_order < (current.difference.invoked, current.difference.request)
     };
     if first_difference.as_ref().is_none_or(is_earlier) {
         *first_difference = Some(FirstDifference {

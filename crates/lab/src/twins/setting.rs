@@ -42,7 +42,7 @@ pub enum TwinSetting {
     Versions(Order),
     /// Whether keys are linearizable registers.
     Register(bool),
-    /// The latency preset of the messages of reads and writes, or `None` for the network's own latency model.
+    /// The latency preset for read and write messages, or `None` for the network's own latency model.
     Latency(Option<Preset>),
     /// The share of messages between nodes that are lost.
     Loss(f64),
@@ -297,7 +297,8 @@ impl TwinSetting {
     }
 }
 
-/// Lists all settings, each with its selectable values. N comes from `n_range`, and R and W come from `quorum_range`.
+/// Returns one list for each setting, with all its selectable values. N comes from `n_range`, and R and W come from
+/// `quorum_range`.
 fn all_values(
     n_range: RangeInclusive<u16>,
     quorum_range: RangeInclusive<u16>,

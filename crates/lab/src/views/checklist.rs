@@ -144,7 +144,7 @@ impl ActionPlanner<'_> {
         let mut actions: Vec<TaskAction> = self.heal_if_cut().into_iter().collect();
         let first_value = self.unused_value(0);
         let second_value = self.unused_value(1);
-        let [first_node, second_node] = [0, 1].map(|index| self.coordinator(index));
+        let [first_node, second_node] = [0, 1].map(|index| self.nth_running_node(index));
         let writes =
             [(Person::FIRST, first_value, first_node), (Person::SECOND, second_value, second_node)];
         actions.push(TaskAction {
@@ -203,9 +203,8 @@ impl ActionPlanner<'_> {
         })
     }
 
-    /// Picks a coordinator: the running node with this index, counting only running nodes. Falls back to the first
-    /// running node if there are too few.
-    fn coordinator(&self, index: usize) -> NodeId {
+    /// Returns the node at `index` among the running nodes, or the first running node if there are too few.
+    fn nth_running_node(&self, index: usize) -> NodeId {
         let running =
             || self.frame.nodes.iter().map(|node| node.id).filter(|node| self.is_running(*node));
         running().nth(index).or_else(|| running().next()).unwrap_or(NodeId(0))

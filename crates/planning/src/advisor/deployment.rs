@@ -50,6 +50,7 @@ pub struct Deployment {
     /// as in the PBS paper.
     pub nodes: Option<u16>,
     /// Whether a read uses the same coordinator as the write before it. This applies only if `nodes` is known.
+    /// It is serialised as `through`, to keep the format stable.
     #[serde(rename = "through")]
     pub coordinator_relation: pbs::Through,
 }
@@ -145,8 +146,8 @@ impl Deployment {
             Some(_) => CoordinatorChoice::Any,
             None => CoordinatorChoice::Apart,
         };
-        // Give each node one token, evenly spaced in the order A, B, C and so on. Nodes are assigned to regions
-        // round-robin in the same order, so neighbours on the ring are in different regions.
+        // Make a ring with one position per node, and put the nodes' tokens on it in the order A, B, C and so on.
+        // Nodes are assigned to regions round-robin in the same order, so ring neighbours are in different regions.
         let placed = PlacedTokens { ring: nodes.into(), at: (0..u32::from(nodes)).collect() };
         cluster.tokens = Tokens::Placed(placed);
         // `all_up` has the predictions for the case that all replicas are up.
@@ -186,11 +187,14 @@ fn nodes_and_regions(legs: &pbs::Legs, n: u16, preferred_nodes: u16) -> (u16, Op
     }
     let extra_delay = duration(legs.remote_ms);
     let node_regions = legs.layouts.iter().flat_map(|layout| &layout.regions);
-    if let Some(last_region) = node_regions.max() {
+    if let Some(highest_region_index) = node_regions.max() {
         // The delays have layouts, which list the region of each node. Such delays come from a scenario file, so reuse
         // that scenario's numbers of nodes and regions.
         let nodes = legs.layouts.iter().map(|layout| layout.regions.len() as u16).max();
-        return (nodes.unwrap_or(n), Some(Regions { count: last_region + 1, apart: extra_delay }));
+        return (
+            nodes.unwrap_or(n),
+            Some(Regions { count: highest_region_index + 1, apart: extra_delay }),
+        );
     }
     // Without layouts, each of the `n` replicas gets its own region. All regions have the same number of nodes. That
     // number is at least two, so that each region has a node that is not a replica and can coordinate.

@@ -13,6 +13,7 @@ use ringside_lab::format::duration;
 use ringside_lab::guarantees::QuorumFacts;
 
 /// The JSON form of an [`AdviceRow`]. The fields of `facts` and `all_up` appear directly in the row's object.
+/// Some fields are serialised under other names, to keep the output format stable.
 #[derive(Serialize)]
 struct JsonRow<'a> {
     /// N, R and W, and the properties that do not depend on delays, such as the quorum overlap.
@@ -30,6 +31,7 @@ struct JsonRow<'a> {
     with_nodes_down: Option<&'a Figures>,
     messages: PerOperation,
     bytes: PerOperation,
+    /// The number of replicas that are guaranteed to have an acknowledged write, which is W.
     #[serde(rename = "copies")]
     guaranteed_replicas: u16,
     monotonic_reads: bool,

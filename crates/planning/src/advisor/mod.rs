@@ -75,7 +75,7 @@ pub struct Advisor {
     deployment: Deployment,
     slo: AdvisorSlo,
     replicas_down: u16,
-    /// Several sets of one-way delays can explain the same measurements. The advisor predicts for each set in
+    /// Several sets of one-way delays (legs) can explain the same measurements. The advisor predicts for each set in
     /// `range_plan.leg_sets`, and reports each figure as a range from the lowest to the highest result.
     range_plan: RangePlan,
     /// The times after a write at which the chance of a fresh read is predicted.
@@ -229,9 +229,9 @@ impl Advisor {
         }
     }
 
-    /// Returns a row for each pair of R and W, with the N of `n_grids`.
-    fn rows<'a>(&'a self, n_grids: &'a GridsForN) -> impl Iterator<Item = AdviceRow> + 'a {
-        let pairs = (1..=n_grids.n).flat_map(|r| (1..=n_grids.n).map(move |w| (r, w)));
+    /// Returns a row for each pair of R and W, with the N of `grids_for_n`.
+    fn rows<'a>(&'a self, grids_for_n: &'a GridsForN) -> impl Iterator<Item = AdviceRow> + 'a {
+        let pairs = (1..=grids_for_n.n).flat_map(|r| (1..=grids_for_n.n).map(move |w| (r, w)));
         pairs.filter_map(move |(r, w)| {
             let predictions_from = |grids: &'a [QuorumGrid], down_count: u16| Predictions {
                 range_plan: &self.range_plan,
@@ -242,13 +242,14 @@ impl Advisor {
                 write_every_ms: self.deployment.write_every.as_ms(),
                 // Both quorums are drawn from the replicas that are up, so they overlap if R + W exceeds the number
                 // of those replicas.
-                overlaps: r + w > n_grids.n.saturating_sub(down_count),
+                overlaps: r + w > grids_for_n.n.saturating_sub(down_count),
             };
-            let all_up = predictions_from(&n_grids.all_up, 0);
-            let with_nodes_down = predictions_from(&n_grids.with_nodes_down, self.replicas_down);
+            let all_up = predictions_from(&grids_for_n.all_up, 0);
+            let with_nodes_down =
+                predictions_from(&grids_for_n.with_nodes_down, self.replicas_down);
             let replicas_asked =
-                if self.deployment.reads_to == ReadsTo::Quorum { r } else { n_grids.n };
-            let facts = QuorumFacts::new(n_grids.n, r, w).ok()?;
+                if self.deployment.reads_to == ReadsTo::Quorum { r } else { grids_for_n.n };
+            let facts = QuorumFacts::new(grids_for_n.n, r, w).ok()?;
             let mut failures = all_up.failures(&self.slo, 0);
             if self.replicas_down > 0 {
                 failures.extend(self.failures_with_nodes_down(facts, &with_nodes_down, &failures));
@@ -259,8 +260,8 @@ impl Advisor {
                 facts,
                 all_up: all_up.figures(&self.slo)?,
                 with_nodes_down: with_nodes_down.figures(&self.slo),
-                messages: traffic::messages(n_grids.n, replicas_asked),
-                bytes: traffic::bytes(n_grids.n, replicas_asked, self.deployment.value_bytes),
+                messages: traffic::messages(grids_for_n.n, replicas_asked),
+                bytes: traffic::bytes(grids_for_n.n, replicas_asked, self.deployment.value_bytes),
                 failures,
                 // `rank` sets this later, because finding the Pareto front needs all rows.
                 is_on_pareto_front: false,

@@ -16,7 +16,7 @@ use crate::latencies::{Unit, percentile_share};
 /// higher percentile.
 const MAX_PERCENTILE: f64 = 99.99;
 /// Words that are ignored in a requirement.
-const FILLERS: [&str; 22] = [
+const FILLER_WORDS: [&str; 22] = [
     "of",
     "all",
     "the",
@@ -41,9 +41,9 @@ const FILLERS: [&str; 22] = [
     "=",
 ];
 /// Words that introduce an upper limit.
-const AT_MOST: [&str; 6] = ["<", "under", "below", "less", "most", "max"];
+const UPPER_LIMIT_WORDS: [&str; 6] = ["<", "under", "below", "less", "most", "max"];
 /// Words that introduce a lower limit.
-const AT_LEAST: [&str; 5] = [">", "over", "above", "least", "min"];
+const LOWER_LIMIT_WORDS: [&str; 5] = [">", "over", "above", "least", "min"];
 
 impl FromStr for AdvisorSlo {
     type Err = AdvisorSloError;
@@ -134,11 +134,11 @@ fn parse_requirement(text: &str) -> Result<Vec<Requirement>, RequirementProblem>
             .map(&mut remove_any);
     let [mentions_reads, mentions_writes] =
         [["read", "reads"], ["write", "writes"]].map(|keywords| remove_any(&keywords));
-    let is_upper_limit = remove_any(&AT_MOST);
-    let is_lower_limit = remove_any(&AT_LEAST);
-    let mentions_at_once = remove_any(&["once", "immediately"]);
-    remove_any(&FILLERS);
-    if mentions_at_once {
+    let is_upper_limit = remove_any(&UPPER_LIMIT_WORDS);
+    let is_lower_limit = remove_any(&LOWER_LIMIT_WORDS);
+    let mentions_immediately = remove_any(&["once", "immediately"]);
+    remove_any(&FILLER_WORDS);
+    if mentions_immediately {
         words.push("0s".to_owned());
     }
     let values: Vec<&str> = words.iter().map(String::as_str).collect();

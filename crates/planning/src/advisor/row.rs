@@ -1,4 +1,6 @@
 //! One row of the advisor's results: a choice of N, R and W, with all its predictions.
+//!
+//! Some fields and variants are serialised under other names, so that the JSON output stays compatible.
 
 use serde::{Deserialize, Serialize};
 
@@ -145,8 +147,8 @@ impl AdviceRow {
         self.failures.is_empty()
     }
 
-    /// Whether the measurements are not enough to tell if the choice meets the SLO. This is so when no requirement is
-    /// certainly missed, but at least one requirement cannot be decided.
+    /// Whether the measurements are not enough to tell if the choice meets the SLO. This is so when the choice has
+    /// failures, and all of them are [`Failure::Undecided`].
     pub fn is_undecided(&self) -> bool {
         !self.meets_slo() && self.failures.iter().all(Failure::is_undecided)
     }

@@ -45,14 +45,14 @@ pub enum Requirement {
     },
     /// A limit on the latency of reads.
     ReadLatency {
-        /// The percentile that the limit applies to.
+        /// The percentile that the limit applies to, such as 99.9.
         percentile: f64,
         /// The maximum latency.
         within: Duration,
     },
     /// A limit on the latency of writes.
     WriteLatency {
-        /// The percentile that the limit applies to.
+        /// The percentile that the limit applies to, such as 99.9.
         percentile: f64,
         /// The maximum latency.
         within: Duration,
@@ -79,7 +79,6 @@ impl AdvisorSlo {
     pub fn from_scenario_slo(slo: &Slo) -> (Option<Self>, Vec<Indicator>) {
         let mut requirements = Vec::new();
         let mut left_out = Vec::new();
-        // `objectives` is the list of the SLO's targets. The field `target` of each is its numeric limit.
         for slo_target in &slo.objectives {
             let limit = slo_target.target;
             match slo_target.indicator {
@@ -131,16 +130,15 @@ impl Requirement {
         (percent * 1e6).round() / 1e8
     }
 
-    /// Whether a predicted value meets the requirement. The prediction is a range, and every value in the range must
-    /// meet it.
-    pub(super) fn is_met(&self, value: Band) -> bool {
+    /// Whether every value in a predicted range meets the requirement.
+    pub(super) fn is_met(&self, predicted: Band) -> bool {
         match self {
-            Self::Fresh { .. } => value.low >= self.share(),
-            Self::Stale { .. } => value.high <= self.share(),
+            Self::Fresh { .. } => predicted.low >= self.share(),
+            Self::Stale { .. } => predicted.high <= self.share(),
             Self::ReadLatency { within, .. } | Self::WriteLatency { within, .. } => {
-                value.high <= within.as_ms()
+                predicted.high <= within.as_ms()
             }
-            Self::Replicas { min } => value.low >= f64::from(*min),
+            Self::Replicas { min } => predicted.low >= f64::from(*min),
         }
     }
 }

@@ -59,18 +59,18 @@ impl Decoder {
     ) -> Result<(), LatencyProblem> {
         let decompressed = zlib_stream(base64, &mut self.compressed)?
             .and_then(|stream| self.inflater.unpack(stream));
-        let (layout, count_size, count_bytes) =
+        let (layout, bytes_per_count, encoded_counts) =
             decompressed.and_then(parse_header).ok_or(LatencyProblem::DamagedHistogram)?;
         let existing_index = sums.iter().position(|sum| sum.layout == layout);
         let index = existing_index.unwrap_or(sums.len());
         if existing_index.is_none() {
             sums.push(BucketCounts { layout, counts: Vec::new() });
         }
-        let result = match count_size {
-            Some(count_size) => {
-                sums[index].add_fixed(count_bytes, count_size, &mut self.bucket_budget)
+        let result = match bytes_per_count {
+            Some(bytes_per_count) => {
+                sums[index].add_fixed(encoded_counts, bytes_per_count, &mut self.bucket_budget)
             }
-            None => sums[index].add_varints(count_bytes, &mut self.bucket_budget),
+            None => sums[index].add_varints(encoded_counts, &mut self.bucket_budget),
         };
         result.ok_or(LatencyProblem::DamagedHistogram)
     }
@@ -106,25 +106,25 @@ fn parse_header(mut bytes: &[u8]) -> Option<(BucketLayout, Option<usize>, &[u8])
     let cookie = u32::from_be_bytes(take_bytes(&mut bytes)?);
     let version = cookie & VERSION_MASK;
     // Version 0 has no length field, so its counts are everything after the remaining 28 bytes of the header.
-    let mut counts_length = bytes.len().checked_sub(28)?;
+    let mut encoded_length = bytes.len().checked_sub(28)?;
     let mut is_supported = version == V0;
     if version != V0 {
-        counts_length = u32::from_be_bytes(take_bytes(&mut bytes)?) as usize;
+        encoded_length = u32::from_be_bytes(take_bytes(&mut bytes)?) as usize;
         let index_shift = u32::from_be_bytes(take_bytes(&mut bytes)?);
         is_supported = [V1, V2].contains(&version) && index_shift == 0;
     }
     let significant_digits = u32::from_be_bytes(take_bytes(&mut bytes)?);
     let lowest_discernible_value = u64::from_be_bytes(take_bytes(&mut bytes)?);
-    let _highest: [u8; 8] = take_bytes(&mut bytes)?;
+    let _highest_trackable_value: [u8; 8] = take_bytes(&mut bytes)?;
     // `scale` is the factor that converts stored integers to values. Version 0 has the total count in these bytes
     // instead, so `scale` is ignored for that version.
     let scale = f64::from_be_bytes(take_bytes(&mut bytes)?);
     is_supported &= version == V0 || scale.total_cmp(&1.0).is_eq();
-    let count_size = (version != V2).then_some((cookie & !VERSION_MASK) as usize >> 4);
+    let bytes_per_count = (version != V2).then_some((cookie & !VERSION_MASK) as usize >> 4);
     if !is_supported
         || significant_digits > 5
         || lowest_discernible_value == 0
-        || count_size.is_some_and(|size| ![2, 4, 8].contains(&size))
+        || bytes_per_count.is_some_and(|size| ![2, 4, 8].contains(&size))
     {
         return None;
     }
@@ -135,8 +135,8 @@ fn parse_header(mut bytes: &[u8]) -> Option<(BucketLayout, Option<usize>, &[u8])
     // Refuse a layout whose unit is so large that the bucket bounds could overflow.
     (layout.unit_bits + group_bits < 62).then_some((
         layout,
-        count_size,
-        bytes.get(..counts_length)?,
+        bytes_per_count,
+        bytes.get(..encoded_length)?,
     ))
 }
 
@@ -164,7 +164,7 @@ impl BucketLayout {
 
     /// Returns a bucket's inclusive lower bound and exclusive upper bound.
     const fn bounds(self, index: usize) -> (u64, u64) {
-        // `doublings` is how often the bucket width has doubled before this bucket. `lower_in_widths` is the bucket's
+        // `doublings` is how many times the width has doubled before this bucket. `lower_in_widths` is the bucket's
         // lower bound, as a multiple of its own width.
         let doublings = ((index >> self.group_bits) as u32).saturating_sub(1);
         let lower_in_widths = index as u64 - ((doublings as u64) << self.group_bits);
@@ -234,13 +234,13 @@ impl BucketCounts {
     fn add_fixed(
         &mut self,
         bytes: &[u8],
-        count_size: usize,
+        bytes_per_count: usize,
         bucket_budget: &mut usize,
     ) -> Option<()> {
         let big_endian =
             |bytes: &[u8]| bytes.iter().fold(0, |sum, byte| sum << 8 | u64::from(*byte));
         let mut non_empty = bytes
-            .chunks_exact(count_size)
+            .chunks_exact(bytes_per_count)
             .map(big_endian)
             .enumerate()
             .filter(|bucket| bucket.1 > 0);

@@ -106,16 +106,16 @@ pub struct Options {
 }
 
 /// Reads the latencies in a file. If the content does not say whether the times belong to reads or to writes, the
-/// file's `name` decides.
+/// file's name decides.
 ///
 /// # Errors
 ///
 /// The error names the invalid line or field and gives the reason, or it names a setting that the user must provide.
-pub fn read(name: &str, bytes: &[u8], options: &Options) -> Result<Latencies, LatencyFileError> {
+pub fn read(path: &str, bytes: &[u8], options: &Options) -> Result<Latencies, LatencyFileError> {
     let text = text_of(bytes).map_err(LatencyProblem::NotText)?;
-    let name = name.rsplit(['/', '\\']).next().unwrap_or(name);
+    let file_name = path.rsplit(['/', '\\']).next().unwrap_or(path);
     let format = options.format.map_or_else(|| Format::detect(&text, options), Ok)?;
-    let mut latencies = format.read(name, &text, options)?;
+    let mut latencies = format.read(file_name, &text, options)?;
     // If an option does not apply to this file, tell the user that it was ignored.
     if (options.from_s.is_some() || options.to_s.is_some()) && !format.has_timestamps() {
         latencies

@@ -178,7 +178,7 @@ impl MeasuredTimes {
         read_kind: SeriesKind,
         write_kind: SeriesKind,
     ) -> Result<Option<Self>, LatencyProblem> {
-        // If the kind of every series is unknown, treat the series as `SeriesKind::Read`, but never as `LocalRead`.
+        // If no series has a known kind, the series count as ordinary reads, not as a replica's local reads.
         let uses_unknown_series = read_kind == SeriesKind::Read
             && series.iter().all(|series| series.kind == SeriesKind::Unknown);
         let reads = merge_series_of_kind(

@@ -62,7 +62,7 @@ struct NodetoolTable {
     /// the header is being read.
     current_row: Option<(f64, usize)>,
     /// Whether the table has ended, so that further text does not belong to it.
-    is_complete: bool,
+    has_ended: bool,
 }
 
 /// Reads the latency columns of all tables.
@@ -159,7 +159,7 @@ fn parse_tables(text: &str) -> Result<Vec<NodetoolTable>, LatencyFileError> {
                 ..NodetoolTable::default()
             });
         }
-        if let Some(table) = tables.last_mut().filter(|table| !table.is_complete) {
+        if let Some(table) = tables.last_mut().filter(|table| !table.has_ended) {
             last_table_line = if line.trim().is_empty() { last_table_line } else { line_number };
             table.read_line(line).map_err(|problem| problem.at_line(line_number))?;
         }
@@ -198,7 +198,7 @@ impl NodetoolTable {
         // Skip the horizontal rules that documents put between rows.
         let mut cells =
             cells.filter(|cell| !cell.chars().all(|character| "-=+:*".contains(character)));
-        cells.try_for_each(|cell| if self.is_complete { Ok(()) } else { self.read_cell(cell) })
+        cells.try_for_each(|cell| if self.has_ended { Ok(()) } else { self.read_cell(cell) })
     }
 
     /// Reads a word of the header, a unit, the label of a row, or a value.
@@ -214,7 +214,7 @@ impl NodetoolTable {
                 self.columns[values_read].1.0.push((quantile, value));
                 self.current_row = Some((quantile, values_read + 1));
                 // The row `Max`, whose quantile is 1, is the last row of a table.
-                self.is_complete = quantile >= 1.0 && values_read + 1 == self.columns.len();
+                self.has_ended = quantile >= 1.0 && values_read + 1 == self.columns.len();
             }
             // While `current_row` is `None`, the cells belong to the header.
             None if cell == "Percentile" => {}
@@ -233,7 +233,7 @@ impl NodetoolTable {
                 Some(quantile) => self.current_row = Some((quantile, 0)),
                 // A word that is not a label means that the table's last rows were cut off. End the table here.
                 None if self.current_row.is_some() && cell.starts_with(char::is_alphabetic) => {
-                    self.is_complete = true;
+                    self.has_ended = true;
                 }
                 None => return Err(self.invalid_row_error()),
             },
@@ -245,11 +245,12 @@ impl NodetoolTable {
         LatencyProblem::NotANodetoolRow { column_count: self.columns.len() }
     }
 
-    /// Marks the table as complete. Fails if it has no rows, or if its last row lacks values.
+    /// Ends the table. Fails if it has no rows, or if its last row lacks values.
     fn finish(&mut self) -> Result<(), LatencyProblem> {
-        self.is_complete =
+        self.has_ended = true;
+        let is_complete =
             self.current_row.is_some_and(|(_, values_read)| values_read == self.columns.len());
-        if self.is_complete { Ok(()) } else { Err(LatencyProblem::IncompleteTable) }
+        if is_complete { Ok(()) } else { Err(LatencyProblem::IncompleteTable) }
     }
 }
 

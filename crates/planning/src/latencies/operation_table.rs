@@ -59,7 +59,7 @@ pub(super) fn rows_name_operations(sheet: &Sheet) -> bool {
         |name: &String| delay_table::is_summary(name) || delay_table::is_leg(name);
     let rows: Vec<SheetRow> =
         sheet.rows().skip(header.rows_before_data).take(SAMPLE_ROWS).collect();
-    // A *plain* name means just "read" or "write".
+    // `is_plain_name` accepts a cell that means just "read" or "write".
     let operation_rows = rows
         .iter()
         .filter(|row| row.non_empty_cells().any(|(_, cell)| series::is_plain_name(cell)));
@@ -83,8 +83,8 @@ fn is_latency_column_name(name: &str) -> bool {
 /// Finds the columns that hold latencies. Unless the user chose the columns, these are the columns with a name such as
 /// `latency`, or else the columns with a unit in their name, or else all numeric columns.
 ///
-/// The user's tag (`options.tag`) is a name that selects either columns or operations. The second return value is the
-/// tag if the caller must still use it to select operations, and `None` if there is no tag or it selected columns.
+/// The user's tag (`options.tag`) is a name that selects either columns or operations. If the tag has not selected
+/// columns, it is returned as the second value, so that the caller can select operations with it.
 fn find_latency_columns<'a>(
     names: &[String],
     rows: &[SheetRow],
@@ -143,16 +143,16 @@ fn check_rows_are_operations(
     let is_increasing = |column: usize| {
         values(column).count() > 3 && values(column).is_sorted_by(|one, next| one < next)
     };
-    let is_row_number =
+    let holds_row_numbers =
         |column: usize| values(column).is_sorted_by(|one, next| (next - one - 1.0).abs() < 1e-9);
-    let is_count =
+    let holds_counts =
         |column: usize| COUNT_COLUMN_NAMES.contains(&&*columns::name(names, column).to_lowercase());
     // Another column is suspect in two cases:
     // - It holds counts, and not just row numbers.
     // - Its values go up and down, while the latency column only rises. The supposed latencies may then be bucket
     //   bounds or timestamps.
     let is_suspect = |column: usize| {
-        (is_count(column) && !is_row_number(column))
+        (holds_counts(column) && !holds_row_numbers(column))
             || (is_increasing(latency_column) && !values(column).is_sorted())
     };
     let Some(&suspect_column) =
@@ -177,10 +177,10 @@ pub(super) fn read(
         header.map_or((Vec::new(), 0), |header| (header.names, header.rows_before_data));
     let data_rows = || sheet.rows().skip(header_row_count);
     let sample: Vec<SheetRow> = data_rows().take(SAMPLE_ROWS).collect();
-    let (latency_columns, tag) = find_latency_columns(&names, &sample, options)?;
+    let (latency_columns, unused_tag) = find_latency_columns(&names, &sample, options)?;
     let is_not_latency = |column: usize| !latency_columns.contains(&column);
-    // If there are several latency columns, their names say which operation each holds. The closure below then rules
-    // out every column as the operation column, so `operation_column` is `None`.
+    // If there are several latency columns, their names say which operation each holds, so `operation_column` is
+    // `None`.
     let operation_column = columns::find_operation_column(&names, &sample, |column| {
         latency_columns.len() == 1 && is_not_latency(column)
     });
@@ -235,7 +235,7 @@ pub(super) fn read(
         parse_report.leave_out_column(name);
     }
     parse_report.columns = latency_column_names;
-    let series = series_from_histograms(&histograms, tag)?;
+    let series = series_from_histograms(&histograms, unused_tag)?;
     // Ask the user for a tag if the names do not make clear which series to use.
     series::check_names_are_clear(&series)?;
     let measurement_count: f64 =
@@ -276,7 +276,7 @@ fn series_from_histograms(
                     [bucket, bucket + 1].map(|bits| f64::from_bits(bits << DROPPED_BITS));
                 Bucket { from_ms, to_ms, weight }
             });
-            // `true` says that the weights are counts of operations.
+            // The argument `true` says that the weights are counts of operations.
             let distribution = Distribution::new(buckets.collect(), true)?;
             Some(Series { name: name.clone(), kind: SeriesKind::from_name(name), distribution })
         },

@@ -59,21 +59,21 @@ impl ParseReport {
     }
 
     /// Parses a cell as a time, converts it to milliseconds, and records which unit was used. A unit in the cell itself
-    /// takes precedence over `header_unit`, the unit in the column's header, and over the user's unit.
+    /// takes precedence over the user's unit, and over `stated_unit`, which the cell's column or row states.
     pub(super) fn parse_time_ms(
         &mut self,
         row: &SheetRow,
         column: usize,
         decimal_mark: DecimalMark,
-        header_unit: Option<Unit>,
+        stated_unit: Option<Unit>,
         options: &Options,
     ) -> Result<f64, LatencyFileError> {
         let cell = row.cell(column);
         let unit = match sheet::unit_of(cell) {
             Some(cell_unit) => Some(self.record_unit(cell_unit, UnitSource::Cells, options)),
-            None if header_unit.or(options.unit).is_none() => None,
+            None if stated_unit.or(options.unit).is_none() => None,
             None => Some(self.record_unit(
-                options.resolve_unit(header_unit, None)?,
+                options.resolve_unit(stated_unit, None)?,
                 UnitSource::Header,
                 options,
             )),
@@ -150,9 +150,9 @@ impl ParseReport {
             .units
             .iter()
             .map(|(unit, source)| format!("{} ({})", unit.name(), source.describe()));
-        let head: Vec<String> =
+        let format_and_units: Vec<String> =
             std::iter::once(format_description.to_owned()).chain(units).collect();
-        let mut parts = vec![head.join(", ")];
+        let mut parts = vec![format_and_units.join(", ")];
         if !self.columns.is_empty() {
             let names: Vec<String> = self.columns.iter().map(|name| sheet::quoted(name)).collect();
             let column_count = names.len() as u64;

@@ -41,6 +41,11 @@ const NON_LATENCY_WORDS: [&str; 14] = [
     "sstables",
 ];
 
+/// The unit of the parsed times, which are already in milliseconds.
+const UNIT_MS: f64 = 1.0;
+/// The ratio between a histogram's bucket bounds. It is 1 because a table's times were not rounded to buckets.
+const BUCKET_RATIO: f64 = 1.0;
+
 /// A cell that contains a latency.
 struct LatencyCell<'a> {
     row: &'a SheetRow,
@@ -117,9 +122,9 @@ fn percentile_in_name(name: &str) -> Option<(f64, String)> {
     for word in name.split([' ', '_', '-', '(', ')', '[', ']']).filter(|word| !word.is_empty()) {
         // Some tools allow no decimal point in a name, and write `p99_5` or `99_9th` instead. Join such words into
         // `p99.5` or `99.9th`.
-        let is_integer =
+        let is_whole_percentile =
             |last: &&mut String| last.trim_start_matches(['p', 'P']).parse::<u8>().is_ok();
-        match words.last_mut().filter(is_integer) {
+        match words.last_mut().filter(is_whole_percentile) {
             Some(last) if word.starts_with(|first: char| first.is_ascii_digit()) => {
                 *last = format!("{last}.{word}");
             }
@@ -195,9 +200,7 @@ pub(super) fn read(
                 parse_report.parse_time_ms(row, *column, decimal_mark, stated_unit, options)?;
             percentiles.0.push((*quantile, time_ms));
         }
-        // The first 1.0 is the unit: the times are already in milliseconds. The second 1.0 is the ratio between a
-        // histogram's bucket bounds: these times are exact, and were not rounded to buckets.
-        let distribution = percentiles.distribution(name, 1.0, 1.0)?;
+        let distribution = percentiles.distribution(name, UNIT_MS, BUCKET_RATIO)?;
         if let Some(distribution) = distribution {
             series.push(Series { name: name.clone(), kind: *kind, distribution });
         }

@@ -52,9 +52,10 @@ const OTHER_OPERATION_WORDS: [&str; 21] = [
 ];
 /// Words that name a write only if they are the whole name: `SET` is a write, but `result set` is not.
 const STANDALONE_WRITE_WORDS: [&str; 2] = ["set", "sets"];
-/// Words in the name of a metric that measures a node's local work. Keep `local` and `replica` first, because
-/// [`SeriesKind::from_name`] uses only those two words.
-const LOCAL_WORDS: [&str; 8] =
+/// Words that begin the name of an operation, a series or a column that measures a node's local work.
+const LOCAL_FIRST_WORDS: [&str; 2] = ["local", "replica"];
+/// Words anywhere in the name of a Prometheus metric that measures a node's local work.
+const LOCAL_METRIC_WORDS: [&str; 8] =
     ["local", "replica", "table", "keyspace", "family", "columnfamily", "cf", "vnode"];
 /// The last words of the names of consistency levels, such as `quorum` in `LOCAL_QUORUM`.
 const LEVEL_WORDS: [&str; 7] = ["one", "two", "three", "quorum", "all", "any", "serial"];
@@ -105,16 +106,17 @@ impl SeriesKind {
     /// Infers the kind from the name of an operation, a series or a column. The kind is `LocalRead` or `LocalWrite`
     /// only if the name begins with `local` or `replica`.
     pub(super) fn from_name(name: &str) -> Self {
+        // A rate, such as `reads/s`, is not a time.
+        if Unit::is_rate(name) {
+            return Self::Unknown;
+        }
         let words = significant_words(name);
-        if matches!(&words[..], [word] if STANDALONE_WRITE_WORDS.contains(&&**word))
-            && !Unit::is_rate(name)
-        {
+        if matches!(&words[..], [word] if STANDALONE_WRITE_WORDS.contains(&&**word)) {
             return Self::Write;
         }
         Self::from_words(
-            name,
             &words,
-            words.first().is_some_and(|word| LOCAL_WORDS[..2].contains(&&**word)),
+            words.first().is_some_and(|word| LOCAL_FIRST_WORDS.contains(&&**word)),
         )
     }
 
@@ -123,17 +125,16 @@ impl SeriesKind {
     pub(super) fn from_metric(name: &str) -> Self {
         let words = significant_words(name);
         let has_any_of = |keywords: &[&str]| words.iter().any(|word| keywords.contains(&&**word));
-        Self::from_words("", &words, has_any_of(&LOCAL_WORDS) && !has_any_of(&["coordinator"]))
+        Self::from_words(&words, has_any_of(&LOCAL_METRIC_WORDS) && !has_any_of(&["coordinator"]))
     }
 
-    /// Infers the kind from a name's significant words. `name` is used only to rule out rates such as `reads/s`, and an
-    /// empty `name` skips that check.
-    fn from_words(name: &str, words: &[String], is_local: bool) -> Self {
+    /// Infers the kind from a name's significant words.
+    fn from_words(words: &[String], is_local: bool) -> Self {
         let has_any_of = |keywords: &[&str]| words.iter().any(|word| keywords.contains(&&**word));
         match (
             has_any_of(&READ_WORDS),
             has_any_of(&WRITE_WORDS),
-            has_any_of(&OTHER_OPERATION_WORDS) || Unit::is_rate(name),
+            has_any_of(&OTHER_OPERATION_WORDS),
             is_local,
         ) {
             (true, false, false, false) => Self::Read,

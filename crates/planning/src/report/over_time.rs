@@ -1,8 +1,9 @@
 //! The report's section "Over time", which charts staleness, hints and the repair backlog against virtual time.
 //!
 //! A run's measurements are recorded in up to 600 consecutive time *windows*. This module merges the windows into
-//! *intervals* whose length is the same for all runs, so that the lines are smooth and two runs can be compared. For
-//! the share of stale reads, the counts of an interval's windows are added. The other quantities take their maximum.
+//! *intervals* whose length is the same for all runs, so that the lines are smooth and two runs can be compared. The
+//! share of stale reads is computed over all reads of an interval. For each other quantity, an interval has the highest
+//! value of its windows.
 
 use ringside_staleness::Window;
 

@@ -47,21 +47,21 @@ pub(super) fn blocks(runs: &[ReportedRun<'_>]) -> Vec<Block> {
 /// Returns a table with one row for each setting and one column for each run. A row is left out if its setting is off
 /// or absent in every run.
 fn settings_table(runs: &[ReportedRun<'_>]) -> ReportTable {
-    type FixedRow = (&'static str, fn(&Lab) -> String);
-    const FIRST_ROWS: [FixedRow; 4] = [
+    type RowDefinition = (&'static str, fn(&Lab) -> String);
+    const FIRST_ROWS: [RowDefinition; 4] = [
         ("Scenario", |lab| lab.scenario().title.clone()),
         ("Seed", |lab| lab.scenario().seed.to_string()),
         ("Virtual time", |lab| moment(lab.now())),
         ("Nodes", |lab| thousands(lab.cluster().ring().nodes().len() as u64)),
     ];
-    const LAST_ROWS: [FixedRow; 5] = [
+    const LAST_ROWS: [RowDefinition; 5] = [
         ("Consistency levels", levels_cell),
         ("Delay between nodes", |lab| describe_mean(lab.latency().mean_ms())),
         ("Delays of reads and writes", |lab| lab.legs().map_or_else(empty_cell, describe_legs)),
         ("Regions", describe_regions),
         ("Load", describe_workload),
     ];
-    let fixed_row = |(name, cell_of): FixedRow| {
+    let build_row = |(name, cell_of): RowDefinition| {
         (name, runs.iter().map(|run| cell_of(run.lab)).collect::<Vec<String>>())
     };
     // A `TwinSetting` is a setting that the app can vary in a side-by-side comparison, such as N or read repair. These
@@ -86,10 +86,10 @@ fn settings_table(runs: &[ReportedRun<'_>]) -> ReportTable {
     let is_in_use = |(_, values): &(&str, Vec<String>)| {
         values.iter().any(|value| !matches!(value.as_str(), "off" | EMPTY_CELL))
     };
-    let rows = FIRST_ROWS.into_iter().map(fixed_row);
+    let rows = FIRST_ROWS.into_iter().map(build_row);
     let rows = rows
         .chain(names.into_iter().map(twin_setting_row))
-        .chain(LAST_ROWS.into_iter().map(fixed_row));
+        .chain(LAST_ROWS.into_iter().map(build_row));
     table_by_run(runs, rows.filter(is_in_use))
 }
 

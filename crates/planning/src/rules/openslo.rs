@@ -1,4 +1,4 @@
-//! Exports a scenario's SLOs in the `OpenSLO` format, with their service level indicators (SLIs) and alert policies.
+//! Exports a scenario's SLO in the `OpenSLO` format, with their service level indicators (SLIs) and alert policies.
 //!
 //! A *target* is one goal of the SLO, such as "p95 of staleness age is at most 500 ms". It is exported as an allowed
 //! share of *bad events*, here 5% of reads that are more than 500 ms stale. Each target is written for Ringside's own
@@ -13,8 +13,7 @@ use super::sli::{EventCount, Sli};
 use super::yaml::{Yaml, comment};
 use ringside_lab::format::capitalised;
 
-/// The name of the recipient of all alerts, which `OpenSLO` calls a notification target. It is a placeholder that users
-/// replace with their own recipient.
+/// The name of the recipient of all alerts. It is a placeholder that users replace with their own recipient.
 const ALERT_RECIPIENT: &str = "on-call";
 
 /// The maximum length of an object's title, in characters.
@@ -112,9 +111,9 @@ fn sli_object(plan: &RulesPlan, sli: &Sli) -> Yaml {
     )
 }
 
-/// Returns the SLO objects for a target. An SLO object has only one SLI, but an alert may need a different SLI than its
+/// Returns a target's `SLO` objects. An `SLO` object has only one SLI, but an alert may need a different SLI than its
 /// target. For example, the alert may count reads that are more than 2 s stale, while the target's limit is 500 ms.
-/// Each such SLI gets an additional SLO object.
+/// Each such SLI gets an additional `SLO` object.
 fn slo_objects(plan: &RulesPlan, target: &ExportedTarget) -> Vec<Yaml> {
     let slis = distinct_slis(
         [&target.sli].into_iter().chain(target.conditions.iter().map(|condition| &condition.sli)),
@@ -186,18 +185,19 @@ fn alert_policy_object(
         }
     };
     let alert_threshold_share = condition.allowed_share;
-    let mut burn_rate = vec![
+    let mut burn_rate_rule = vec![
         ("kind", Yaml::text("burnrate")),
         ("op", Yaml::text("gt")),
         ("threshold", Yaml::Plain(decimal(alert_threshold_share / target.allowed_share))),
         ("lookbackWindow", Yaml::Plain(format_duration(lookback_ms))),
     ];
-    burn_rate.extend(alert_after_ms.map(|ms| ("alertAfter", Yaml::Plain(format_duration(ms)))));
+    burn_rate_rule
+        .extend(alert_after_ms.map(|ms| ("alertAfter", Yaml::Plain(format_duration(ms)))));
     let name = policy_name(plan, target, condition);
     let condition_spec = vec![
         ("description", Yaml::text(plan.describe(condition))),
         ("severity", Yaml::text(severity)),
-        ("condition", Yaml::Map(burn_rate)),
+        ("condition", Yaml::Map(burn_rate_rule)),
     ];
     let alert_condition = Yaml::Map(vec![
         ("kind", Yaml::text("AlertCondition")),

@@ -61,8 +61,8 @@ pub(super) struct AlertCondition {
     pub(super) sli: Sli,
     /// The largest share of bad events that raises no alert.
     pub(super) allowed_share: f64,
-    /// When the alert is raised: as soon as the share over the whole window is too high (`AtOnce`), or after the share
-    /// has been too high for some time, either in total (`Within`) or without interruption (`Running`).
+    /// How long the share must be too high before the alert is raised: no time at all (`AtOnce`), some time in total
+    /// (`Within`), or some time without interruption (`Running`). `AtOnce` looks at the share over the whole window.
     pub(super) lasting: Lasting,
     /// For `Lasting::AtOnce`: the alert is raised only if the window has at least this many events.
     pub(super) min_events: u64,
@@ -139,12 +139,12 @@ impl RulesPlan {
         let percent = decimal(allowed_share * 100.0);
         let window = self.window_text();
         let duration_text = |ms| duration(self.scaled_ms(ms));
-        let lasting = match condition.lasting {
+        let period_text = match condition.lasting {
             Lasting::AtOnce => format!("Over {window}"),
             Lasting::Within { ms } => format!("For {} in total within {window}", duration_text(ms)),
             Lasting::Running { ms } => format!("For more than {} continuously", duration_text(ms)),
         };
-        format!("{lasting}, more than {percent}% of the {} {}.", sli.subject, sli.bad_predicate)
+        format!("{period_text}, more than {percent}% of the {} {}.", sli.subject, sli.bad_predicate)
     }
 }
 
@@ -177,8 +177,8 @@ impl ExportedTarget {
             allowed_share: allowed_share(indicator, rule.above),
             lasting: rule.lasting,
             min_events: indicator.events_min(),
-            // A condition such as "for more than a whole window" needs more parts than the window has, and gets the
-            // value `window_parts.count + 1`. `AtOnce` also gets that value, but does not use it.
+            // The default, one part more than the window has, applies to a condition such as "for more than a whole
+            // window". It also applies to `AtOnce`, which does not use this field.
             parts_needed: (1..=window_parts.count)
                 .find(|part_count| window_parts.are_enough(*part_count, rule.lasting))
                 .unwrap_or(window_parts.count + 1),

@@ -96,8 +96,8 @@ impl RulesTest {
             if !self.lab.advance(last_instant, max_entries) {
                 return false;
             }
-            // The monitor evaluates a second of the run only after that second has ended. The current second has not
-            // quite ended, so this records the alerts of the previous one.
+            // The monitor evaluates a second only after it has ended. The replay stopped 1 µs before `end`, so this
+            // records the alerts of the previous second.
             if sampled_seconds > 0 {
                 self.record_alerts();
             }
@@ -286,8 +286,8 @@ impl RulesTest {
         }
         // A pending write is acknowledged, but not yet on all replicas. The histogram of pending writes has the same
         // bucket limits as the histogram of convergence times.
-        let pending =
-            self.bucket_limits_ms[1].iter().map(|limit| self.lab.pending_within(*limit, end));
+        let [_, convergence_limits] = &self.bucket_limits_ms;
+        let pending = convergence_limits.iter().map(|limit| self.lab.pending_within(*limit, end));
         sample.extend(pending);
         sample.push(self.lab.pending());
         sample
@@ -317,12 +317,12 @@ impl RulesTest {
 
 /// Rescales an SLO so that one part of its window lasts one second of the replay.
 ///
-/// Each duration is divided by the length in seconds that a part has in the original SLO. The result is
-/// multiplied by `COMPRESSION`, because the replay's monitor divides every duration by that fixed factor.
+/// Each duration is divided by the length in seconds that a part has in the original SLO. The replay's monitor speeds
+/// every SLO up by the fixed factor `COMPRESSION`, so the result is multiplied by that factor to cancel the speed-up.
 fn with_one_second_parts(slo: &Slo, parts: WindowParts) -> Slo {
-    // `parts.compression` is the speed-up of the exported rules, which is independent of the replay's `COMPRESSION`.
-    let uncompressed_part_s = parts.part_s as f64 * parts.compression;
-    let scale_ms = |ms: f64| ms * COMPRESSION / uncompressed_part_s;
+    // The exported rules may have their own speed-up, `parts.compression`. Undo it to get the original length.
+    let original_part_s = parts.part_s as f64 * parts.compression;
+    let scale_ms = |ms: f64| ms * COMPRESSION / original_part_s;
     // `lasting` says how long a value must exceed the rule's limit before the alert is raised: for `ms` in
     // total within the window (`Within`), or for `ms` without a break (`Running`).
     let scale_rule = |rule: AlertRule| AlertRule {

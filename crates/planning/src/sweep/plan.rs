@@ -67,7 +67,7 @@ pub struct Sweep {
 #[serde(deny_unknown_fields)]
 pub(super) struct SweepHeader {
     pub(super) sweep_format: u32,
-    /// The version of the program that made the cells, such as `0.1.0 (6b02414c3f 2026-12-23)`.
+    /// The version of the program that ran the cells, such as `0.1.0 (6b02414c3f 2026-12-23)`.
     pub(super) program: String,
     pub(super) scenario: Value,
     pub(super) vary: Vec<Axis>,
@@ -313,13 +313,13 @@ impl Sweep {
         let grid_indices =
             |sweep: &Self| -> Vec<u32> { sweep.rows.iter().map(|row| row.grid_index).collect() };
         let differs_in_rows = grid_indices(self) != grid_indices(other);
-        let differs_in_skipping = ours.skip_impossible != theirs.skip_impossible;
+        let differs_in_skip_impossible = ours.skip_impossible != theirs.skip_impossible;
         let comparisons = [
             (ours.vary != theirs.vary, "--vary"),
             (ours.first_seed != theirs.first_seed, "--seed"),
             (ours.seeds != theirs.seeds, "--seeds"),
             (ours.trials != theirs.trials, "--trials"),
-            (differs_in_rows && differs_in_skipping, "--skip-impossible"),
+            (differs_in_rows && differs_in_skip_impossible, "--skip-impossible"),
             (differs_in_rows, SCENARIO_INPUTS),
         ];
         if let Some((_, input)) = comparisons.into_iter().find(|(differs, _)| *differs) {
@@ -329,12 +329,16 @@ impl Sweep {
             return None;
         }
         // The scenarios or the durations are written differently, but may still give the same runs.
-        self.rows.iter().find_map(|row| self.differing_input_for(other, row.grid_index))
+        self.rows.iter().find_map(|row| self.differing_input_of_combination(other, row.grid_index))
     }
 
     /// Compares the runs of one combination in two sweeps. Returns the name of the input that makes them differ, or
     /// `None` if they are the same.
-    fn differing_input_for(&self, other: &Self, grid_index: u32) -> Option<&'static str> {
+    fn differing_input_of_combination(
+        &self,
+        other: &Self,
+        grid_index: u32,
+    ) -> Option<&'static str> {
         let mut ours = self.scenario(grid_index).ok()?;
         let theirs = other.scenario(grid_index).ok()?;
         // The scenarios' own seeds do not matter, because the sweep replaces them.

@@ -1,7 +1,8 @@
 //! Reads and writes shard files, which hold the results of a sweep.
 //!
-//! A sweep runs a scenario with many combinations of settings and many seeds. A *cell* is one of these runs, and the
-//! cells are numbered from zero. A *shard* is a subset of the cells that one process runs.
+//! A sweep runs a scenario with many combinations of settings and many seeds. A *cell* is one combination with one
+//! seed, and a [`RunResult`] is the result of running a cell. The cells are numbered from zero. A *shard* is the subset
+//! of the cells that one process runs.
 //!
 //! A shard file has one JSON value per line. It begins with a *header*, which records the sweep's inputs and the
 //! version of the program. Each later line is a finished cell, another header, or the name of a shard (such as `2/4`)

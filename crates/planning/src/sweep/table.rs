@@ -1,7 +1,7 @@
 //! Builds the table of a sweep's results.
 //!
 //! A sweep runs a scenario with every *combination* of values of some varied settings, and with several seeds. The
-//! table has one row for each combination, or one row for each run, and its entries are called [`Field`]s.
+//! table has one row for each combination, or one row for each run, and each cell of a row is a [`Field`].
 
 use std::fmt;
 
@@ -26,7 +26,7 @@ pub struct SweepTable {
     pub rows: Vec<Vec<Field>>,
 }
 
-/// One entry of a table.
+/// One cell of a table.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Field {
     /// No value: nothing was measured or predicted.
@@ -147,7 +147,7 @@ impl Sweep {
     pub fn table(&self, finished_runs: &FinishedRuns, mode: RowMode) -> SweepTable {
         let seed_count = u64::from(self.seed_count());
         let axes = self.grid().axes();
-        // An axis is one varied setting. Its `field` is the setting's path in the scenario, such as `cluster.r`.
+        // An axis is one varied setting. `axis.field` is not a `Field`, but the setting's path, such as `cluster.r`.
         let mut columns: Vec<String> = axes.iter().map(|axis| axis.field.clone()).collect();
         let varied_count = columns.len();
         if mode == RowMode::EachRun {
@@ -163,7 +163,7 @@ impl Sweep {
                 .collect();
             // Only one run of each combination holds the PBS prediction.
             let predicted = runs_of_combination.iter().find_map(|run| run.predicted.as_ref());
-            // One entry for each table row of this combination. The seed is `Some` only if the row is a single run.
+            // One pair for each table row of this combination. The seed is `Some` only if the row is a single run.
             let seeds_and_results: Vec<(Option<u64>, CombinedRuns)> = match mode {
                 RowMode::EachRun => {
                     runs_of_combination.iter().map(|run| (Some(run.seed), combine([run]))).collect()
@@ -288,7 +288,7 @@ fn convergence_fields(tallies: &Tallies) -> Vec<NamedField> {
         ("conflicts", tallies.conflicts.into()),
         ("conflict_merges", tallies.conflict_merges.into()),
         ("conflict_versions", tallies.conflict_versions.into()),
-        // These are the repairs that are still outstanding: one for each key at each replica that is behind.
+        // `debt` is the repair backlog: one repair for each key at each stale replica.
         ("debt_at_end", tallies.debt.into()),
         ("hints_at_end", tallies.hints.into()),
     ]

@@ -28,7 +28,7 @@ pub use stress::required_profile_path;
 /// A benchmark's workload, converted into the workload settings of a scenario.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ImportedWorkload {
-    /// The name of the preset or the file.
+    /// The preset's short title, such as `YCSB A`, or the name of the file.
     pub name: String,
     /// The settings. Anything that the benchmark does not specify has its default value; see
     /// [`ImportedWorkload::apply_to`].

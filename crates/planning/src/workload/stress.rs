@@ -75,10 +75,13 @@ pub(super) fn read(
         split_ratios(&command).ok_or(WorkloadProblem::UnclosedRatios.at_line(line))?;
     let [mut reads, mut writes, mut deletes] = [0.0; 3];
     for part in ops.split(',') {
-        let (operation, ratio) = part.split_once('=').unwrap_or((part, ""));
+        let (operation, weight_text) = part.split_once('=').unwrap_or((part, ""));
         let operation = operation.trim();
-        let ratio = ratio.trim();
-        let weight = ratio.parse().ok().filter(|weight: &f64| weight.is_finite() && *weight >= 0.0);
+        let weight = weight_text
+            .trim()
+            .parse()
+            .ok()
+            .filter(|weight: &f64| weight.is_finite() && *weight >= 0.0);
         let weight = weight.ok_or_else(|| {
             WorkloadProblem::NotARatio { part: part.trim().to_owned() }.at_line(line)
         })?;

@@ -114,10 +114,10 @@ impl<'text> Properties<'text> {
             let intended_name = SUPPORTED_PROPERTIES.into_iter().find(is_similar);
             // Forks of YCSB add other operations, with properties whose names end in `proportion`. Ringside cannot run
             // these operations, so it accepts such a property only if its value is zero.
-            let is_operation_proportion =
+            let is_proportion_property =
                 lowercase_name.ends_with("proportion") && !lowercase_name.contains('.');
             let is_zero = || self.number(name, 0.0).is_ok_and(|share| share == 0.0);
-            if intended_name.is_some() || (is_operation_proportion && !is_zero()) {
+            if intended_name.is_some() || (is_proportion_property && !is_zero()) {
                 let problem =
                     WorkloadProblem::UnknownProperty { name: name.to_owned(), intended_name };
                 return Err(problem.at_line(line));
@@ -171,7 +171,7 @@ pub(super) fn read(workload_name: &str, text: &str) -> Result<ImportedWorkload, 
     }
     let share_of_writes = |proportion: f64| if writes > 0.0 { proportion / writes } else { 0.0 };
     // Zero means that the file does not specify the setting. YCSB's `target` is the rate in operations per second.
-    let [keys, rate, clients] = [
+    let [key_count, rate, client_count] = [
         properties.number("recordcount", 0.0)?,
         properties.number("target", 0.0)?,
         properties.number("threadcount", 0.0)?,
@@ -179,8 +179,8 @@ pub(super) fn read(workload_name: &str, text: &str) -> Result<ImportedWorkload, 
     let mut notes = Vec::new();
     let specified = SpecifiedFields {
         has_rate: rate > 0.0,
-        has_clients: clients >= 1.0,
-        has_keys: keys >= 1.0,
+        has_clients: client_count >= 1.0,
+        has_keys: key_count >= 1.0,
     };
     let mut workload = Workload {
         on: true,
@@ -195,14 +195,15 @@ pub(super) fn read(workload_name: &str, text: &str) -> Result<ImportedWorkload, 
     };
     if specified.has_keys {
         workload.keys =
-            clamp_with_note("recordcount", keys, Popularity::MAX_KEYS.into(), &mut notes) as u32;
+            clamp_with_note("recordcount", key_count, Popularity::MAX_KEYS.into(), &mut notes)
+                as u32;
     }
     if specified.has_rate {
         workload.rate = clamp_with_note("target", rate, MAX_RATE, &mut notes);
     }
     if specified.has_clients {
         workload.clients =
-            clamp_with_note("threadcount", clients, MAX_CLIENTS.into(), &mut notes) as u16;
+            clamp_with_note("threadcount", client_count, MAX_CLIENTS.into(), &mut notes) as u16;
     }
     notes.extend(describe_differences(&workload, specified));
     if !ignored.is_empty() {

@@ -25,21 +25,21 @@ enum Undo {
     Heal(Vec<Link>),
     /// The fault set the node's extra delay to `delay`. Restore `previous`, unless an intervention has changed the
     /// delay since.
-    Slow { node: NodeId, previous: Duration, delay: Duration },
+    RestoreDelay { node: NodeId, previous: Duration, delay: Duration },
     /// Let messages flow again on the clogged link. The fields are the link's sender and receiver.
     Unclog(NodeId, NodeId),
     /// The fault set the loss rate to `burst_rate`. Restore `previous`, unless an intervention has changed the rate.
-    Loss { previous: f64, burst_rate: f64 },
-    /// Like `Loss`, for the duplication rate.
-    Duplication { previous: f64, burst_rate: f64 },
+    RestoreLoss { previous: f64, burst_rate: f64 },
+    /// Like `RestoreLoss`, for the duplication rate.
+    RestoreDuplication { previous: f64, burst_rate: f64 },
     /// End the swizzle with this ID. A swizzle isolates nodes one after another, and reconnects them in another order.
-    Swizzle(u64),
+    EndSwizzle(u64),
 }
 
 impl Undo {
     /// Whether this action ends a fault that slows the node `slowed`.
-    fn slows(&self, slowed: NodeId) -> bool {
-        matches!(self, Self::Slow { node, .. } if *node == slowed)
+    fn ends_slowdown_of(&self, slowed: NodeId) -> bool {
+        matches!(self, Self::RestoreDelay { node, .. } if *node == slowed)
     }
 }
 
@@ -153,39 +153,43 @@ impl Cluster {
             // Two slowdowns of one node must not overlap. The later slowdown would save the earlier slowdown's delay as
             // `previous`, and restore that delay when it ends, so the node would stay slow. Bursts of loss and of
             // duplication are skipped below for the same reason.
-            Fault::Slow(node, _) if active_faults.values().any(|undo| undo.slows(node)) => {
+            Fault::Slow(node, _)
+                if active_faults.values().any(|undo| undo.ends_slowdown_of(node)) =>
+            {
                 return Ok(None);
             }
             Fault::Slow(node, delay) => {
                 let previous = self.host_mut(node)?.slow_by;
                 self.slow(node, delay)?;
-                Undo::Slow { node, previous, delay }
+                Undo::RestoreDelay { node, previous, delay }
             }
             Fault::Clog(from, to) => {
                 self.clog(from, to)?;
                 Undo::Unclog(from, to)
             }
             Fault::Loss(_)
-                if active_faults.values().any(|undo| matches!(undo, Undo::Loss { .. })) =>
+                if active_faults.values().any(|undo| matches!(undo, Undo::RestoreLoss { .. })) =>
             {
                 return Ok(None);
             }
             Fault::Loss(burst_rate) => {
                 self.set_loss(burst_rate);
-                Undo::Loss { previous: loss, burst_rate }
+                Undo::RestoreLoss { previous: loss, burst_rate }
             }
             Fault::Duplication(_)
-                if active_faults.values().any(|undo| matches!(undo, Undo::Duplication { .. })) =>
+                if active_faults
+                    .values()
+                    .any(|undo| matches!(undo, Undo::RestoreDuplication { .. })) =>
             {
                 return Ok(None);
             }
             Fault::Duplication(burst_rate) => {
                 self.set_duplication(burst_rate);
-                Undo::Duplication { previous: duplication, burst_rate }
+                Undo::RestoreDuplication { previous: duplication, burst_rate }
             }
             Fault::Swizzle(nodes, interval) => {
                 let seed = self.chaos_seed().child(ordinal).child(purpose::SWIZZLE);
-                Undo::Swizzle(self.begin_swizzle(&nodes, interval, seed)?)
+                Undo::EndSwizzle(self.begin_swizzle(&nodes, interval, seed)?)
             }
         }))
     }
@@ -203,24 +207,24 @@ impl Cluster {
                 }
                 Ok(())
             }
-            Undo::Slow { node, previous, delay } => match self.host_mut(node) {
+            Undo::RestoreDelay { node, previous, delay } => match self.host_mut(node) {
                 Ok(host) if host.slow_by == delay => self.slow(node, previous),
                 _ => Ok(()),
             },
             Undo::Unclog(from, to) => self.unclog(from, to),
-            Undo::Loss { previous, burst_rate } => {
+            Undo::RestoreLoss { previous, burst_rate } => {
                 if self.network.channels.loss.to_bits() == burst_rate.to_bits() {
                     self.set_loss(previous);
                 }
                 Ok(())
             }
-            Undo::Duplication { previous, burst_rate } => {
+            Undo::RestoreDuplication { previous, burst_rate } => {
                 if self.network.channels.duplication.to_bits() == burst_rate.to_bits() {
                     self.set_duplication(previous);
                 }
                 Ok(())
             }
-            Undo::Swizzle(id) => {
+            Undo::EndSwizzle(id) => {
                 self.end_swizzle(id);
                 Ok(())
             }

@@ -315,7 +315,7 @@ impl Cluster {
             arrivals.arrival(operation_number, &self.inserted_keys);
         let key = arrivals.key(key_number);
         let ttl = arrivals.workload().ttl;
-        // The scenario may have declared a type or a ring position for a key of this name.
+        // Use the type and the ring position that the scenario has declared for this key name, if any.
         let key = if self.declared_keys.is_empty() { key } else { self.key(key.name()) };
         let id = client.request(operation_number);
         if kind == ArrivalKind::Insert {
@@ -451,12 +451,12 @@ impl Cluster {
             }
         };
         if !candidates.is_empty() {
-            // Start at a random candidate. `below` scales the random number instead of taking a remainder, so the
-            // chosen index changes only a little when a node is added.
+            // Start at a random candidate. The method `below` scales the random number instead of taking a remainder,
+            // so the chosen index changes only a little when a node is added.
             let first_index = seed.draws().below(candidates.len() as u64) as usize;
             candidates.rotate_left(first_index);
         }
-        // Move to the front the replica that was fastest to answer this client's last read.
+        // The fastest replica of this client's last read becomes the first candidate.
         if self.coordinator_choice == CoordinatorChoice::Fastest
             && let Some(fastest) = self.clients.fastest_replica(ClientId::of(id), key)
             && let Some(index) = candidates.iter().position(|&node| node == fastest)

@@ -2,7 +2,8 @@
 //!
 //! An *observation* is a fact that the views need but the journal lacks: the size of a message, the versions that two
 //! nodes held when they compared a key, or the arrival of a heartbeat. Observations are recorded only after
-//! [`Cluster::watch`] has been called. The *watched* failure detector is the one that is chosen to be observed.
+//! [`Cluster::watch`] has been called. Heartbeats are observed only at the *watched* failure detector, which
+//! [`Cluster::watch_detector`] chooses.
 //!
 //! In an *exchange*, two nodes (its *ends*) compare their Merkle trees. A *bucket* is the set of keys under one leaf.
 

@@ -38,7 +38,7 @@ pub(super) struct Host {
 pub(super) struct Hosts {
     /// The nodes of the cluster, former members included.
     pub(super) members: Vec<Host>,
-    /// The hidden nodes that belong to people, who are named clients such as Ann. Each node coordinates one person's
+    /// One hidden node for each *person*: a client with a name, such as Ann. The node coordinates that person's
     /// requests and stores no keys.
     pub(super) people: Vec<Host>,
 }

@@ -71,7 +71,7 @@ impl Cluster {
         self.heal_links(links)
     }
 
-    /// Restores every link: heals all cuts, unclogs all clogged links, and resets slowed and lossy links.
+    /// Restores every link: heals all cuts, unclogs all clogged links, and resets impaired links.
     pub fn heal(&mut self) {
         self.network.heal_all();
         self.record_intervention(Intervention::Heal);
@@ -82,7 +82,8 @@ impl Cluster {
         let impaired: Vec<(Link, LinkImpairment)> =
             self.impairments().iter().map(|(link, impairment)| (*link, *impairment)).collect();
         for (link, impairment) in impaired {
-            if impairment.slower > Duration::ZERO {
+            let extra_delay = impairment.slower;
+            if extra_delay > Duration::ZERO {
                 self.set_link_extra_delay(link, Duration::ZERO);
             }
             if impairment.loss.is_some() {
@@ -213,7 +214,7 @@ impl Cluster {
         self.network.clogs()
     }
 
-    /// The links that were slowed or made lossy, by sender and receiver.
+    /// The links that are impaired, as `(sender, receiver)`, each with its extra delay and loss rate.
     pub const fn impairments(&self) -> &SortedMap<(NodeId, NodeId), LinkImpairment> {
         self.network.impairments()
     }
@@ -250,10 +251,10 @@ impl Cluster {
         self.record_intervention(Intervention::Mend(healed));
     }
 
-    fn set_link_extra_delay(&mut self, (from, to): Link, by: Duration) {
+    fn set_link_extra_delay(&mut self, (from, to): Link, extra_delay: Duration) {
         let impairment = self.network.impairment(from, to);
-        self.network.set_impairment(from, to, LinkImpairment { slower: by, ..impairment });
-        self.record_intervention(Intervention::SlowLink { from, to, by });
+        self.network.set_impairment(from, to, LinkImpairment { slower: extra_delay, ..impairment });
+        self.record_intervention(Intervention::SlowLink { from, to, by: extra_delay });
     }
 
     fn set_link_loss(&mut self, (from, to): Link, loss_rate: Option<f64>) {

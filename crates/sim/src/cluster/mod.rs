@@ -61,7 +61,7 @@ mod purpose {
     pub(super) const NODES: u64 = 8;
 }
 
-/// An event of the simulation's queue.
+/// An event in the simulation's queue.
 #[derive(Clone, Debug)]
 enum QueuedEvent {
     /// A message arrives.
@@ -82,7 +82,7 @@ enum QueuedEvent {
     /// A random fault begins. Each change of the rate of random faults starts a new epoch, and the event is skipped if
     /// `epoch` is no longer the current one.
     FaultStart { epoch: u64 },
-    /// The random fault with this number ends.
+    /// The random fault with this ID ends.
     FaultEnd(u64),
 }
 
@@ -170,8 +170,9 @@ impl Cluster {
             seed: seed.child(purpose::NODES).draws().bits(),
         };
         let start_host = |id| {
-            // The 0 is the disk's generation, which increases when a node loses its disk.
-            let disk = Disk::new(id, 0, ids.clone());
+            // The generation increases when a node loses its disk.
+            let generation = 0;
+            let disk = Disk::new(id, generation, ids.clone());
             let mut node = Node::new(node_config.clone(), disk, Instant::ZERO);
             // `since` turns a skew into a wall clock that has this skew from the given time on.
             let clock = config.clocks.get(&id).map(|skew| skew.since(Instant::ZERO));
@@ -386,7 +387,7 @@ impl Cluster {
             QueuedEvent::Served { node, turn } => self.finish_service(node, turn),
             QueuedEvent::Swizzle(id) => self.step_swizzle(id),
             QueuedEvent::FaultStart { epoch } => self.start_fault(epoch),
-            QueuedEvent::FaultEnd(number) => self.end_fault(number),
+            QueuedEvent::FaultEnd(id) => self.end_fault(id),
         }
     }
 

@@ -38,7 +38,7 @@ pub enum ObservationKind {
         /// The versions that it holds now; empty if it has forgotten the key.
         siblings: Siblings,
     },
-    /// The versions in a node's hints for one key changed. `Hints` reports the totals over all keys.
+    /// The versions in a node's hints for one key changed. For the totals over all keys, see [`Self::Hints`].
     Hinted {
         /// The node.
         node: NodeId,
@@ -47,8 +47,8 @@ pub enum ObservationKind {
         /// The versions in all hints that the node holds for the key; empty if there are no such hints.
         siblings: Siblings,
     },
-    /// A coordinator named a write: it assigned the write a dot, the unique ID of a version. This observation comes
-    /// before any replica stores the write.
+    /// A coordinator assigned a dot to a write. The dot is the write's unique name. This observation comes before any
+    /// replica stores the write.
     Named {
         /// The write's request.
         request: RequestId,
@@ -94,12 +94,12 @@ pub enum ObservationKind {
         held: u32,
         /// Their size in bytes.
         bytes: u64,
-        /// The time at which the oldest one was stored.
+        /// The time at which the oldest hint was created.
         oldest: Option<Instant>,
-        /// A running total: the number of hints that the node has ever stored, including those that it no longer holds.
+        /// The number of hints that the node has ever kept, including hints that it no longer holds.
         kept: u64,
-        /// The number of hints that the node has stored as its own data, because the replica that they were meant for
-        /// left the cluster.
+        /// The number of hints that the node has moved into its own storage instead of delivering them, usually because
+        /// their target left the cluster.
         adopted: u64,
     },
     /// The ring (as [`Cluster::ring`] returns it) or N changed, so keys may have other replicas now.
@@ -120,7 +120,7 @@ pub enum ObservationKind {
     Detector(Option<HeartbeatStats>),
 }
 
-/// The observations that the caller has not collected yet, and the state that is needed to make further observations.
+/// The observations that the caller has not taken yet, and the state that is needed to make further observations.
 #[derive(Clone, Debug)]
 pub(super) struct Observations {
     pending: Vec<Observation>,
@@ -245,14 +245,14 @@ impl Cluster {
                 self.hosts[*node].last_observed.hints_revision = 0;
                 observations.push(next_entry_number, at, ObservationKind::Wiped(*node));
             }
-            // `Cluster::ring` returns the ring of one particular node, and may now switch to the joining node. Forget
-            // the ring that was last observed at the joining node, so that `observe_node` calls `observe_ring` even if
-            // that node's own ring is unchanged.
+            // `Cluster::ring` returns one node's ring, and after a join it may return the joining node's ring. Forget
+            // the ring that was last observed at that node, so that `observe_node` calls `observe_ring` even if the
+            // node's own ring is unchanged.
             Intervention::Join(node) => {
                 self.hosts[*node].last_observed.ring = None;
                 return;
             }
-            // These can change N, or the node whose ring `Cluster::ring` returns, so go on to check the ring.
+            // These interventions can change N, or change which node's ring `Cluster::ring` returns.
             Intervention::Crash(_) | Intervention::Restart(_) | Intervention::Quorum(_) => {}
             _ => return,
         }

@@ -127,7 +127,6 @@ impl Cluster {
     /// Sends a message from one node to another.
     pub(super) fn send_between(&mut self, from: NodeId, to: NodeId, message: Message) {
         let request = message.cause();
-        // `step` tells apart messages with the same request, kind, sender and receiver.
         let sequence_number = message.step();
         self.send(
             request,
@@ -141,9 +140,8 @@ impl Cluster {
     /// Sends a coordinator's response to the client that asked.
     pub(super) fn reply(&mut self, from: NodeId, request: RequestId, response: Response) {
         if from.person().is_some() {
-            // The coordinator is the hidden node of a person, a named client such as Ann. That node stands for the
-            // client itself, so the client learns the outcome without a message. The request's `Handling` (its special
-            // settings) can still say that the reply is lost.
+            // A person, such as Ann, is a client that coordinates its own requests on a hidden node. So the reply needs
+            // no message. The request's `Handling`, which scripts the fate of its messages, can still lose the reply.
             let is_lost =
                 self.request_handlings.get(&request).is_some_and(|handling| handling.loses_reply);
             return self.finish_operation(

@@ -1,4 +1,6 @@
 //! The journal: everything that happened in a run, in order. Its digest is a hash that identifies the run.
+//!
+//! Some fields and variants are serialised under other names, to keep the output format stable.
 
 mod binary;
 mod intervention;
@@ -158,7 +160,7 @@ impl EntryKind {
     /// Returns the client's request that the entry belongs to, or `None` for background work and
     /// interventions.
     pub fn request(&self) -> Option<RequestId> {
-        self.task().filter(|request| !ClientId::of(*request).is_background())
+        self.task().filter(|task| !ClientId::of(*task).is_background())
     }
 
     /// Returns the ID of the client's request or of the background task that the entry belongs to, or `None` if it

@@ -40,10 +40,10 @@ pub(super) struct Causality<S: StoreModel> {
     vertices: VecDeque<Vertex>,
     /// The ID of the first vertex in `vertices`.
     first_id: u64,
-    /// The value of `first_id` when forgotten vertices were last removed from `ids_by_announced` and `received`.
-    cleaned_at_id: u64,
+    /// The value of `first_id` at the last cleanup, which removes forgotten vertices from the two maps below.
+    first_id_at_cleanup: u64,
     /// The vertex ID of each write, keyed by the write's announced name.
-    ids_by_announced: SortedMap<S::Announced, u64>,
+    ids_by_name: SortedMap<S::Announced, u64>,
     /// For each client, the vertex IDs of the writes that it has received, in ascending order.
     received: SortedMap<S::Client, VertexIds>,
 }
@@ -81,8 +81,8 @@ impl<S: StoreModel> Causality<S> {
         Self {
             vertices: VecDeque::new(),
             first_id: 0,
-            cleaned_at_id: 0,
-            ids_by_announced: SortedMap::new(),
+            first_id_at_cleanup: 0,
+            ids_by_name: SortedMap::new(),
             received: SortedMap::new(),
         }
     }
@@ -115,7 +115,7 @@ impl<S: StoreModel> Causality<S> {
     /// Records the name that the coordinator announced for a request's write. `vertex_id` finds the write by this name.
     pub(super) fn set_name(&mut self, request: u64, announced: S::Announced) {
         if let Some(index) = self.index_of(request) {
-            self.ids_by_announced.insert(announced, self.first_id + index as u64);
+            self.ids_by_name.insert(announced, self.first_id + index as u64);
         }
     }
 
@@ -131,7 +131,7 @@ impl<S: StoreModel> Causality<S> {
         client: S::Client,
         is_learned: &dyn Fn(S::Announced) -> bool,
     ) {
-        let learned = self.ids_by_announced.iter().filter(|(announced, _)| is_learned(**announced));
+        let learned = self.ids_by_name.iter().filter(|(announced, _)| is_learned(**announced));
         let ids = learned.map(|(_, id)| *id).collect();
         self.add_received(client, &ids);
     }
@@ -154,7 +154,7 @@ impl<S: StoreModel> Causality<S> {
 
     /// Returns the vertex ID of a write, or `None` if the write is forgotten.
     pub(super) fn vertex_id(&self, write: S::Write) -> Option<u64> {
-        self.ids_by_announced.get(&S::announced(write)).copied().filter(|id| *id >= self.first_id)
+        self.ids_by_name.get(&S::announced(write)).copied().filter(|id| *id >= self.first_id)
     }
 
     /// Returns the causal past of `versions`, searching back as far as the vertex `oldest_searched_id`. That vertex
@@ -211,14 +211,14 @@ impl<S: StoreModel> Causality<S> {
             self.vertices.pop_front();
             self.first_id += 1;
         }
-        // Cleaning scans both maps. So clean only when the vertices forgotten since the last cleaning outnumber half of
+        // A cleanup scans both maps. So it runs only when the vertices forgotten since the last one outnumber half of
         // the maps' entries. The amortized cost for each vertex is then constant.
         let first_id = self.first_id;
-        if 2 * (first_id - self.cleaned_at_id)
-            > (self.ids_by_announced.len() + self.received.len()) as u64
+        if 2 * (first_id - self.first_id_at_cleanup)
+            > (self.ids_by_name.len() + self.received.len()) as u64
         {
-            self.cleaned_at_id = first_id;
-            self.ids_by_announced.retain(|_, id| *id >= first_id);
+            self.first_id_at_cleanup = first_id;
+            self.ids_by_name.retain(|_, id| *id >= first_id);
             self.received.retain(|_, ids| ids.last() >= Some(&first_id));
         }
     }

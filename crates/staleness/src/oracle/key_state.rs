@@ -348,7 +348,7 @@ impl<S: StoreModel> KeyState<S> {
             self.overwrites.end_pending(pending.write);
             ledger.give_up(&pending);
         }
-        self.drop_empty_chains();
+        self.remove_empty_chains();
     }
 
     /// Updates, for each chain, how many of its writes the intended replica in `slot` has. `is_merge` is true if the
@@ -437,8 +437,8 @@ impl<S: StoreModel> KeyState<S> {
             .is_none_or(|first| version_sets.all(|versions| S::same_versions(first, versions)))
     }
 
-    /// Removes the pending writes that all intended replicas have. If the replicas have a write only through a version
-    /// that was not allowed to replace it, the write counts as lost instead of converged.
+    /// Removes the pending writes that all intended replicas have. Such a write has converged, unless the replicas
+    /// hold only a version that was not allowed to replace it. In that case, the write is lost.
     /// [`WriteOrder`](super::WriteOrder) defines which versions may replace a write.
     fn remove_converged(&mut self, at: u64, ledger: &mut Ledger) {
         let Self { holders, n, chains, overwrites, history, .. } = self;
@@ -464,7 +464,7 @@ impl<S: StoreModel> KeyState<S> {
                 overwrites.end_pending(pending.write);
             }
         }
-        self.drop_empty_chains();
+        self.remove_empty_chains();
     }
 
     /// Removes the overwritten writes, reports them as lost, and returns whether there were any. A write X is
@@ -486,9 +486,8 @@ impl<S: StoreModel> KeyState<S> {
         found_any
     }
 
-    /// Removes the pending writes that are lost, and returns whether there were any. A write is lost if no node has
-    /// it and no hint has it. If an intended replica dropped the write in a merge, the write is lost even if a hint
-    /// still has it, as long as no node does.
+    /// Removes the pending writes that are lost, and returns whether there were any. A write is lost if no node has it
+    /// and no hint can restore it. Hints are ignored for a write that an intended replica dropped in a merge.
     fn remove_lost(&mut self, ledger: &mut Ledger) -> bool {
         let non_replicas = &self.holders[self.n..];
         let is_lost = |pending: &PendingWrite<S::Write>| {
@@ -507,7 +506,7 @@ impl<S: StoreModel> KeyState<S> {
                 found_any = true;
             }
         }
-        self.drop_empty_chains();
+        self.remove_empty_chains();
         found_any
     }
 
@@ -527,7 +526,7 @@ impl<S: StoreModel> KeyState<S> {
     }
 
     /// Removes all empty chains except one, which is kept for reuse.
-    fn drop_empty_chains(&mut self) {
+    fn remove_empty_chains(&mut self) {
         if self.chains.len() > 1 {
             let mut empty_count = 0;
             self.chains.retain(|chain| {

@@ -14,7 +14,7 @@
 //!
 //! - An answer becomes *known* as soon as each of its versions has reached some client, in the acknowledgement of a
 //!   write or in the answer to a read. An answer without a value becomes known when the latest delete is acknowledged.
-//!   Such an answer is not known while some delete or expiry may still take effect.
+//!   It does not count as known while some delete or expiry may still take effect.
 //! - A read is *stale* if it misses a write. It *misses* a write X if three conditions hold. First, X was acknowledged
 //!   before the read began. Second, X has a higher number than every write that the answer has. Third, X was invoked
 //!   after the answer became known. Without the third condition, X could overlap the write that the read returned, and
@@ -29,7 +29,7 @@
 //!   client's reads must agree on which write that was.
 //! - A read of a counter or a set is stale if it lacks any update that was acknowledged before it began. It breaks a
 //!   session guarantee if it lacks an update that its client had made or read.
-//! - A write *vanishes* when its value is deleted or expires. If write number 5 had vanished when a read began, an
+//! - A write *vanishes* when its value is deleted or expires. If write 5 had vanished when a read began, an
 //!   empty answer counts as having writes 1 to 5.
 //!
 //! ## Convergence and lost writes
@@ -115,7 +115,7 @@ pub struct Oracle<S: StoreModel> {
     key_of_each_write: ChunkedQueue<u32, CHUNK_LEN>,
     hint_totals: Hints<S::Node>,
     /// The scheduled wake-ups, as pairs of time and key index. A key wakes when one of its values vanishes.
-    wakes: BTreeSet<(u64, u32)>,
+    wake_ups: BTreeSet<(u64, u32)>,
     /// The totals over all keys, and the findings that have not been drained yet.
     ledger: Ledger,
 }
@@ -132,7 +132,7 @@ impl<S: StoreModel> Oracle<S> {
             sessions: SessionTable::new(limits.sessions),
             key_of_each_write: ChunkedQueue::new(),
             hint_totals: Hints::new(),
-            wakes: BTreeSet::new(),
+            wake_ups: BTreeSet::new(),
             ledger: Ledger::new(),
         }
     }
@@ -144,55 +144,55 @@ impl<S: StoreModel> Oracle<S> {
 
     /// Returns the next time at which a value vanishes, which can change the findings without any event.
     pub fn wakes_at(&self) -> Option<u64> {
-        self.wakes.first().map(|wake| wake.0)
+        self.wake_ups.first().map(|wake| wake.0)
     }
 
     /// Advances time to `at`. Every other method with an `at` parameter also does this. Call this method at the time
     /// from [`wakes_at`](Self::wakes_at) to get the findings of that moment without waiting for the next event.
     pub fn advance_to(&mut self, at: u64) {
-        self.process_wakes(at);
+        self.process_wake_ups(at);
         self.finish_call();
     }
 
     /// Records a new assignment of intended replicas, and examines every key again.
     pub fn assigned(&mut self, at: u64, ring: S::Ring) {
-        self.process_wakes(at);
+        self.process_wake_ups(at);
         self.ring = ring;
         for ((key_index, state), key) in (0..).zip(&mut self.keys).zip(self.key_indices.keys()) {
             let replicas = S::replicas(&self.ring, key);
             state.set_replicas(at, &replicas, &mut self.ledger);
-            schedule_wake(state, key_index, at, &mut self.wakes);
+            schedule_wake_up(state, key_index, at, &mut self.wake_ups);
         }
         self.finish_call();
     }
 
     /// Records the versions of a key that a node now holds. An empty set means that the node has dropped the key.
     pub fn holds(&mut self, at: u64, node: S::Node, key: &S::Key, versions: &S::Copy) {
-        self.process_wakes(at);
+        self.process_wake_ups(at);
         let key_index = self.intern_key(key);
         let state = &mut self.keys[key_index as usize];
         state.set_versions(at, node, versions, &mut self.ledger);
-        schedule_wake(state, key_index, at, &mut self.wakes);
+        schedule_wake_up(state, key_index, at, &mut self.wake_ups);
         self.finish_call();
     }
 
     /// Records the versions of a key that a node now keeps as hints. `versions` combines the hints for all replicas.
     pub fn hinted(&mut self, at: u64, node: S::Node, key: &S::Key, versions: &S::Copy) {
-        self.process_wakes(at);
+        self.process_wake_ups(at);
         let key_index = self.intern_key(key);
         let state = &mut self.keys[key_index as usize];
         state.set_hints(at, node, versions, &mut self.ledger);
-        schedule_wake(state, key_index, at, &mut self.wakes);
+        schedule_wake_up(state, key_index, at, &mut self.wake_ups);
         self.finish_call();
     }
 
     /// Records that a node has lost all its data and all its hints.
     pub fn wiped(&mut self, at: u64, node: S::Node) {
-        self.process_wakes(at);
+        self.process_wake_ups(at);
         self.hint_totals.set(node, 0, 0, None);
         for (key_index, state) in (0..).zip(&mut self.keys) {
             if state.wipe(at, node, &mut self.ledger) {
-                schedule_wake(state, key_index, at, &mut self.wakes);
+                schedule_wake_up(state, key_index, at, &mut self.wake_ups);
             }
         }
         self.finish_call();
@@ -209,7 +209,7 @@ impl<S: StoreModel> Oracle<S> {
         kind: OperationKind,
         vanishes: bool,
     ) {
-        self.process_wakes(at);
+        self.process_wake_ups(at);
         let key_index = self.intern_key(key);
         if vanishes {
             // Until this operation ends, an answer without a value may be correct.
@@ -281,7 +281,7 @@ impl<S: StoreModel> Oracle<S> {
     /// Records that a coordinator has accepted an operation. For a write, `name` is the name that the coordinator has
     /// announced. If this is called several times for an operation, the last call counts.
     pub fn coordinated(&mut self, at: u64, request: S::Request, name: Option<S::Announced>) {
-        self.process_wakes(at);
+        self.process_wake_ups(at);
         if let Some(operation) = self.operations.get_mut(request) {
             operation.coordinated_at = Some(at);
             if let Some(name) = name {
@@ -294,7 +294,7 @@ impl<S: StoreModel> Oracle<S> {
 
     /// Records that an operation has met its quorum at its coordinator, with `acknowledgements` from `n` replicas.
     pub fn committed(&mut self, at: u64, request: S::Request, acknowledgements: u16, n: u16) {
-        self.process_wakes(at);
+        self.process_wake_ups(at);
         if let Some(operation) = self.operations.get_mut(request) {
             // Store the time and the replica lag: the number of replicas that have not acknowledged yet.
             operation.committed = Some((at, n.saturating_sub(acknowledgements)));
@@ -313,7 +313,7 @@ impl<S: StoreModel> Oracle<S> {
         versions: &S::Copy,
         vanishes_at: Option<u64>,
     ) {
-        self.process_wakes(at);
+        self.process_wake_ups(at);
         if let Some(operation) = self.operations.remove(request) {
             let OpenOperation { key_index, client, session_slot, start, sequence, .. } = operation;
             let (committed_at, replica_lag) = operation.committed.unwrap_or((at, 0));
@@ -326,8 +326,8 @@ impl<S: StoreModel> Oracle<S> {
             state.overwrites.causality.set_name(request.into(), S::announced(write));
             state.overwrites.causality.receive(client, versions);
             // Record when an answer without a value may be correct: at any time for a value that expires, and from now
-            // on for a delete. If the write was expected to vanish but does not, undo the call of
-            // `vanishing_writes.begin` that `Self::invoked` made.
+            // on for a delete. If the write was invoked as a vanishing write but does not vanish, undo the
+            // `begin` call in `Self::invoked`.
             match vanishes_at {
                 Some(_) if S::has_value(versions) => {
                     state.history.vanishing_writes.may_vanish_at_any_time();
@@ -346,7 +346,7 @@ impl<S: StoreModel> Oracle<S> {
             };
             let ledger = &mut self.ledger;
             state.acknowledge(request, acknowledged, committed_at, versions, ledger);
-            schedule_wake(state, key_index, at, &mut self.wakes);
+            schedule_wake_up(state, key_index, at, &mut self.wake_ups);
             let session_slot = self.sessions.find_again(session_slot, key_index, client);
             let session = self.sessions.get_mut(session_slot);
             session.state.last_write_began_at = session.state.last_write_began_at.max(Some(start));
@@ -358,7 +358,7 @@ impl<S: StoreModel> Oracle<S> {
 
     /// Records that a client has received the answer to its read.
     pub fn read(&mut self, at: u64, request: S::Request, answer: &S::Copy) {
-        self.process_wakes(at);
+        self.process_wake_ups(at);
         if let Some(operation) = self.operations.remove(request) {
             let read = self.check_read(at, &operation, answer);
             self.ledger.findings.push(Finding::Read(read));
@@ -369,7 +369,7 @@ impl<S: StoreModel> Oracle<S> {
     /// Records that an operation has failed, was refused, or was abandoned. `has_no_effect` is true if the operation
     /// will certainly never take effect.
     pub fn ended(&mut self, at: u64, request: S::Request, has_no_effect: bool) {
-        self.process_wakes(at);
+        self.process_wake_ups(at);
         if let Some(operation) = self.operations.remove(request) {
             let state = &mut self.keys[operation.key_index as usize];
             if operation.kind == OperationKind::Write {
@@ -387,10 +387,10 @@ impl<S: StoreModel> Oracle<S> {
         self.finish_call();
     }
 
-    /// Records the totals of a node's hints over all keys: their number (`held`), their size, and the time at which the
+    /// Records the totals of a node's hints over all keys: their count (`held`), their size, and the time at which the
     /// oldest was stored.
     pub fn hints(&mut self, at: u64, node: S::Node, held: u32, bytes: u64, oldest: Option<u64>) {
-        self.process_wakes(at);
+        self.process_wake_ups(at);
         self.hint_totals.set(node, held, bytes, oldest);
         self.finish_call();
     }
@@ -432,7 +432,7 @@ impl<S: StoreModel> Oracle<S> {
         self.key_indices.keys().zip(&self.keys).map(|(key, state)| KeyStatus { key, state })
     }
 
-    /// Returns the numbers of pending writes, grouped by the time of their acknowledgement in whole seconds.
+    /// Maps each second of the run to the count of pending writes that were acknowledged in that second.
     pub const fn pending_by_second(&self) -> &BTreeMap<u64, u32> {
         &self.ledger.by_second
     }
@@ -449,8 +449,7 @@ impl<S: StoreModel> Oracle<S> {
 
     /// Measures how stale a read is, and updates its client's session.
     fn check_read(&mut self, at: u64, operation: &OpenOperation<S>, answer: &S::Copy) -> Read {
-        let OpenOperation { key_index, client, start, sequence, newest_write: newest, .. } =
-            operation;
+        let OpenOperation { key_index, client, start, sequence, newest_write, .. } = operation;
         // Only counters and sets have `updates`. In the result, `missed` describes the writes that a stale read missed,
         // `went_back` is a violation of monotonic reads, and `missed_own` is a violation of read-your-writes.
         let Lacking { missed, went_back, missed_own } =
@@ -469,9 +468,10 @@ impl<S: StoreModel> Oracle<S> {
             latency_us: at.saturating_sub(*start),
             age_us: missed.map_or(0, |missed| start.saturating_sub(missed.since)),
             lag: missed.map_or(0, |missed| missed.version_lag),
-            // The number of versions in the answer.
+            // `branches` is the number of siblings in the answer.
             branches: S::branches(answer),
-            since_commit_us: newest.map(|write| coordinated_at.saturating_sub(write.committed_at)),
+            since_commit_us: newest_write
+                .map(|write| coordinated_at.saturating_sub(write.committed_at)),
             went_back,
             missed_own,
         }
@@ -491,14 +491,15 @@ impl<S: StoreModel> Oracle<S> {
             session_slot,
             start,
             sequence,
-            newest_write: newest,
+            newest_write,
             session_at_start,
             ..
         } = operation;
         let KeyState { history, overwrites, .. } = &mut self.keys[*key_index as usize];
         overwrites.causality.receive(*client, answer);
-        let Comparison { known_at, missed } = history.compare(answer, newest.as_ref(), *start, at);
-        let read_answer = ReadAnswer::new(answer, history, newest.as_ref(), *start, known_at);
+        let Comparison { known_at, missed } =
+            history.compare(answer, newest_write.as_ref(), *start, at);
+        let read_answer = ReadAnswer::new(answer, history, newest_write.as_ref(), *start, known_at);
         let session_slot = self.sessions.find_again(*session_slot, *key_index, *client);
         let session = self.sessions.get_mut(session_slot);
         let mut writes = S::writes(answer);
@@ -527,13 +528,13 @@ impl<S: StoreModel> Oracle<S> {
 
     /// Processes the wake-ups that are due by `at`. When a write vanishes, the empty replicas begin to count as having
     /// that write, so it may converge.
-    fn process_wakes(&mut self, at: u64) {
-        while let Some(&(wake_at, key_index)) = self.wakes.first()
+    fn process_wake_ups(&mut self, at: u64) {
+        while let Some(&(wake_at, key_index)) = self.wake_ups.first()
             && wake_at <= at
         {
             let state = &mut self.keys[key_index as usize];
             state.advance_to(wake_at, &mut self.ledger);
-            schedule_wake(state, key_index, wake_at, &mut self.wakes);
+            schedule_wake_up(state, key_index, wake_at, &mut self.wake_ups);
         }
     }
 
@@ -561,18 +562,18 @@ impl<S: StoreModel> Oracle<S> {
 }
 
 /// Schedules the next wake-up of a key, and cancels its previous wake-up.
-fn schedule_wake<S: StoreModel>(
+fn schedule_wake_up<S: StoreModel>(
     state: &mut KeyState<S>,
     key_index: u32,
     at: u64,
-    wakes: &mut BTreeSet<(u64, u32)>,
+    wake_ups: &mut BTreeSet<(u64, u32)>,
 ) {
     // Time never goes back, so a wake-up that is already overdue is scheduled for now.
     let wake_at = state.next_wake(at).max(at);
     if wake_at != state.wake_at {
-        wakes.remove(&(state.wake_at, key_index));
+        wake_ups.remove(&(state.wake_at, key_index));
         if wake_at != NEVER {
-            wakes.insert((wake_at, key_index));
+            wake_ups.insert((wake_at, key_index));
         }
         state.wake_at = wake_at;
     }

@@ -18,7 +18,7 @@ use super::write_history::WriteHistory;
 use super::{StoreModel, WriteOrder};
 
 /// The maximum number of guarded writes for a key. Beyond this limit, the oldest write is no longer checked.
-const GUARDED_MAX: usize = 64;
+const MAX_GUARDED_WRITES: usize = 64;
 
 /// Checks one key for writes that were replaced by a writer who had not seen them.
 #[derive(Clone, Debug)]
@@ -32,7 +32,7 @@ pub(super) struct Overwrites<S: StoreModel> {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct GuardedWrite<W> {
     pub(super) write: W,
-    /// The write's number among the acknowledged writes of its key.
+    /// The write's ordinal among the acknowledged writes of its key.
     pub(super) number: u64,
     pub(super) request: u64,
     /// The time at which the write's value is deleted or expires, or `u64::MAX` for never.
@@ -42,7 +42,7 @@ pub(super) struct GuardedWrite<W> {
 /// The state of a guarded write.
 enum GuardedStatus {
     /// A node still has the write, or it is too early to tell whether the write was overwritten.
-    Kept,
+    NeedsGuard,
     /// The write is gone for another reason: a writer who had seen it replaced it, its value was deleted or expired, or
     /// the disks that held it were wiped. It needs no further checks here.
     NeedsNoGuard,
@@ -70,7 +70,7 @@ impl<S: StoreModel> Overwrites<S> {
             !is_replaced
         });
         if S::order(new_write.write) == WriteOrder::Causal {
-            if guarded.len() == GUARDED_MAX {
+            if guarded.len() == MAX_GUARDED_WRITES {
                 causality.close_acknowledged_write(guarded.remove(0).write);
             }
             guarded.push(new_write);
@@ -105,7 +105,7 @@ impl<S: StoreModel> Overwrites<S> {
         for index in (0..self.guarded.len()).rev() {
             let guarded = self.guarded[index];
             match self.status(&guarded, at, version_sets) {
-                GuardedStatus::Kept => {}
+                GuardedStatus::NeedsGuard => {}
                 GuardedStatus::NeedsNoGuard => self.stop_guarding(guarded.write),
                 GuardedStatus::Overwritten => {
                     self.stop_guarding(guarded.write);
@@ -128,7 +128,7 @@ impl<S: StoreModel> Overwrites<S> {
     {
         let write = guarded.write;
         if version_sets.clone().any(|versions| contains::<S>(versions, write)) {
-            return GuardedStatus::Kept;
+            return GuardedStatus::NeedsGuard;
         }
         let uses_vector_clocks =
             |versions| S::writes(versions).all(|other| S::order(other) == WriteOrder::Causal);
@@ -154,7 +154,7 @@ impl<S: StoreModel> Overwrites<S> {
             (_, 0) => GuardedStatus::NeedsNoGuard,
             // Only some of the nodes hold a version whose writer had seen the write. Wait until the nodes have merged
             // their version sets.
-            _ => GuardedStatus::Kept,
+            _ => GuardedStatus::NeedsGuard,
         }
     }
 

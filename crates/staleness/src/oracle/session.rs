@@ -3,9 +3,11 @@
 //! Two guarantees are checked. A read that violates monotonic reads *went back* (`went_back`), and a read that violates
 //! read-your-writes *missed its client's own write* (`missed_own`).
 //!
-//! A key's acknowledged writes are *numbered* from 1 in its [`WriteHistory`], which forgets old writes to save memory.
-//! A write *vanishes* when its value is deleted or expires. *Sequence numbers* order all invocations and
-//! acknowledgements, even those that happen at the same virtual time.
+//! A key's [`WriteHistory`] gives each acknowledged write a *write number*: 1 for the first, 2 for the second and so
+//! on. The history forgets old writes to save memory. A write *vanishes* when its value is deleted or expires.
+//!
+//! *Sequence numbers* are separate from write numbers. They order all invocations and acknowledgements, even those that
+//! happen at the same virtual time.
 //!
 //! An *empty* answer has no versions, not even tombstones. An answer *without a value* is empty or has only tombstones.
 //!
@@ -50,13 +52,14 @@ impl SeenValue {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct SeenVersion<W> {
     pub(super) write: W,
-    /// The number of writes to the key that had been acknowledged when the read returned. If `write` is unacknowledged
-    /// or forgotten, it has no number in the history, and this count serves as an estimate of that number.
+    /// How many writes to the key had been acknowledged when the read returned. If the history has no write number for
+    /// `write`, because the write is unacknowledged or forgotten, this count is used in its place.
     pub(super) acknowledged_count: u64,
     /// The start time of the latest read that returned the version.
     pub(super) read_began_at: u64,
     pub(super) value: SeenValue,
-    /// Whether a later read returned a different version, which may have been written after this version.
+    /// Whether a later read of the client *superseded* this version: its answer lacked the version, but did not count
+    /// as going back.
     pub(super) is_superseded: bool,
 }
 
@@ -182,12 +185,12 @@ pub(super) struct Session<S: StoreModel> {
 pub(super) struct ReadAnswer<'a, S: StoreModel> {
     versions: &'a S::Copy,
     history: &'a WriteHistory<S>,
-    /// For an empty answer, the highest number of a write that had vanished when the read began, or 0 if none had. The
-    /// answer counts as including all writes up to that number. `None` if the answer is not empty.
+    /// For an empty answer, the highest write number among the writes that had vanished when the read began, or 0 if
+    /// none had. The answer counts as including all writes up to that write number. `None` if the answer is not empty.
     vanished_up_to: Option<u64>,
-    /// The cap on the estimated number of a write that the history has forgotten (see
-    /// `SeenVersion::acknowledged_count`). It is `u64::MAX`, which means no cap, if no write is forgotten.
-    estimated_number_cap: u64,
+    /// The highest write number that `includes` may guess for a write that is not in the history. It is `u64::MAX` if
+    /// no write is forgotten.
+    max_guessed_number: u64,
     /// The time at which the read began.
     read_began_at: u64,
     /// The earliest time by which every version in the answer had reached some client. A write that began before this
@@ -207,16 +210,16 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
     ) -> Self {
         let highest_vanished =
             || newest.map_or(0, |newest| history.highest_vanished(newest, read_began_at));
-        // The number of a forgotten write is unknown, so `includes` estimates it. The estimate is capped, so that
+        // A forgotten write has lost its write number, so `includes` guesses it. The guess is limited, so that
         // forgetting a write does not make a correct answer look like a violation.
-        let estimated_number_cap = match (history.forgotten_count(), newest) {
+        let max_guessed_number = match (history.forgotten_count(), newest) {
             (0, _) => u64::MAX,
             (forgotten_count, newest) => {
                 newest.map_or(0, |newest| forgotten_count.min(newest.number - 1))
             }
         };
         let vanished_up_to = is_empty::<S>(versions).then(highest_vanished);
-        Self { versions, history, vanished_up_to, estimated_number_cap, read_began_at, known_at }
+        Self { versions, history, vanished_up_to, max_guessed_number, read_began_at, known_at }
     }
 
     /// Whether the answer contains a version that the client read earlier, or replaces that version.
@@ -227,7 +230,7 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
             Some(vanished_up_to) => {
                 let write_number = self.history.number_of(seen.write);
                 let write_number =
-                    write_number.unwrap_or(seen.acknowledged_count.min(self.estimated_number_cap));
+                    write_number.unwrap_or(seen.acknowledged_count.min(self.max_guessed_number));
                 // An unacknowledged write that was invoked after `known_at` is newer than the empty answer.
                 write_number <= vanished_up_to
                     && !self.history.is_unacknowledged_and_invoked_after(seen.write, self.known_at)
@@ -260,21 +263,21 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
                     && self.history.invoked_at(seen.write) >= Some(self.known_at)
         };
         seen_versions.any(|seen| !self.includes(seen) && is_newer_than_answer(seen))
-            || self.has_only_superseded_values(state)
+            || self.has_only_outdated_values(state)
     }
 
     /// Whether every value in the answer is one that the client knows to be outdated: the client has read the value,
-    /// and a later read returned other values or found the value expired. (A node whose clock is behind can still
-    /// return an expired value.)
-    fn has_only_superseded_values(&self, state: &SessionState<S>) -> bool {
-        let is_superseded = |write| {
+    /// and a later read superseded it or found it deleted or expired. (A node whose clock is behind can still return
+    /// an expired value.)
+    fn has_only_outdated_values(&self, state: &SessionState<S>) -> bool {
+        let is_outdated = |write| {
             let mut same_write = state.seen_versions.iter().filter(|seen| seen.write == write);
             same_write.any(|seen| {
                 seen.is_superseded
                     || matches!(seen.value, SeenValue::Gone(at) if self.known_at < at)
             })
         };
-        S::has_value(self.versions) && S::writes(self.versions).all(is_superseded)
+        S::has_value(self.versions) && S::writes(self.versions).all(is_outdated)
     }
 
     /// Whether the answer violates read-your-writes. It does if its versions had already reached some client before

@@ -1,8 +1,8 @@
 //! A chain of pending writes to one key, each causally after the previous one.
 //!
 //! The *intended replicas* are the N nodes that should store the key. An acknowledged write is *pending* until all of
-//! them have it, and has then *converged*. A replica *has* a write if its versions (`S::Copy`) contain the write or a
-//! version that replaces it.
+//! them have it, and has then *converged*. A replica *has* a write if its versions contain the write or a version
+//! that replaces it. `S::Copy` is the type of a replica's versions of the key.
 //!
 //! A write *vanishes* when its value is deleted or expires. From then on, a replica without any versions counts as
 //! having that write and all earlier writes of the chain.
@@ -18,7 +18,7 @@ use super::write_history::NEVER;
 /// An acknowledged write that has not converged.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct PendingWrite<W> {
-    /// The write's number among its key's acknowledged writes.
+    /// The write's sequence number among its key's acknowledged writes.
     pub(super) number: u64,
     pub(super) write: W,
     /// The write's slot in the list of the pending writes of all keys.
@@ -41,15 +41,15 @@ struct Vanishing {
 ///
 /// ```text
 ///   writes    w1 ─> w2 ─> w3 ─> w4        each follows the previous one
-///   A, B      has has has has             prefix = 4
-///   C         has lacks ...               prefix = 1: w1 has converged and is removed
+///   A, B      has   has   has   has       prefix = 4
+///   C         has   lacks lacks lacks     prefix = 1: w1 has converged and is removed
 /// ```
 #[derive(Clone, Debug)]
 pub(super) struct WriteChain<S: StoreModel> {
     writes: VecDeque<PendingWrite<S::Write>>,
     /// The length of the prefix that each intended replica has, in the order of the replicas.
     prefix_lengths: SmallVec<[u32; 4]>,
-    /// The writes that will vanish. Both the numbers and the times ascend.
+    /// The times at which writes will vanish. Both `up_to_number` and `at` ascend.
     vanishing: VecDeque<Vanishing>,
     /// An empty replica currently counts as having every write whose number is at most this.
     vanished_up_to: u64,
@@ -74,12 +74,12 @@ impl<S: StoreModel> WriteChain<S> {
         self.writes.is_empty() && self.vanishing.is_empty()
     }
 
-    /// Returns the number of the newest write, or 0 for an empty chain.
+    /// Returns the sequence number of the newest write, or 0 for an empty chain.
     pub(super) fn newest_number(&self) -> u64 {
         self.writes.back().map_or(0, |pending| pending.number)
     }
 
-    /// Returns the number of the oldest write.
+    /// Returns the sequence number of the oldest write.
     pub(super) fn oldest_number(&self) -> Option<u64> {
         self.writes.front().map(|pending| pending.number)
     }

@@ -16,16 +16,16 @@ use super::version_times::VersionTimes;
 /// The vanishing time of a write that never vanishes.
 pub(super) const NEVER: u64 = u64::MAX;
 
-/// The number of writes in each chunk of `WriteHistory::writes`. Clones of a history share these chunks, which makes
+/// How many writes each chunk of `WriteHistory::writes` holds. Clones of a history share these chunks, which makes
 /// cloning cheap.
 const CHUNK_LEN: usize = 32;
 
-/// The number of writes that `find_known_at` searches in each of two places: back from the newest write, and back from
-/// the caller's guess.
+/// How many writes `find_known_at` searches in each of two places: back from the newest write, and back from the
+/// caller's guess.
 const SEARCH_DISTANCE: u64 = 256;
 /// If an answer is more than this many writes behind, the result of comparing it is cached.
 const UNCACHED_DEPTH: u64 = 32;
-/// The maximum number of cached comparison results.
+/// How many comparison results are cached at most.
 const CACHED_COMPARISONS_MAX: usize = 4;
 
 #[derive(Clone, Copy, Debug)]
@@ -54,7 +54,7 @@ pub(super) struct NewestWrite<W> {
 /// The acknowledged writes that an answer missed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct MissedWrites {
-    /// The version lag: the number of writes from the first missed write to the newest write, inclusive.
+    /// The version lag: how many writes there are from the first missed write to the newest write, inclusive.
     pub(super) version_lag: u64,
     /// The time at which the first missed write was acknowledged.
     pub(super) since: u64,
@@ -82,17 +82,17 @@ pub(super) struct WriteHistory<S: StoreModel> {
     /// The latest invocation time among the acknowledged writes.
     latest_invoked_at: u64,
     /// The versions that clients read before their writes were acknowledged, each with the time of the first such read.
-    read_early: VersionTimes<S::Write>,
+    read_before_ack: VersionTimes<S::Write>,
     /// The *announced* writes: a coordinator has accepted them, but they are not acknowledged yet. Each has the time of
     /// its invocation.
     pub(super) announced: VersionTimes<S::Announced>,
     /// Tracks deletes and expiring values, to tell since when an answer without a value has been correct.
     pub(super) vanishing_writes: VanishingWrites,
     writes: ChunkedQueue<AcknowledgedWrite<S::Write>, CHUNK_LEN>,
-    /// The maximum number of writes that this key may currently remember. All keys share one limit: each write raises
+    /// How many writes this key may currently remember. All keys share one limit: each write raises
     /// its key's capacity, and the owner of the histories calls `shrink` when the total is too high.
     capacity: usize,
-    /// The number of remembered writes that will vanish.
+    /// How many of the remembered writes vanish.
     vanishing_count: usize,
     /// Whether any of the forgotten writes vanishes.
     has_forgotten_vanishing_write: bool,
@@ -119,7 +119,7 @@ impl<S: StoreModel> WriteHistory<S> {
             newest_committed_at: 0,
             first_acknowledged_at: 0,
             latest_invoked_at: 0,
-            read_early: VersionTimes::new(),
+            read_before_ack: VersionTimes::new(),
             announced: VersionTimes::new(),
             vanishing_writes: VanishingWrites::default(),
             writes: ChunkedQueue::new(),
@@ -152,8 +152,10 @@ impl<S: StoreModel> WriteHistory<S> {
         self.newest_number += 1;
         self.newest_committed_at = committed_at;
         self.latest_invoked_at = self.latest_invoked_at.max(write.invoked_at);
-        write.known_at =
-            self.read_early.take(write.write).map_or(write.known_at, |at| at.min(write.known_at));
+        write.known_at = self
+            .read_before_ack
+            .take(write.write)
+            .map_or(write.known_at, |at| at.min(write.known_at));
         self.announced.take(S::announced(write.write));
         if self.newest_number == 1 {
             self.first_acknowledged_at = write.acknowledged_at;
@@ -213,7 +215,7 @@ impl<S: StoreModel> WriteHistory<S> {
 
     /// Returns the time at which a client first learned of a recent write, or `None` if no client knows of it.
     pub(super) fn known_at(&self, write: S::Write) -> Option<u64> {
-        self.read_early.get(write).or_else(|| self.find_known_at(write, self.newest_number))
+        self.read_before_ack.get(write).or_else(|| self.find_known_at(write, self.newest_number))
     }
 
     /// Whether `write` is unacknowledged and was invoked after `time`.
@@ -271,7 +273,7 @@ impl<S: StoreModel> WriteHistory<S> {
     }
 
     /// Returns the earliest time by which every version in an answer had reached some client. Versions that no client
-    /// knew before are recorded in `read_early` with the time `read_returned_at`.
+    /// knew before are recorded in `read_before_ack` with the time `read_returned_at`.
     /// `highest_included` is the number of the newest write that the answer has, or 0 if it has none.
     fn record_answer_known_at(
         &mut self,
@@ -281,12 +283,14 @@ impl<S: StoreModel> WriteHistory<S> {
     ) -> u64 {
         let mut known_at = 0;
         for write in S::writes(answer) {
-            let write_known_at =
-                self.read_early.get(write).or_else(|| self.find_known_at(write, highest_included));
+            let write_known_at = self
+                .read_before_ack
+                .get(write)
+                .or_else(|| self.find_known_at(write, highest_included));
             known_at = known_at.max(write_known_at.unwrap_or_else(|| {
                 // The write is not acknowledged yet, or is forgotten. Treat this read as the first to learn of it.
                 if S::has_value(answer) {
-                    self.read_early.add(write, read_returned_at);
+                    self.read_before_ack.add(write, read_returned_at);
                 }
                 read_returned_at
             }));

@@ -131,8 +131,8 @@ impl Delay {
                 ((max_ms - ms) / (max_ms - min_ms)).clamp(0.0, 1.0)
             }
             // A uniform distribution with equal bounds is a constant, so the probability is 0 or 1.
-            Self::Constant { ms: max_ms } | Self::Uniform { max_ms, .. } => {
-                f64::from(u8::from(*max_ms > ms))
+            Self::Constant { ms: constant_ms } | Self::Uniform { max_ms: constant_ms, .. } => {
+                f64::from(u8::from(*constant_ms > ms))
             }
             Self::Exponential { mean_ms } => libm::exp(-ms / mean_ms),
             Self::Pareto { scale_ms, shape } => libm::pow((scale_ms / ms).min(1.0), *shape),

@@ -32,7 +32,7 @@ type CoarseHistogram = DelayHistogram<COARSE>;
 #[derive(Clone, Debug)]
 pub struct QuorumGrid {
     /// N and the message delays of the WARS model, which is named after the four legs: write, acknowledgement, read and
-    /// response. The quorum sizes in `wars` are not used.
+    /// answer. The quorum sizes in `wars` are not used.
     wars: Wars,
     /// The number of replicas that answer.
     up_count: u16,
@@ -60,19 +60,18 @@ struct QuorumPair {
 }
 
 impl QuorumPair {
-    /// Records the results of `count` trials. `fresh_from_ms` and `write_ms` hold one value for each trial, and only
-    /// their first `count` values are valid. `fresh_from_ms` is the time after the write's start from which a read is
-    /// fresh, and `write_ms` is the write's latency.
+    /// Records the first `trial_count` trials in two columns, which have one value for each trial. `write_ms` is the
+    /// write's latency. `fresh_from_ms` is like the threshold, but is measured from the start of the write.
     fn record(
         &mut self,
         fresh_from_ms: &Column,
         write_ms: &Column,
-        count: usize,
+        trial_count: usize,
         times_ms: &[f64],
     ) {
         let thresholds_ms: Column =
             std::array::from_fn(|index| threshold_ms(fresh_from_ms[index], write_ms[index]));
-        let thresholds_ms = &thresholds_ms[..count];
+        let thresholds_ms = &thresholds_ms[..trial_count];
         self.thresholds.record(thresholds_ms);
         for (fresh_count, time_ms) in self.fresh_counts.iter_mut().zip(times_ms) {
             *fresh_count += thresholds_ms.iter().map(|ms| u32::from(ms <= time_ms)).sum::<u32>();
@@ -128,19 +127,19 @@ impl QuorumGrid {
             // `outcomes.reads[r - 1]` has the read latencies and the `fresh_from_ms` values for R = r, and
             // `outcomes.writes[w - 1]` has the write latencies for W = w.
             self.trial_runner.run_ranked(range.clone(), usize::from(self.up_count), |outcomes| {
-                let count = outcomes.trial_count;
+                let trial_count = outcomes.trial_count;
                 for (histogram, [read_ms, _]) in self.read_latencies.iter_mut().zip(outcomes.reads)
                 {
-                    histogram.record(&read_ms[..count]);
+                    histogram.record(&read_ms[..trial_count]);
                 }
                 for (histogram, [write_ms]) in self.write_latencies.iter_mut().zip(outcomes.writes)
                 {
-                    histogram.record(&write_ms[..count]);
+                    histogram.record(&write_ms[..trial_count]);
                 }
                 for pair in &mut self.pairs {
                     let [_, fresh_from_ms] = &outcomes.reads[usize::from(pair.r) - 1];
                     let [write_ms] = &outcomes.writes[usize::from(pair.w) - 1];
-                    pair.record(fresh_from_ms, write_ms, count, &self.times_ms);
+                    pair.record(fresh_from_ms, write_ms, trial_count, &self.times_ms);
                 }
             });
             self.completed_trials.insert(range);

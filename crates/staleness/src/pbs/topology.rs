@@ -45,8 +45,9 @@ impl CoordinatorSite {
     #[inline]
     pub(super) fn leg_ms(self, replica: usize, same_region_ms: f64, remote_ms: f64) -> f64 {
         // Multiply by 0 or 1, because branches here would be unpredictable.
-        let is_not_in = |set: u64| f64::from(!(set >> replica) as i32 & 1);
-        (same_region_ms + remote_ms * is_not_in(self.same_region_mask)) * is_not_in(self.own_mask)
+        let one_unless_in = |mask: u64| f64::from(!(mask >> replica) as i32 & 1);
+        (same_region_ms + remote_ms * one_unless_in(self.same_region_mask))
+            * one_unless_in(self.own_mask)
     }
 }
 
@@ -61,8 +62,8 @@ pub(super) struct Topology {
     coordinator_relation: Through,
     /// Whether message delays or consistency levels depend on the coordinators' sites.
     affects_results: bool,
-    /// Whether the coordinator must be in a region that has a replica, as `[write, read]`. A local consistency level,
-    /// such as `LOCAL_QUORUM`, requires this.
+    /// Whether the write's and the read's coordinator must each be in a region that has a replica. A local consistency
+    /// level, such as `LOCAL_QUORUM`, requires this.
     needs_local_replica: [bool; 2],
     /// Whether the write and the read come from the same region.
     client_regions: Clients,
@@ -144,18 +145,18 @@ impl KeyLayout {
 impl Topology {
     /// Builds the topology from the settings of a prediction (`wars`), which `Wars::new` has already validated.
     pub(super) fn new(wars: &Wars, seed: Seed) -> Self {
-        let network = wars.legs();
+        let legs = wars.legs();
         let n = wars.n();
         let client_regions = wars.clients();
-        let total_weight: f64 = network.layouts.iter().map(|layout| layout.weight).sum();
+        let total_weight: f64 = legs.layouts.iter().map(|layout| layout.weight).sum();
         let mut cumulative_share = 0.0;
-        let layouts = network.layouts.iter().map(|layout| {
+        let layouts = legs.layouts.iter().map(|layout| {
             cumulative_share += layout.weight / total_weight;
             KeyLayout::new(&layout.regions, cumulative_share, wars)
         });
         let layouts = layouts.collect();
         let candidate_count = wars.coordinator().candidate_count(n);
-        // `needed` lists the read first, whereas the other pairs in this file list the write first.
+        // `wars.needed()` lists the read first, whereas the other pairs in this file list the write first.
         let [is_read_local, is_write_local] = wars.needed().map(Needed::is_local);
         // If the write and the read come from the same region and either needs a local replica, then both coordinators
         // must be in a region that has a replica.
@@ -165,7 +166,7 @@ impl Topology {
             n,
             candidate_count,
             coordinator_relation: wars.through(),
-            affects_results: network.remote_ms > 0.0
+            affects_results: legs.remote_ms > 0.0
                 || candidate_count.is_some()
                 || wars.counts_by_data_centre(),
             needs_local_replica: [
@@ -174,7 +175,7 @@ impl Topology {
             ],
             client_regions,
             // With a delay between regions, each replica has its own region. Otherwise one region has all N replicas.
-            region_masks: if network.remote_ms > 0.0 {
+            region_masks: if legs.remote_ms > 0.0 {
                 (0..n).map(|replica| 1 << replica).collect()
             } else {
                 vec![u64::MAX >> (u64::BITS - u32::from(n))]
@@ -283,8 +284,8 @@ impl Topology {
             if self.client_regions == Clients::SameRegion {
                 region = *shared_region.get_or_insert(region);
             }
-            // Replica i is in region i. `SameRegion` may have moved the read's coordinator to the write's region. If
-            // that coordinator is a replica, it must then be the replica of the new region, so its index is `region`.
+            // Each region has exactly one replica, with the same index. So a coordinator that is a replica gets the
+            // index `region`, which differs from `own_replica` if `SameRegion` has moved it to the write's region.
             CoordinatorSite::new(own_replica.map(|_| region), self.region_masks[region])
         })
     }

@@ -1,4 +1,5 @@
-//! Runs trials of the WARS model of staleness. A *trial* is one write and one read after it, numbered by an *ordinal*.
+//! Runs trials of the WARS model of staleness. A *trial* is one write and one read after it. Each trial has a
+//! sequence number, its *ordinal*.
 //!
 //! Each replica has four random delays, called *legs*:
 //! - Leg W carries the write to the replica, and leg A carries the acknowledgement back.
@@ -294,8 +295,8 @@ impl Trials {
                     // Legs 0 and 1 (W and A) belong to the write's coordinator, and legs 2 and 3 (R and S) to the
                     // read's coordinator. `CoordinatorSite::leg_ms` adds `remote_ms` if the replica is in another
                     // region, and returns 0 if the replica is the coordinator itself.
-                    for (leg_ms, sites) in column.iter_mut().zip(sites) {
-                        *leg_ms = sites[leg / 2].leg_ms(replica, *leg_ms, self.remote_ms);
+                    for (leg_ms, trial_sites) in column.iter_mut().zip(sites) {
+                        *leg_ms = trial_sites[leg / 2].leg_ms(replica, *leg_ms, self.remote_ms);
                     }
                 }
             }
@@ -339,8 +340,8 @@ fn move_coordinator_first(answers: &mut [[Column; 2]], read_coordinators: &[Opti
     }
 }
 
-/// Returns the time after a write's acknowledgement from which a read is fresh. `gap_ms` marks the same moment, but is
-/// measured from the write's start. `write_ms` is the write's latency.
+/// Returns the time after a write's acknowledgement from which a read is fresh. `gap_ms` is the time after the write's
+/// start from which the read is fresh, and `write_ms` is the write's latency.
 #[inline]
 pub(super) fn threshold_ms(gap_ms: f64, write_ms: f64) -> f64 {
     let after_ack_ms = gap_ms - write_ms;

@@ -36,7 +36,7 @@ pub enum ReadsTo {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Coordinator {
-    /// A node apart from the key's replicas, as in the published model (Bailis et al., section 4.2).
+    /// A node that is not a replica of the key, as in the published model (Bailis et al., section 4.2).
     #[default]
     Apart,
     /// One of the N replicas, drawn independently for each write and each read.
@@ -188,7 +188,8 @@ impl Wars {
     #[must_use]
     pub const fn with_cluster(mut self, nodes: u16, through: Through) -> Self {
         self.coordinator = Coordinator::Any { nodes };
-        (self.through, self.reads_arrive_in_order) = (through, true);
+        self.through = through;
+        self.reads_arrive_in_order = true;
         self
     }
 

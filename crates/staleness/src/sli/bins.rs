@@ -168,32 +168,36 @@ impl Bins {
     /// Returns the `n`th longest delay, where `n = 1` is the longest. Returns 0 if there are fewer than `n` positive
     /// delays.
     ///
-    /// `others` has further delays to count along with the recorded ones. It yields pairs of a positive delay and its
-    /// count, longest first.
-    pub(crate) fn nth_longest_us(&self, n: u64, others: impl Iterator<Item = (u64, u64)>) -> u64 {
+    /// `extra_delays` are counted along with the recorded delays. Each is a pair of a positive delay and its count, and
+    /// they come longest first.
+    pub(crate) fn nth_longest_us(
+        &self,
+        n: u64,
+        extra_delays: impl Iterator<Item = (u64, u64)>,
+    ) -> u64 {
         let mut remaining = n;
-        let mut others = others.peekable();
+        let mut extra_delays = extra_delays.peekable();
         let nonempty_bins = self.counts.iter().enumerate().rev().filter(|(_, count)| **count > 0);
         for (index, count) in nonempty_bins {
             let us = self.representative_us(self.first_bin + index);
-            while let Some((other_us, other_count)) =
-                others.next_if(|(other_us, _)| *other_us >= us)
+            while let Some((extra_us, extra_count)) =
+                extra_delays.next_if(|(extra_us, _)| *extra_us >= us)
             {
-                if remaining <= other_count {
-                    return other_us;
+                if remaining <= extra_count {
+                    return extra_us;
                 }
-                remaining -= other_count;
+                remaining -= extra_count;
             }
             if remaining <= u64::from(*count) {
                 return us;
             }
             remaining -= u64::from(*count);
         }
-        for (other_us, other_count) in others {
-            if remaining <= other_count {
-                return other_us;
+        for (extra_us, extra_count) in extra_delays {
+            if remaining <= extra_count {
+                return extra_us;
             }
-            remaining -= other_count;
+            remaining -= extra_count;
         }
         0
     }

@@ -9,8 +9,8 @@
 //! - the SLO's status, which one `SloWatch` per [`Timescale`] evaluates;
 //! - a *curve* of the share of fresh reads against the time since the last write.
 //!
-//! Virtual time is divided into whole seconds. The findings of the current second are counted in a `Tally`, which is
-//! passed on when the second is over:
+//! Virtual time is divided into whole seconds. The findings of the current second are counted in a `Tally`. When the
+//! second is over, it is *closed*, which passes its tally on:
 //!
 //! ```text
 //!   finding --+--> totals and curve (updated immediately)
@@ -71,7 +71,7 @@ use totals::Totals;
 #[derive(Clone, Debug)]
 pub struct Meters {
     slo: Slo,
-    /// The index of the current second, starting at zero.
+    /// The current second of the run, counted from zero.
     current_second: u64,
     /// The counts of the current second.
     second_tally: Tally,
@@ -183,8 +183,7 @@ impl Meters {
         self.totals.measured(now_us, gauges, sessions, given_up)
     }
 
-    /// Returns the counts and histograms of the whole run, in a form that can be summed over several runs. ([`Tallies`]
-    /// is not a list of the per-second `Tally`.)
+    /// Returns the counts and histograms of the whole run, in a form that can be summed over several runs.
     pub fn tallies(&self, gauges: Gauges, sessions: &Sessions, given_up: u64) -> Tallies {
         self.totals.tallies(gauges, sessions, given_up)
     }

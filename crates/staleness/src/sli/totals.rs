@@ -1,9 +1,11 @@
 //! The measurements over the whole run.
 //!
 //! The input comes from the oracle, which observes the run: *findings* are events such as a stale read, and *gauges*
-//! are current values such as the number of hints. A write has *converged* when all its replicas have it. The *backlog*
-//! (`debt` in the gauges and reports) is the number of pairs of key and replica that need a repair. In the findings and
-//! reports, a pair is *accrued* when it enters the backlog, and *paid* when it is repaired.
+//! are current values such as the number of hints. A write has *converged* when all its replicas have it.
+//!
+//! The *backlog* is the number of pairs of key and replica that need a repair. The gauges, findings and reports call it
+//! `debt`: a pair is *accrued* when it enters the backlog, *paid* when it is repaired, and *written off* when it leaves
+//! without a repair.
 //!
 //! A field named `lag` is the version lag of a read, and not the replica lag of a write.
 
@@ -29,9 +31,9 @@ const REPLICA_LAG_BUCKETS: usize = 8;
 /// Counts and histograms of the whole run.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Totals {
-    /// The counts that can be summed over runs. The gauge fields are left empty here, and only the result of
-    /// `tallies()` has them filled in. The histograms of age, version lag and convergence exclude zeros. The next
-    /// three fields count those zeros.
+    /// The counts that can be summed over runs. The method `tallies()` completes them: it adds the gauges, and the
+    /// zeros that the histograms of age, version lag and convergence exclude here. The next three fields count those
+    /// zeros.
     tallies: Tallies,
     age_zeros_and_max: ZerosAndMax,
     version_lag_zeros_and_max: ZerosAndMax,

@@ -44,7 +44,7 @@ impl TargetCounts {
     }
 }
 
-/// The writes that are acknowledged but have not converged, at the time `end_s`.
+/// The writes that are acknowledged but have not converged, at the time `now_s`.
 ///
 /// The time of each acknowledgement is known only to the whole second. Each write is given its minimum possible age, so
 /// an alert never comes too early, but may come one second late.
@@ -54,17 +54,17 @@ pub(crate) struct PendingWrites<'a> {
     by_second: &'a BTreeMap<u64, u32>,
     total: u64,
     /// The time at which the ages of the writes are measured, in seconds.
-    end_s: u64,
+    now_s: u64,
 }
 
 impl<'a> PendingWrites<'a> {
     pub(crate) const fn new(by_second: &'a BTreeMap<u64, u32>, total: u64) -> Self {
-        Self { by_second, total, end_s: 0 }
+        Self { by_second, total, now_s: 0 }
     }
 
-    /// Returns the same writes, with their ages measured at `end_s`.
-    pub(super) const fn measured_at(self, end_s: u64) -> Self {
-        Self { end_s, ..self }
+    /// Returns the same writes, with their ages measured at `now_s`.
+    pub(super) const fn measured_at(self, now_s: u64) -> Self {
+        Self { now_s, ..self }
     }
 
     pub(super) const fn total(&self) -> u64 {
@@ -74,7 +74,7 @@ impl<'a> PendingWrites<'a> {
     /// Counts the writes that are older than `limit_us`. The younger writes lie in only a few entries of `by_second`,
     /// so it is faster to count those writes and subtract them from the total.
     fn count_older_than(&self, limit_us: u64) -> u64 {
-        let first_young_second = self.end_s.saturating_sub(limit_us.div_ceil(SECOND_US));
+        let first_young_second = self.now_s.saturating_sub(limit_us.div_ceil(SECOND_US));
         let young_count: u64 =
             self.by_second.range(first_young_second..).map(|(_, count)| u64::from(*count)).sum();
         self.total.saturating_sub(young_count)
@@ -83,7 +83,7 @@ impl<'a> PendingWrites<'a> {
     /// Lists each age in microseconds, with the number of writes of that age, oldest first.
     fn oldest_first(self) -> impl Iterator<Item = (u64, u64)> + 'a {
         self.by_second.iter().map(move |(second, count)| {
-            let age_s = self.end_s.saturating_sub(*second + 1);
+            let age_s = self.now_s.saturating_sub(*second + 1);
             // `age_s` counts from the end of the second in which the write was acknowledged. The acknowledgement came
             // before that end, so add one microsecond.
             (age_s * SECOND_US + 1, u64::from(*count))
@@ -104,7 +104,7 @@ pub(super) struct TargetMeter {
 impl TargetMeter {
     pub(super) fn new(slo_target: &SloTarget) -> Self {
         let limits = [slo_target.target, slo_target.warning.above, slo_target.page.above];
-        Self { indicator: slo_target.indicator, limits, limits_us: limits.map(whole_us) }
+        Self { indicator: slo_target.indicator, limits, limits_us: limits.map(ms_to_whole_us) }
     }
 
     /// Adds a finding to `counts`, if the finding is relevant to this target's indicator.
@@ -128,7 +128,7 @@ impl TargetMeter {
         counts_and_limits.for_each(|(count, limit_us)| *count += u64::from(duration_us > limit_us));
     }
 
-    /// Whether the indicator also counts writes that have not converged yet.
+    /// Whether the indicator also counts pending writes.
     pub(super) const fn includes_pending_writes(&self) -> bool {
         matches!(self.indicator, Indicator::Convergence { .. })
     }
@@ -145,7 +145,7 @@ impl TargetMeter {
 }
 
 /// Converts a limit from milliseconds to microseconds, rounding down.
-fn whole_us(limit_ms: f64) -> u64 {
+fn ms_to_whole_us(limit_ms: f64) -> u64 {
     let us = (limit_ms * 1_000.0) as u64;
     // A rounding error may leave the product just below a whole number, so check whether `us + 1` is within the limit.
     if ms(us.saturating_add(1)) <= limit_ms { us.saturating_add(1) } else { us }
@@ -161,8 +161,8 @@ pub(super) struct SpanMeasurements<'a> {
 }
 
 impl<'a> SpanMeasurements<'a> {
-    /// Creates a span from its counts and its histograms of staleness ages and convergence times. If the indicator is
-    /// the convergence time, each write that is still pending counts as an event, with its age so far.
+    /// Combines a span's counts with its histograms of staleness ages and convergence times. If the indicator is the
+    /// convergence time, each write that is still pending counts as an event, with its age so far.
     pub(super) fn new(
         meter: &'a TargetMeter,
         mut counts: TargetCounts,
@@ -243,8 +243,8 @@ mod tests {
     #[test]
     fn whole_microseconds_stay_whole() {
         for us in (0..3_000).chain(999_000..1_001_000) {
-            assert_eq!(whole_us(ms(us)), us);
-            assert_eq!(whole_us(ms(us) + 0.000_5), us);
+            assert_eq!(ms_to_whole_us(ms(us)), us);
+            assert_eq!(ms_to_whole_us(ms(us) + 0.000_5), us);
         }
     }
 }

@@ -44,7 +44,7 @@ pub enum Timescale {
 pub struct Slo {
     /// The sliding window in milliseconds.
     pub window_ms: f64,
-    /// The targets that the run must meet. Stored files call them `objectives`.
+    /// The targets that the run must meet.
     pub objectives: Vec<SloTarget>,
 }
 
@@ -61,7 +61,7 @@ pub struct SloTarget {
     pub warning: AlertRule,
     /// The rule that pages the operator.
     pub page: AlertRule,
-    /// The runbook: what to check first.
+    /// The runbook: what an operator should look at first if the target is missed.
     pub look_at: Vec<RunbookEntry>,
 }
 
@@ -108,15 +108,15 @@ pub struct AlertRule {
 pub enum Lasting {
     /// The alert is raised as soon as the indicator over the whole window exceeds the limit.
     AtOnce,
-    /// A total time within the window. The alert is raised once the indicator has been above the limit for `ms` in
-    /// total. The indicator is measured for each part of the window, and the parts above the limit need not be
+    /// The alert is raised once the indicator has been above the limit for a total of `ms` within the sliding
+    /// window. The indicator is measured for each part of the window, and the parts above the limit need not be
     /// consecutive.
     Within {
         /// The time in milliseconds.
         ms: f64,
     },
-    /// A continuous time. The alert is raised once the indicator has been above the limit for longer than `ms`
-    /// without interruption. The indicator is measured for each part of the window.
+    /// The alert is raised once the indicator has been above the limit for longer than `ms` without
+    /// interruption. The indicator is measured for each part of the window.
     Running {
         /// The time in milliseconds.
         ms: f64,
@@ -188,7 +188,7 @@ pub type Board = SloStatus;
 /// The status of one SLO target.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct TargetStatus {
-    /// The target and its alert rules. Stored files call a target an `objective`.
+    /// The target and its alert rules.
     pub objective: SloTarget,
     /// The indicator over the whole window, or `None` if nothing was measured. For convergence, the value is also
     /// `None` while it is too early to tell: every write was acknowledged within the last second and is still on its
@@ -219,7 +219,7 @@ pub type ObjectiveStatus = TargetStatus;
 pub struct Alert {
     /// The index of the alert's target in [`Slo::objectives`].
     pub objective: usize,
-    /// Which of the target's two rules raised the alert.
+    /// The severity of the rule that raised the alert.
     pub severity: Severity,
     /// The start of the alert, in milliseconds of virtual time.
     pub since_ms: f64,

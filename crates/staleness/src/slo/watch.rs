@@ -62,7 +62,7 @@ impl PartMeasurements {
         self.convergence.add(convergence);
     }
 
-    /// Returns the span of the SLO target at index `target_index`.
+    /// Returns these measurements for a single SLO target, the one at `target_index`.
     fn span<'a>(
         &'a self,
         target_index: usize,
@@ -224,7 +224,7 @@ impl SloWatch {
     /// Returns the status of the run as of the latest closed part. `current_second` has the counts that the caller has
     /// not passed to `add` yet.
     pub(crate) fn slo_status(&self, current_second: &[TargetCounts]) -> SloStatus {
-        let unjudged_events = self
+        let open_events_by_target = self
             .open_part
             .counts
             .iter()
@@ -236,8 +236,8 @@ impl SloWatch {
             objectives: self
                 .trackers
                 .iter()
-                .zip(unjudged_events)
-                .map(|(tracker, unjudged_events)| tracker.status(unjudged_events))
+                .zip(open_events_by_target)
+                .map(|(tracker, open_event_count)| tracker.status(open_event_count))
                 .collect(),
             alerts: self.alerts.list(),
         }
@@ -344,8 +344,8 @@ impl TargetTracker {
         }
     }
 
-    /// Returns the target's status. `unjudged_events` is the number of events that are not in a closed part yet.
-    fn status(&self, unjudged_events: u64) -> TargetStatus {
+    /// Returns the target's status. `open_event_count` is the number of events that are not in a closed part yet.
+    fn status(&self, open_event_count: u64) -> TargetStatus {
         // An event is bad if it exceeds the target value, whose count comes first in `over_limit`.
         let TargetCounts { events, over_limit: [bad, ..] } = self.counts;
         let allowed_bad = self.meter.error_budget() * events as f64;
@@ -357,7 +357,7 @@ impl TargetTracker {
             budget_left: (events > 0).then(|| 1.0 - bad as f64 / allowed_bad),
             events,
             bad,
-            unjudged: unjudged_events,
+            unjudged: open_event_count,
         }
     }
 }

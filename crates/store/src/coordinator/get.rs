@@ -55,10 +55,10 @@ impl Node {
             }
             // With digest reads, only one replica is asked for its versions, and the others for a digest.
             let own_id_if_asked = asked.contains(&self.replica.id).then_some(self.replica.id);
-            let asked_for_versions = own_id_if_asked.or_else(|| asked.first().copied());
+            let full_read_replica = own_id_if_asked.or_else(|| asked.first().copied());
             for &to in &asked {
                 let digest_only =
-                    self.config.settings.quorum.digests && Some(to) != asked_for_versions;
+                    self.config.settings.quorum.digests && Some(to) != full_read_replica;
                 self.read_replica(now, &mut operation, to, digest_only);
             }
         }
@@ -87,7 +87,7 @@ impl Node {
             (node != self.replica.id, !self.cluster_view.believes_up(node))
         });
         let mut still_needed = needed.clone();
-        // The get asks the nodes whose data centres still need an answer. The other nodes are spare.
+        // Ask a node if its data centre still needs an answer, and subtract that answer. The other nodes are spare.
         candidates.into_iter().partition(|node| still_needed.require_one_fewer(*node))
     }
 
@@ -223,7 +223,7 @@ impl Node {
         });
     }
 
-    /// Records that `from` holds the result of a get's write-back, and advances the operation.
+    /// Records that `from` holds the result that a get is writing back, and advances the operation.
     fn count_write_back_ack(&mut self, now: Instant, operation: &mut Coordination, from: NodeId) {
         let request = operation.request;
         let get = match &mut operation.core {
@@ -306,7 +306,7 @@ impl Node {
             return true;
         };
         let needed_count = needed.total();
-        // This returns `true` if enough replicas already hold the result, or if the read found no version.
+        // No write-back is needed if enough replicas already hold the result, or if the read found no version.
         if get.begin_write_back(needed, order) {
             return true;
         }

@@ -140,8 +140,8 @@ impl Node {
                 return self.fail(operation, UnavailableReason::TooFewNodes);
             }
             (QuorumState::Met, Core::Get(_)) => self.finish_get(now, operation),
-            // If a key must be linearizable, a put first reads from a quorum. That read is complete, so the put now
-            // writes.
+            // In register mode, which makes keys linearizable, a put first reads from a quorum. That read is complete,
+            // so the put now writes.
             (QuorumState::Met, Core::Put(put)) if put.is_reading() => {
                 return self.send_write(now, operation);
             }

@@ -49,7 +49,7 @@ pub(crate) struct WriteRequest {
 }
 
 impl Node {
-    /// Begins a put or delete: assigns the write its dot (this node's name and a counter), and sends it to the
+    /// Begins a put or delete: assigns the write its dot (this node's actor ID and a counter), and sends it to the
     /// replicas. In register mode, it reads a quorum first.
     pub(crate) fn begin_put(
         &mut self,
@@ -105,7 +105,7 @@ impl Node {
     /// Creates the version of a put and sends it to the replicas. In register mode, the put's read must be complete.
     pub(super) fn send_write(&mut self, now: Instant, operation: &mut Coordination) {
         let Recipients { asked, fallbacks, needed } = self.write_recipients(now, operation);
-        let write = self.make_version(now, operation);
+        let write = self.create_write(now, operation);
         let hints_count_towards_quorum =
             self.config.settings.quorum.sloppy && self.config.settings.hints.count;
         operation.tally = Tally::new(needed);
@@ -191,8 +191,8 @@ impl Node {
         self.advance_operation(now, operation);
     }
 
-    /// Creates the version of a put. Returns the write that is sent to replicas.
-    fn make_version(&mut self, now: Instant, operation: &mut Coordination) -> Write {
+    /// Creates the version of a put, and returns it in the [`Write`] that is sent to the replicas.
+    fn create_write(&mut self, now: Instant, operation: &mut Coordination) -> Write {
         let order = self.replica.order;
         let wall_time = self.replica.wall_time(now);
         let Coordination { request, key, core: Core::Put(put), .. } = operation else {
@@ -216,8 +216,8 @@ impl Node {
             Order::Plain => self.replica.disk.get(key).cloned().unwrap_or_default(),
             Order::Dotted | Order::LastWriteWins => Siblings::new(),
         };
-        // `put.write` creates the version and returns its rank, a sequence number. In register mode, the rank orders the
-        // write after all versions that the put's read found. In other modes, the rank is 0.
+        // `put.write` creates the version and returns its rank, a sequence number. In register mode, the rank orders
+        // the write after all versions that the put's read found. In other modes, the rank is 0.
         let rank = put.write(order, wall_time, &own_siblings);
         if rank > 0 {
             self.replica.emit(Event::Ranked { request, rank });

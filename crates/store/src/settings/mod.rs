@@ -2,6 +2,9 @@
 //!
 //! The settings can change while a node runs. By default, the background mechanisms (hinted handoff, anti-entropy and
 //! gossip) are off, so nodes send messages only to serve requests.
+//!
+//! Scenario files store the names of these fields and variants, so some keep older words: `most` means "maximum", and
+//! `StandIn` means "fallback node".
 
 mod check;
 mod streaming;
@@ -130,15 +133,15 @@ pub struct Hints {
     pub on: bool,
     /// The node that keeps a hint.
     pub holder: Holder,
-    /// Whether the acknowledgement of a hint counts towards W.
+    /// Whether hints count towards W: if true, the acknowledgement of a hint counts like that of a replica.
     pub count: bool,
     /// The lifetime of a hint. Also, no new hints are kept for a replica that has been down for longer than this.
     pub window: Duration,
-    /// The largest number of hints that a node keeps for one target, which is the replica that a hint is meant for.
+    /// The maximum number of hints that a node keeps for one target, which is the replica that a hint is meant for.
     pub most_per_target: u32,
     /// How often a node checks whether it can deliver its hints.
     pub period: Duration,
-    /// The largest number of hints that a node delivers per second.
+    /// The maximum number of hints that a node delivers per second.
     pub keys_per_second: u32,
 }
 
@@ -146,7 +149,7 @@ pub struct Hints {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Holder {
-    /// A fallback node, which stands in for the replica: the next node on the ring that is up, as in Dynamo.
+    /// A fallback node: the next node on the ring that is up, as in Dynamo.
     #[default]
     StandIn,
     /// The write's coordinator, as in Cassandra.
@@ -161,9 +164,9 @@ pub struct AntiEntropy {
     pub on: bool,
     /// The time between two rounds. In each round, a node compares its trees with each peer.
     pub period: Duration,
-    /// The maximum number of comparisons that a node runs at the same time.
+    /// The maximum number of peers with which a node compares its trees at the same time.
     pub concurrency: u16,
-    /// The largest number of keys that a node sends per second for anti-entropy.
+    /// The maximum number of keys that a node sends per second for anti-entropy.
     pub keys_per_second: u32,
     /// The depth of the Merkle trees, from 0 to 12. Each range of the ring has its own tree with 2^depth leaves.
     pub depth: u8,

@@ -34,7 +34,7 @@ impl<'script> ActionRunner<'script> {
     }
 
     /// Waits until each node that `group` will use has an up-to-date failure detector. These nodes are the
-    /// coordinators of its requests, or all nodes if it delivers hints.
+    /// coordinators of the group's requests, or all nodes if the group delivers hints.
     pub(super) fn wait_for_detectors(
         &self,
         scheduler: &mut Scheduler<'_>,
@@ -302,6 +302,7 @@ impl<'script> ActionRunner<'script> {
         sides: &[Vec<Token>],
     ) -> Result<String, ExampleError> {
         let node_count = scheduler.lab.cluster().nodes().count();
+        // Each node that the line lists, with the index of its side.
         let mut node_sides: Vec<(NodeId, usize)> = Vec::new();
         for (side, names) in sides.iter().enumerate() {
             for name in names {
@@ -338,8 +339,8 @@ impl<'script> ActionRunner<'script> {
         {
             scheduler.command(Command::Partition(members.clone()))?;
         }
-        let sides: Vec<String> = side_members.iter().map(|members| first_few(members, 8)).collect();
-        Ok(text!("The network is partitioned: {sides}.", sides = sides.join(" | ")))
+        let lists: Vec<String> = side_members.iter().map(|members| first_few(members, 8)).collect();
+        Ok(text!("The network is partitioned: {sides}.", sides = lists.join(" | ")))
     }
 }
 

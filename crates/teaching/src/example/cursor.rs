@@ -11,7 +11,7 @@ use super::line::{Line, Token, TokenKind};
 /// The space-separated words that end a list of nodes, and so cannot be node names.
 pub(super) const RESERVED_WORDS: &str = "and at via through only from lost late reply to hints";
 
-/// The maximum time that a line can specify, in microseconds: 30 days.
+/// The longest time span that a line can specify, in microseconds: 30 days.
 const MAX_TIME_US: u64 = 30 * 86_400_000_000;
 
 /// A whole number and its token. An error about the number points at this token.
@@ -149,8 +149,8 @@ impl<'line> TokenCursor<'line> {
         }
     }
 
-    /// Reads a time with an optional sign, such as `-1min` or `10 seconds`. The time extends to the next comma or
-    /// "and". The result has the type `Skew`, which is used here simply as a signed number of microseconds.
+    /// Reads a time span with an optional sign, such as `-1min` or `10 seconds`, up to the next comma or "and".
+    /// Returns signed microseconds, wrapped in a `Skew`.
     pub(super) fn take_time(&mut self) -> Result<Skew, ExampleError> {
         let token_count = self
             .tokens
@@ -186,7 +186,7 @@ impl<'line> TokenCursor<'line> {
         Ok(time)
     }
 
-    /// Reads a time that is not negative.
+    /// Reads a time span that is not negative.
     pub(super) fn take_duration(&mut self) -> Result<Duration, ExampleError> {
         // Build the error now, while the cursor still points at the time.
         let negative_error = self.error(text!("Time cannot run backwards."));
@@ -223,7 +223,7 @@ impl<'line> TokenCursor<'line> {
         let (Some(first), Some(last)) = (self.tokens.first(), self.tokens.last()) else {
             return Ok(());
         };
-        // One token that spans the rest of the line, so that the suggested fix deletes all of it.
+        // One token that spans the rest of the line, so that the suggested correction deletes all of it.
         let rest_of_line = Token { end: last.end, ..first.clone() };
         let reason =
             text!("The statement ends before this word. Each statement needs a line of its own.");
@@ -248,7 +248,7 @@ impl<'line> TokenCursor<'line> {
         }
         let second_word =
             self.peek(0).filter(|token| token.is_text()).or(self.peek(1)).unwrap_or(value);
-        // The error shows the text of the second word, but the suggested fix replaces the whole value.
+        // The error quotes the second word, but the suggested correction replaces the whole value.
         let whole_value = Token { start: value.start, end, ..second_word.clone() };
         let quoted = format!("\"{}\"", &self.line.text[value.start..end]);
         self.line.error_with_correction(

@@ -94,7 +94,7 @@ impl TextbookHistory {
                 ));
             };
             let name = name.trim();
-            // A new name gets the next number.
+            // Processes are numbered in the order in which their names first appear.
             let process_number = process_names
                 .iter()
                 .position(|known_name| *known_name == name.to_lowercase())

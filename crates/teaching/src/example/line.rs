@@ -132,10 +132,10 @@ pub(super) fn tokenize_lines(text: &str) -> Result<Vec<Line>, ExampleError> {
 pub(super) fn strip_bullets(mut line: &str) -> &str {
     loop {
         line = line.trim_start();
-        let after_number = line.trim_start_matches(|character: char| character.is_ascii_digit());
+        let after_digits = line.trim_start_matches(|character: char| character.is_ascii_digit());
         // A list number is one or more digits, then `.` or `)`, and then a space, as in `1. ` or `12) `.
-        let after_list_number = after_number.strip_prefix(['.', ')']).filter(|rest| {
-            after_number.len() < line.len() && rest.starts_with(char::is_whitespace)
+        let after_list_number = after_digits.strip_prefix(['.', ')']).filter(|rest| {
+            after_digits.len() < line.len() && rest.starts_with(char::is_whitespace)
         });
         match line.strip_prefix(BULLETS).or(after_list_number) {
             Some(rest) => line = rest,
@@ -184,8 +184,8 @@ impl Line {
         start: usize,
         rest: &'text str,
     ) -> Result<(TokenKind, &'text str, usize), ExampleError> {
-        if let Some((sign, kind)) = scan_punctuation(rest) {
-            return Ok((kind, sign, sign.len()));
+        if let Some((spelling, kind)) = scan_punctuation(rest) {
+            return Ok((kind, spelling, spelling.len()));
         }
         let first = rest.chars().next().unwrap_or_default();
         let closers: &[char] = match first {
@@ -281,7 +281,7 @@ impl Line {
 }
 
 fn scan_punctuation(text: &str) -> Option<(&'static str, TokenKind)> {
-    PUNCTUATION.into_iter().find(|(sign, _)| text.starts_with(sign))
+    PUNCTUATION.into_iter().find(|(spelling, _)| text.starts_with(spelling))
 }
 
 /// Scans a title, which extends to a comment or to the end of the line. Returns the token's kind, its text and its

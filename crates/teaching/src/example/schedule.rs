@@ -37,7 +37,7 @@ pub(super) struct Scheduler<'script> {
     event_lines: Vec<u32>,
     /// The line that is being run.
     current_line: Option<&'script ParsedLine>,
-    /// The requests that may still be in progress. The next line may have to wait for them.
+    /// The requests that have begun and are not yet known to have ended. The next line may have to wait for them.
     open_requests: Vec<RequestId>,
 }
 
@@ -210,11 +210,11 @@ impl Scheduler<'_> {
                     .any(|view| view.node.is_some_and(|node| node.is_coordinating(request)))
         };
         // A request has a deadline only until it ends.
-        let is_open = |request: &RequestId| {
+        let must_wait_for = |request: &RequestId| {
             !cluster.is_waiting_for_delivery(*request)
                 && (cluster.deadline(*request).is_some() || may_create_hints(*request))
         };
-        has_messages_in_flight || self.open_requests.iter().any(is_open)
+        has_messages_in_flight || self.open_requests.iter().any(must_wait_for)
     }
 
     /// Runs until a condition holds, for at most two minutes. Returns whether the condition holds.
@@ -248,13 +248,14 @@ impl Scheduler<'_> {
 }
 
 /// Whether node `id` suspects exactly the ring members that are down or cut off from `id`. Also returns `true` if `id`
-/// itself is down or has left the ring. The hidden node that coordinates for a person (a named client, such as Ann) is
-/// never a member of the ring, but does not count as having left.
+/// itself is down or has left the ring.
 fn is_detector_accurate(lab: &Lab, id: NodeId) -> bool {
     let cluster = lab.cluster();
-    let view_unless_gone =
+    // A person, such as Ann, has a hidden node that coordinates her requests. That node is never a member of the ring,
+    // but its detector must be checked too.
+    let view =
         cluster.node(id).filter(|view| id.person().is_some() || !view.disk.status().is_gone());
-    view_unless_gone.and_then(|view| view.node).is_none_or(|node| {
+    view.and_then(|view| view.node).is_none_or(|node| {
         node.ring().nodes().iter().all(|peer| {
             let is_reachable = cluster.node(*peer).is_some_and(|view| view.up)
                 && !cluster.cuts().contains(&(*peer, id));

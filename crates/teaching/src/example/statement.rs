@@ -94,7 +94,7 @@ pub(super) enum Statement {
         /// The initial members of a set, or the initial value of a counter.
         values: Vec<Token>,
     },
-    /// `N=3 R=2 W=2`, in this order. A size is `None` if the line leaves it out.
+    /// `N=3 R=2 W=2`, stored as `[N, R, W]`. A size is `None` if the line leaves it out.
     QuorumSizes([Option<Number>; 3]),
     /// `Ann writes x = v1`
     Request(Box<Request>),
@@ -167,7 +167,7 @@ impl Statement {
         }
     }
 
-    /// Whether the statement is part of the setup, and so must come before the first action.
+    /// Whether the statement is allowed only in the setup, before the first action.
     pub(super) const fn is_setup(&self) -> bool {
         matches!(
             self,

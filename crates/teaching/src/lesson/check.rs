@@ -1,8 +1,9 @@
 //! Validates lessons: their fields, their texts, and whether their runs show what the texts explain.
 //!
 //! A lesson is a series of runs. Each run has a story, which is a list of captioned steps, and multiple-choice
-//! questions that are asked after certain steps. The correct choice is not stored, but found by simulating the run. A
-//! lesson may end with a challenge, in which the student gives commands to meet some goals.
+//! questions that are asked after certain steps. The simulated run decides which choice is correct, and the lesson's
+//! text must explain that same choice. A lesson may end with a challenge, in which the student gives commands to meet
+//! some goals.
 
 use std::sync::Arc;
 
@@ -271,22 +272,23 @@ impl super::LessonRun {
                 |error: ScenarioError| error.within(format!("questions[{index}]"));
             let fail =
                 |path: &str, reason: &str| Err(within_question(ScenarioError::new(path, reason)));
-            let previous_step =
+            let previous_question_step =
                 index.checked_sub(1).map(|previous| self.questions[previous].asked_after_step);
             if question.asked_after_step == 0
-                || previous_step
-                    .is_some_and(|previous_step| previous_step >= question.asked_after_step)
+                || previous_question_step.is_some_and(|previous_question_step| {
+                    previous_question_step >= question.asked_after_step
+                })
             {
                 let reason = text!(
                     "steps count from 1, and each question needs a later step than the one before"
                 );
                 return fail("after", reason);
             }
-            let next_step =
+            let next_question_step =
                 self.questions.get(index + 1).map_or(u16::MAX, |next| next.asked_after_step);
             if question
                 .answer_step
-                .is_some_and(|step| step < question.asked_after_step || step > next_step)
+                .is_some_and(|step| step < question.asked_after_step || step > next_question_step)
             {
                 let reason =
                     text!("must be between this question's step and the next question's step");

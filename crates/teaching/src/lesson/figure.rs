@@ -9,6 +9,8 @@ use strum::{IntoStaticStr, VariantNames};
 use ringside_lab::Lab;
 
 /// A number that is measured on a run. Counts and percentiles cover the whole run so far.
+///
+/// Some variants are serialised under other names, to keep the format of lesson files stable.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr, VariantNames,
 )]
@@ -192,9 +194,9 @@ impl Placement {
         for (index, position) in positions.iter().enumerate() {
             let previous = if index == 0 { positions.last() } else { positions.get(index - 1) };
             let width = position.wrapping_sub(*previous.unwrap_or(position));
-            let at = *position;
+            let arc_end = *position;
             let sorted_replicas = |ring: &Ring, n| {
-                let mut nodes = ring.preference_list(at, n).to_vec();
+                let mut nodes = ring.preference_list(arc_end, n).to_vec();
                 ringside_sorted::sort_few(&mut nodes);
                 nodes
             };

@@ -217,15 +217,15 @@ impl Grader {
             met: finding.holds,
             at: finding.at,
         }));
-        let score = challenge.score.map(|figure| {
-            // A `Figure` is a quantity that is measured on the run. Only `Figure::RingMoved` uses the initial placement
-            // of replicas. An empty placement is passed here, so a score that uses `RingMoved` is always 0.
-            let value = figure.value(trial.lab(), &Placement::default());
+        let score = challenge.score.map(|quantity| {
+            // Only `Figure::RingMoved` needs the initial placement of replicas. The grader does not record that
+            // placement, so a score that uses `RingMoved` is always 0.
+            let value = quantity.value(trial.lab(), &Placement::default());
             let value = value.map_or_else(
                 || text!("unknown").to_owned(),
-                |value| rounded(value, 3) + figure.unit(),
+                |value| rounded(value, 3) + quantity.unit(),
             );
-            format!("{}: {value}", capitalised(figure.describe()))
+            format!("{}: {value}", capitalised(quantity.describe()))
         });
         Grading { verdicts, score }
     }

@@ -5,10 +5,12 @@
 //! is not stored. Instead, each choice has a condition, and a [`Trial`] simulates the run ahead to find out which
 //! condition holds.
 //!
-//! In a challenge, the student gives commands to meet some goals, and hands in a link to the run. [`grade`] replays that
-//! run and checks the goals.
+//! In a challenge, the student gives commands to meet some goals, and hands in a link to the run. [`grade`] replays
+//! that run and checks the goals.
 //!
 //! A lesson's texts are kept in a separate table, and are referred to by key, so that they can be translated.
+//!
+//! Lesson files spell some fields differently. A `serde(rename)` attribute gives the spelling in the file.
 
 mod built_in;
 mod check;
@@ -178,7 +180,8 @@ impl LessonRun {
         };
         // A story normally ends with rules to remember and a suggestion of what to try next. The lesson has its own
         // texts for both, so drop those of the story.
-        (story.rules, story.suggestion) = (Vec::new(), String::new());
+        story.rules.clear();
+        story.suggestion.clear();
         for question in &self.questions {
             if let Some(step) = story.steps.get_mut(question.step_index()) {
                 step.stop = true;
@@ -228,7 +231,7 @@ impl Challenge {
 
     /// Whether the challenge allows a command. Commands that the app issues by itself are always allowed.
     pub fn allows(&self, command: &Command) -> bool {
-        let is_allowed = |name: &str| self.allowed.iter().any(|allowed| allowed == name);
+        let is_listed = |name: &str| self.allowed.iter().any(|allowed| allowed == name);
         match command {
             // The two `Inform` commands give clients the causal context of a key.
             Command::Inform { .. } | Command::InformPeople { .. } | Command::Cancel(_) => true,
@@ -236,12 +239,12 @@ impl Challenge {
             Command::Plan(planned) => self.allows(&planned.command),
             // `Command::Request` can set its own quorum and lose messages, so it is more powerful than a plain read or
             // write. The list must therefore name this command explicitly; allowing `put` or `get` is not enough.
-            Command::Request(_) => self.allowed.is_empty() || is_allowed(command.name()),
+            Command::Request(_) => self.allowed.is_empty() || is_listed(command.name()),
             // Any other command that sends a request is listed by its operation, such as `put` or `get`.
             command => {
                 let operation = command.request().map(|request| request.operation.to_string());
                 let name = operation.as_deref().unwrap_or_else(|| command.name());
-                self.allowed.is_empty() || is_allowed(name)
+                self.allowed.is_empty() || is_listed(name)
             }
         }
     }

@@ -29,7 +29,7 @@ const ENTRIES_PER_SLICE: u64 = 2_000;
 /// The virtual time between two samples of the figures.
 const SAMPLE_INTERVAL: Duration = Duration::from_ms(1_000);
 
-/// A run that evaluates conditions over the time interval from `from` to `until`. It advances in slices, so that the
+/// A run that evaluates conditions between the times `from` and `until`. It advances in slices, so that the
 /// app stays responsive.
 #[derive(Debug)]
 pub struct Trial {
@@ -53,7 +53,7 @@ struct Leaf {
     condition: Condition,
     /// The time that the finding will report, or `None` while there is no evidence. It depends on the condition:
     ///
-    /// - `Happens` and `Never`: the time of the first matching event.
+    /// - `Happens` and `Never`: the time of the first event that matches the trigger.
     /// - `Returns`: the time of the latest matching read.
     /// - `Figure`: the time since which the figure has been out of bounds.
     evidence_at: Option<Instant>,
@@ -209,7 +209,7 @@ impl Trial {
         let at = leaf.evidence_at.unwrap_or(end);
         let has_same_values = |one: &[String], other: &[String]| sorted(one) == sorted(other);
         let holds = match &leaf.condition {
-            // "The run reaches this time" needs no event. It holds if the time lies within the interval.
+            // `Trigger::At` needs no event. The condition holds if the time lies within the interval.
             Condition::Happens(Trigger::At(time)) => {
                 let at = Instant::ZERO + *time;
                 return Finding::new(at > self.from && at <= end, at.min(end));

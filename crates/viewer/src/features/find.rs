@@ -58,9 +58,10 @@ impl FindState {
         Self { conditions, chosen_index, is_limited_to_key: false, phase: FindPhase::Idle }
     }
 
-    /// Returns the condition to search for, and whether the condition can be limited to the selected `key`. That is
-    /// possible if `key` is not empty and the condition is about operations. The returned condition has this limit only
-    /// if `is_limited_to_key` is set.
+    /// Returns two things:
+    ///
+    /// - The condition to search for, limited to the selected `key` if that is possible and `is_limited_to_key` is set.
+    /// - Whether that limit is possible, which needs a nonempty `key` and a condition about operations.
     pub fn condition_and_can_limit(&self, key: &str) -> (Trigger, bool) {
         let chosen = &self.conditions[self.chosen_index];
         match chosen.restricted_to_key(key) {
@@ -130,8 +131,8 @@ impl Find {
             }
             FindAnswer::NotFound => self.state.phase = FindPhase::NotFound,
             FindAnswer::Impossible(reason) => self.state.phase = FindPhase::Impossible(reason),
-            // The worker has model-checked a small cluster with the same settings. `question` is what it gave the model
-            // checker to check, and `run` is that cluster's shortest run that meets the condition.
+            // The worker has model-checked a small cluster with the same settings. `run` is the shortest run of that
+            // cluster that meets the condition.
             FindAnswer::Shortest(question, run) => {
                 session.layout.dialog = None;
                 session.show_shortest_run(question, &run);

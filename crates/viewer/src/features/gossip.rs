@@ -20,7 +20,7 @@ use crate::state::mechanism::Mechanism;
 use crate::state::offer::Offer;
 use crate::state::view::ViewKind;
 
-/// The virtual time for which the picture draws a line between two nodes after they have gossiped.
+/// How long, in virtual time, the picture shows a line between two nodes after they have gossiped.
 const GOSSIP_SHOWN_FOR: Duration = Duration::from_ms(200);
 
 /// One node's opinion of the state of another node.
@@ -137,8 +137,8 @@ pub struct Gossip {
 }
 
 impl Gossip {
-    /// Chooses the subject. A node that the user has selected comes first, and then a node that the run's story (its
-    /// narration) highlights. If there is neither, the most interesting node is chosen, by `interest_rank` below.
+    /// Chooses the subject. A node that the user has selected comes first, and then a node that the current story
+    /// highlights. If there is neither, the most interesting node is chosen, by `interest_rank` below.
     fn choose_subject(
         &self,
         session: &Session,
@@ -211,8 +211,8 @@ impl Feature for Gossip {
         for node in [&mut self.chosen_subject, &mut self.shown_subject] {
             node.take_if(|node| change == Change::Run || node.index() >= node_count);
         }
-        // A seek records phi only for the time that the seek replays, which may leave a gap in the chart. `watch_phi`
-        // fills the gap by replaying the recent past.
+        // A jump on the timeline records phi only for the time that the jump replays, which may leave a gap in the
+        // chart. `watch_phi` fills the gap by replaying the recent past.
         let pair = self.charted_pair(session);
         session.run.timeline.watch_phi(pair);
     }

@@ -25,8 +25,9 @@ use crate::state::view::ViewKind;
 
 /// The minimum real time between two updates of the latest page while the run plays, in milliseconds.
 const PAGE_INTERVAL_MS: f64 = 400.0;
-/// Up to this many nodes, each node has a lane (a row of the diagram) on every page, so that lanes keep their places.
-const MAX_STEADY_LANES: usize = 10;
+/// In a cluster of up to this many nodes, every page has a lane (a row of the diagram) for every node, so that the
+/// lanes keep their places.
+const MAX_FIXED_LANES: usize = 10;
 
 /// The data that the Messages view draws.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -61,7 +62,7 @@ pub struct Paging {
 struct ShownPage {
     frame: Rc<MessagesFrame>,
     caption: Caption,
-    /// The length of the journal when the page was built.
+    /// The number of journal entries that had been written when the page was built.
     entries_written: u64,
     /// The real time at which the page was built, in milliseconds.
     built_ms: f64,
@@ -78,7 +79,7 @@ struct CacheKey {
     /// How many hints the operation has. A coordinator may create a hint long after the operation's other messages
     /// have arrived, and the hint adds messages.
     hint_count: usize,
-    /// How often handoffs and Merkle repairs have been sent, delivered or lost. Some may belong in the picture.
+    /// How many times handoffs and Merkle repairs have been sent, delivered or lost. Some may belong in the picture.
     background_event_count: u64,
 }
 
@@ -86,14 +87,14 @@ struct CacheKey {
 #[derive(Debug, Default)]
 pub struct Messages {
     cached_sequence: Option<(CacheKey, Rc<MessagesData>)>,
-    /// The cached messages of a typed example, with the position in the example and the progress of the run that they
-    /// were built for.
+    /// The cached messages of a typed example, with their cache key: the position in the example, and a number that
+    /// grows as the run progresses.
     cached_example_sequence: Option<((ExamplePosition, u64), Rc<MessagesData>)>,
     /// The shown page of "All messages", or `None` while the view shows operations.
     page_position: Option<PagePosition>,
     cached_page: Option<ShownPage>,
     families: FamilySet,
-    /// Whether the card "Why?" was open at the last snapshot.
+    /// Whether the "Why?" card was open at the last snapshot.
     was_why_open: bool,
 }
 
@@ -148,7 +149,7 @@ impl Messages {
         snapshot.view_frame = ViewFrame::Messages(Rc::new(MessagesFrame {
             sequence: sequence.clone(),
             selected_request: session.selection.operation,
-            // Leave out the hidden nodes that coordinate each person's requests. They are drawn as clients.
+            // Each person in an example has a private coordinator node. Leave it out, because it is drawn as a client.
             idle_nodes: idle_nodes.filter(|node| node.person().is_none()).collect(),
             holdings: Some(holdings),
             ..MessagesFrame::default()
@@ -171,12 +172,12 @@ impl Messages {
                 self.page_position = Some(PagePosition::Latest);
             }
             let nodes = &snapshot.frame.nodes;
-            let steady_nodes = if nodes.len() <= MAX_STEADY_LANES { &nodes[..] } else { &[] };
+            let fixed_lane_nodes = if nodes.len() <= MAX_FIXED_LANES { &nodes[..] } else { &[] };
             let caption = page_caption(&page);
             let frame = Rc::new(MessagesFrame {
                 paging: Some(Paging { earlier: page.earlier, later: page.later, families }),
                 sequence: Rc::new(page.data),
-                idle_nodes: steady_nodes.iter().map(|node| node.id).collect(),
+                idle_nodes: fixed_lane_nodes.iter().map(|node| node.id).collect(),
                 ..MessagesFrame::default()
             });
             ShownPage { frame, caption, entries_written, built_ms: now_ms }
@@ -254,7 +255,7 @@ impl Feature for Messages {
             *self = Self { families: self.families, ..Self::default() };
             return;
         }
-        // The card "Why?" opens beside the operation that it explains.
+        // The "Why?" card explains one operation, so leave "All messages" when the card opens.
         let is_why_open = session.layout.panel == Some(SidePanel::Why);
         if is_why_open && !self.was_why_open {
             self.page_position = None;
@@ -268,7 +269,7 @@ impl Feature for Messages {
     }
 }
 
-/// Counts how often messages of some kinds have been sent, delivered or lost.
+/// Counts how many times messages of some kinds have been sent, delivered or lost.
 fn message_event_count(lab: &Lab, is_counted: fn(MessageKind) -> bool) -> u64 {
     let counts = lab.cluster().journal().messages();
     let indices =

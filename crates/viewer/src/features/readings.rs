@@ -1,5 +1,5 @@
-//! The *readings* that panels and screen readers need: the event log, the status of the SLOs, and the verdict on
-//! whether the selected key is linearizable.
+//! The *readings*: status information for panels and screen readers, unrelated to the store's reads. They are the
+//! event log, the status of the SLOs, and the verdict on whether the selected key is linearizable.
 
 use std::convert::Infallible;
 use std::rc::Rc;
@@ -24,10 +24,10 @@ const LOG_LINES_PAUSED: usize = 240;
 
 /// Checking a key goes through all its operations, so a key with more operations is checked less often. The real time
 /// between two checks is this many milliseconds multiplied by the number of operations.
-const VERDICT_MS_PER_OPERATION: f64 = 0.1;
+const CHECK_INTERVAL_MS_PER_OPERATION: f64 = 0.1;
 
 /// The upper limit for the real time between two checks of a key that has changed, in milliseconds.
-const MAX_VERDICT_INTERVAL_MS: f64 = 1_000.0;
+const MAX_CHECK_INTERVAL_MS: f64 = 1_000.0;
 
 /// The checkers' verdict on the selected key, with the key and the moment that it is for.
 #[derive(Clone, Debug, PartialEq)]
@@ -107,13 +107,13 @@ impl Readings {
         };
         let operation_count = check.verdict.as_ref().map_or(0, |verdict| verdict.operations);
         let interval_ms =
-            (operation_count as f64 * VERDICT_MS_PER_OPERATION).min(MAX_VERDICT_INTERVAL_MS);
+            (operation_count as f64 * CHECK_INTERVAL_MS_PER_OPERATION).min(MAX_CHECK_INTERVAL_MS);
         (check.history_revision != lab.history_revision(key))
             .then_some(check.real_time_ms + interval_ms - now_ms)
     }
 
-    /// Returns the stored verdict for a key, labelled with whether it is up to date. It runs no check.
-    fn verdict(&self, lab: &Lab, key: &str) -> KeyVerdict {
+    /// Returns the verdict of the key's last check, labelled with whether it is up to date.
+    fn cached_verdict(&self, lab: &Lab, key: &str) -> KeyVerdict {
         let current_revision = lab.history_revision(key);
         match self.last_check.as_ref().filter(|check| check.key == key) {
             Some(check) if check.history_revision == current_revision => check
@@ -175,7 +175,7 @@ impl Feature for Readings {
         }
         let lab = session.lab();
         if let Some(key) = session.selection.shown_key() {
-            snapshot.verdict = self.verdict(lab, key);
+            snapshot.verdict = self.cached_verdict(lab, key);
         }
         let line_count = if session.is_playing() { LOG_LINES_PLAYING } else { LOG_LINES_PAUSED };
         snapshot.log = Rc::new(session.run.timeline.log(line_count));

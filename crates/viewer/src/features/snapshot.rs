@@ -53,8 +53,8 @@ pub struct Snapshot {
     /// The members, clockwise from the top, each with the index of its group. The group is the node's side during a
     /// partition, and otherwise its data centre.
     pub grouped_nodes: Vec<(NodeId, usize)>,
-    /// The sides of the partition: those of the clients Ann and Ben, and any others. It is empty unless the cut links
-    /// divide the nodes into separate groups.
+    /// The nodes on each side of the partition. The client Ann reaches the first side, and Ben the second. The list is
+    /// empty unless the cut links divide the nodes into separate groups.
     pub sides: Vec<Vec<NodeId>>,
     /// Two points on the dividing line, if the user created the partition by drawing a line.
     pub dragged_partition_line: Option<[Point; 2]>,
@@ -99,7 +99,7 @@ pub struct Snapshot {
     pub view_frame: ViewFrame,
     /// The open view's own caption, or else the ring's caption. The caption that the user sees is built from it.
     pub caption: Caption,
-    /// The editor of a typed example (a script that the user types), while it is open.
+    /// The editor in which the user types an example script, while it is open.
     pub example: Option<Rc<ExampleFrame>>,
     /// The open lesson.
     pub lesson: Option<Rc<LessonFrame>>,
@@ -201,7 +201,7 @@ impl Snapshot {
 }
 
 impl Session {
-    /// Assigns value marks to `values`, which are the selected key's values in the open view.
+    /// Assigns a shape and a colour to each of `values`, which are the selected key's values in the open view.
     pub(super) fn assign_value_marks(&mut self, snapshot: &mut Snapshot, values: &[&str]) {
         self.mark_values(&snapshot.frame, &snapshot.ring, values);
         snapshot.value_marks = self.value_marks();

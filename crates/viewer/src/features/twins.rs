@@ -34,7 +34,7 @@ use crate::state::view::ViewKind;
 /// each holds the metrics of two runs.
 const FRAME_INTERVAL_MS: f64 = 200.0;
 
-/// The real time that the other run may use to catch up before the app takes a `Snapshot` to draw, in milliseconds.
+/// The real time that the other run may spend catching up before each `Snapshot`, in milliseconds.
 const CATCH_UP_BUDGET_MS: f64 = 12.0;
 
 /// The maximum virtual time that is searched for the next difference.
@@ -49,7 +49,7 @@ pub struct RunSnapshot {
     pub frame: Frame,
     /// The measurements of the run's nodes.
     pub measured: Measured,
-    /// The measurements of the operations that both runs have answered.
+    /// The measurements of the operations that were answered in both runs.
     pub answered_in_both: AnswerMeasurements,
     /// The replicas of the selected key, with the selected operation.
     pub ring: RingFrame,
@@ -66,7 +66,7 @@ pub struct RunSnapshot {
 pub struct TwinsFrame {
     /// A serial number, which increases with each new `TwinsFrame`.
     pub number: u64,
-    /// The run to compare with, or `None` until the comparison has begun.
+    /// The choice of the other run, or `None` until the comparison has begun.
     pub compare_with: Option<CompareWith>,
     /// The shown run's value of the setting in which the twin differs. This is `None` if the other run is not a twin,
     /// or if a `TwinSetting` cannot express the value.
@@ -83,7 +83,7 @@ pub struct TwinsFrame {
     pub first_difference: Option<Difference>,
     /// The first operation, by start time, whose answer differs between the runs.
     pub first_answer_difference: Option<Difference>,
-    /// The number of operations that ended in both runs, and how many of them differ.
+    /// The number of operations that ended in both runs, and how many of them got different answers.
     pub comparison_counts: (u64, u64),
     /// The operations that ended only in the shown run, and the operations that ended only in the other run.
     pub unpaired: [UnpairedCounts; 2],
@@ -212,7 +212,7 @@ impl Twins {
             Ok(companion) => companion,
             Err(error) => return TwinsFrame { problem: Some(error.to_string()), ..twins_frame },
         };
-        let run_snapshot_of = |timeline: &Timeline, answered| {
+        let run_snapshot_of = |timeline: &Timeline, answered_in_both| {
             let lab = timeline.lab();
             let cluster_frame = lab.frame(&session.selection.focus());
             RunSnapshot {
@@ -221,14 +221,14 @@ impl Twins {
                 is_partitioned: !lab.sides().is_empty(),
                 frame: cluster_frame,
                 measured: lab.measured(),
-                answered_in_both: answered,
+                answered_in_both,
             }
         };
         let runs = if comparison.has_caught_up {
-            let [shown_answered, other_answered] = companion.paired_measurements();
+            let [shown_measurements, other_measurements] = companion.paired_measurements();
             Some([
-                run_snapshot_of(timeline, shown_answered),
-                run_snapshot_of(companion.timeline(), other_answered),
+                run_snapshot_of(timeline, shown_measurements),
+                run_snapshot_of(companion.timeline(), other_measurements),
             ])
         } else {
             self.last_frame.runs.clone()
@@ -258,8 +258,8 @@ impl Twins {
         let mut cloned_runs = TwinRuns::of(session.run.timeline.snapshot(), companion.snapshot());
         let time_limit = session.lab().now() + MAX_SEARCHED_TIME;
         let entry_limit = session.lab().entries_written() + MAX_SEARCHED_ENTRIES;
-        // Both runs advance in short steps, so that neither gets far ahead of the other. `sides()[0]` is the clone of
-        // the shown run.
+        // Both runs advance in short steps, so that neither gets far ahead of the other. `sides()` returns the two
+        // runs, with the shown run first.
         let mut searched_until = session.lab().now();
         while cloned_runs.first_answer_difference().is_none()
             && searched_until < time_limit

@@ -1,7 +1,8 @@
 //! The open story, which stands alone or belongs to a lesson.
 //!
-//! A story is a list of steps, each of which shows a caption at one moment of the run. A story is *prepared* once a
-//! trial run has found the times of its steps. It is *in control* while it sets the pace and chooses what is shown.
+//! A story is a list of steps, each of which shows a caption at one moment of the run. After the last step comes the
+//! *summary*, which lists the rules that the story has taught. A story is *prepared* once a trial run has found the
+//! times of its steps. It is *in control* while it sets the pace and chooses what is shown.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -15,14 +16,14 @@ use crate::state::speed::SpeedChoice;
 
 /// Returns the story of a scenario: its own, or that of the built-in scenario that it equals.
 pub fn story_of(scenario: &Scenario) -> Option<Arc<Story>> {
-    let of_built_in = || BuiltIn::of(scenario)?.story().ok().map(Arc::new);
-    scenario.story.clone().or_else(of_built_in)
+    let built_in_story = || BuiltIn::of(scenario)?.story().ok().map(Arc::new);
+    scenario.story.clone().or_else(built_in_story)
 }
 
 /// A story with the times of its steps.
 #[derive(Debug)]
 pub struct PreparedStory {
-    /// The captions, and the rules that sum up the story at its end.
+    /// The captions of the steps, and the summary.
     pub story: Arc<Story>,
     /// The steps with their times. There is at least one step.
     pub timed_story: TimedStory,
@@ -31,11 +32,11 @@ pub struct PreparedStory {
 /// The phase of the open story.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Phase {
-    /// The story leads the view.
+    /// The story sets the pace and chooses what is shown.
     InControl,
     /// The user has turned to something else, and the story waits.
     Suspended,
-    /// The story is over.
+    /// The story has passed its last step, and shows its summary.
     Over,
 }
 
@@ -63,7 +64,7 @@ impl StoryState {
         self.last_shown_step
     }
 
-    /// Returns the story's phase: in control, suspended or over.
+    /// Returns the story's phase.
     pub const fn phase(&self) -> Phase {
         self.phase
     }
@@ -78,7 +79,7 @@ impl StoryState {
         self.prepared.as_ref()?.timed_story.steps.get(self.last_shown_step?)
     }
 
-    /// Returns the next or the previous position, or `None` at either end of the story.
+    /// Returns the next or the previous position, or `None` if there is no position in that direction.
     pub fn neighbour(&self, forward: bool) -> Option<StoryPosition> {
         let last = self.steps().checked_sub(1)?;
         if self.phase == Phase::Over {
@@ -92,7 +93,7 @@ impl StoryState {
         }
     }
 
-    /// Whether the story is over, or shows its last step.
+    /// Whether the story shows its last step or its summary.
     pub fn is_at_end(&self) -> bool {
         self.phase == Phase::Over || self.neighbour(true) == Some(StoryPosition::End)
     }
@@ -112,7 +113,7 @@ impl StoryState {
             Event::Command { .. } | Event::BranchSwitch => self.is_run_changed = true,
             Event::Interruption => self.phase = Phase::Suspended,
             Event::Play => self.narrator.resume(),
-            // The new speed stays after the story.
+            // The user has chosen a new speed, so do not restore the earlier speed after the story.
             Event::SpeedChoice => self.speed_before_story = None,
             Event::UserAction | Event::Seek | Event::Measurement => {}
         }
@@ -179,7 +180,7 @@ impl Guide {
         prepared: Option<Rc<PreparedStory>>,
         speed: &mut SpeedChoice,
     ) {
-        // Remember a fixed speed for the story's end. If a story is already open, keep the speed that it remembered.
+        // Remember a fixed speed, to restore it after the story. If a story is already open, keep its remembered speed.
         let speed_before_story = if let Some(story) = self.story() {
             story.speed_before_story
         } else {
@@ -227,7 +228,7 @@ impl Guide {
         story.prepared.clone()
     }
 
-    /// Goes to the rules at the end of the story.
+    /// Shows the story's summary.
     pub(crate) const fn show_rules(&mut self) {
         if let Some(story) = self.story_mut() {
             story.phase = Phase::Over;

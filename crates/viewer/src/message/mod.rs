@@ -58,7 +58,7 @@ pub enum Message {
     DrawPartition(Vec<NodeId>, [Point; 2]),
     /// Executes a command after a delay, or immediately if the delay is `None`.
     ScheduleCommand(Command, Option<Duration>),
-    /// Lets a held network message continue, but with a delay.
+    /// Releases a held network message, and delays its arrival.
     DeliverLate(MessageId, Duration),
     /// Switches a mechanism of the store on or off. Switching it on also switches on its prerequisites.
     SwitchMechanism(Mechanism, bool),
@@ -77,7 +77,7 @@ pub enum Message {
     Notify(Notice),
     /// Removes the notice.
     DismissNotice,
-    /// Stops time, and opens the Messages view on an operation, with the card "Why?" beside it.
+    /// Stops time, and shows an operation in the Messages view, beside the "Why?" card that explains its outcome.
     Explain(RequestId),
     /// Changes the request form.
     Form(FormMessage),
@@ -85,7 +85,7 @@ pub enum Message {
     Selection(SelectionMessage),
     /// Changes what is open, or a preference.
     Layout(LayoutMessage),
-    /// Moves time.
+    /// Seeks in the run, or changes how it is played.
     Time(TimeMessage),
     /// Reports an event of the browser.
     Browser(BrowserMessage),
@@ -109,7 +109,7 @@ pub enum Message {
     Advisor(AdvisorMessage),
     /// Controls the second window.
     Window(WindowMessage),
-    /// Controls "All messages" in the Messages view.
+    /// Controls the "All messages" mode of the Messages view.
     AllMessages(AllMessagesMessage),
     /// Controls the Versions view.
     Versions(VersionsMessage),
@@ -227,7 +227,7 @@ pub enum SelectionMessage {
     SetKey(String),
     /// Selects an operation and its key.
     SelectOperation(RequestId),
-    /// Holds back a network message that is in flight and opens its menu, or closes that menu if it is open.
+    /// Opens the menu of a network message and holds the message, or closes that menu if it is open.
     ToggleMessageMenu(MessageId),
     /// Closes the menu of a node or a message.
     CloseMenu,
@@ -266,7 +266,7 @@ pub enum LayoutMessage {
     ShowChart(StalenessChart),
 }
 
-/// A movement of time, or a setting of the time controls.
+/// A seek in the run, or a change to how it is played.
 #[derive(Clone, Debug)]
 pub enum TimeMessage {
     /// Starts or stops time.
@@ -303,7 +303,7 @@ pub enum BrowserMessage {
     FirstInput,
     /// A timer has expired.
     Timer(Timer),
-    /// The code of a part could not be downloaded.
+    /// A part of the app's code could not be downloaded.
     PartMissing(Part),
     /// The user asks to download the missing parts again.
     RetryParts,

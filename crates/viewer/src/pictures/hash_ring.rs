@@ -168,7 +168,7 @@ fn lay_out_nodes(
 ) -> InnerRing {
     let arrangement_input = ArrangementInput {
         grouped_nodes: &snapshot.grouped_nodes,
-        // The layout draws its `holders` large, with a radius of up to `HOLDER_RADIUS`.
+        // `holders` are the nodes that the layout makes large, with a radius of up to `HOLDER_RADIUS`.
         holders: large_nodes,
         is_partitioned: !snapshot.sides.is_empty(),
         // The line that the user drew to partition the nodes, if any.

@@ -45,7 +45,7 @@ pub(super) fn draw(frame: &TwinsFrame, marks: &ValueMarks, size: Size) -> Scene 
         let name = name_style.fit(&name, size.width / 2.0 - 10.0);
         scene.text(Text::new(name_style, centre.moved(0.0, -outer_radius - 16.0), name));
         draw_ring(&mut scene, run, marks, centre, outer_radius);
-        // Count only the reads that both runs have answered.
+        // Count only the reads that were answered in both runs.
         let staleness = &run.answered_in_both.staleness;
         let [stale, reads] = [staleness.stale, staleness.reads].map(format::thousands);
         let stale_text = text!("{part} of {cases}", part = stale, cases = reads);
@@ -126,7 +126,7 @@ fn draw_ring(
 }
 
 /// Draws the values that a node holds for the selected key. A half circle on the left shows that the node has the
-/// write, and a half circle on the right shows that the node replied to the read.
+/// write, and a half circle on the right shows that its reply counted towards the read's quorum.
 fn draw_holder(
     scene: &mut Scene,
     holder: &HolderFrame,
@@ -158,7 +158,7 @@ fn draw_holder(
     ));
 }
 
-/// Draws the client's circle. It shows the operation's result, or the quorum votes while the operation is in progress.
+/// Draws the client's circle. It shows the operation's result, or the progress towards the quorum until there is one.
 fn draw_answer(
     scene: &mut Scene,
     answer: Option<&AnswerFrame>,

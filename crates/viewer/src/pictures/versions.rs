@@ -2,7 +2,7 @@
 //! versions.
 //!
 //! A `Lineage` holds all known versions of the key, and the code refers to a version by its `usize` index in the
-//! lineage. A clock has one *entry* for each *actor*, which is a node that has numbered writes.
+//! lineage. A clock has one *entry* for each *actor*, which is a node that assigns counters to writes.
 //!
 //! The cards are grouped into *generations*, each of which replaces the one before. The last generation has the
 //! *newest* versions: the *current* versions, which the store still has, and the *lost* versions. A version is lost if
@@ -64,7 +64,7 @@ pub(super) fn draw(frame: &VersionsFrame, marks: &ValueMarks, size: Size) -> Sce
     }
     scene.begin_group("notes".to_owned(), Point::default(), false);
     cards.draw_hidden_counts(&mut scene);
-    // `compares_clocks` is off while a lesson asks a question.
+    // The comparison is hidden while a lesson asks a question.
     if frame.compares_clocks {
         for pair in frame.newest().windows(2) {
             cards.draw_comparison(&mut scene, pair[0], pair[1]);
@@ -274,16 +274,16 @@ impl<'frame> Cards<'frame> {
             let paint = if is_highlighted { Paint::Ink } else { Paint::Shade };
             scene.rect(paint, Rect::new(centre, ENTRY_WIDTH - 6.0, 54.0), 8.0);
             scene.text(Text::note(centre.moved(0.0, -14.0), actor).inverse_if(is_highlighted));
-            let count = version.clock_entries[*entry].to_string();
-            // Use the largest text style in which the count fits.
+            let counter = version.clock_entries[*entry].to_string();
+            // Use the largest text style in which the counter fits.
             let styles = [TextStyle::Big, TextStyle::Word];
             let fitting_style =
-                styles.into_iter().find(|style| style.width(&count) < ENTRY_WIDTH - 6.0);
+                styles.into_iter().find(|style| style.width(&counter) < ENTRY_WIDTH - 6.0);
             let style = fitting_style.unwrap_or(TextStyle::StrongNote);
-            let fitted = style.fit(&count, ENTRY_WIDTH - 2.0);
+            let fitted = style.fit(&counter, ENTRY_WIDTH - 2.0);
             scene
                 .text(Text::new(style, centre.moved(0.0, 10.0), fitted).inverse_if(is_highlighted));
-            descriptions.push(format!("{actor} {count}"));
+            descriptions.push(format!("{actor} {counter}"));
         }
         text!("vector clock {entries}", entries = descriptions.join(", "))
     }
@@ -302,9 +302,9 @@ impl<'frame> Cards<'frame> {
     /// Draws labels for the versions that did not fit into the picture: "+2 more" for newest versions, and "3 earlier"
     /// for their ancestors.
     fn draw_hidden_counts(&self, scene: &mut Scene) {
-        let VersionsFrame { lineage, hidden_newest_count: hidden_newest, .. } = self.frame;
-        if let Some((_, last)) = self.positions.last().filter(|_| *hidden_newest > 0) {
-            let more = text!("+{more} more", more = hidden_newest);
+        let VersionsFrame { lineage, hidden_newest_count, .. } = self.frame;
+        if let Some((_, last)) = self.positions.last().filter(|_| *hidden_newest_count > 0) {
+            let more = text!("+{more} more", more = hidden_newest_count);
             let below = last.moved(self.width() / 2.0, CARD_HEIGHT / 2.0 + 15.0);
             scene.describe(&format!("{more}."));
             scene.text(Text::word(below, more).aligned(Align::End));
@@ -314,7 +314,7 @@ impl<'frame> Cards<'frame> {
         let known_count =
             lineage.versions.iter().filter(|version| version.context.is_some()).count();
         let earlier_count = (known_count + lineage.omitted_count)
-            .saturating_sub(self.positions.len() + hidden_newest);
+            .saturating_sub(self.positions.len() + hidden_newest_count);
         if earlier_count > 0 {
             // If `complete_since` is set, the lineage does not reach back to the start of the run, so the count is a
             // lower bound.

@@ -6,7 +6,7 @@
 //! that the views show it.
 //!
 //! A *measurement* runs at full speed, without animation, to collect statistics. A *challenge* is the graded exercise
-//! of a lesson, and it has a time limit.
+//! of a lesson, and it has a time limit in virtual time. A *deadline* limits the real time that a frame may compute.
 
 use ringside_lab::pace::next_change_before_rest;
 use ringside_lab::pace::{
@@ -29,8 +29,8 @@ use crate::state::view_params::Position;
 /// The factor by which a frame's budget of real time grows in a seek, a replay or a measurement, which animate nothing.
 const UNANIMATED_BUDGET_FACTOR: f64 = 3.0;
 
-/// The number of journal entries between two deadline checks.
-const SLICE_ENTRIES: u64 = 200;
+/// The number of journal entries in a slice: the work between two deadline checks.
+const ENTRIES_PER_SLICE: u64 = 200;
 
 /// The number of reads after which a measurement ends.
 const MEASURED_READS: u64 = 1_000;
@@ -50,7 +50,7 @@ const HYSTERESIS_FACTOR: f64 = 1.3;
 pub(super) struct Pacing {
     pub(super) fixed: FixedSpeed,
     pub(super) automatic: AutomaticPace,
-    /// Chooses the operations to follow, and the stretches, in a run that changes without the user.
+    /// Chooses the operations to follow, and the stretches, in a run with its own activity, such as a workload.
     follower: Follower,
     /// Chooses the stretches in a run in which only the user acts.
     key_watcher: Watcher,
@@ -58,7 +58,7 @@ pub(super) struct Pacing {
     exchange_watcher: ExchangeWatcher,
     /// Whether the automatic pace is fast-forwarding, so that no message can be seen.
     is_fast_forwarding: bool,
-    /// Whether time stops as soon as the user's last action has had all its effects on the selected key.
+    /// Whether playback pauses once the selected key is at rest: the user's last action has had all its effects on it.
     pub(super) stops_at_rest: bool,
     /// The unfinished search for the next operation to follow. The search runs ahead on a copy of the run.
     unfinished_search: Option<Box<Preview>>,
@@ -129,8 +129,8 @@ impl Session {
         let tempo_scaled_ms = elapsed_ms * self.speed.tempo.factor();
         self.pacing.is_fast_forwarding = false;
         if let Some(pacer) = pacer {
-            let has_tempo = pacer == Pacer::Script || self.speed.is_automatic;
-            self.play_cues(pacer, if has_tempo { tempo_scaled_ms } else { elapsed_ms }, deadline);
+            let uses_tempo = pacer == Pacer::Script || self.speed.is_automatic;
+            self.play_cues(pacer, if uses_tempo { tempo_scaled_ms } else { elapsed_ms }, deadline);
         } else if let Some(speed) = self.speed.fixed_speed() {
             let start = self.run.timeline.now();
             let due_us = self.pacing.fixed.due_us(now_ms, speed.ratio());
@@ -160,7 +160,7 @@ impl Session {
             Some(end) => until.min(end).max(self.run.timeline.now()),
             None => until,
         };
-        deadline.repeat_until(&mut || self.run.timeline.advance(until, SLICE_ENTRIES))
+        deadline.repeat_until(&mut || self.run.timeline.advance(until, ENTRIES_PER_SLICE))
     }
 
     /// Plays a stretch for at most `remaining_ms` of real time, and subtracts the time used from `remaining_ms`.
@@ -303,9 +303,10 @@ impl Session {
     /// selected operation has ended and has been shown for `MIN_SELECTED_MS`.
     fn follow_latest(&mut self, now_ms: f64) {
         let now = self.run.timeline.now();
-        // Ignore a selection that lies in the future because the user has rewound.
+        // Ignore `selected_at` if the user has rewound to before that time.
         let selected_at = self.pacing.selected_at.filter(|(at, _)| *at <= now);
-        let is_too_soon = selected_at.is_some_and(|(_, at_ms)| now_ms - at_ms < MIN_SELECTED_MS);
+        let is_too_soon =
+            selected_at.is_some_and(|(_, real_ms)| now_ms - real_ms < MIN_SELECTED_MS);
         let is_under_way =
             self.shown_operation().is_some_and(|request| self.lab().is_under_way(request));
         if !self.selection_follows_run() || is_too_soon || is_under_way {
@@ -332,7 +333,7 @@ impl Session {
             unreachable!("this is called only during a replay");
         };
         let timeline = &mut self.run.timeline;
-        if deadline.repeat_until(&mut || timeline.advance(replay.until, SLICE_ENTRIES)) {
+        if deadline.repeat_until(&mut || timeline.advance(replay.until, ENTRIES_PER_SLICE)) {
             if let Some(Position { at, entry_count }) = replay.position {
                 timeline.restore(at, entry_count);
             }
@@ -343,8 +344,8 @@ impl Session {
         self.checklist.exclude_tasks(self.run.timeline.lab().tasks_done());
     }
 
-    /// Begins a measurement at the furthest moment of the run. If no workload with reads is running, this starts one,
-    /// except during a challenge.
+    /// Seeks to the furthest moment that the run has reached, and begins a measurement. If no workload with reads is
+    /// running, this starts one, except during a challenge.
     pub(crate) fn start_measurement(&mut self) {
         self.pause_for_user();
         self.run.timeline.seek(self.run.timeline.furthest());
@@ -389,7 +390,7 @@ impl Session {
             // Each read adds at least one journal entry, so this never runs past the last read.
             timeline.advance(
                 timeline.now() + Duration::from_secs(1),
-                remaining_reads.min(SLICE_ENTRIES),
+                remaining_reads.min(ENTRIES_PER_SLICE),
             );
             false
         });

@@ -63,7 +63,7 @@ impl Session {
 
     /// Sends the request in the form. `through` overrides the form's coordinator.
     pub(super) fn send_request(&mut self, verb: Verb, through: Option<NodeId>) {
-        // `command` returns `None` if the form has no key. Such a request is refused, so it must not advance the run.
+        // A form without a key yields no command. Such a request is refused, so it must not advance the run.
         if self.request_form().command(verb).is_some() {
             self.process_due_events();
         }

@@ -163,7 +163,8 @@ impl Session {
         session
     }
 
-    /// Handles a message that belongs to no feature. Returns any other message, with the part whose feature takes it.
+    /// Handles a message and returns `None`, unless the message is for a feature. In that case, returns the message
+    /// unhandled, with the part that contains the feature.
     pub(crate) fn handle(&mut self, message: Message) -> Option<(Part, Message)> {
         match message {
             Message::Request(verb) => self.send_request(verb, None),

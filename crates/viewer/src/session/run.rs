@@ -27,7 +27,7 @@ pub enum Change {
     Run,
     /// Another branch of the same run is shown.
     Branch,
-    /// A command in the past has replaced the run's future.
+    /// The user has rewound and acted, which replaced everything after that moment.
     Future,
     /// A seek has ended.
     Seek,
@@ -103,16 +103,16 @@ impl Session {
             Playback::Replaying(replay) => Some(Replay { then_play: false, ..replay }),
             _ => None,
         };
-        // `earlier_choices` says which of the user's choices to restore, if a story had overridden them.
-        let earlier_choices = self.guide.leave_run(run.scenario == self.run.scenario);
-        if earlier_choices.restores_view {
+        // A story can override the user's view and speed. Restore them.
+        let choices_before_story = self.guide.leave_run(run.scenario == self.run.scenario);
+        if choices_before_story.restores_view {
             self.set_view(self.layout.chosen_view);
         }
-        self.speed = earlier_choices.speed.unwrap_or(self.speed);
+        self.speed = choices_before_story.speed.unwrap_or(self.speed);
         self.dragged_partition_line = None;
         self.set_playback(Playback::Paused);
         let previous = std::mem::replace(&mut self.run, run);
-        // `display` makes all later formatting of node IDs use this scenario's node names.
+        // From now on, node IDs are displayed with this scenario's node names.
         self.run.scenario.names.display();
         if let Some(replay) = replay {
             self.set_playback(Playback::Replaying(replay));
@@ -120,16 +120,16 @@ impl Session {
         }
         self.pacing = Pacing::default();
         self.record_change(Change::Run);
-        self.reset_choices(&previous);
+        self.adapt_choices_to_new_run(&previous);
         (previous, unfinished_replay)
     }
 
     /// Adapts the user's choices, such as the selection and the request form, to the run that has just replaced
     /// `previous`.
-    fn reset_choices(&mut self, previous: &Run) {
+    fn adapt_choices_to_new_run(&mut self, previous: &Run) {
         let node_count = self.lab().cluster().nodes().count();
         self.selection.reset(node_count);
-        // `through` is the coordinator that the user has chosen.
+        // Forget the chosen coordinator (`through`) if the new run has no such node.
         self.form.through.take_if(|node| node.index() >= node_count);
         self.compare_with.take_if(|comparison| !comparison.exists_in_every_run());
         // The user has a checklist of things to try. Do not credit the user with tasks that the new run already

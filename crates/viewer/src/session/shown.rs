@@ -44,12 +44,12 @@ impl Session {
         self.last_shown.operation
     }
 
-    /// Returns the marks of the selected key's values.
+    /// Returns the value marks for the selected key.
     pub(crate) fn value_marks(&self) -> Rc<ValueMarks> {
         self.last_shown.value_marks.clone()
     }
 
-    /// Gives each of `values` a shape that no other value has, among them or on the ring.
+    /// Assigns value marks to `values`, so that their shapes differ from each other and from the values on the ring.
     pub(crate) fn mark_values(&mut self, frame: &Frame, ring: &RingFrame, values: &[&str]) {
         let Some(key) = &frame.key else { return };
         if !self.last_shown.value_marks.has_all(&key.key, values) {
@@ -63,7 +63,7 @@ impl Session {
     ///
     /// - records the finished tasks in the checklist of things to try;
     /// - reports a scheduled command that was refused;
-    /// - closes the menu of a message that has moved on;
+    /// - closes a message's menu if the menu is out of date;
     /// - updates whether messages are too fast to draw.
     pub(crate) fn observe_run(&mut self) {
         let lab = self.run.timeline.lab();
@@ -83,7 +83,7 @@ impl Session {
         self.update_is_too_fast();
     }
 
-    /// Returns the frame of the selected key and operation, and the data of the Ring view. Records both as shown.
+    /// Builds the frame of the selected key and operation, and the data of the Ring view. Records both as shown.
     pub(crate) fn show_frames(&mut self) -> (Frame, RingFrame) {
         self.offered_by_view = None;
         let frame = self.selected_frame();
@@ -155,7 +155,6 @@ impl Session {
         });
         TimelinePosition {
             alert_columns: alert_columns.collect(),
-            // The number of columns that lie before the current moment.
             past_column_count: columns
                 .partition_point(|column| column.entry < timeline.lab().entries_written()),
             columns: Rc::new(columns.to_vec()),
@@ -166,7 +165,7 @@ impl Session {
         }
     }
 
-    /// Lists the messages to draw on the ring. While time runs too fast to follow them, only held messages are listed.
+    /// Lists the messages to draw on the ring. If they move too fast to watch, lists only those held in place.
     pub(crate) fn messages_to_draw(&self) -> Vec<ShownMessage> {
         let mut messages =
             shown_messages(self.lab(), self.selection.shown_key(), self.last_shown.operation);

@@ -125,8 +125,8 @@ impl Session {
         self.selection.operation = params.operation.or(self.selection.operation);
         self.compare_with = params.twin.map(CompareWith::Setting).or(self.compare_with);
         if let Some(speed) = params.speed {
-            // Switch to the URL's speed, but keep the user's value for the mode (fixed or automatic) that the URL does
-            // not use.
+            // The user has one speed for each mode, fixed and automatic. Switch to the URL's mode and speed, but keep
+            // the user's speed for the other mode.
             self.speed = self.speed.adopt(speed);
         }
         if self.guide.lesson() != params.lesson.as_ref() {

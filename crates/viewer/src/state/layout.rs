@@ -22,7 +22,7 @@ pub struct Layout {
     pub(crate) chosen_view: ViewKind,
     /// The open panel, if any.
     pub panel: Option<SidePanel>,
-    /// What to return to when the card "Why?" closes, or `None` while the card is closed.
+    /// What to return to when the panel "Why?" closes, or `None` while that panel is closed.
     pub(crate) before_why: Option<BeforeWhy>,
     /// The open dialog, if any.
     pub dialog: Option<Dialog>,
@@ -74,11 +74,11 @@ impl Layout {
     }
 }
 
-/// What the user was looking at when she clicked "Why?".
+/// What the user was looking at before clicking "Why?".
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct BeforeWhy {
     pub(crate) view: ViewKind,
-    /// Whether the selection followed the run's latest operations.
+    /// Whether the app was selecting the run's latest operations automatically.
     pub(crate) was_following: bool,
 }
 

@@ -1,8 +1,8 @@
 //! The speed of virtual time. It is either a fixed ratio to real time, or the *automatic pace*, which shows interesting
 //! messages in slow motion and skips the time between them.
 
-/// A fixed speed, as an index into `SPEEDS`. The speeds range from a thousandth of real
-/// time to a thousand times real time.
+/// A fixed speed, as an index into `SPEEDS`. The speeds range from a thousandth of real time to a thousand times real
+/// time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Speed(u8);
 
@@ -219,8 +219,8 @@ impl SpeedChoice {
         if suffix.is_empty() {
             return Some(default_choice);
         }
-        let factor = suffix.strip_prefix(TEMPO_SEPARATOR)?;
-        let index = TEMPO_FACTORS.iter().position(|(_, encoded, _)| *encoded == factor)?;
+        let factor_text = suffix.strip_prefix(TEMPO_SEPARATOR)?;
+        let index = TEMPO_FACTORS.iter().position(|(_, encoded, _)| *encoded == factor_text)?;
         Some(Self { tempo: Tempo(index as u8), ..default_choice })
     }
 

@@ -34,7 +34,7 @@ pub(crate) enum AdvisorRequest {
     Advise(Box<AdviceJob>),
 }
 
-/// A file to read, with the options that the user has set for reading it.
+/// A file to read, with the user's settings for reading it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FileJob {
     /// The name of the file.
@@ -84,16 +84,16 @@ pub struct FileContent {
     pub notes: Vec<Note>,
     /// The tags of the series that were read.
     pub tags: Vec<String>,
-    /// Whether the times are measured round trips, or parts of round trips. If so, the models depend on how the times
-    /// were measured (`FileJob::setup`).
+    /// Whether the file has measured times instead of ready-made one-way delays. If so, the models depend on how the
+    /// times were measured (`FileJob::setup`).
     pub has_round_trips: bool,
     /// The latency models, or the error that says which information is still missing.
     pub models: Result<Models, LatencyFileError>,
 }
 
 impl FileContent {
-    /// Returns empty content for a file that cannot be read until the user sets an option, such as the unit. `question`
-    /// is the error that asks for that option.
+    /// Returns empty content for a file that cannot be read until the user provides a setting, such as the unit.
+    /// `question` is the error that asks for that setting.
     pub fn with_question(question: LatencyFileError) -> Self {
         let tags = if question.setting == Some(Setting::Tag) {
             question.choices.clone()
@@ -109,8 +109,7 @@ impl FileContent {
         }
     }
 
-    /// Whether the error in `models`, or any note, asks the user to check or provide `setting`. A `Setting` identifies
-    /// one of the options for reading a file, such as the unit or the tag.
+    /// Whether the error in `models`, or any note, asks the user to check or provide `setting`.
     pub fn asks_about(&self, setting: Setting) -> bool {
         let error_setting = self.models.as_ref().err().map(|error| error.setting);
         self.notes
@@ -136,9 +135,9 @@ impl FileJob {
                 summary: latencies.summary,
                 notes: latencies.notes,
             }),
-            // The user may be able to fix the error: either the error names an option (`error.setting`), or the user
-            // has set an option that could be wrong. Return the error as a question, so that the app keeps the file
-            // while the user changes options.
+            // The user may be able to fix the error: either the error names a setting, or the user has changed a
+            // setting that could be wrong. Return the error as a question, so that the app keeps the file while the
+            // user changes the settings.
             Err(error) if error.setting.is_some() || options != Options::default() => {
                 Ok(FileContent::with_question(error))
             }

@@ -54,7 +54,7 @@ pub(super) fn LatencySelector(props: &LatencySelectorProps) -> Html {
         let runtime = runtime.clone();
         Callback::from(move |value: String| select_source(&runtime, &value))
     };
-    let on_open = {
+    let on_open_click = {
         let input_ref = input_ref.clone();
         Callback::from(move |_: MouseEvent| {
             // A file input looks different in each browser, so it is hidden and this button clicks it.
@@ -63,7 +63,7 @@ pub(super) fn LatencySelector(props: &LatencySelectorProps) -> Html {
             }
         })
     };
-    let on_file = Callback::from({
+    let on_file_chosen = Callback::from({
         let runtime = runtime.clone();
         move |event: Event| {
             let input =
@@ -80,8 +80,8 @@ pub(super) fn LatencySelector(props: &LatencySelectorProps) -> Html {
         <section class="advisor-latencies" aria-label={text!("Latencies")}>
             <div class="advisor-source">
                 <Select label={text!("Latencies")} {choices} {value} {on_choose} />
-                <button type="button" onclick={on_open}>{ text!("Open a file") }</button>
-                <input ref={input_ref} type="file" hidden={true} aria-label={text!("Latency file")} onchange={on_file} />
+                <button type="button" onclick={on_open_click}>{ text!("Open a file") }</button>
+                <input ref={input_ref} type="file" hidden={true} aria-label={text!("Latency file")} onchange={on_file_chosen} />
                 if state.latencies.is_none() && state.file.is_none() {
                     <p class="advisor-hint">
                         { text!("HdrHistogram, YCSB or cassandra-stress logs, nodetool percentiles, \
@@ -133,8 +133,8 @@ fn file_summary(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> 
     let models = content.models.as_ref().ok();
     // The advisor needs one-way delays, but many files hold round trips. There is one latency model for each way of
     // splitting a round trip into one-way delays.
-    let split_models = models.map_or(&[][..], |models| &models.all[..]);
-    let assumptions = split_models
+    let latency_models = models.map_or(&[][..], |models| &models.all[..]);
+    let assumptions = latency_models
         .iter()
         .map(|model| &model.assumption)
         .filter(|assumption| !assumption.is_empty());
@@ -160,9 +160,9 @@ fn file_summary(runtime: &Runtime, state: &AdvisorState, file: &LatencyFile) -> 
                     { for notes().filter(|note| !note.is_warning).map(note_item) }
                     { for assumptions.map(|assumption| html! { <li>{ assumption }</li> }) }
                 </ul>
-                if split_models.len() > 1 {
+                if latency_models.len() > 1 {
                     <p>{ text!("The one-way delays were not measured. The last {ways} assumptions are ways to estimate them, and each figure is the range of their results.",
-                        ways = split_models.len()) }</p>
+                        ways = latency_models.len()) }</p>
                 }
             </details>
         </div>

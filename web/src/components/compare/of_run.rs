@@ -129,7 +129,7 @@ fn legend(measured_since: Instant) -> String {
 /// exception, such as a sloppy quorum, currently lets a read miss the write. `Absent` means that the quorums are too
 /// small to always overlap.
 fn guarantee_cell(strength: Option<Strength>) -> Cell {
-    // The numbers are the sort keys of the cells. A figure of `None` is shown as a dash.
+    // The numbers are the sort keys of the cells. `Cell::figure(None, ..)` is shown as a dash.
     match strength {
         Some(Strength::Kept) => Cell::word(text!("always"), 0),
         Some(Strength::Broken) => Cell::word(text!("not now"), 1),
@@ -169,7 +169,7 @@ fn figures_from_forecast(
     round_trip_ms: f64,
 ) -> Figures<'static> {
     let Some(forecast) = forecast else { return Figures::default() };
-    let p99 = |quantiles: &[Quantile]| {
+    let p99_range_ms = |quantiles: &[Quantile]| {
         let p99_quantile =
             quantiles.iter().find(|quantile| (quantile.quantile - 0.99).abs() < 1e-9);
         p99_quantile.map(|p99| (p99.value_ms + round_trip_ms, p99.value_ms + round_trip_ms))
@@ -180,7 +180,7 @@ fn figures_from_forecast(
         stale_share: stale_share.map(|stale_share| {
             (stale_share, if strength == Some(Strength::Broken) { 1.0 } else { stale_share })
         }),
-        p99_ms: [p99(&forecast.read_ms), p99(&forecast.write_ms)],
+        p99_ms: [p99_range_ms(&forecast.read_ms), p99_range_ms(&forecast.write_ms)],
         measured: None,
     }
 }

@@ -22,8 +22,7 @@ pub(crate) struct KeyFormProps {
     pub(crate) node_count: usize,
     /// The current values of the form's fields.
     pub(crate) form: RequestForm,
-    /// Selecting an operation also selects its key. If that changed the selection, this is the key that was selected
-    /// before, and a button offers to go back to it.
+    /// The key that the user had selected before selecting an operation on another key. A button goes back to it.
     pub(crate) previous_key: Option<String>,
     /// The client that will send the next write, and the versions of the key that this client has read. The write
     /// replaces those versions.
@@ -59,7 +58,7 @@ pub(crate) fn KeyForm(props: &KeyFormProps) -> Html {
         let runtime = runtime.clone();
         move || runtime.send(Message::Request(verb))
     };
-    let on_click = |verb: Verb| {
+    let send_on_click = |verb: Verb| {
         let send = request_sender(verb);
         Callback::from(move |_: MouseEvent| send())
     };
@@ -93,7 +92,7 @@ pub(crate) fn KeyForm(props: &KeyFormProps) -> Html {
                     // This hidden button makes Enter work: a browser submits a form with several fields only if the
                     // form has a submit button.
                     <button type="submit" hidden=true />
-                    <button type="button" disabled={is_key_empty} onclick={on_click(Verb::Delete)}>
+                    <button type="button" disabled={is_key_empty} onclick={send_on_click(Verb::Delete)}>
                         { props.form.label(Verb::Delete) }
                     </button>
                 </div>

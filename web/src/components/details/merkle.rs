@@ -29,14 +29,14 @@ pub(super) fn details(runtime: &Runtime, frame: &MerkleFrame) -> Html {
     exchange_options.extend(frame.recent_exchanges.iter().map(|summary| {
         (exchange_label(summary), MerkleMessage::ChooseExchange(Some(summary.id)).into())
     }));
-    let chosen_label = frame
+    let chosen_exchange_label = frame
         .recent_exchanges
         .iter()
         .find(|summary| Some(summary.id) == frame.chosen_exchange)
         .map(exchange_label);
     html! {
         <>
-            { select(runtime, text!("Exchange"), exchange_options, chosen_label.as_deref().unwrap_or(automatic_label)) }
+            { select(runtime, text!("Exchange"), exchange_options, chosen_exchange_label.as_deref().unwrap_or(automatic_label)) }
             { frame.exchange_frame.as_ref().map(|exchange| exchange_details(runtime, exchange)) }
         </>
     }
@@ -44,26 +44,26 @@ pub(super) fn details(runtime: &Runtime, frame: &MerkleFrame) -> Html {
 
 /// Renders the range selector and the tables of one exchange.
 fn exchange_details(runtime: &Runtime, frame: &ExchangeFrame) -> Html {
-    let selected_index = frame.trees.as_ref().map_or(0, |trees| trees.index);
+    let selected_range_index = frame.trees.as_ref().map_or(0, |trees| trees.index);
     let range_label =
         |index: usize| format_range_label(index, &frame.ranges[index], frame.ranges.len());
     let is_listed = |index: &usize| {
         *index < ALWAYS_LISTED_RANGES
-            || *index == selected_index
+            || *index == selected_range_index
             || frame.ranges[*index].differing_key_count > 0
     };
     let range_options = (0..frame.ranges.len())
         .filter(is_listed)
         .map(|index| (range_label(index), MerkleMessage::ChooseRange(index).into()));
-    // `ends` are the two nodes of the exchange.
+    // `frame.ends` holds the two nodes of the exchange.
     let [first_heading, second_heading] = frame.ends.map(|node| text!("{node} held"));
     let key_headings = [text!("Key"), &first_heading, &second_heading, text!("Afterwards")];
     let message_headings =
         [text!("Link" in "the network"), text!("Content"), text!("Bytes"), text!("Arrived")];
     html! {
         <>
-            if selected_index < frame.ranges.len() {
-                { select(runtime, text!("Range"), range_options.collect(), &range_label(selected_index)) }
+            if selected_range_index < frame.ranges.len() {
+                { select(runtime, text!("Range"), range_options.collect(), &range_label(selected_range_index)) }
             }
             if !frame.differing_keys.is_empty() {
                 { text_table(text!("Keys that differ"), &key_headings, frame.differing_keys.iter().map(key_row).collect()) }

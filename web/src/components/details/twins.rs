@@ -101,7 +101,7 @@ fn comparison_selects(runtime: &Runtime, twins: &TwinsFrame, position: &Timeline
     let mut comparison_options: Vec<_> = settings
         .map(|setting| option(setting.display_name().to_owned(), CompareWith::Setting(*setting)))
         .collect();
-    // Each branch of the timeline is a run, and `short` returns its name, such as "Run 2".
+    // Each branch of the timeline is a run.
     let branches =
         position.runs.iter().enumerate().filter(|(index, _)| *index != position.shown_run);
     comparison_options
@@ -183,7 +183,7 @@ fn describe_comparison(twins: &TwinsFrame) -> String {
              faults and commands, except commands on single messages.{lack}",
             knob = setting.display_name(),
             value = setting.display_value(),
-            lack = describe_missing_prerequisite(twins, setting)
+            lack = describe_unmet_dependency(twins, setting)
         ),
         Some(CompareWith::Run(_) | CompareWith::Advised(_)) => {
             text!("Both runs are shown at the same time. Your commands apply only to this run.")
@@ -195,14 +195,13 @@ fn describe_comparison(twins: &TwinsFrame) -> String {
 
 /// Some settings have no effect on their own: a sloppy quorum, for example, needs gossip. Returns a sentence, with a
 /// leading space, that says what the twin lacks for `setting` to work, or an empty string if it lacks nothing.
-fn describe_missing_prerequisite(twins: &TwinsFrame, setting: TwinSetting) -> String {
+fn describe_unmet_dependency(twins: &TwinsFrame, setting: TwinSetting) -> String {
     let dependent_setting = match setting {
         TwinSetting::Sloppy(true) => DependentSetting::Sloppy,
         TwinSetting::Register(true) => DependentSetting::Register,
         _ => return String::new(),
     };
     let Some([_, twin]) = &twins.runs else { return String::new() };
-    // `centres_guarantee` says how reads and writes overlap across data centres, if there are any.
     let mut unmet =
         unmet_dependencies(&twin.frame.settings, twin.frame.quorum, twin.frame.centres_guarantee)
             .into_iter();
@@ -236,13 +235,13 @@ fn describe_unpaired([shown_run, twin_run]: [UnpairedCounts; 2], twin_name: &str
             other = twin_name
         ),
     );
-    let one_run_only = shown_run.never_requested + twin_run.never_requested;
+    let one_run_only_count = shown_run.never_requested + twin_run.never_requested;
     let text = count!(
-        one_run_only,
+        one_run_only_count,
         "# operation requested in one run only",
         "# operations requested in one run only"
     );
-    add_if_nonzero(one_run_only, text);
+    add_if_nonzero(one_run_only_count, text);
     if parts.is_empty() {
         return String::new();
     }

@@ -71,7 +71,7 @@ pub(crate) fn EventLog(props: &EventLogProps) -> Html {
     };
     let unseen_count =
         frozen_lines.as_ref().map_or(0, |frozen_lines| count_unseen(frozen_lines, &props.lines));
-    // The Tab key stops at only one line, the newest that belongs to an operation. The arrow keys reach the others.
+    // The Tab key stops at only one line, the newest line about an operation. The arrow keys reach the others.
     let tab_stop_index = lines.iter().rposition(|line| line.request.is_some());
     let yew_keys = use_yew_keys(&lines);
     let render_row = |(index, line): (usize, &LogLine)| {
@@ -171,10 +171,10 @@ fn move_focus_between_lines(event: &KeyboardEvent) {
     }
     let forward = navigation == ScopedAction::Next;
     let row = target.and_then(|button| button.closest("li").ok().flatten());
-    let next_row = |row: Element| {
+    let adjacent_row = |row: Element| {
         if forward { row.next_element_sibling() } else { row.previous_element_sibling() }
     };
-    let mut row = row.and_then(next_row);
+    let mut row = row.and_then(adjacent_row);
     while let Some(candidate) = row {
         if let Ok(Some(button)) = candidate.query_selector("button") {
             if let Ok(button) = button.dyn_into::<HtmlElement>() {
@@ -183,7 +183,7 @@ fn move_focus_between_lines(event: &KeyboardEvent) {
             }
             return;
         }
-        row = next_row(candidate);
+        row = adjacent_row(candidate);
     }
 }
 

@@ -183,7 +183,7 @@ fn node_group(
 /// `notes` puts the text below the node's name.
 fn held_values(holder: &HolderFrame) -> Html {
     let values = values_of(holder);
-    match outside_text(&values) {
+    match values_note(&values) {
         Some(text) => html! { <g><g key={text} class="held">{ marks(&values, 0.0) }</g></g> },
         None => value_marks(&values, -10.0, MAX_VALUE_LENGTH),
     }
@@ -194,11 +194,11 @@ fn values_of(holder: &HolderFrame) -> Vec<Option<String>> {
     holder.versions.iter().map(|version| version.value.clone()).collect()
 }
 
-/// Returns the text for a holder's values if that text does not fit inside the disc.
-fn outside_text(values: &[Option<String>]) -> Option<String> {
+/// Returns the note that describes a holder's values, or `None` if their text fits inside the disc.
+fn values_note(values: &[Option<String>]) -> Option<String> {
     let is_long = |value: &String| value.chars().count() > MAX_VALUE_LENGTH;
-    let is_outside = values.len() > 1 || values.iter().flatten().any(is_long);
-    is_outside.then(|| describe_values(values, MAX_NOTE_LENGTH))
+    let needs_note = values.len() > 1 || values.iter().flatten().any(is_long);
+    needs_note.then(|| describe_values(values, MAX_NOTE_LENGTH))
 }
 
 /// Lists the notes to show below a node's name.
@@ -213,7 +213,7 @@ fn notes(
         notes.extend(is_coordinator.then(|| text!("forwards it").to_owned()));
         return notes;
     };
-    notes.extend(outside_text(&values_of(holder)));
+    notes.extend(values_note(&values_of(holder)));
     if props.ring.holders.len() <= MAX_ANNOTATED_HOLDERS && !props.ring.is_forecast {
         notes.extend(holder.has_write.then(|| text!("written").to_owned()));
         notes.extend(holder.is_read.then(|| text!("read" in "a copy").to_owned()));

@@ -48,7 +48,7 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
     }));
     // During a partition, the user plays two people, Ann and Ben, who each reach one side. If no straight line
     // separates the sides in the picture, each node is labelled with the person who can reach it.
-    let person_label = |node: &NodeFrame| {
+    let person_who_reaches = |node: &NodeFrame| {
         let side_index = sides.iter().position(|side| side.contains(&node.id))?;
         Person::ANN_AND_BEN
             .get(side_index)
@@ -56,7 +56,7 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
             .filter(|_| !arrangement.has_straight_boundary())
     };
     let node_appearances: Vec<_> =
-        frame.nodes.iter().map(|node| appearance(model, node, person_label(node))).collect();
+        frame.nodes.iter().map(|node| appearance(model, node, person_who_reaches(node))).collect();
     let partition_text = describe_partition(sides);
     // The links to draw individually. Cut links are left out during a partition, because the gaps in the ring already
     // show the partition.
@@ -77,8 +77,8 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
     let is_read_only =
         matches!(model.embedding, Some(Embedding::ReadOnly | Embedding::SecondWindow));
     let clickable_answer = snapshot.ring.answer.as_ref().filter(|_| model.embedding.is_none());
-    // A *seat* is the circle in which a client is drawn. A button over the seat explains the answer shown in it.
-    let explain_button = clickable_answer
+    // A *seat* is the circle in which a client is drawn. A button over the seat explains the client's answer.
+    let explain_target = clickable_answer
         .map(|answer| (answer.request, arrangement.seats[seat_of(&arrangement, answer)]));
     let answer_note_position =
         snapshot.ring.answer.as_ref().and_then(|answer| note_position(&arrangement, answer));
@@ -95,7 +95,7 @@ pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
                 <RingDrawing arrangement={arrangement.clone()} ring={snapshot.ring.clone()} nodes={node_appearances} {partition_text} {blocked_links} {link_labels}
                     {key_name} person={model.form.person} />
                 <div>{ for frame.nodes.iter().filter_map(|node| node_button(runtime, model, &arrangement, node, is_read_only)) }</div>
-                if let Some((request, seat)) = explain_button {
+                if let Some((request, seat)) = explain_target {
                     <button type="button" class="over handle" style={overlay_style(seat.centre, seat.radius)}
                         aria-label={text!("Explain the answer")} title={text!("Why?")}
                         onclick={runtime.send_callback(Message::Explain(request))} />
@@ -140,9 +140,9 @@ fn describe_partition(sides: &[Vec<NodeId>]) -> Option<String> {
 /// Returns labels for the cut and clogged links. Cut links are left out during a partition, because the ring
 /// already shows the partition.
 fn link_labels(frame: &Frame, members: &[NodeId], is_partitioned: bool) -> Vec<String> {
-    let cuts = Cuts::new(members, &frame.cuts).describe().filter(|_| !is_partitioned);
+    let cuts_text = Cuts::new(members, &frame.cuts).describe().filter(|_| !is_partitioned);
     let clog_label = (!frame.clogs.is_empty()).then(|| describe_clogs(&frame.clogs));
-    cuts.map(|cuts| text!("cut: {cuts}")).into_iter().chain(clog_label).collect()
+    cuts_text.map(|cuts| text!("cut: {cuts}")).into_iter().chain(clog_label).collect()
 }
 
 /// Names the clogged links, or counts them if they are many.

@@ -117,7 +117,7 @@ impl ExplainerState {
         }
     }
 
-    /// Returns the name, the meaning and the current notes for an element's term, or `None` if the element has no term.
+    /// Returns the name, the meaning and the notes for an element's term, or `None` if the element has no term.
     fn tip_texts(&self, term_element: &Element) -> Option<[String; 3]> {
         let term = Term::find(&term_element.get_attribute(TERM_ATTRIBUTE)?)?;
         let snapshot = self.snapshot.borrow().clone()?;
@@ -233,7 +233,8 @@ impl ExplainerState {
             {
                 return;
             }
-            // If the control itself has the term, the tap both activates the control and explains the term.
+            // The term lies inside the control, so the tap must not activate the control. If the control itself has the
+            // term, the tap both activates the control and explains the term.
             if term_element != control {
                 event.prevent_default();
                 event.stop_propagation();

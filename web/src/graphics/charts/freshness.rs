@@ -18,7 +18,7 @@ const MIN_RELIABLE_READS: u64 = 30;
 /// The staleness curve, predicted and measured.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Freshness<'a> {
-    /// The PBS forecast, or `None` if it is not ready yet or cannot be made.
+    /// The prediction of the PBS (probabilistically bounded staleness) model, or `None` if there is none.
     pub(crate) forecast: Option<&'a Forecast>,
     /// The points that were measured in the run. Each point covers the reads in one range of times after a write.
     pub(crate) measured: &'a [CurvePoint],

@@ -144,15 +144,15 @@ pub(crate) static CHARTS: [TimeChart; 7] = [
             let queue = &data.measured.hint_queue;
             let held = queue.held;
             let bytes = queue.bytes;
-            let peak = queue.most;
+            let peak_held = queue.most;
             match queue.oldest_ms.map(format::measured_duration_ms) {
                 Some(oldest) => {
                     text!(
                         "{held} held now, {bytes} bytes, the oldest for {oldest}; {most} at most.",
-                        most = peak
+                        most = peak_held
                     )
                 }
-                None => text!("{held} held now, {bytes} bytes; {most} at most.", most = peak),
+                None => text!("{held} held now, {bytes} bytes; {most} at most.", most = peak_held),
             }
         },
     },
@@ -211,7 +211,6 @@ fn staleness_age(data: &ChartData<'_>) -> Plot {
         line(data, text!("max"), Stroke::TableOnly, |window| window.age_ms.max),
     ];
     let to_thresholds = |status: &TargetStatus| {
-        // `status.objective` is the definition of the SLO.
         let value = status.objective.target;
         let name = text!("p95 at most {target}", target = format::configured_duration_ms(value));
         vec![Threshold { name, value }]
@@ -231,7 +230,7 @@ fn staleness_age(data: &ChartData<'_>) -> Plot {
     )
 }
 
-/// Plots how long acknowledged writes took to reach all their replicas, and how long the oldest unfinished write has
+/// Plots how long acknowledged writes took to reach all their replicas, and how long the oldest pending write has
 /// been waiting. A window's `convergence_ms` holds p50, p99 and p99.9, in this order.
 fn convergence(data: &ChartData<'_>) -> Plot {
     let lines = vec![

@@ -214,13 +214,13 @@ impl PlotPainter<'_> {
             chart.draw_series([PathElement::new(ends, muted_style)])?;
         }
         if point.value >= self.plot.y_axis.from {
-            let (size, style) = if point.is_faint {
+            let (radius, style) = if point.is_faint {
                 (3.0, muted_style)
             } else {
                 (4.0, self.palette.data_colour.filled())
             };
             let position = self.chart_position(point.at, point.value);
-            chart.draw_series([Circle::new(position, self.device_pixels(size), style)])?;
+            chart.draw_series([Circle::new(position, self.device_pixels(radius), style)])?;
         }
         Ok(())
     }
@@ -255,14 +255,14 @@ impl PlotPainter<'_> {
             let (x, y) = canvas_position(chart, (x_min, plot.y_axis.scale.transform(tick.value)));
             text_writer.write(&tick.text, x - gap, y, Anchor::Right);
         }
-        let mut previous_end = f64::NEG_INFINITY;
+        let mut previous_right_edge = f64::NEG_INFINITY;
         for tick in &plot.x_axis.ticks {
             let (x, y) = canvas_position(chart, (plot.x_axis.scale.transform(tick.value), y_min));
             let half_width = text_writer.width(&tick.text) / 2.0;
             // Skip a label that would overlap the previous one.
-            if x - half_width > previous_end + gap {
+            if x - half_width > previous_right_edge + gap {
                 text_writer.write(&tick.text, x, y + text_writer.height() * 0.8, Anchor::Middle);
-                previous_end = x + half_width;
+                previous_right_edge = x + half_width;
             }
         }
         let (right, bottom) = canvas_position(chart, (plot.x_axis.transformed_ends().1, y_min));
@@ -283,7 +283,7 @@ impl PlotPainter<'_> {
         let x_min = plot.x_axis.transformed_ends().0;
         let y_max = plot.y_axis.transformed_ends().1;
         let mut x = 0.0;
-        let mut last_y = f64::NEG_INFINITY;
+        let mut previous_y = f64::NEG_INFINITY;
         for threshold in &plot.thresholds {
             let is_in_range = threshold.value <= plot.y_axis.to;
             let chart_y =
@@ -295,14 +295,14 @@ impl PlotPainter<'_> {
                 (format!("\u{2191} {}", threshold.name), y + self.text_writer.height() * 0.6)
             };
             // If two thresholds are close together, their names go side by side.
-            x = if (y - last_y).abs() < self.text_writer.height() {
+            x = if (y - previous_y).abs() < self.text_writer.height() {
                 x + gap * 3.0
             } else {
                 left + gap
             };
             self.text_writer.write(&text, x, y, Anchor::Left);
             x += self.text_writer.width(&text);
-            last_y = y;
+            previous_y = y;
         }
         let mut line_ends: Vec<(f64, f64, &Line)> = self
             .visible_lines()

@@ -67,13 +67,13 @@ pub(crate) async fn svg_to_png(svg: &str) -> Option<Blob> {
             height * PNG_SCALE,
         )
         .ok()?;
-    let blob_future = Promise::new(&mut |resolve: Function, reject: Function| {
+    let blob_promise = Promise::new(&mut |resolve: Function, reject: Function| {
         if let Err(error) = canvas.to_blob(&resolve) {
             // `reject` does not throw.
             _ = reject.call1(&JsValue::NULL, &error);
         }
     });
-    JsFuture::from(blob_future).await.ok()?.dyn_into().ok()
+    JsFuture::from(blob_promise).await.ok()?.dyn_into().ok()
 }
 
 /// Builds SVG markup from DOM elements.
@@ -202,7 +202,7 @@ impl SvgBuilder {
             wrap_lines(&collapsed_text, line_count)
         };
         for (index, line) in lines.into_iter().enumerate() {
-            let middle = y + line_height * (index as f64 + 0.5);
+            let middle_y = y + line_height * (index as f64 + 0.5);
             // Stretch a single line to its width on the screen, in case the picture is later shown with another font.
             let length_attributes = if line_count == 1 {
                 format!(" textLength=\"{width:.2}\" lengthAdjust=\"spacingAndGlyphs\"")
@@ -211,7 +211,7 @@ impl SvgBuilder {
             };
             _ = writeln!(
                 self.markup,
-                "<text x=\"{x:.2}\" y=\"{middle:.2}\" dominant-baseline=\"central\"{length_attributes} \
+                "<text x=\"{x:.2}\" y=\"{middle_y:.2}\" dominant-baseline=\"central\"{length_attributes} \
                  xml:space=\"preserve\" font-family=\"{}\" font-size=\"{font_size}\" font-weight=\"{}\" fill=\"{}\">{}</text>",
                 escaped(&property(style, "font-family")),
                 escaped(&property(style, "font-weight")),
@@ -278,11 +278,11 @@ fn wrap_lines(text: &str, count: usize) -> Vec<String> {
     for word in text.split(' ') {
         let is_last_line = lines.len() >= count;
         let Some(line) = lines.last_mut() else { break };
-        let length = line.chars().count() + 1 + word.chars().count();
+        let length_with_word = line.chars().count() + 1 + word.chars().count();
         if line.is_empty() {
             line.push_str(word);
         // Append the word if at least half of it fits within `target_length`. The last line takes all remaining words.
-        } else if is_last_line || length <= target_length + word.chars().count() / 2 {
+        } else if is_last_line || length_with_word <= target_length + word.chars().count() / 2 {
             line.push(' ');
             line.push_str(word);
         } else {

@@ -93,7 +93,7 @@ impl Observer for Exchanges {
             EntryKind::Lost { message, why } => self.set_fate(message, Fate::Lost(at, *why)),
             EntryKind::Node { node, event } => self.observe_event(at, *node, event),
             EntryKind::Intervention(Intervention::Crash(node) | Intervention::Wipe(node)) => {
-                // `ends[0]` is the node that began the exchange. The exchange cannot continue without that node.
+                // An exchange cannot continue without its initiator, which is `ends[0]`.
                 self.interrupt_exchanges(at, |record| record.header.ends[0] == *node);
             }
             EntryKind::Intervention(Intervention::Settings(settings))

@@ -29,7 +29,7 @@ pub(crate) struct ExchangeRecord {
     pub(crate) differing_keys: Vec<KeyDifference>,
     /// The number of keys that were found to differ, including any that did not fit into `differing_keys`.
     pub(crate) differing_key_count: u32,
-    /// The number of keys that were postponed to a later exchange, because a node had reached its rate limit.
+    /// The number of keys that were deferred to a later exchange, because a node had reached its rate limit.
     pub(crate) deferred_key_count: u32,
     /// The total number of hash pairs that are kept in `hash_comparisons`.
     kept_pair_count: usize,
@@ -101,7 +101,7 @@ pub(crate) struct KeyDifference {
     /// The node that found the difference.
     pub(crate) by: NodeId,
     pub(crate) key: Key,
-    /// Two sets of versions: first those of the node that found the difference, then those of its peer.
+    /// The key's versions at the node that found the difference, and then at its peer.
     pub(crate) versions: [Siblings; 2],
     /// The transfers of this key's versions. Each has the receiving node, the time, and whether that node's versions
     /// changed.

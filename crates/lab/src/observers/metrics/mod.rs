@@ -58,7 +58,7 @@ pub(crate) struct MetricsObserver {
     pub(crate) true_values: TrueValues,
     /// The latest workload. It is remembered after the workload is switched off.
     workload: Option<Workload>,
-    /// The present N: the number of replicas of a key.
+    /// The current N: the number of replicas of a key.
     n: u16,
     /// The store's settings that affect the oracle's findings.
     oracle_rules: OracleRules,
@@ -80,8 +80,8 @@ pub(crate) struct MetricsObserver {
 pub(crate) struct FoundAnomaly {
     /// The time at which it was found.
     pub(crate) at: Instant,
-    /// The operation that has the anomaly. `None` stands for the read that has just ended, because the oracle's finding
-    /// on a read does not name its request.
+    /// The operation that has the anomaly. It is `None` for an anomaly of a read, because the oracle does not report a
+    /// read's request. The anomaly then belongs to the read that has just ended.
     pub(crate) request: Option<RequestId>,
     pub(crate) anomaly: Anomaly,
 }

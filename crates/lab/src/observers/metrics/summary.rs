@@ -49,7 +49,7 @@ impl Summary {
         self.mechanisms.record(observation);
     }
 
-    /// Sets the numbers of entries and messages to the counts that the journal keeps.
+    /// Copies the counts of events and messages from the journal.
     pub(crate) const fn copy_counts(&mut self, journal: &Journal) {
         (self.events, self.messages) = (journal.written(), *journal.messages());
     }
@@ -181,9 +181,9 @@ pub struct SummaryReport {
     pub events: u64,
     /// The messages by kind.
     pub messages: MessageReport,
-    /// The gets.
+    /// The reads.
     pub reads: OperationReport,
-    /// The puts and deletes.
+    /// The writes, including deletes.
     pub writes: OperationReport,
     /// The number of operations that had not ended yet.
     pub in_progress: u64,
@@ -212,6 +212,7 @@ pub struct MessageReport {
     /// The number of messages that arrived.
     pub delivered: SortedMap<&'static str, u64>,
     /// The number of messages that were lost: at random, on a cut link, at a stopped node or by a command.
+    /// It is serialised as `dropped`, to keep the JSON format stable.
     #[serde(rename = "dropped")]
     pub lost: SortedMap<&'static str, u64>,
 }

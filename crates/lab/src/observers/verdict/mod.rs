@@ -24,10 +24,10 @@ use super::{Anomalies, Anomaly, Observer};
 use log::RecordLog;
 use record::{HistoryRecord, RecordKind};
 
-/// The maximum number of operations that are kept for one key.
+/// The maximum number of operations that are recorded for one key.
 const MAX_OPERATIONS_PER_KEY: u32 = 10_000;
-/// The maximum number of operations that are kept for all keys together. The purpose is to limit memory, so an answer
-/// with many siblings or long clocks counts as several operations.
+/// The maximum number of operations that are recorded for all keys together. The purpose is to limit memory, so an
+/// answer with many siblings or long clocks counts as several operations.
 ///
 /// Once it is packed (see [`Histories`]), an operation of the default workload takes about 30 bytes. Packing avoids
 /// repeating the data of earlier operations, so an operation that shares no data with them takes up to 90 bytes.
@@ -40,8 +40,8 @@ const MAX_KEYS: usize = 20_000;
 
 /// The histories of all keys from the beginning of the run on.
 ///
-/// Memory is bounded, so only a prefix of each key's history is kept: once an operation is left out, so are all later
-/// operations on its key. A prefix can be checked on its own, because no later operation can undo a violation. A
+/// Memory is bounded, so only a prefix of each key's history is recorded: once an operation goes unrecorded, so do all
+/// later operations on its key. A prefix can be checked on its own, because no later operation can undo a violation. A
 /// history with gaps can't be checked, because a read may have returned a write from a gap.
 ///
 /// Each operation is stored as several records, such as its request and its outcome. Older records are packed into a
@@ -211,7 +211,7 @@ impl Histories {
         self.has_skipped_keys
     }
 
-    /// Decides whether a new operation on `key` is recorded, and counts the operation as kept or left out. Returns the
+    /// Decides whether a new operation on `key` is recorded, and counts it as recorded or unrecorded. Returns the
     /// key's index, or `None` if a limit excludes the operation.
     fn admit_operation(&mut self, key: &Key, client: ClientId) -> Option<u32> {
         let is_user = client.is_user();

@@ -70,7 +70,7 @@ pub struct Follower {
     spacing: Duration,
     shown_counts: ShownCounts,
     /// Whether [`FollowerCue::Select`] has been returned for the current highlight.
-    is_selected: bool,
+    has_selected_highlight: bool,
     /// The virtual time at which the run began to fast-forward to the highlight, or `None` if it has not begun.
     fast_forward_start: Option<Instant>,
     /// The real time for which the highlight's result has been shown, in milliseconds.
@@ -85,7 +85,7 @@ impl Default for Follower {
             // No spacing at first, so that the very first operation becomes a highlight.
             spacing: Duration::ZERO,
             shown_counts: ShownCounts::default(),
-            is_selected: false,
+            has_selected_highlight: false,
             fast_forward_start: None,
             result_shown_ms: 0.0,
         }
@@ -106,7 +106,8 @@ impl Follower {
 
     /// Takes the result of a finished preview as the next highlight.
     pub fn accept_preview(&mut self, preview: Preview) {
-        (self.is_selected, self.fast_forward_start, self.result_shown_ms) = (false, None, 0.0);
+        (self.has_selected_highlight, self.fast_forward_start, self.result_shown_ms) =
+            (false, None, 0.0);
         match preview.result() {
             Ok(highlight) => self.highlight = Some(highlight),
             Err(quiet_until) => self.quiet_until = Some(quiet_until),
@@ -143,17 +144,17 @@ impl Follower {
             return FollowerCue::Play(self.fast_forward(now, highlight_start));
         }
         if let (Some(request), Some(key), false) =
-            (highlight.request, &highlight.key, self.is_selected)
+            (highlight.request, &highlight.key, self.has_selected_highlight)
         {
-            self.is_selected = true;
+            self.has_selected_highlight = true;
             return FollowerCue::Select(request, key.clone());
         }
         // A highlight without a key is a background task, which is played at the faster, secondary speed.
-        let is_main_operation =
+        let is_followed_operation =
             selection_mode == SelectionMode::ByFollower && highlight.key.is_some();
         if let Some(request) = highlight.request.filter(|request| lab.is_under_way(*request)) {
             self.result_shown_ms = 0.0;
-            let attention = if is_main_operation {
+            let attention = if is_followed_operation {
                 Attention::Operation(request)
             } else {
                 Attention::Secondary(request)

@@ -126,17 +126,17 @@ pub fn pace(lab: &Lab, attention: Attention) -> Stretch {
             let until = lab.now() + Duration::from_ms(100);
             Stretch { until, us_per_ms: REAL_TIME_US_PER_MS, is_skipping: false }
         }
-        Attention::Messages => pace_of_any_messages(lab),
+        Attention::Messages => pace_of_all_traffic(lab),
         Attention::Operation(request) => {
             let real_ms = |message: &InFlight| {
                 let is_client = |endpoint| matches!(endpoint, Endpoint::Client(_));
                 let involves_client = is_client(message.from) || is_client(message.to);
                 if involves_client { FOLLOWED_CLIENT_FLIGHT_MS } else { FOLLOWED_NODE_FLIGHT_MS }
             };
-            pace_of_request(lab, request, real_ms).unwrap_or_else(|| pace_of_any_messages(lab))
+            pace_of_request(lab, request, real_ms).unwrap_or_else(|| pace_of_all_traffic(lab))
         }
         Attention::Secondary(request) => pace_of_request(lab, request, |_| OTHER_FLIGHT_MS)
-            .unwrap_or_else(|| pace_of_any_messages(lab)),
+            .unwrap_or_else(|| pace_of_all_traffic(lab)),
     }
 }
 
@@ -164,9 +164,9 @@ fn pace_of_request(
     Some(Stretch { until, us_per_ms, is_skipping: false })
 }
 
-/// Returns the pace that shows any messages. Messages of clients' operations take priority over background
-/// messages.
-fn pace_of_any_messages(lab: &Lab) -> Stretch {
+/// Returns the pace that shows whichever messages are in flight. Messages of clients' operations take priority over
+/// background messages.
+fn pace_of_all_traffic(lab: &Lab) -> Stretch {
     let is_moving = |message: &InFlight| message.held.is_none();
     let is_client_operation = |message: &InFlight| !ClientId::of(message.request).is_background();
     let operation_messages =

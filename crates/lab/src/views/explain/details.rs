@@ -1,7 +1,7 @@
 //! The details of an explanation: the events behind an outcome, with their times and the dots of their versions.
 //!
 //! A *vote* is a replica's acknowledgement of a write, or its answer to a read. The *voters* are the nodes whose votes
-//! counted towards the quorum. An [`Arrival`] says what became of a write at one node, even if it never got there.
+//! counted towards the quorum. An [`Arrival`] says whether a write reached a node, and if it did not, why not.
 
 use ringside_language::text;
 use ringside_sim::{Endpoint, Loss, MessageKind};
@@ -84,7 +84,7 @@ impl Explainer<'_> {
             && let Some((failure, _)) = &write.returned
             && let Some(version) = result.iter().find(|version| Some(version.dot) == write.dot)
         {
-            let name = dotted_name(version);
+            let name = version_name(version);
             details.push(text!(
                 "{name} is from a write that failed at {at}.",
                 at = moment(failure.at)
@@ -92,7 +92,7 @@ impl Explainer<'_> {
         }
         if let Some(missed) = analysis.missed_write() {
             details.push(text!("It missed {write}.", write = self.describe_earlier_write(missed)));
-            let name = dotted_name(missed.version);
+            let name = version_name(missed.version);
             let arrivals = analysis.arrivals_at_voters(self.lab, missed.record);
             details
                 .extend(arrivals.iter().map(|&(node, arrival)| why_missing(node, &name, arrival)));
@@ -106,7 +106,7 @@ impl Explainer<'_> {
             details.push(text!(
                 "{who} had read {name} by {at}, before this read began. The answer contains neither that version nor a newer one.",
                 who = capitalised(&client_name(seen_earlier.read.client())),
-                name = dotted_name(seen_earlier.version),
+                name = version_name(seen_earlier.version),
                 at = moment(end.at)
             ));
         }
@@ -119,7 +119,7 @@ impl Explainer<'_> {
         };
         text!(
             "{name}, acknowledged to {client} at {at}, {ago} before this read began",
-            name = dotted_name(write.version),
+            name = version_name(write.version),
             client = client_name(write.record.client()),
             at = moment(end.at),
             ago = measured_duration(self.frame.invoked.since(end.at))
@@ -138,7 +138,7 @@ impl Explainer<'_> {
             let Some(version) = result.iter().find(|version| Some(version.dot) == write.dot) else {
                 unreachable!("the read returned the version of this write");
             };
-            let name = dotted_name(version);
+            let name = version_name(version);
             details.push(text!(
                 "{who} began the write of {name} at {at}, and its clock is {clock}.",
                 who = capitalised(&client_name(write.client())),
@@ -176,7 +176,7 @@ impl Explainer<'_> {
                 asked = self.frame.replicas.len()
             )
         }));
-        let name = dotted_name(version);
+        let name = version_name(version);
         for (node, arrival) in self.arrivals_at_other_replicas() {
             details.push(match arrival {
                 Arrival::Stored(_) => self.why_not_counted(node),
@@ -236,15 +236,15 @@ impl Explainer<'_> {
     }
 }
 
-/// Names a version by its value and its dot, the unique ID of the write, as in `blue (A2)`.
-fn dotted_name(version: &Version) -> String {
+/// Names a version by its value and its dot, as in `blue (A2)`. A dot is the unique ID of a write.
+fn version_name(version: &Version) -> String {
     match &version.value {
         Some(value) => format!("{value} ({})", version.dot),
         None => text!("the delete {dot}", dot = version.dot),
     }
 }
 
-/// Says why `node` did not have the version with the name `what`.
+/// Says why `node` did not have a version. `what` is the version's name, such as `blue (A2)`.
 fn why_missing(node: NodeId, what: &str, arrival: Arrival) -> String {
     match arrival {
         Arrival::Stored(at) => {

@@ -22,7 +22,7 @@ impl Explainer<'_> {
             .unconfirmed_write()
             .map(|(write, why)| sentences::unconfirmed_write(&write_name(write), why));
         let has_siblings = result.len() > 1 && result.is_live();
-        // If a read is not stale and returned siblings, explain those siblings, and not a sibling that it missed.
+        // For a read that returned siblings and is not stale, explain the returned siblings and ignore a missed write.
         let missed = analysis.missed_write().filter(|_| analysis.is_stale() || !has_siblings);
         let mut reasons = Vec::new();
         if let Some(missed) = missed {
@@ -162,11 +162,11 @@ impl Explainer<'_> {
         }
     }
 
-    /// Lists what may still surprise in a read that missed no acknowledged write.
+    /// Lists further reasons for a read that missed no acknowledged write, such as replicas that disagreed.
     fn fresh_read_reasons(&self, result: &Siblings) -> Vec<String> {
         let analysis = &self.analysis;
         let mut reasons = Vec::new();
-        // An empty result without an anomaly needs no reason here: the value was deleted or has expired.
+        // If the result has no value and no anomaly, the value was deleted or has expired, which needs no reason here.
         if (result.is_live() || !analysis.anomalies.is_empty())
             && let Some(seen) = analysis.missed_previously_read_write()
         {

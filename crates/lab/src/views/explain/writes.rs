@@ -25,7 +25,7 @@ impl Explainer<'_> {
         let write = &self.analysis.operation;
         let mut reasons = vec![describe_write_quorum(write, &self.frame)];
         reasons.extend(self.lost_write_reasons());
-        let (missing, slow): (Vec<_>, Vec<_>) =
+        let (unreached, not_awaited): (Vec<_>, Vec<_>) =
             self.arrivals_at_other_replicas().into_iter().partition(|(_, arrival)| {
                 matches!(
                     arrival,
@@ -33,9 +33,9 @@ impl Explainer<'_> {
                         | Arrival::Undelivered(Delivery { state: DeliveryState::Lost(..), .. })
                 )
             });
-        reasons.extend(describe_arrivals(&missing, write));
-        if !slow.is_empty() {
-            let nodes: Vec<NodeId> = slow.iter().map(|(node, _)| *node).collect();
+        reasons.extend(describe_arrivals(&unreached, write));
+        if !not_awaited.is_empty() {
+            let nodes: Vec<NodeId> = not_awaited.iter().map(|(node, _)| *node).collect();
             let nodes = list_nodes(&nodes);
             reasons.push(text!("The coordinator did not wait for {nodes}."));
         }
@@ -223,7 +223,7 @@ pub(super) fn describe_arrivals(
     groups.iter().map(|(cause, nodes)| cause.describe(nodes, &what)).collect()
 }
 
-/// The reason why a node lacked a write, without its times.
+/// The reason why a node lacked a write. Unlike an [`Arrival`], it has no times, so nodes can be grouped by it.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Cause {
     /// The write reached a voter of a read only after the voter had answered, if at all.

@@ -79,7 +79,7 @@ pub struct Frame {
     pub active_random_faults: usize,
     /// The settings of the store.
     pub settings: Settings,
-    /// How evenly the ring is divided: the nodes' mean share divided by the largest share. 1 means equal shares.
+    /// How evenly the nodes share the ring: their mean share divided by the largest share. 1 means equal shares.
     pub balance: f64,
     /// The nodes, in the order of their IDs.
     pub nodes: Vec<NodeFrame>,
@@ -122,9 +122,9 @@ pub struct PlannedCommandFrame {
 pub struct NodeFrame {
     /// The node.
     pub id: NodeId,
-    /// The number of the node's data centre, from zero. This is also its region in the network.
+    /// The index of the node's data centre, from zero. This is also its region in the network.
     pub centre: u16,
-    /// The number of the node's rack within the data centre, or `None` if the node is alone in its rack.
+    /// The index of the node's rack within the data centre, or `None` if the node is alone in its rack.
     pub rack: Option<u16>,
     /// Whether the node is running.
     pub up: bool,
@@ -184,7 +184,7 @@ pub struct ReplicaFrame {
 pub struct VersionFrame {
     /// The dot of the write. For example, `A3` is the third write to the key that A coordinated.
     pub dot: String,
-    /// The writes that this version replaces, as a vector clock such as `{A:2, C:1}`.
+    /// The version's causal past: the writes that it replaces, as a vector clock such as `{A:2, C:1}`.
     pub past: String,
     /// The value, or `None` for a tombstone.
     pub value: Option<String>,

@@ -138,9 +138,9 @@ impl OperationFrame {
     fn observe(&mut self, entry: &Entry) {
         match &entry.kind {
             EntryKind::Node { node, event } => self.observe_event(entry.at, *node, event),
-            EntryKind::Sent { message, .. } => self.record_sent(entry.at, message),
-            EntryKind::Lost { message, why } => self.record_lost(entry.at, message, *why),
-            EntryKind::Returned { outcome, .. } => self.record_outcome(entry.at, outcome),
+            EntryKind::Sent { message, .. } => self.observe_sent(entry.at, message),
+            EntryKind::Lost { message, why } => self.observe_lost(entry.at, message, *why),
+            EntryKind::Returned { outcome, .. } => self.observe_outcome(entry.at, outcome),
             EntryKind::Invoked { .. }
             | EntryKind::Delivered { .. }
             | EntryKind::Queued { .. }
@@ -149,7 +149,7 @@ impl OperationFrame {
     }
 
     /// Records the kind of request that a replica was sent, and the time of its first request.
-    fn record_sent(&mut self, at: Instant, message: &Envelope) {
+    fn observe_sent(&mut self, at: Instant, message: &Envelope) {
         let Endpoint::Node(to) = message.to else { return };
         let Some(replica) = self.replica_mut(to) else { return };
         replica.request_kind = match (message.kind, replica.request_kind) {
@@ -164,7 +164,7 @@ impl OperationFrame {
     }
 
     /// Marks the vote, the hint or the read repair that depended on a lost message.
-    fn record_lost(&mut self, at: Instant, message: &Envelope, why: Loss) {
+    fn observe_lost(&mut self, at: Instant, message: &Envelope, why: Loss) {
         if let Some(replica) = voter(message) {
             self.update_vote(replica, |vote| {
                 if *vote == Vote::Waiting {
@@ -196,7 +196,7 @@ impl OperationFrame {
         self.repairs.iter_mut().rev().find(|repair| repair.replica == replica)
     }
 
-    /// Records an event that concerns a hint or a read repair, and ignores any other event.
+    /// Updates the frame with an event that concerns a hint or a read repair, and ignores any other event.
     fn observe_hint_or_repair(&mut self, at: Instant, node: NodeId, event: &Event) {
         match event {
             Event::Hinting { target, holder, why, .. } => {
@@ -332,7 +332,7 @@ impl OperationFrame {
         self.replicas.iter_mut().find(|replica| replica.node == node)
     }
 
-    fn record_outcome(&mut self, at: Instant, outcome: &Outcome) {
+    fn observe_outcome(&mut self, at: Instant, outcome: &Outcome) {
         let versions = match outcome {
             Outcome::Answered(Response::Found { siblings, .. }) => version_frames(siblings),
             _ => Vec::new(),
@@ -361,19 +361,21 @@ impl OperationFrame {
         {
             return describe_response_at_level(level, response);
         }
-        // The placeholder names are part of the translation keys. `lit` is the number of counted votes, and `stand_ins`
-        // are the fallbacks.
+        // The placeholders `lit` and `stand_ins` cannot be renamed, because they are part of the translation keys.
         match outcome {
             Outcome::Answered(Response::Stored { .. }) => match self.voting_fallbacks().len() {
                 0 => text!(
                     "ok: {lit} of {asked} replicas acknowledged, {needed} needed",
                     lit = counted_vote_count
                 ),
-                fallbacks => text!(
+                fallback_count => text!(
                     "ok: {replicas} and {stand_ins} acknowledged, {needed} needed",
-                    replicas =
-                        count!((counted_vote_count - fallbacks) as u64, "# replica", "# replicas"),
-                    stand_ins = count!(fallbacks as u64, "# fallback", "# fallbacks")
+                    replicas = count!(
+                        (counted_vote_count - fallback_count) as u64,
+                        "# replica",
+                        "# replicas"
+                    ),
+                    stand_ins = count!(fallback_count as u64, "# fallback", "# fallbacks")
                 ),
             },
             Outcome::Answered(Response::Found { siblings, .. }) => {
@@ -400,9 +402,9 @@ impl OperationFrame {
                     }
                 }
             }
-            // `Silence` means that the client got no answer in time. In a scenario that was typed as lines of text, the
-            // coordinator can be a hidden node that belongs to the person who made the request. The app shows that node
-            // as the client, so the text does not mention a separate client that timed out.
+            // `Silence` means that the client got no answer in time. A named client, such as Ann, can have a hidden
+            // node as its coordinator. The app shows that node and the client as one, so this text does not say that
+            // the client timed out.
             Outcome::Silence if self.coordinator.is_some_and(|node| node.person().is_some()) => {
                 text!("no answer: the outcome is unknown").to_owned()
             }

@@ -70,8 +70,8 @@ pub enum Strength {
 /// A reason why a read can miss the last write although R + W > N.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Exception {
-    /// The quorum is sloppy, so fallback nodes answer in place of nodes that are suspected to be down. The value lists
-    /// the nodes that are suspected now.
+    /// The quorum is sloppy, so fallback nodes answer in place of nodes that are suspected to be down. The listed nodes
+    /// are the ones that are suspected now.
     Fallbacks(Vec<NodeId>),
     /// This many keys have an acknowledged write on so few replicas that a read can miss it. Either the write was made
     /// under other settings, or it is kept only as a hint, or a disk that held it was lost.
@@ -170,8 +170,8 @@ impl ReadGuarantee {
     /// Returns `None` if there is nothing to explain.
     pub fn reason(&self) -> Option<String> {
         let moving_reason = || {
-            let is_kept = self.are_ranges_moving && self.strength() == Strength::Kept;
-            is_kept.then(|| {
+            let is_kept_while_moving = self.are_ranges_moving && self.strength() == Strength::Kept;
+            is_kept_while_moving.then(|| {
                 text!("While ranges move, writes go to their old and new owners.").to_owned()
             })
         };

@@ -42,9 +42,9 @@ pub struct UnmetDependency {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum SettingFix {
     /// Switch on gossip and hints, and let fallbacks keep hints that count towards W.
-    Fallbacks,
+    EnableFallbacks,
     /// Switch on gossip.
-    Gossip,
+    EnableGossip,
     /// Let a read ask all N replicas.
     AskAll,
     /// Let a read ask only R replicas.
@@ -52,7 +52,7 @@ enum SettingFix {
     /// Order versions by dotted version vectors.
     DottedVectors,
     /// Switch off the sloppy quorum.
-    Strict,
+    StrictQuorum,
     /// Set R and W to the smallest majority of N.
     Majorities,
 }
@@ -62,16 +62,18 @@ impl UnmetDependency {
     pub fn fix_command(&self, settings: &Settings, quorum: Quorum) -> Command {
         let mut new_settings = settings.clone();
         match self.fix {
-            SettingFix::Fallbacks => {
-                (new_settings.gossip.on, new_settings.hints.on) = (true, true);
-                // `count` makes hints count towards W, and `Holder::StandIn` makes a fallback keep them.
-                (new_settings.hints.count, new_settings.hints.holder) = (true, Holder::StandIn);
+            SettingFix::EnableFallbacks => {
+                new_settings.gossip.on = true;
+                new_settings.hints.on = true;
+                // Hints count towards W, and fallback nodes keep them.
+                new_settings.hints.count = true;
+                new_settings.hints.holder = Holder::StandIn;
             }
-            SettingFix::Gossip => new_settings.gossip.on = true,
+            SettingFix::EnableGossip => new_settings.gossip.on = true,
             SettingFix::AskAll => new_settings.quorum.ask = Ask::All,
             SettingFix::AskQuorum => new_settings.quorum.ask = Ask::Quorum,
             SettingFix::DottedVectors => new_settings.versions.order = Order::Dotted,
-            SettingFix::Strict => new_settings.quorum.sloppy = false,
+            SettingFix::StrictQuorum => new_settings.quorum.sloppy = false,
             SettingFix::Majorities => {
                 let majority = quorum.n() / 2 + 1;
                 return Command::Quorum { n: quorum.n(), r: majority, w: majority };
@@ -136,7 +138,7 @@ fn check_sloppy(settings: &Settings) -> Option<UnmetDependency> {
         setting: DependentSetting::Sloppy,
         reason,
         fix_description,
-        fix: SettingFix::Fallbacks,
+        fix: SettingFix::EnableFallbacks,
     })
 }
 
@@ -196,7 +198,7 @@ fn check_register(
                  last write."
             ),
             text!("Make the quorum strict"),
-            SettingFix::Strict,
+            SettingFix::StrictQuorum,
         ),
         () => return None,
     };
@@ -222,6 +224,6 @@ fn check_membership(settings: &Settings) -> Option<UnmetDependency> {
         setting: DependentSetting::Membership,
         reason: text!("Nodes can\u{2019}t join, leave or be removed while gossip is off."),
         fix_description: text!("Switch gossip on"),
-        fix: SettingFix::Gossip,
+        fix: SettingFix::EnableGossip,
     })
 }

@@ -138,15 +138,14 @@ pub fn hash_ring_data(lab: &Lab, max_keys: usize) -> HashRingData {
         candidates.select_nth_unstable_by_key(max_keys, rank);
         candidates.truncate(max_keys);
     }
-    // Sort the remaining keys by ring position.
-    sort_by_key(&mut candidates, |candidate| candidate.2);
+    sort_by_key(&mut candidates, |(_, _, position, _)| *position);
     let hash_ring_node = |id: NodeId| {
         let (backlog, overdue) = backlogs.get(&id).copied().unwrap_or_default();
         let [primary_share, replica_share] = lab.shares.of_node(id);
         HashRingNode { id, primary_share, replica_share, backlog, overdue }
     };
     HashRingData {
-        keys: candidates.iter().map(|candidate| key_point(&candidate.3)).collect(),
+        keys: candidates.iter().map(|(.., status)| key_point(status)).collect(),
         key_count,
         disagreeing_count,
         nodes: lab.run.cluster.nodes().map(|view| hash_ring_node(view.id)).collect(),

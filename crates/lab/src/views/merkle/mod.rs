@@ -62,7 +62,7 @@ pub struct ExchangeFrame {
     pub differing_keys: Vec<DifferingKeyFrame>,
     /// The bytes that the exchange sent, and the bytes that a comparison without Merkle trees would send.
     pub bytes: BytesFrame,
-    /// The number of keys that were left for a later exchange because of anti-entropy's rate limit.
+    /// The number of keys that were deferred to a later exchange because of anti-entropy's rate limit.
     pub deferred_keys: u32,
 }
 
@@ -165,8 +165,9 @@ pub fn exchange(
     };
     let keys = differing_keys(lab, record);
     let ranges = header.ranges.iter().enumerate().map(|(index, range)| {
-        // `compared` maps the number of each compared tree node to its hashes at both ends. Number 1 is the root.
-        let roots_differ = record.compared(*range).get(&1).map(|[a, b]| a != b);
+        let hashes_by_tree_node = record.compared(*range);
+        // Tree node 1 is the root.
+        let roots_differ = hashes_by_tree_node.get(&1).map(|[a, b]| a != b);
         range_summary(*range, index, &bucket_sizes, roots_differ, &keys)
     });
     let ranges: Vec<RangeSummary> = ranges.collect();

@@ -26,7 +26,7 @@ pub(crate) fn messages_data(lab: &Lab, tasks: &[Vec<Entry>]) -> MessagesData {
 }
 
 impl MessagesData {
-    /// Adds the anomalies that a run has found in the operations.
+    /// Adds to each operation the anomalies that the checker has found in it.
     pub(crate) fn add_anomalies(&mut self, lab: &Lab) {
         for operation in &mut self.operations {
             operation.anomalies = lab.checker.anomalies.for_request(operation.request).to_vec();
@@ -94,11 +94,11 @@ impl Task<'_> {
         })
     }
 
-    /// Returns the step of a message whose last entry is `end`. Returns `None` for a message between a named client,
-    /// such as Ann, and the hidden node that coordinates her requests, because the two are drawn as one.
+    /// Returns the step of a message, given its last journal entry. Returns `None` for a message between a named
+    /// client, such as Ann, and the hidden node that coordinates her requests, because the two are drawn as one.
     fn message_step(
         &self,
-        end: &Entry,
+        last_entry: &Entry,
         message: &Envelope,
         ending: MessageEnding,
     ) -> Option<StepKind> {
@@ -112,7 +112,8 @@ impl Task<'_> {
                 | MessageKind::RepairAck
         );
         let is_quorum_decided = || {
-            let mut earlier = self.entries.iter().take_while(|entry| entry.number < end.number);
+            let mut earlier =
+                self.entries.iter().take_while(|entry| entry.number < last_entry.number);
             earlier.any(|entry| {
                 matches!(
                     entry.kind,
@@ -139,7 +140,8 @@ impl Task<'_> {
         })
     }
 
-    /// Returns the entry in which a message was sent. For a duplicate that the user made, it is that of the original.
+    /// Returns the entry in which a message was sent. For a duplicate that the user made, returns the entry in
+    /// which the original message was sent.
     fn sent_entry(&self, message: &Envelope) -> Option<&Entry> {
         self.entries.iter().rfind(|entry| match &entry.kind {
             EntryKind::Sent { message: sent, .. } => {
@@ -200,7 +202,7 @@ impl Task<'_> {
         (!entries.is_empty()).then(|| Task { entries: &entries, ..*self }.written_contents())
     }
 
-    /// Returns the number of keys that a node receives in a Merkle exchange.
+    /// Returns contents that show how many keys a node receives in a Merkle exchange.
     fn exchanged_keys(&self, receiver: NodeId) -> Contents {
         let exchanged = self.entries.iter().filter(|entry| {
             matches!(entry.kind, EntryKind::Node { node, event: Event::Exchanged { .. } } if node == receiver)

@@ -173,8 +173,8 @@ fn last_change(lab: &Lab, since: Instant) -> Option<(&Entry, &Intervention)> {
     })
 }
 
-/// Returns the caption for any subject other than an operation. An operation that can no longer be analysed gets the
-/// idle caption.
+/// Returns the caption for a repair, a join, a change or an idle cluster. The caller passes an operation only if it
+/// could not analyse that operation, and then gets the idle caption.
 pub(super) fn cluster_caption(
     lab: &Lab,
     frame: &Frame,

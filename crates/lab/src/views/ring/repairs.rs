@@ -1,6 +1,6 @@
 //! Repairs of a key by read repair, hinted handoff and anti-entropy, both in progress and completed.
 //!
-//! A *task* is the client request or the background job that a repair belongs to. Both kinds have a `RequestId`.
+//! A *task* is the client request or the background work that a repair belongs to. Both kinds have a `RequestId`.
 
 use ringside_language::text;
 use ringside_sim::{Contents, Endpoint, Entry, EntryKind, InFlight, MessageKind};
@@ -19,11 +19,11 @@ use crate::views::frame::OperationFrame;
 pub struct Repair {
     /// The repair mechanism and its step.
     pub kind: RepairKind,
-    /// The client's request or the background task that the step belongs to.
+    /// The task that the step belongs to.
     pub task: RequestId,
-    /// The sender of the step's message. [`RepairKind`] notes the exceptions.
+    /// The sender of the step's message, unless the [`RepairKind`] says otherwise.
     pub from: NodeId,
-    /// The receiver.
+    /// The receiver of the step's message, unless the [`RepairKind`] says otherwise.
     pub to: NodeId,
 }
 
@@ -75,7 +75,7 @@ pub fn is_repair_expected(lab: &Lab, key: &str) -> bool {
             node.up && hints.any(|(target, ..)| can_arrive(lab, node.id, target))
         })
     };
-    let can_run_anti_entropy = || {
+    let can_anti_entropy_repair = || {
         replica_versions.stale().into_iter().any(|stale| {
             replica_versions.replicas.iter().any(|(other, _)| {
                 replica_versions.lacks(stale, *other)
@@ -87,7 +87,7 @@ pub fn is_repair_expected(lab: &Lab, key: &str) -> bool {
     let settings = cluster.settings();
     let delivers_hints_only_on_request = cluster.holds_hints();
     (settings.hints.on && !delivers_hints_only_on_request && can_deliver_hint())
-        || (settings.anti_entropy.on && can_run_anti_entropy())
+        || (settings.anti_entropy.on && can_anti_entropy_repair())
 }
 
 /// Whether a message would arrive: its link is not cut, and its receiver is running.

@@ -1,6 +1,7 @@
 //! Captions for a write or a read, both while it waits for votes and after it has ended.
 //!
-//! A replica's *vote* is its answer to a read, or its acknowledgement of a write.
+//! A replica's *vote* is its answer to a read, or its acknowledgement of a write. The captions call an
+//! acknowledgement a "confirmation".
 
 use std::sync::Arc;
 
@@ -28,8 +29,8 @@ pub(super) struct OperationContext<'run> {
 }
 
 impl OperationContext<'_> {
-    /// Returns the write that the read missed, or `None` for a counter or a set. Their versions hold a `state` that
-    /// merges many updates, so a version does not identify the missed update.
+    /// Returns the write that the read missed. Always returns `None` for a counter or a set, because the `state` of
+    /// such a version merges many updates, and so does not identify the missed update.
     pub(super) fn missed_write(&self) -> Option<AcknowledgedWrite<'_>> {
         self.analysis.missed_write().filter(|write| write.version.state.is_none())
     }
@@ -45,8 +46,8 @@ impl OperationContext<'_> {
             }
             Some(_) => self.write_caption(),
         };
-        // If a fallback's vote counted, `detail` already says so, and is kept. In that case the repair is only the
-        // storing of that fallback's hint, which is less useful to describe.
+        // If a fallback's vote counted, keep the `detail` that says so. The `repair` would only add that the fallback
+        // stored a hint.
         if let Some(repair) = repair
             && self.operation.voting_fallbacks().is_empty()
         {
@@ -214,7 +215,7 @@ impl OperationContext<'_> {
         let value_count = returned_values().count();
         let voters = &self.analysis.voters;
         let nodes = list_nodes(voters);
-        // Only a counter or a set has a data type.
+        // `data_type` is `Some` only for a counter or a set.
         if lab.key(&self.operation.key).data_type().is_some() {
             return self.crdt_read_caption(&value, voters);
         }

@@ -26,7 +26,7 @@ const TIMEOUT_SHARE_THRESHOLD: f64 = 0.001;
 /// at least this factor times the duration of a write. Otherwise the prediction gets a caveat.
 const MIN_WRITE_GAP_FACTOR: f64 = 20.0;
 /// The minimum number of nodes at the start of a layout that stay in ring order. The remaining nodes are sorted.
-const MIN_ORDERED_NODES: usize = 8;
+const MIN_NODES_IN_RING_ORDER: usize = 8;
 /// The maximum number of workload keys whose popularity is computed. They are the most popular keys.
 const MAX_WEIGHTED_KEYS: u32 = 1_000;
 
@@ -100,10 +100,10 @@ pub(crate) fn model_legs(lab: &Lab) -> Legs {
         [levels.read, levels.write].into_iter().flatten().any(Level::needs_centres);
     // Regions matter only if a consistency level counts answers by region, or if messages between regions have an
     // extra delay (`regions.apart`).
-    let are_relevant = |regions: &Regions| {
+    let affects_prediction = |regions: &Regions| {
         regions.count > 1 && (is_quorum_per_region || regions.apart > Duration::ZERO)
     };
-    let regions = channels.regions.filter(are_relevant);
+    let regions = channels.regions.filter(affects_prediction);
     let remote_ms = regions.map_or(0.0, |regions| regions.apart.as_ms());
     let layouts = regions.map_or_else(Vec::new, |regions| layouts(lab, regions));
     Legs { w: delay_of(w), a: delay_of(a), r: delay_of(r), s: delay_of(s), remote_ms, layouts }
@@ -115,11 +115,11 @@ pub(crate) fn model_legs(lab: &Lab) -> Legs {
 /// remaining nodes are sorted by region, so that layouts which differ only in the order of those nodes merge into
 /// one.
 fn layouts(lab: &Lab, regions: Regions) -> Vec<Layout> {
-    let ordered_count = usize::from(lab.run.cluster.quorum().n()).max(MIN_ORDERED_NODES);
+    let ring_order_count = usize::from(lab.run.cluster.quorum().n()).max(MIN_NODES_IN_RING_ORDER);
     let mut weights: SortedMap<Vec<u16>, f64> = SortedMap::new();
     for (weight, nodes) in weighted_preference_lists(lab) {
         let mut node_regions: Vec<u16> = nodes.iter().map(|&node| regions.of(node)).collect();
-        if let Some(remaining_regions) = node_regions.get_mut(ordered_count..) {
+        if let Some(remaining_regions) = node_regions.get_mut(ring_order_count..) {
             ringside_sorted::sort_few(remaining_regions);
         }
         *weights.entry(node_regions).or_default() += weight;
@@ -334,8 +334,8 @@ fn key_shares(workload: &Workload) -> Vec<f64> {
     )
 }
 
-/// Estimates the probability that a round trip takes longer than `limit`. Returns the higher of the figures for writes
-/// and for reads.
+/// Estimates the probability that a round trip takes longer than `limit`. Returns the probability for writes or for
+/// reads, whichever is higher.
 ///
 /// The estimate adds up the probabilities that one of the two legs alone takes that long. This is accurate if `limit`
 /// is far above the usual delays, because a slow round trip is then almost always due to one slow leg.

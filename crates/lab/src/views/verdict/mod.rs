@@ -16,6 +16,9 @@
 //! | a get that failed | fail |
 //! | a put whose value has a time to live | a write of its value, and then a write of nothing that may take effect at any later time, or never |
 //!
+//! A violation is reported in two parts. Its *witness* is a few operations that together prove it. Its [`Breach`] is
+//! the first answer after which the history shows it.
+//!
 //! Two puts of the same text count as different values, because a value is identified by its dot, the unique ID that
 //! the store assigned to its write.
 //!
@@ -46,13 +49,15 @@ use crate::lab::Lab;
 use crate::observers::verdict::{KeyHistory, KeyOperation};
 
 /// The checkers' verdict on one key so far.
+///
+/// Some fields in this file are serialised under older names, so that the published JSON stays the same.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Verdict {
     /// The key.
     pub key: String,
     /// The number of operations that were checked.
     pub operations: u64,
-    /// The number of later operations that were not checked, because there were too many to keep.
+    /// The number of later operations that are unchecked, because the history had no room to record them.
     #[serde(rename = "left_out")]
     pub unchecked_operations: u64,
     /// Whether the key was a linearizable register, or `None` if this is unknown.
@@ -62,9 +67,9 @@ pub struct Verdict {
     pub unknown_reason: Option<String>,
     /// The operations that prove that the key is not linearizable, or `None` if no violation was found.
     pub witness: Option<WitnessFrame>,
-    /// Where in the run the history first became non-linearizable, or `None` if no violation was found.
+    /// The first answer that showed a violation of linearizability, or `None` if no violation was found.
     pub broken_by: Option<Breach>,
-    /// The verdicts on the session guarantees. Empty if the key's history was not kept.
+    /// The verdicts on the session guarantees. Empty if the key's history was not recorded.
     pub sessions: Vec<SessionVerdict>,
     /// A note that tells the user that their requests count as several clients, because the requests went through
     /// several nodes. It is `None` if they count as one client.
@@ -94,7 +99,7 @@ pub struct SessionVerdict {
     pub holds: bool,
     /// The operations that violate the guarantee, or `None` if it held.
     pub witness: Option<WitnessFrame>,
-    /// Where in the run an answer first showed the violation, or `None` if the guarantee held.
+    /// The first answer that showed a violation of the guarantee, or `None` if the guarantee held.
     pub broken_by: Option<Breach>,
 }
 
@@ -157,8 +162,7 @@ impl Lab {
     /// Returns a number that grows whenever a key's history grows, so that a caller can tell when to check the key
     /// again.
     ///
-    /// The number is not a count of operations. It counts the stored records, of which each operation has several, plus
-    /// the operations that were left out because a limit was reached. It is zero for an unknown key.
+    /// The number is not a count of operations. It is zero for an unknown key.
     pub fn history_revision(&self, key: &str) -> u64 {
         self.observers.histories.revision(&self.key(key))
     }

@@ -66,7 +66,7 @@ impl<'log> OperationVersions<'log> {
 /// in `history.violations`. The two guarantees for writes are checked here, by comparing versions.
 ///
 /// A linearizable history keeps all four guarantees, even if the store's clocks leave two writes unordered. So a
-/// guarantee for writes can count as broken only once the history is no longer linearizable. `linearizability_breach`
+/// guarantee for writes can count as violated only once the history is no longer linearizable. `linearizability_breach`
 /// is the answer that first made the history non-linearizable. `linearizable` is `None` if linearizability is unknown.
 pub(super) fn check(
     history: &KeyHistory,
@@ -80,7 +80,7 @@ pub(super) fn check(
     });
     let to_session_verdict = |(guarantee, checker_verdict)| {
         // The outer `Option` is `Some` for the two guarantees for reads. The inner `Option` is the first read that
-        // broke the guarantee, if any.
+        // violated the guarantee, if any.
         let recorded_violation = match guarantee {
             Guarantee::ReadYourWrites => Some(history.violations.read_your_writes),
             Guarantee::MonotonicReads => Some(history.violations.monotonic_reads),
@@ -114,8 +114,8 @@ pub(super) fn check(
     report.judgements.into_iter().map(to_session_verdict).collect()
 }
 
-/// Returns the verdict on a guarantee for reads. `violating_read` is the first read that broke it, or `None` if it has
-/// held.
+/// Returns the verdict on a guarantee for reads. `violating_read` is the first read that violated it, or `None` if it
+/// has held.
 fn read_guarantee_verdict(
     history: &KeyHistory,
     seen_versions: &SeenVersions,

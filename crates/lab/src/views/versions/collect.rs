@@ -29,14 +29,14 @@ const MAX_LISTED_VERSIONS: usize = 40;
 /// Everything that is known about one version.
 #[derive(Clone, Debug, Default)]
 pub(super) struct VersionFacts {
-    /// The position of this version in the order in which the catalog learned of the versions.
+    /// How many other versions the catalog had when this version was added.
     discovery_index: usize,
     /// The version as it was acknowledged to its writer, or else as it was first recorded. `None` if only its dot is
     /// known.
     pub(super) version: Option<Arc<Version>>,
     pub(super) value: Option<String>,
     writer: Option<VersionWriter>,
-    /// Whether the write was acknowledged or failed.
+    /// The outcome of the version's write.
     pub(super) outcome: WriteOutcome,
     /// Whether some node stores the version now, as a replica or in a hint.
     pub(super) is_stored: bool,

@@ -70,7 +70,7 @@ fn ycsb_operation(comment: &str) -> Option<&str> {
 struct Interval<'text> {
     tag: &'text str,
     /// The timestamp of the interval's beginning, which counts from [`LogReader::base_s`].
-    time_s: f64,
+    timestamp_s: f64,
     length_s: f64,
     /// The histogram, still encoded in Base64.
     histogram: &'text str,
@@ -97,11 +97,11 @@ impl<'text> Interval<'text> {
             let number = field.parse().or_else(|_| field.replace(',', ".").parse());
             number.ok().filter(|number: &f64| number.is_finite())
         };
-        let time_s = parse_number(if tag.is_some() { next_field()? } else { first_field })?;
+        let timestamp_s = parse_number(if tag.is_some() { next_field()? } else { first_field })?;
         let length_s = parse_number(next_field()?)?;
         let _max = parse_number(next_field()?)?;
         let histogram = rest.trim().trim_matches('"');
-        Some(Self { tag: tag.unwrap_or(UNTAGGED), time_s, length_s, histogram })
+        Some(Self { tag: tag.unwrap_or(UNTAGGED), timestamp_s, length_s, histogram })
     }
 }
 
@@ -181,7 +181,7 @@ impl<'text> LogReader<'text> {
             self.read_comment(comment);
             return Ok(());
         }
-        let Some(Interval { tag, time_s, length_s, histogram }) = Interval::parse(line) else {
+        let Some(Interval { tag, timestamp_s, length_s, histogram }) = Interval::parse(line) else {
             // A log may be surrounded by other text, so skip the line, unless it looks like a damaged interval.
             let trimmed = line.trim_start_matches([' ', '"']);
             let looks_like_interval = trimmed.starts_with("Tag=")
@@ -192,7 +192,7 @@ impl<'text> LogReader<'text> {
             return Err(LatencyProblem::NotAnInterval);
         };
         let effective_tag = self.operation.filter(|_| tag == UNTAGGED).unwrap_or(tag);
-        if !self.record_time_and_check_range(time_s, length_s)
+        if !self.record_time_and_check_range(timestamp_s, length_s)
             || !(self.selection.contains(tag) || self.selection.contains(effective_tag))
         {
             return Ok(());
@@ -227,12 +227,12 @@ impl<'text> LogReader<'text> {
 
     /// Updates `start_s`, `base_s` and `end_s` with an interval's timestamp and length. Returns whether the interval
     /// begins in the time range that the user selected.
-    fn record_time_and_check_range(&mut self, time_s: f64, length_s: f64) -> bool {
-        let start_s = *self.start_s.get_or_insert(time_s);
-        let counts_from_start = time_s < start_s - YEAR_S;
+    fn record_time_and_check_range(&mut self, timestamp_s: f64, length_s: f64) -> bool {
+        let start_s = *self.start_s.get_or_insert(timestamp_s);
+        let counts_from_start = timestamp_s < start_s - YEAR_S;
         let base_s = *self.base_s.get_or_insert(if counts_from_start { start_s } else { 0.0 });
         // Round to the log's resolution of milliseconds, because adding such large numbers loses precision.
-        let offset_s = ((time_s + base_s - start_s) * 1e3).round() / 1e3;
+        let offset_s = ((timestamp_s + base_s - start_s) * 1e3).round() / 1e3;
         self.end_s = self.end_s.max(offset_s + length_s);
         self.options.includes_time(offset_s)
     }
@@ -256,20 +256,20 @@ impl<'text> LogReader<'text> {
             return Err(problem.into());
         };
         // A log does not state its unit, so the unit comes from the user or from the program that wrote the log.
-        // `unscaled` has the numbers as they were logged, and serves two purposes:
+        // `raw_distribution` has the numbers as they were logged, and serves two purposes:
         // - `resolve_unit_or` rejects a default unit that would make these numbers implausibly short latencies.
         // - If there is no unit at all, the error message shows the median of these numbers.
         // The `true` tells `Distribution::new` that the weights of the buckets are counts of operations.
         let raw_buckets = sums.iter().flatten().flat_map(|sum| sum.buckets(1.0));
-        let unscaled = Distribution::new(raw_buckets.collect(), true);
+        let raw_distribution = Distribution::new(raw_buckets.collect(), true);
         let unit = match self.program_comment {
             Some(YCSB_COMMENT) => self.options.resolve_unit(Some(Unit::Microseconds), None),
             Some(STRESS_COMMENT) => {
-                self.options.resolve_unit_or(Unit::Nanoseconds, unscaled.as_ref())
+                self.options.resolve_unit_or(Unit::Nanoseconds, raw_distribution.as_ref())
             }
             // The only other program is jHiccup.
             Some(_) => self.options.resolve_unit_or(Unit::Nanoseconds, None),
-            None => self.options.resolve_unit(None, unscaled.as_ref()),
+            None => self.options.resolve_unit(None, raw_distribution.as_ref()),
         }?;
         // `parse_report` records the unit and the tags that are left out, for the summary that the user sees.
         let mut parse_report = ParseReport::default();

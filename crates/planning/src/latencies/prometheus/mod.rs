@@ -142,11 +142,11 @@ struct Candidate<'a> {
 
 impl<'a> Candidate<'a> {
     fn new(((metric, labels), histogram): (&'a (String, Labels), &'a Histogram)) -> Self {
-        let operations =
+        let operation_labels =
             labels.iter().filter(|(label, _)| OPERATION_LABELS.contains(&label.as_str()));
         let names: Vec<&str> = [metric.as_str()]
             .into_iter()
-            .chain(operations.map(|(_, value)| value.as_str()))
+            .chain(operation_labels.map(|(_, value)| value.as_str()))
             .collect();
         let joined_names = names.join(" ").to_lowercase();
         let is_per_level = joined_names.contains("read-") || joined_names.contains("write-");
@@ -184,8 +184,12 @@ impl<'a> Candidate<'a> {
             .any(|name| ["latency", "duration", "time"].iter().any(|word| name.contains(word)))
             || self.metric.is_empty()
             || Unit::in_name(self.metric).is_some();
-        let has_quantiles =
-            self.histogram.quantiles.0.iter().any(|quantile| quantile.0 > 0.0 && quantile.0 < 1.0);
+        let has_quantiles = self
+            .histogram
+            .quantiles
+            .0
+            .iter()
+            .any(|&(quantile, _)| quantile > 0.0 && quantile < 1.0);
         !has_word(self.metric, &NON_LATENCY_WORDS)
             && (!self.is_summary() || (has_quantiles && has_latency_name))
     }
@@ -367,10 +371,13 @@ fn combined_distribution(
                 .join(",")
         };
         let names: Vec<String> =
-            summaries.iter().map(|summary| describe_labels(summary.0)).collect();
+            summaries.iter().map(|&(labels, _)| describe_labels(labels)).collect();
         return Err(selection::ambiguity(names.iter().map(String::as_str)));
     }
-    Ok(summaries.pop().map(|summary| summary.1).or_else(|| Distribution::new(buckets, has_counts)))
+    Ok(summaries
+        .pop()
+        .map(|(_, distribution)| distribution)
+        .or_else(|| Distribution::new(buckets, has_counts)))
 }
 
 /// Returns the name of a histogram as `PromQL` writes it.

@@ -107,13 +107,13 @@ impl Sheet {
         let first_rows: Vec<SheetRow> = self.rows().take(HEADER_SEARCH_ROWS).collect();
         let rows_before_numeric_row =
             first_rows.iter().take_while(|row| !row.has_only_numbers()).count();
-        let has_number = |index: usize| {
+        let row_has_number = |index: usize| {
             first_rows
                 .get(index)
                 .is_some_and(|row| row.non_empty_cells().any(|(_, cell)| is_number(cell)))
         };
         let candidate_rows = (0..rows_before_numeric_row)
-            .filter(|index| !has_number(*index) && has_number(index + 1));
+            .filter(|index| !row_has_number(*index) && row_has_number(index + 1));
         // Each candidate row gives up to three possible headers, which are tried in this order: `header_with_units`,
         // `earlier_header`, and the row itself.
         let headers = candidate_rows.flat_map(|index| {
@@ -144,7 +144,7 @@ impl Sheet {
             // The candidate row may be a data row whose times are missing, such as `read,,`. So if the candidate has
             // fewer values than the next row, also try the nearest earlier row that has a name in every column.
             let width = first_rows[index + 1].width();
-            let earlier_rows = (0..index).rev().take_while(|earlier| !has_number(*earlier));
+            let earlier_rows = (0..index).rev().take_while(|earlier| !row_has_number(*earlier));
             let has_name_in_every_column = |earlier: &usize| {
                 first_rows[*earlier].width() == width
                     && first_rows[*earlier].non_empty_cells().count() == width
@@ -162,7 +162,7 @@ impl Sheet {
         });
         // Fall back to the first row, because a table may have no data rows, or an invalid first data row.
         let could_be_header = |row: &&SheetRow| {
-            !has_number(0)
+            !row_has_number(0)
                 && first_rows.get(1).is_none_or(|next_row| next_row.width() == row.width())
         };
         let first_row_header =

@@ -20,7 +20,7 @@ use crate::message::{Field, LatencySource};
 use crate::workers::WordedError;
 use crate::workers::advisor::{AdviceJob, FileContent, FileJob};
 
-/// The number of fields.
+/// The number of variants of [`Field`].
 const FIELD_COUNT: usize = 14;
 
 /// A file with latencies.
@@ -30,7 +30,7 @@ pub struct LatencyFile {
     pub job: Rc<FileJob>,
     /// The latencies that were read from the file, with any warnings about the data.
     pub content: Rc<FileContent>,
-    /// The names of all series in the file.
+    /// The names of all series in the file. The worker calls these names tags.
     pub series_names: Vec<String>,
     /// The columns that the user can choose from, if the file is a table with several candidates for the column of times.
     pub columns: Vec<String>,
@@ -83,7 +83,7 @@ impl AdvisorState {
     pub fn new(slo: &Slo) -> Self {
         let (slo, _) = AdvisorSlo::from_scenario_slo(slo);
         let slo = slo.unwrap_or_default().to_string();
-        // The initial texts, in the order of `Field`: N from 1 to 5, one replica down, and one write per second.
+        // The initial texts, in the order of `Field`: the SLO, N from 1 to 5, one replica down, one write per second.
         let fields =
             [&slo, "1", "5", "1", "1s", "", "", "", "", "", "", "", "", ""].map(str::to_owned);
         Self {
@@ -245,8 +245,8 @@ impl AdvisorState {
                     (_, Some(file)) if !job.column.is_empty() => file.columns.clone(),
                     _ => Vec::new(),
                 };
-                // A tag is the name of a series. If one series was chosen, the content lists only that series, so keep
-                // the full list from the previous reading.
+                // If one series was chosen, the content lists only that series, so keep the full list from the previous
+                // reading.
                 let previous_file = previous_file.filter(|_| !job.tag.is_empty());
                 let series_names =
                     previous_file.map_or_else(|| content.tags.clone(), |file| file.series_names);
@@ -307,8 +307,8 @@ impl AdvisorState {
 
     /// Records the measurements of a run, unless its latencies, workload or settings have changed since it began.
     pub(super) fn record_measurements(&mut self, lab: &Lab) {
-        // `quorum_figures_start` returns the time of the last such change, or zero if there was none.
-        if lab.quorum_figures_start().as_us() > 0 {
+        let last_change_at = lab.quorum_figures_start();
+        if last_change_at.as_us() > 0 {
             return;
         }
         for figures in

@@ -34,8 +34,8 @@ use crate::workers::{WorkerKind, decode, encode};
 pub struct Advisor {
     /// The form and the advice. This state is created on first use, with the SLO of the run that is shown then.
     state: Option<Rc<AdvisorState>>,
-    /// The number of the latest request to the worker. Each answer repeats its request's number, so that outdated answers
-    /// can be dropped.
+    /// The number of the latest request to the worker. Each answer repeats its request's number, so that outdated
+    /// answers can be dropped.
     latest_request_number: u32,
     /// The job that is reading a file, with the number of its request.
     pending_file_job: Option<(u32, Rc<FileJob>)>,
@@ -45,7 +45,7 @@ pub struct Advisor {
 
 impl Advisor {
     /// Returns the advisor's state, and creates it on first use.
-    fn state(&mut self, session: &Session) -> &mut Rc<AdvisorState> {
+    fn state_mut(&mut self, session: &Session) -> &mut Rc<AdvisorState> {
         self.state.get_or_insert_with(|| Rc::new(AdvisorState::new(&session.run.scenario.slo)))
     }
 
@@ -71,8 +71,8 @@ impl Advisor {
             // These edits discard the advice, so it has to be requested again.
             self.latest_advice_job = None;
         }
-        Rc::make_mut(self.state(session)).apply(edit);
-        let state = self.state(session).clone();
+        Rc::make_mut(self.state_mut(session)).apply(edit);
+        let state = self.state_mut(session).clone();
         if let Some(job) = state.file_job(self.pending_file_job.as_ref().map(|(_, job)| &**job)) {
             self.send_file_job(session, job);
         }
@@ -87,8 +87,8 @@ impl Advisor {
     fn use_latencies(&mut self, session: &mut Session, source: LatencySource) {
         let edit = match source {
             LatencySource::File => Edit::UseFile,
-            // The legs are the delay distributions of four kinds of message: a write (W), its acknowledgement (A), a
-            // read (R) and its answer (S). The field `wars` below is named after these letters.
+            // The legs are the delay distributions of four kinds of message: a write, its acknowledgement, a read and
+            // its answer. `model.wars` is the WARS staleness model, which is named after these four legs.
             LatencySource::Preset(preset) => Edit::UseLatencies(source, preset.legs()),
             LatencySource::Network => match model_parameters(session.lab()) {
                 Ok(model) => Edit::UseLatencies(source, model.wars.legs().clone()),
@@ -127,7 +127,7 @@ impl Advisor {
                     .as_ref()
                     .is_some_and(|(request_number, _)| *request_number == answered_request_number)
                 {
-                    Rc::make_mut(self.state(session)).apply(Edit::StoreAdvice(advice));
+                    Rc::make_mut(self.state_mut(session)).apply(Edit::StoreAdvice(advice));
                 }
             }
         }
@@ -139,7 +139,7 @@ impl Advisor {
         &mut self,
         session: &mut Session,
     ) -> Option<(AdviceRow, Scenario)> {
-        let state = self.state(session).clone();
+        let state = self.state_mut(session).clone();
         let row = state.selected_row(state.advice.as_ref()?.as_ref().ok()?)?;
         match state.deployment()?.scenario(row) {
             Ok(scenario) => Some((row.clone(), scenario)),
@@ -152,7 +152,7 @@ impl Advisor {
 
     fn run_selected(&mut self, session: &mut Session) {
         if let Some((_, scenario)) = self.selected_row_and_scenario(session) {
-            Rc::make_mut(self.state(session)).record_opened_run(Rc::new(scenario.clone()));
+            Rc::make_mut(self.state_mut(session)).record_opened_run(Rc::new(scenario.clone()));
             // `Origin::Own` marks the scenario as the user's own, and `true` starts playing it.
             session.open_with_undo(scenario, Origin::Own, true);
         }
@@ -167,7 +167,7 @@ impl Advisor {
         let Some(advised_quorum) = quorum_of(&row) else {
             unreachable!("the advisor proposes only possible quorums");
         };
-        let is_run_from_advisor = self.state(session).has_opened(&session.run.scenario);
+        let is_run_from_advisor = self.state_mut(session).has_opened(&session.run.scenario);
         match differing_setting(session.lab().cluster().quorum(), advised_quorum) {
             Some(setting) if is_run_from_advisor => {
                 session.compare_with = Some(CompareWith::Setting(setting));
@@ -196,7 +196,7 @@ impl Feature for Advisor {
                 // Keep the settings that describe the user's system: the round-trip time, and which replicas a read
                 // asks. Clear the settings that describe only the previous file: where its latencies were measured, and
                 // at which consistency level.
-                let previous_setup = self.state(session).setup().unwrap_or_default();
+                let previous_setup = self.state_mut(session).setup().unwrap_or_default();
                 let setup = Setup { measured_at: None, level: None, ..previous_setup };
                 self.send_file_job(session, FileJob { name, bytes, setup, ..FileJob::default() });
             }
@@ -204,7 +204,7 @@ impl Feature for Advisor {
                 self.edit(session, Edit::SetField(field, text));
             }
             AdvisorMessage::SelectRow(quorum) => {
-                Rc::make_mut(self.state(session)).apply(Edit::SelectRow(quorum));
+                Rc::make_mut(self.state_mut(session)).apply(Edit::SelectRow(quorum));
             }
             AdvisorMessage::RunSelected => self.run_selected(session),
             AdvisorMessage::CompareSelected => self.compare_selected(session),
@@ -219,7 +219,7 @@ impl Feature for Advisor {
         if session.layout.view != ViewKind::Compare || !session.layout.is_advisor_open {
             return;
         }
-        let state = self.state(session);
+        let state = self.state_mut(session);
         // If the current run was opened from a row, record its measurements, to show them beside the predictions.
         if state.has_opened(&session.run.scenario) {
             Rc::make_mut(state).record_measurements(session.lab());

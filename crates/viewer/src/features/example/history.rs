@@ -55,7 +55,7 @@ pub struct Card {
 
 /// A history with its verdicts.
 pub(super) struct HistorySlides {
-    record: RecordedHistory,
+    recorded: RecordedHistory,
     /// A remark for the user, if the initial value of the keys had to be assumed.
     remark: Option<&'static str>,
     /// The verdicts, in the order of [`MODELS`].
@@ -69,9 +69,9 @@ pub(super) struct HistorySlides {
 impl HistorySlides {
     pub(super) fn new(typed_history: TextbookHistory) -> Self {
         let (initial, remark) = typed_history.initial_value();
-        let record = typed_history.record;
-        let verdicts = MODELS.map(|model| check(&record.history, &initial, model, LIMITS));
-        Self { record, remark, verdicts, slide: 1 }
+        let recorded = typed_history.record;
+        let verdicts = MODELS.map(|model| check(&recorded.history, &initial, model, LIMITS));
+        Self { recorded, remark, verdicts, slide: 1 }
     }
 
     /// Goes to the slide with the verdict for `model`.
@@ -89,7 +89,7 @@ impl HistorySlides {
             if is_forward { (self.slide + 1).min(3) } else { self.slide.saturating_sub(1) };
     }
 
-    /// Adds the verdict to `frame`, its picture to `snapshot`, and its caption to `session.guide`.
+    /// Adds the slide's notes to `frame`, its picture to `snapshot`, and its caption to `session.guide`.
     pub(super) fn show(
         &self,
         session: &mut Session,
@@ -110,7 +110,7 @@ impl HistorySlides {
         };
         session.guide.describe_line(Some(caption));
         frame.notes =
-            verdict.map(|verdict| sentences(&self.record.history, verdict)).unwrap_or_default();
+            verdict.map(|verdict| sentences(&self.recorded.history, verdict)).unwrap_or_default();
         frame.notes.truncate(MAX_NOTES);
         frame.notes.extend(self.remark.map(str::to_owned));
         if session.layout.view == ViewKind::Messages {
@@ -118,8 +118,7 @@ impl HistorySlides {
         }
     }
 
-    /// Chooses which explanation to draw. An [`Explanation`] is not a text, but an order of operations that accounts for
-    /// the values read.
+    /// Chooses which [`Explanation`] to draw: an order of the operations that accounts for the values read.
     ///
     /// Causal consistency has one explanation for each process. This returns the explanation for the process that is
     /// typed on `line`, or the first explanation if that process has none.
@@ -128,9 +127,9 @@ impl HistorySlides {
         explanations: &'verdict [Explanation],
         line: u32,
     ) -> Option<&'verdict Explanation> {
-        let operations = self.record.history.operations().iter().zip(0..);
+        let operations = self.recorded.history.operations().iter().zip(0..);
         let process = operations
-            .filter(|(_, id)| self.record.line(OperationId(*id)) == line)
+            .filter(|(_, id)| self.recorded.line(OperationId(*id)) == line)
             .map(|(operation, _)| operation.process)
             .next();
         explanations
@@ -141,7 +140,7 @@ impl HistorySlides {
 
     /// Builds the picture for a verdict, or for `None` while the verdict is hidden. `line` is the editor's current line.
     fn picture(&self, verdict: Option<&OrderingVerdict>, line: u32) -> HistoryFrame {
-        let history = &self.record.history;
+        let history = &self.recorded.history;
         let operations = history.operations();
         let all_ids: Vec<OperationId> = (0..operations.len() as u32).map(OperationId).collect();
         let (order, contradiction_ids, legend) = match verdict {

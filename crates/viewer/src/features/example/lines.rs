@@ -154,8 +154,7 @@ impl LinePlayer {
             }
         }
         let hidden_requests = key.map(|key| self.hidden_requests(key, &requests, now));
-        // By default the selection follows the run, and so changes its key. Stop that, because the example chooses the
-        // key.
+        // The example chooses the key, so stop the app from selecting operations and their keys automatically.
         session.selection.stop_following();
         if let Some(key) = key {
             session.selection.key.clone_from(key);
@@ -199,8 +198,9 @@ impl LinePlayer {
             self.stop_at = None;
             self.last_frame_ms = None;
         }
-        let started_index = self.steps.partition_point(|step| step.start <= now).checked_sub(1);
-        let start = started_index.map(|index| self.steps[index].start);
+        let latest_started_index =
+            self.steps.partition_point(|step| step.start <= now).checked_sub(1);
+        let start = latest_started_index.map(|index| self.steps[index].start);
         // There is nothing to update if the run is paused before a hidden question, or if the latest step that has
         // started is already the current step and is not hidden.
         let is_before_hidden_question = self
@@ -212,9 +212,9 @@ impl LinePlayer {
         {
             return;
         }
-        // Time has moved into this step, so its answer is on screen. Mark it as revealed, in case it is a question.
+        // Time has moved into a new step, so its answer is on screen. Mark it as revealed, in case it is a question.
         self.revealed_starts.extend(start);
-        self.current_index = started_index;
+        self.current_index = latest_started_index;
         self.update_selection(session, self.current_step().map_or(0, |step| step.line));
     }
 
@@ -324,18 +324,18 @@ impl LinePlayer {
         frame: &mut ExampleFrame,
     ) {
         let now = session.lab().now();
-        let key_requests = self
+        let key_results = self
             .answers
             .iter()
             .filter(|answer| answer.key == session.selection.key)
             .filter_map(Answer::request_result);
-        let values: Vec<&str> = key_requests
+        let values: Vec<&str> = key_results
             .flat_map(|result| result.written_value.iter().chain(&result.returned_values))
             .take(12)
             .map(String::as_str)
             .collect();
-        // The pictures tell values apart by their marks, which are shapes. Give distinct marks to the key's first
-        // values.
+        // The pictures tell values apart by their marks (a colour and a shape). Give distinct marks to the first
+        // values that were written to or read from the key.
         session.assign_value_marks(snapshot, &values);
         for answer in self.answers.iter().filter(|answer| !frame.is_presenting || answer.at <= now)
         {
@@ -356,11 +356,11 @@ impl LinePlayer {
             frame.answers.push(line_answer);
         }
         frame.is_answer_hidden = self.current_step().is_some_and(|step| self.is_hidden(step.start));
-        let shown_until = self.current_step().map(|step| step.start);
+        let current_start = self.current_step().map(|step| step.start);
         let has_open_questions = self
             .steps
             .iter()
-            .take_while(|step| Some(step.start) <= shown_until)
+            .take_while(|step| Some(step.start) <= current_start)
             .any(|step| step.is_question && self.has_unrevealed_question(step.start));
         frame.open_questions = match (has_open_questions, self.shows_all_answers) {
             (false, _) => OpenQuestions::None,

@@ -99,7 +99,7 @@ pub struct Editor {
     /// The title to use if the text has no title.
     default_title: String,
     error: Option<ExampleError>,
-    /// The last valid text, while the editor is open.
+    /// The last valid text, or `None` while the editor is closed.
     last_valid_text: Option<ParsedText>,
     /// The draft, if it has changed since the app was loaded. Otherwise the draft is read from the browser's storage.
     draft: Option<Draft>,
@@ -182,9 +182,9 @@ impl Editor {
         }
     }
 
-    /// Puts another text into the editor on the app's behalf, and chooses the current line. If the text has an error,
-    /// that is the line with the error. Otherwise it is the line of the last answer before the example's first
-    /// question, or of the last answer if there is no question.
+    /// Puts a text that the user has not just typed into the editor, and chooses the current line. If the text has an
+    /// error, that is the line with the error. Otherwise it is the line of the last answer before the example's
+    /// first question, or of the last answer if there is no question.
     fn load_text(&mut self, session: &mut Session, text: &str) {
         self.revision += 1;
         // Start from the empty text, which is valid, so that the editor opens even if `text` has an error.
@@ -210,7 +210,7 @@ impl Editor {
             Ok((content, scenario)) => {
                 let is_presenting =
                     session.guide.example().is_some_and(ExamplePosition::is_presenting);
-                show_run(session, scenario);
+                replace_run(session, scenario);
                 session.guide.begin_example(is_presenting);
                 self.last_valid_text = Some(ParsedText { text: self.text.clone(), content });
             }
@@ -219,7 +219,8 @@ impl Editor {
     }
 
     /// Opens the editor on the example that the current run was compiled from, or with the draft if the run has no
-    /// example. Does nothing if the run no longer matches its example, for instance because the user has given commands.
+    /// example. Does nothing if the run no longer matches its example, for instance because the user has given
+    /// commands.
     fn open_on_current_run(&mut self, session: &mut Session, line: u32) {
         let scenario = session.run.scenario.clone();
         let Some(example) = &scenario.example else {
@@ -332,7 +333,7 @@ impl Editor {
 }
 
 /// Replaces the run without adding an entry to the browser's history.
-fn show_run(session: &mut Session, scenario: Scenario) {
+fn replace_run(session: &mut Session, scenario: Scenario) {
     let Ok(lab) = Lab::open(scenario) else {
         unreachable!("an example's scenario was validated when it was compiled")
     };
@@ -390,8 +391,8 @@ impl Feature for Editor {
     }
 
     fn on_change(&mut self, session: &mut Session, change: Change) {
-        // Resetting the run opens its scenario as a new run, which closes the editor. If the new run has the text that was
-        // being edited, open the editor again.
+        // Resetting the run opens its scenario as a new run, which closes the editor. If the new run has the text that
+        // was being edited, open the editor again.
         let text = session.run.scenario.example.as_ref().map(|example| example.text.as_str());
         let is_same_text =
             self.last_valid_text.as_ref().is_some_and(|parsed| Some(&*parsed.text) == text);
@@ -411,7 +412,7 @@ impl Feature for Editor {
     }
 
     fn update(&mut self, session: &mut Session) {
-        // If the user has given a command by hand, the example's answers no longer describe the run, so close the editor.
+        // After a command by the user, the example's answers no longer describe the run, so close the editor.
         if !session.lab().commands().is_empty() {
             session.guide.end_example();
         }

@@ -49,7 +49,7 @@ pub struct LessonFrame {
     pub prerequisites: Vec<Arc<Lesson>>,
     /// The progress through the questions, while a run of the lesson is shown.
     pub progress: Option<Progress>,
-    /// Whether the run is shown. A pure arithmetic question is asked without a picture.
+    /// Whether the picture of the cluster is shown. A pure arithmetic question is asked without it.
     pub has_picture: bool,
     /// The answer to the open question, once it is known.
     pub solution: Option<Rc<Solution>>,
@@ -70,6 +70,13 @@ pub enum ChallengeError {
     Grade(GradeError),
 }
 
+/// What happens when the grade of a challenge is ready.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum AfterGrading {
+    ShowGrade,
+    ShowGradeAndCopyLink,
+}
+
 /// The feature that guides the user through lessons, and grades their challenges.
 #[derive(Default)]
 pub struct Lessons {
@@ -77,11 +84,10 @@ pub struct Lessons {
     loaded: Vec<Arc<Lesson>>,
     /// The state of the questions in the lesson's current run.
     quiz: Option<Quiz>,
-    /// The grader that is still running, and whether to copy the run's link to the clipboard when it finishes.
-    grader: Option<(Grader, bool)>,
-    /// `Some` while the challenge runs to its end in order to be graded. The flag says whether to copy the run's link
-    /// to the clipboard afterwards.
-    pending_grading: Option<bool>,
+    /// The grader that is still running.
+    grader: Option<(Grader, AfterGrading)>,
+    /// `Some` while the challenge runs to its end in order to be graded.
+    pending_grading: Option<AfterGrading>,
     grade: Option<Rc<Result<Grading, ChallengeError>>>,
 }
 
@@ -190,8 +196,8 @@ impl Lessons {
         match position.section {
             Section::Goal => self.begin_run(session, &lesson, &position, 0),
             Section::Run(index) => {
-                if let Some(index) = self.advance_in_run(session, &lesson, index) {
-                    self.begin_run(session, &lesson, &position, index);
+                if let Some(run_to_begin) = self.advance_in_run(session, &lesson, index) {
+                    self.begin_run(session, &lesson, &position, run_to_begin);
                 }
             }
             Section::Rules => {
@@ -209,7 +215,7 @@ impl Lessons {
                     session.go_to_challenge_start();
                 }
             }
-            Section::Challenge => self.grade_challenge(session, false),
+            Section::Challenge => self.grade_challenge(session, AfterGrading::ShowGrade),
         }
     }
 
@@ -271,7 +277,7 @@ impl Lessons {
     }
 
     /// Runs the challenge to its end, and grades it there.
-    fn grade_challenge(&mut self, session: &mut Session, should_copy_link: bool) {
+    fn grade_challenge(&mut self, session: &mut Session, after_grading: AfterGrading) {
         session.complete_seek();
         self.forget_grade();
         if !session.guide.is_graded() {
@@ -279,17 +285,17 @@ impl Lessons {
         }
         session.dismiss_action_notice();
         if session.is_time_up() {
-            self.begin_grading(session, should_copy_link);
+            self.begin_grading(session, after_grading);
         } else {
             // `start_measurement` plays the run at full speed to the end of the challenge. `update` then begins the
             // grading.
             session.start_measurement();
-            self.pending_grading = Some(should_copy_link);
+            self.pending_grading = Some(after_grading);
         }
     }
 
     /// Begins to grade the run so far, in the same way as `ringside grade` grades the run's link.
-    fn begin_grading(&mut self, session: &mut Session, should_copy_link: bool) {
+    fn begin_grading(&mut self, session: &mut Session, after_grading: AfterGrading) {
         let Some((lesson, _)) = self.current_lesson(session) else { return };
         // The grader reads the lesson's name from the link's `lesson` parameter.
         let grader = session.run.timeline.link().map_err(ChallengeError::Link).and_then(|link| {
@@ -297,7 +303,7 @@ impl Lessons {
             Grader::new(lesson, &link).map_err(ChallengeError::Grade)
         });
         match grader {
-            Ok(grader) => self.grader = Some((grader, should_copy_link)),
+            Ok(grader) => self.grader = Some((grader, after_grading)),
             Err(error) => self.grade = Some(Rc::new(Err(error))),
         }
     }
@@ -323,7 +329,9 @@ impl Feature for Lessons {
                 self.apply_to_quiz(Event::Count(choice, hands));
             }
             LessonMessage::OpenFreePlay => self.open_free_play(session),
-            LessonMessage::GradeAndShare => self.grade_challenge(session, true),
+            LessonMessage::GradeAndShare => {
+                self.grade_challenge(session, AfterGrading::ShowGradeAndCopyLink);
+            }
             // This scenario comes from the calculator in which the user compares two vector clocks.
             LessonMessage::OpenClockComparison(scenario) => {
                 if self.open_scenario_at(session, (*scenario).clone(), None) {
@@ -351,9 +359,9 @@ impl Feature for Lessons {
         let finished_grader = self.grader.take_if(|(grader, _)| {
             deadline.repeat_until(&mut || grader.advance(ENTRIES_PER_DEADLINE_CHECK))
         });
-        if let Some((grader, should_copy_link)) = finished_grader {
+        if let Some((grader, after_grading)) = finished_grader {
             self.grade = Some(Rc::new(Ok(grader.grading())));
-            if should_copy_link {
+            if after_grading == AfterGrading::ShowGradeAndCopyLink {
                 session.post(RunMessage::CopyLink);
             }
         }
@@ -378,11 +386,10 @@ impl Feature for Lessons {
                 }
                 // Once time stops, grade the run if it has reached the end of the challenge. If time stopped before the
                 // end, the user has paused, which cancels the grading.
-                if let Some(should_copy_link) =
-                    self.pending_grading.take_if(|_| !session.is_playing())
+                if let Some(after_grading) = self.pending_grading.take_if(|_| !session.is_playing())
                     && session.is_time_up()
                 {
-                    self.begin_grading(session, should_copy_link);
+                    self.begin_grading(session, after_grading);
                 }
             }
             // The run no longer exists. That happens if the user has opened a file with a shorter version of this

@@ -43,8 +43,8 @@ pub struct MerkleFrame {
     pub is_compared: bool,
     /// The deepest level that is shown.
     pub deepest_level: u8,
-    /// The level that the animation of a repair has reached, or `None` before a repair. From this level down to the
-    /// leaves, the trees show their current hashes instead of the hashes that were compared.
+    /// The level up to which the animation of a repair has updated the hashes, or `None` before a repair. From this
+    /// level down to the leaves, the trees show their current hashes instead of the hashes that were compared.
     pub updated_level: Option<u8>,
     /// The selected key.
     pub selected_key: Option<String>,
@@ -108,9 +108,9 @@ impl Merkle {
                 .flatten();
         // If the key's replicas disagree, show their current trees instead of a past repair. That applies only while no
         // client is active, because otherwise the disagreement may just be a write in flight.
-        let is_quiet = !lab.workload().on
+        let are_clients_idle = !lab.workload().on
             && lab.in_flight().all(|message| !ClientId::of(message.request).is_user());
-        let has_lasting_difference = is_quiet && key.is_some_and(|key| !key.agreed);
+        let has_lasting_difference = are_clients_idle && key.is_some_and(|key| !key.agreed);
         let last_repair = || {
             recent_exchanges
                 .iter()
@@ -160,10 +160,10 @@ impl Merkle {
             self.last_drawn_before_repair = Some((summary.id, session.now_ms()));
             return None;
         }
-        let watched_exchange = self
+        let animation_start = self
             .last_drawn_before_repair
             .filter(|(exchange, _)| *exchange == summary.id && session.is_playing());
-        let progress = watched_exchange
+        let progress = animation_start
             .map_or(1.0, |(_, at_ms)| (session.now_ms() - at_ms) / REPAIR_ANIMATION_MS);
         Some(
             exchange_frame.depth.saturating_sub((progress * f64::from(exchange_frame.depth)) as u8),

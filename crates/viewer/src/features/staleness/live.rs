@@ -3,8 +3,8 @@
 //! A chart is a stack of *strips*, each of which plots one quantity with a point for each second. A `Window` holds the
 //! measurements of one second. A *mark* is a label on the time axis for a change to the cluster.
 //!
-//! An *SLO* is one entry of `SloStatus::objectives`. It consists of an *indicator*, which is a measured quantity, and a
-//! *target*, which is the limit for that quantity.
+//! An *SLO* (service level objective, `objective` in field names) consists of an *indicator*, which is a measured
+//! quantity, and a *target*, which is the limit for that quantity. A `TargetStatus` is the status of one SLO.
 
 use ringside_lab::axis::{Scale, Unit};
 use ringside_lab::format::{indicator_name, indicator_value};
@@ -31,7 +31,7 @@ const CAPTION_SECONDS: usize = 5;
 const SETTLING_MS: f64 = 250.0;
 
 /// Two changes of N, R or W share one mark if they are less than this many milliseconds apart.
-const MERGE_CHANGES_MS: f64 = 4_000.0;
+const SHARED_MARK_MS: f64 = 4_000.0;
 
 /// The maximum number of SLOs that get a strip in the chart.
 const MAX_SLO_STRIPS: usize = 4;
@@ -202,7 +202,7 @@ fn marks(lab: &Lab, chart_start: Instant) -> Vec<Mark> {
             ClusterChange::Quorum(before, after) => {
                 // A user who changes R and then W means that as one change, so replace the previous mark.
                 let is_close =
-                    marks.last().is_some_and(|last| ms(at) - last.at_ms < MERGE_CHANGES_MS);
+                    marks.last().is_some_and(|last| ms(at) - last.at_ms < SHARED_MARK_MS);
                 let before = match mergeable_quorum {
                     Some(original_quorum) if is_close => {
                         marks.pop();

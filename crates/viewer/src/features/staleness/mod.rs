@@ -36,7 +36,7 @@ use crate::state::view::ViewKind;
 use crate::state::view_params::Position;
 use crate::workers::decode;
 
-/// The minimum real time between two readings while time runs, in milliseconds.
+/// The minimum real time between two sets of readings while time runs, in milliseconds.
 const READING_INTERVAL_MS: f64 = 400.0;
 
 /// The minimum real time between two updates of a live chart, in milliseconds. The chart scrolls by about a pixel in
@@ -62,7 +62,7 @@ impl PartialEq for StalenessReadings {
 /// The detailed readings that the Staleness view shows.
 #[derive(Clone, Debug)]
 pub struct ReadingDetails {
-    /// The SLOs, whose thresholds the charts show.
+    /// The status of the SLOs, including the thresholds that the charts show.
     pub slo_status: SloStatus,
     /// The measurements of the run so far.
     pub measured: Measured,
@@ -230,8 +230,8 @@ impl Feature for Staleness {
 
 fn take_readings(lab: &Lab, timescale: Timescale) -> ReadingDetails {
     let current_quorum = lab.cluster().quorum();
-    // Consistency levels, such as `LOCAL_QUORUM`, can override R and W. The levels apply only to the row of the current
-    // N, R and W, so that row uses `guarantee`. The other rows use `guarantee_under`, which ignores levels.
+    // Consistency levels, such as `LOCAL_QUORUM`, can override R and W, but only in the row of the current quorum.
+    // `guarantee` takes these levels into account, and `guarantee_under` ignores them.
     let guarantees = quorums_to_compare(current_quorum).into_iter().map(|quorum| {
         let is_current = quorum == current_quorum;
         (quorum, if is_current { guarantees::guarantee(lab) } else { guarantee_under(lab, quorum) })

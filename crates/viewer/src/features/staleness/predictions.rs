@@ -60,7 +60,7 @@ pub struct Predictions {
     curve_request_number: u32,
     /// The curve from before the last change of N, R or W, for comparison. Any other change of the model clears it.
     pub previous_curve: Option<(Quorum, Rc<Forecast>)>,
-    /// The forecast for each row of Compare.
+    /// The forecast for each row of the Compare table.
     rows: Vec<(Quorum, ForecastResult)>,
 }
 
@@ -105,15 +105,15 @@ pub(super) struct WorkerRequests {
     rows_inputs: Option<RowsInputs>,
 }
 
-/// The inputs that the rows of Compare depend on.
+/// The inputs that the rows of the Compare table depend on.
 #[derive(Debug, PartialEq)]
 struct RowsInputs {
     quorums: Vec<Quorum>,
     legs: Legs,
     reads_to: ReadsTo,
     coordinator: Coordinator,
-    /// The consistency levels, if any are set, and the run's own N, R and W. The levels override R and W only in the
-    /// row for the run's own N, R and W.
+    /// The consistency levels with the run's own N, R and W, or `None` if no level is set. The levels apply only to
+    /// the row for that N, R and W.
     levels: Option<(Levels, [u16; 3])>,
 }
 

@@ -73,8 +73,8 @@ impl Merge {
             Some(_) => Operation::Put,
             None => Operation::Delete,
         };
-        // If the form's coordinator is on Ben's side of a partition, Ben would make the request instead of Ann. Ignore
-        // that coordinator in this case.
+        // Ann must make the request. So ignore the coordinator that the request form names if that node is on Ben's
+        // side of a partition.
         let chosen_coordinator = session.request_form().chosen_coordinator;
         let coordinator = chosen_coordinator.filter(|_| {
             session.person_and_coordinator(&self.key, Person::FIRST, chosen_coordinator).0
@@ -126,7 +126,7 @@ pub struct Versions {
 impl Versions {
     /// Starts a merge of the selected key's siblings. `choose_value` returns the value to write, or `None` for a
     /// delete.
-    fn replace_siblings(
+    fn start_merge(
         &mut self,
         session: &mut Session,
         choose_value: impl FnOnce(&Lineage) -> Option<String>,
@@ -172,7 +172,7 @@ impl Feature for Versions {
     fn handle(&mut self, session: &mut Session, message: VersionsMessage) {
         match message {
             VersionsMessage::Merge => {
-                self.replace_siblings(session, |lineage| {
+                self.start_merge(session, |lineage| {
                     let siblings = lineage.current.iter().map(|index| &lineage.versions[*index]);
                     let values: Vec<&str> =
                         siblings.filter_map(|sibling| sibling.value.as_deref()).collect();
@@ -180,7 +180,7 @@ impl Feature for Versions {
                 });
             }
             VersionsMessage::Replace(value) => {
-                self.replace_siblings(session, |_| value);
+                self.start_merge(session, |_| value);
             }
             VersionsMessage::MakeConflict => make_conflict(session),
         }
@@ -252,8 +252,8 @@ fn make_conflict(session: &mut Session) {
     let is_current_value = |value: &str| {
         lineage.current.iter().any(|index| lineage.versions[*index].value.as_deref() == Some(value))
     };
-    // The request form proposes values from a fixed sequence. `next_proposal` returns the successor of `value` in that
-    // sequence. If the key already holds the successor, it returns the value after the successor.
+    // The request form proposes values from a fixed sequence. Take the next value in that sequence, or the one after
+    // it if the key already holds the next value.
     let next_proposal = |value: &str| {
         let next = proposed_after(value);
         if is_current_value(&next) { proposed_after(&next) } else { next }
@@ -265,9 +265,9 @@ fn make_conflict(session: &mut Session) {
     // A node has a `rank` if it is on the key's preference list.
     let replicas = lineage.holders.iter().filter(|holder| holder.rank.is_some() && holder.up);
     let replicas: Vec<NodeId> = replicas.map(|holder| holder.node).collect();
-    let is_connected = session.lab().sides().is_empty();
+    let is_unpartitioned = session.lab().sides().is_empty();
     let choose_coordinator = |session: &Session, person, replica: Option<&NodeId>| {
-        if is_connected {
+        if is_unpartitioned {
             replica.copied()
         } else {
             session.person_and_coordinator(key, person, None).1

@@ -75,8 +75,8 @@ impl Cell {
 pub(super) fn show(session: &mut Session, snapshot: &mut Snapshot, merge: &Merge) {
     let mut table = StatesFrame::new(merge);
     snapshot.caption = caption(merge, &table);
-    // The table must not give the result away during a lesson's question or a story, which is a scenario's
-    // guided sequence of steps. So hide the result until some node holds the merged state.
+    // During a story or a lesson's question, the table must not give the result away. So hide the result until some
+    // node holds the merged state.
     if (session.guide.hides_answers() || session.guide.is_in_control())
         && merge.result.nodes.is_empty()
     {
@@ -126,7 +126,7 @@ impl StatesFrame {
         let adds_by_member = || adds.chunk_by(|one, next| one.0 == next.0);
         let state_row = |held: &HeldState, label: String| StatesRow {
             label,
-            // A counter has no members and a set has no actors, so one of these two iterators is empty.
+            // `actors` is filled only for a counter and `adds` only for a set, so one of the two iterators is empty.
             cells: actors
                 .iter()
                 .map(|actor| counter_cell(held, *actor))

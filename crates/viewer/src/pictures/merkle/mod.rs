@@ -1,8 +1,8 @@
 //! The picture of Merkle trees: two trees with their hashes, the keys that differ, and the bytes that were sent.
 //!
-//! An *exchange* is one round of anti-entropy between two replicas, its *ends*. `side` is 0 for the left replica's
-//! tree, and 1 for the right one. "Node" means a node of a tree. `ValueMarks` gives each stored value a colour and a
-//! shape. The `try_*` methods of `Scene` draw only if there is room.
+//! An *exchange* is one round of anti-entropy between two replicas, called its `ends`. `side` is 0 for the left
+//! replica and 1 for the right replica. "Node" means a node of a tree. `ValueMarks` gives each stored value a colour
+//! and a shape. The `try_*` methods of `Scene` draw only if there is room.
 
 mod layout;
 
@@ -88,7 +88,7 @@ impl Trees<'_> {
     }
 
     /// Lists the keys below a node that are known to differ.
-    fn keys_below(&self, node: TreeNode) -> impl Iterator<Item = &DifferingKeyFrame> {
+    fn differing_keys_below(&self, node: TreeNode) -> impl Iterator<Item = &DifferingKeyFrame> {
         // Nodes are numbered as in a binary heap, so shifting a leaf's number right by `levels_below` bits gives the
         // number of its ancestor at the level of `node`.
         let levels_below = self.exchange.depth - node.level;
@@ -98,9 +98,10 @@ impl Trees<'_> {
     }
 
     /// Returns the differing key to draw for a leaf: the selected key if the leaf has it, and otherwise the first key.
-    fn key_to_draw(&self, leaf: TreeNode) -> Option<&DifferingKeyFrame> {
+    fn differing_key_to_draw(&self, leaf: TreeNode) -> Option<&DifferingKeyFrame> {
         // `false` sorts before `true`, so the selected key is the minimum.
-        self.keys_below(leaf).min_by_key(|key| Some(&key.key) != self.frame.selected_key.as_ref())
+        self.differing_keys_below(leaf)
+            .min_by_key(|key| Some(&key.key) != self.frame.selected_key.as_ref())
     }
 
     fn draw_tree(&self, scene: &mut Scene, marks: &ValueMarks, side: usize) {
@@ -158,7 +159,7 @@ impl Trees<'_> {
             _ => {
                 let hashes = self.frame.hashes(&node);
                 let differs = hashes[0] != hashes[1];
-                let differing_count = self.keys_below(node).count() as u64;
+                let differing_count = self.differing_keys_below(node).count() as u64;
                 let paint = if differs { Paint::Ink } else { Paint::Shade };
                 scene.path(paint, triangle(at.moved(0.0, 8.0), BOX_WIDTH + 6.0, 25.0));
                 let label = if differs && differing_count > 0 {
@@ -176,7 +177,7 @@ impl Trees<'_> {
 
     fn draw_key(&self, scene: &mut Scene, marks: &ValueMarks, side: usize, leaf: &Placed) {
         let at = self.position(side, leaf.at).moved(0.0, KEY_OFFSET);
-        let Some(key) = self.key_to_draw(leaf.node) else {
+        let Some(key) = self.differing_key_to_draw(leaf.node) else {
             scene.try_text(Text::note(at, count!(leaf.node.key_counts[side], "# key", "# keys")));
             return;
         };
@@ -184,9 +185,9 @@ impl Trees<'_> {
         // Afterwards, show the current versions.
         let versions =
             if key.deliveries.is_empty() { &key.held_when_compared } else { &key.held_now };
-        scene.values(marks, &values(&versions[side]), at, 27.0);
+        scene.values(marks, &values_of(&versions[side]), at, 27.0);
         let name = TextStyle::Note.fit(&key.key, 80.0);
-        let label = match self.keys_below(leaf.node).count() - 1 {
+        let label = match self.differing_keys_below(leaf.node).count() - 1 {
             0 => name,
             others => format!("{name} +{others}"),
         };
@@ -215,13 +216,13 @@ impl Trees<'_> {
         let ends = self.exchange.ends;
         let exchange_id = self.exchange.summary.as_ref().map(|summary| summary.id);
         let flight = lab.in_flight().find(|flight| Some(flight.request) == exchange_id);
-        let flight_state = flight.map(|flight| {
+        let message_in_flight = flight.map(|flight| {
             let from_side = usize::from(flight.from != Endpoint::Node(ends[0]));
             (flight.kind, from_side, flight.progress(lab.now()))
         });
         let mut is_message_drawn = false;
         for leaf in self.nodes.iter().filter(|placed| placed.below == Below::Keys) {
-            let Some(key) = self.key_to_draw(leaf.node) else { continue };
+            let Some(key) = self.differing_key_to_draw(leaf.node) else { continue };
             let path_from = |from_side: usize| {
                 let [from, to] = [from_side, 1 - from_side]
                     .map(|side| self.position(side, leaf.at).moved(0.0, KEY_OFFSET));
@@ -239,17 +240,17 @@ impl Trees<'_> {
                 scene.path(Paint::Strong, path.path());
                 scene.arrow_head(Paint::Strong, bend, to);
             }
-            if let Some((MessageKind::TreeVersions, from_side, progress)) = flight_state
+            if let Some((MessageKind::TreeVersions, from_side, progress)) = message_in_flight
                 && !key.held_now[from_side].is_empty()
                 && key.held_now[0] != key.held_now[1]
             {
                 let path = path_from(from_side);
                 scene.path(Paint::Line, path.path());
-                scene.values(marks, &values(&key.held_now[from_side]), path.at(progress), 27.0);
+                scene.values(marks, &values_of(&key.held_now[from_side]), path.at(progress), 27.0);
                 is_message_drawn = true;
             }
         }
-        if let Some((kind, from_side, progress)) = flight_state.filter(|_| !is_message_drawn) {
+        if let Some((kind, from_side, progress)) = message_in_flight.filter(|_| !is_message_drawn) {
             // Any other message is drawn as an icon. It stays in the gap between the trees, so that it covers no hash.
             let max_offset = if scene.size.is_narrow() { 6.0 } else { 70.0 };
             let x = (2.0 * progress - 1.0) * if from_side == 0 { max_offset } else { -max_offset };
@@ -278,7 +279,8 @@ impl Trees<'_> {
             } else {
                 text!("Level {level}: {one} and {other} differ.")
             });
-            if let Some(key) = self.key_to_draw(placed.node).filter(|_| placed.below == Below::Keys)
+            if let Some(key) =
+                self.differing_key_to_draw(placed.node).filter(|_| placed.below == Below::Keys)
             {
                 scene.describe(&text!(
                     "This leaf has the key {key}.",
@@ -311,7 +313,7 @@ fn draw_bytes(scene: &mut Scene, exchange: &ExchangeFrame) {
     }
 }
 
-fn values(versions: &[VersionFrame]) -> Vec<Option<&str>> {
+fn values_of(versions: &[VersionFrame]) -> Vec<Option<&str>> {
     versions.iter().map(|version| version.value.as_deref()).collect()
 }
 

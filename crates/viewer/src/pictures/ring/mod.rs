@@ -191,9 +191,9 @@ impl Arrangement {
         // replaces such a node with the person's client.
         let from = from.shown();
         let to = to.shown();
-        // Returns the centre and radius of the circle at `end`. If `end` is a client, its circle is the seat on the
+        // Returns the centre and radius of the circle at `endpoint`. A client's circle is the seat on the
         // same side of the partition as the node at `other`.
-        let circle_of = |end, other| match (end, other) {
+        let circle_of = |endpoint, other| match (endpoint, other) {
             (Endpoint::Node(node), _) => self.spot(node).map(|spot| (spot.centre, spot.radius)),
             (_, Endpoint::Node(node)) => {
                 self.seats.get(self.seat_of(node)).map(|seat| (seat.centre, seat.radius))
@@ -214,10 +214,10 @@ impl Arrangement {
         }
         // A path between two nodes curves around the seats. The two directions bend by different amounts, so that a
         // request and its reply do not overlap.
-        let middle_from_origin = middle.distance(Point::default());
+        let origin_to_middle = middle.distance(Point::default());
         // The direction of the bend is from the origin towards `middle`. For diametrically opposite nodes, `middle` is
         // the origin itself, so bend at a right angle to the line between the nodes.
-        let outwards = if middle_from_origin < 1.0 {
+        let outwards = if origin_to_middle < 1.0 {
             Point { x: -start_circle.0.y, y: start_circle.0.x }
         } else {
             middle
@@ -227,7 +227,7 @@ impl Arrangement {
         // control point, so the first term puts that midpoint 26 units outside a central seat. The second term is a
         // lower limit, which keeps the curve between two nearby nodes from bending far inwards.
         let preferred_distance =
-            (2.0 * (CLIENT_RADIUS + 26.0) - middle_from_origin).max(0.7 * middle_from_origin);
+            (2.0 * (CLIENT_RADIUS + 26.0) - origin_to_middle).max(0.7 * origin_to_middle);
         let bent_path = |distance: f64| {
             path_through(
                 Point::default().towards(outwards, distance / outwards.distance(Point::default())),
@@ -288,9 +288,9 @@ fn add_points(one: Point, other: Point) -> Point {
 
 /// Returns the SVG path that leads clockwise along the ring through three points.
 fn arc(points: [Point; 3]) -> String {
-    let [start, half, end] = points.map(svg_point);
+    let [start, middle, end] = points.map(svg_point);
     format!(
-        "M{start}A{RING_RADIUS} {RING_RADIUS} 0 0 1 {half}A{RING_RADIUS} {RING_RADIUS} 0 0 1 {end}"
+        "M{start}A{RING_RADIUS} {RING_RADIUS} 0 0 1 {middle}A{RING_RADIUS} {RING_RADIUS} 0 0 1 {end}"
     )
 }
 

@@ -1,8 +1,8 @@
 //! Scenes: the pictures of the views, as positioned shapes and texts.
 //!
 //! A scene is laid out for the size of the area that displays it. Lengths are in *scene units*, which are chosen so
-//! that the smallest font is 15 units high. Text therefore stays readable on any screen. A small area measures fewer
-//! units, and so gets a simpler picture. The origin is at the top left.
+//! that the smallest font is 15 units high. Text therefore stays readable on any screen. A small area is fewer
+//! units wide, and so gets a simpler picture. The origin is at the top left.
 //!
 //! Texts and circles reserve the area that they cover. The `try_*` methods add an optional item only if its area is
 //! free.
@@ -163,8 +163,7 @@ impl Scene {
         self.reserve(Rect::square(centre, 1.8 * radius));
     }
 
-    /// Adds the coloured shape that stands for a stored value. `marks` assigns a shape to each value. A `value` of
-    /// `None` is a tombstone.
+    /// Adds a value's *mark*, the coloured shape that stands for the value. A `value` of `None` is a tombstone.
     pub(crate) fn value(
         &mut self,
         marks: &ValueMarks,
@@ -176,7 +175,7 @@ impl Scene {
         self.current_group().shapes.push(Shape::Value(mark, Rect::square(centre, size)));
     }
 
-    /// Adds the shapes of up to three values side by side, or a dash if there are no values.
+    /// Adds the marks of up to three values side by side, or a dash if there are no values.
     pub(crate) fn values(
         &mut self,
         marks: &ValueMarks,
@@ -188,7 +187,7 @@ impl Scene {
         if shown_values.is_empty() {
             self.line(Paint::Line, centre.moved(-size / 4.0, 0.0), centre.moved(size / 4.0, 0.0));
         }
-        // Shrink the shapes as their number grows: one has the full size, two have 2/3 of it, and three have half.
+        // Shrink the marks as their number grows: one has the full size, two have 2/3 of it, and three have half.
         let size = size * 2.0 / (1.0 + shown_values.len() as f64).max(2.0);
         for (index, value) in shown_values.iter().enumerate() {
             let offset = (index as f64 - (shown_values.len() - 1) as f64 / 2.0) * size;
@@ -214,7 +213,7 @@ impl Scene {
         }
     }
 
-    /// Adds the shapes of a message's values, or the symbol for its other contents. `size` is that of a single value.
+    /// Adds the marks of a message's values, or the symbol for its other contents. `size` is the width of one mark.
     pub(crate) fn contents(
         &mut self,
         marks: &ValueMarks,

@@ -59,15 +59,15 @@ pub fn log(lab: &Lab, count: usize) -> Vec<LogLine> {
     log_with_anomalies(lab, count, |_| None)
 }
 
-/// Like [`log`], but `extra_anomaly` can supply an anomaly that the run's own checker does not know of, such
-/// as a violation of linearizability. `extra_anomaly` is not called for a read that is already known to be stale.
+/// Like [`log`], but `extra_anomaly_of` can supply an anomaly that the run's own checker does not know of, such as a
+/// violation of linearizability. `extra_anomaly_of` is not called for a read that is already known to be stale.
 pub(crate) fn log_with_anomalies(
     lab: &Lab,
     count: usize,
-    extra_anomaly: impl Fn(RequestId) -> Option<Anomaly>,
+    extra_anomaly_of: impl Fn(RequestId) -> Option<Anomaly>,
 ) -> Vec<LogLine> {
     let entries = lab.journal(0..u64::MAX).rev();
-    let lines = entries.filter_map(|entry| line_with_anomalies(lab, entry, &extra_anomaly));
+    let lines = entries.filter_map(|entry| line_with_anomalies(lab, entry, &extra_anomaly_of));
     let mut lines: Vec<LogLine> = lines.take(count).collect();
     lines.reverse();
     lines
@@ -77,7 +77,7 @@ pub(crate) fn log_with_anomalies(
 fn line_with_anomalies(
     lab: &Lab,
     entry: &Entry,
-    extra_anomaly: &impl Fn(RequestId) -> Option<Anomaly>,
+    extra_anomaly_of: &impl Fn(RequestId) -> Option<Anomaly>,
 ) -> Option<LogLine> {
     let mut line = entry_line(entry)?;
     if let EntryKind::Intervention(intervention) = &entry.kind {
@@ -94,7 +94,7 @@ fn line_with_anomalies(
     );
     let mut anomalies = lab.checker.anomalies.for_request(*request).to_vec();
     if !anomalies.iter().any(Anomaly::is_stale) {
-        anomalies.extend(extra_anomaly(*request));
+        anomalies.extend(extra_anomaly_of(*request));
     }
     if anomalies.is_empty() {
         return Some(line);

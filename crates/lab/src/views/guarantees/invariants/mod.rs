@@ -120,20 +120,21 @@ impl Invariant {
 pub struct InvariantStatus {
     /// The invariant.
     pub invariant: Invariant,
-    /// A sentence that explains why the invariant is not guaranteed now, or `None` if it is guaranteed.
+    /// A sentence that explains why the invariant is not guaranteed now, or `None` if it is guaranteed. It is
+    /// serialised as `exception`, to keep the JSON format stable.
     #[serde(rename = "exception")]
     pub why_not_guaranteed: Option<String>,
     /// Whether the invariant has held so far.
     pub finding: Finding,
 }
 
-/// Whether an invariant has held in a run.
+/// The result of checking whether an invariant has held in a run.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Finding {
     /// Nothing in the run so far contradicts the invariant.
     Holds,
-    /// The run broke the invariant. The `Violation` describes the first event that did so.
+    /// The invariant was broken. The [`Violation`] describes the first event that broke it.
     Broken(Violation),
     /// The replicas of some keys differ now, which may be temporary.
     Differs {
@@ -162,7 +163,7 @@ pub struct Violation {
     pub why: String,
 }
 
-/// An invariant's status in one word, for the list of invariants in the app.
+/// A summary of an [`InvariantStatus`], for the list of invariants in the app.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outcome {
     /// The invariant is guaranteed, and has held.

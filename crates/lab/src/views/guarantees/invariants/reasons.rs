@@ -49,14 +49,14 @@ pub(super) fn why_not_guaranteed(
         }
         Invariant::Linearizable => {
             let settings = lab.run.cluster.settings();
-            let not_a_register = || {
+            let describe_non_register = || {
                 text!(
                     "The key is not a register, so clients can see concurrent operations in \
                          different orders."
                 )
                 .to_owned()
             };
-            let non_register_reason = (!settings.quorum.register).then(not_a_register);
+            let non_register_reason = (!settings.quorum.register).then(describe_non_register);
             non_register_reason
                 .or_else(|| why_not_guaranteed(lab, Invariant::MonotonicReads, guarantee))
         }
@@ -200,7 +200,7 @@ fn why_reads_are_not_monotonic(lab: &Lab) -> Option<String> {
     Some(reason.to_owned())
 }
 
-/// Whether nodes have joined or left so far.
+/// Whether keys have moved so far, because a node has joined, left or been removed.
 fn has_moved_keys(lab: &Lab) -> bool {
     lab.observers.interventions.iter().any(|entry| {
         matches!(
