@@ -214,7 +214,7 @@ fn scenario_for_model_checking(
     let default_node_count = base.cluster.nodes.max(2 * n);
     base.cluster.nodes = arguments.cluster.nodes.unwrap_or(default_node_count).min(MAX_NODES);
     let scenario = with_settings(&base, &arguments.settings)?;
-    warnings::of_model_checking(&scenario, &arguments.settings)
+    warnings::about_model_checking(&scenario, &arguments.settings)
         .iter()
         .for_each(|warning| warn(warning));
     Ok(scenario)

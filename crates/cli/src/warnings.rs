@@ -37,7 +37,7 @@ pub(crate) fn about_ineffective_settings(scenario: &Scenario, settings: &[String
 }
 
 /// Lists the same for `ringside quorum`, with the changes of `--set` that model checking does not use.
-pub(crate) fn of_model_checking(scenario: &Scenario, settings: &[String]) -> Vec<String> {
+pub(crate) fn about_model_checking(scenario: &Scenario, settings: &[String]) -> Vec<String> {
     let mut warnings = idle_mechanisms(scenario);
     for field in fields(settings) {
         let is_used = |used: &&str| is_within(field, used) || is_within(used, field);

@@ -195,7 +195,7 @@ impl Lab {
 
     /// Returns the user's commands up to now, each with its time.
     pub fn commands(&self) -> &[(Instant, Command)] {
-        self.run.commands()
+        self.run.executed_commands()
     }
 
     /// Returns the scheduled commands that have been refused so far, oldest first.
@@ -386,7 +386,7 @@ impl Lab {
                     .into_iter()
                     .for_each(|observation| self.record_observation(observation));
             }
-            self.checker.observe(entry);
+            self.checker.on_entry(entry);
             if has_details {
                 self.observers.observe(entry, &self.checker.anomalies);
             }
@@ -406,6 +406,6 @@ impl Lab {
         if self.interest.has_details() {
             self.observers.record(&observation);
         }
-        self.checker.record(observation);
+        self.checker.on_observation(observation);
     }
 }

@@ -138,27 +138,27 @@ fn the_answer_that_breaks_a_history_has_a_mark_whenever_the_key_is_checked() {
     late.advance_to(ms(14_000));
     assert_eq!(marks(&late, MarkKind::NotLinearizable), []);
     let verdict = late.verdict("cart").expect("the key was used");
-    let breach = verdict.broken_by.expect("it is not linearizable");
+    let violation = verdict.broken_by.expect("it is not linearizable");
     let witness = verdict.witness.expect("a contradiction");
     assert!(
-        witness.operations.iter().any(|operation| operation.request == breach.request),
+        witness.operations.iter().any(|operation| operation.request == violation.request),
         "{witness:#?}"
     );
     let [mark] = marks(&late, MarkKind::NotLinearizable)[..] else { panic!("one mark") };
-    let at = breach.at;
-    let number = breach.entry;
-    let request = Some(breach.request);
+    let at = violation.at;
+    let number = violation.entry;
+    let request = Some(violation.request);
     assert_eq!((mark.at, mark.entry_number, mark.request), (at, number, request));
     assert!(late.marks().is_sorted_by_key(|mark| (mark.at, mark.entry_number)));
 
     // The read through D came after the new value had been read, and returned the old one.
-    let read = operation(&late, breach.request);
+    let read = operation(&late, violation.request);
     assert_eq!((read.operation, read.client.node()), (Operation::Get, Some(NodeId(3))));
     assert_eq!(read.anomalies, [Anomaly::NotLinearizable]);
     assert_eq!(read.outcome.expect("it has ended").at, at);
-    assert_eq!(end(&late, breach.request).number, number);
-    assert!(end(&late, breach.request).text.contains("; not linearizable"));
-    let explained = late.explain(breach.request).expect("the journal reaches back");
+    assert_eq!(end(&late, violation.request).number, number);
+    assert!(end(&late, violation.request).text.contains("; not linearizable"));
+    let explained = late.explain(violation.request).expect("the journal reaches back");
     assert!(explained.details.contains(&witness.why), "{explained:#?}");
 
     // A run that is checked at exactly that entry gets the same verdict. Just before it, the key is linearizable.
@@ -167,10 +167,10 @@ fn the_answer_that_breaks_a_history_has_a_mark_whenever_the_key_is_checked() {
     assert!(early.seek_entry(number));
     let same = early.verdict("cart").expect("the key was used");
     let why = same.witness.map(|witness| witness.why);
-    assert_eq!((same.broken_by, why), (Some(breach), Some(witness.why)));
+    assert_eq!((same.broken_by, why), (Some(violation), Some(witness.why)));
     early.seek(Instant::from_us(at.as_us() - 1));
     assert_eq!(early.verdict("cart").expect("the key was used").linearizable, Some(true));
-    assert_eq!(operation(&early, breach.request).anomalies, [], "it has not ended");
+    assert_eq!(operation(&early, violation.request).anomalies, [], "it has not ended");
 
     // Another future takes the mark away.
     early.command(Command::Crash(NodeId(0))).expect("it is possible");

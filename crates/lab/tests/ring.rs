@@ -60,11 +60,11 @@ fn a_read_that_the_journal_has_forgotten_marks_no_replicas() {
     let mut lab = opened();
     let mut opening = Opening::default();
     play(&mut lab, &mut opening, 1);
-    assert!(!ring_frame(&lab).is_forecast);
+    assert!(!ring_frame(&lab).is_worst_case);
     let workload = Workload { on: true, rate: 1_000.0, ..lab.workload().clone() };
     lab.command(Command::Workload(workload)).expect("it is possible");
     lab.advance_to(Instant::from_us(10_000_000));
-    assert!(ring_frame(&lab).is_forecast);
+    assert!(ring_frame(&lab).is_worst_case);
 }
 
 #[test]
@@ -77,7 +77,10 @@ fn the_opening_reads_the_old_value_within_ten_seconds_and_a_second_answer_cures_
     assert_eq!(stale.caption.headline, "The read gets blue, a stale value.");
     assert_eq!(stale.caption.detail, "Nothing is lost: yellow is still on its way to E.");
     assert_eq!(
-        [marked(&stale, |holder| holder.has_write), marked(&stale, |holder| holder.is_read)],
+        [
+            marked(&stale, |holder| holder.has_write),
+            marked(&stale, |holder| holder.counted_for_read)
+        ],
         ["AC", "E"]
     );
 
@@ -97,7 +100,7 @@ fn before_an_operation_the_marked_quorums_share_as_few_replicas_as_possible() {
     for (r, w) in (1..=3).flat_map(|r| (1..=3).map(move |w| (r, w))) {
         lab.command(Command::Quorum { n: 3, r, w }).expect("it is possible");
         let frame = ring_frame(&lab);
-        assert!(frame.is_forecast);
+        assert!(frame.is_worst_case);
         assert_eq!(
             marked(&frame, HolderFrame::is_in_both_quorums).len(),
             usize::from(r + w).saturating_sub(3)
@@ -112,7 +115,10 @@ fn a_higher_w_leaves_the_marks_where_the_write_is() {
     lab.command(Command::Quorum { n: 3, r: 1, w: 3 }).expect("it is possible");
     let frame = ring_frame(&lab);
     assert_eq!(
-        [marked(&frame, |holder| holder.has_write), marked(&frame, |holder| holder.is_read)],
+        [
+            marked(&frame, |holder| holder.has_write),
+            marked(&frame, |holder| holder.counted_for_read)
+        ],
         ["AC", "E"]
     );
 }

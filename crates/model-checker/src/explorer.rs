@@ -121,7 +121,7 @@ impl Explorer {
     }
 
     /// Returns the number of distinct states found so far.
-    pub fn states(&self) -> u32 {
+    pub fn state_count(&self) -> u32 {
         self.known_states.len() as u32
     }
 
@@ -136,8 +136,8 @@ impl Explorer {
     }
 
     /// An estimate of the memory in use, in bytes.
-    pub fn bytes(&self) -> u64 {
-        u64::from(self.states()) * STATE_BYTES + self.space.interner.estimated_bytes()
+    pub fn estimated_bytes(&self) -> u64 {
+        u64::from(self.state_count()) * STATE_BYTES + self.space.interner.estimated_bytes()
     }
 
     /// Continues the search until it finds a new outcome, reaches a new depth, or has expanded `batch_size` states.
@@ -154,8 +154,8 @@ impl Explorer {
                 self.next_depth_start = self.known_states.len();
                 return Progress::Searching;
             }
-            if self.states() >= self.limits.states
-                || self.bytes() / 1_000_000 >= self.limits.megabytes.into()
+            if self.state_count() >= self.limits.states
+                || self.estimated_bytes() / 1_000_000 >= self.limits.megabytes.into()
             {
                 return Progress::Stopped(self.depth);
             }

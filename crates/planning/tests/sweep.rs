@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 use proptest::prelude::*;
 use ringside_lab::{BuiltIn, Duration, Instant, Lab};
 use ringside_planning::sweep::{
-    Axis, Field, FinishedRuns, PlanError, RowMode, Shard, Sweep, SweepPlan,
+    Axis, Field, FinishedCells, PlanError, RowMode, Shard, Sweep, SweepPlan,
 };
 
 fn plan(vary: &[&str], seeds: u32) -> SweepPlan {
@@ -24,15 +24,15 @@ fn plan(vary: &[&str], seeds: u32) -> SweepPlan {
 }
 
 /// A sweep of twelve cells, and the results of all cells.
-static WHOLE: LazyLock<(Sweep, FinishedRuns)> = LazyLock::new(|| {
+static WHOLE: LazyLock<(Sweep, FinishedCells)> = LazyLock::new(|| {
     let plan = plan(&["cluster.r=1..2", "load.rate=50,200"], 3);
     let sweep = Sweep::new(plan).expect("possible");
     let cells = run_cells(&sweep, 0..sweep.cell_count());
     (sweep, cells)
 });
 
-fn run_cells(sweep: &Sweep, numbers: impl IntoIterator<Item = u64>) -> FinishedRuns {
-    let mut cells = FinishedRuns::default();
+fn run_cells(sweep: &Sweep, numbers: impl IntoIterator<Item = u64>) -> FinishedCells {
+    let mut cells = FinishedCells::default();
     for number in numbers {
         let cell = sweep.run(number, &|| false).expect("possible").expect("not stopped");
         cells.add(sweep, number, cell).expect("a valid cell");
@@ -143,7 +143,7 @@ fn a_shard_file_says_which_program_made_which_runs() {
     };
     let old = program("0.1.0");
     let new = program("0.2.0");
-    let mut cells = FinishedRuns::default();
+    let mut cells = FinishedCells::default();
     cells.add_shard_file(&new, &run_cells(&old, [0, 3]).text(&old)).expect("a part of it");
     for number in cells.missing_cells(&new) {
         let cell = new.run(number, &|| false).expect("possible").expect("not stopped");
@@ -153,7 +153,7 @@ fn a_shard_file_says_which_program_made_which_runs() {
     let headers: Vec<bool> = text.lines().map(Sweep::is_header).collect();
     assert_eq!(headers, [true, false, false, true, false, false]);
     assert!(cells.program_versions().into_iter().eq(["0.1.0", "0.2.0"]));
-    let mut again = FinishedRuns::default();
+    let mut again = FinishedCells::default();
     again.add_shard_file(&old, &text).expect("its own text");
     assert_eq!(again, cells);
     // The same run with other results is refused, whichever program made it.
@@ -187,7 +187,7 @@ proptest! {
         for (line, shards) in lines.iter().zip(&shards_by_line) {
             shards.iter().for_each(|&shard| files[shard].extend([line, "\n"]));
         }
-        let mut joined = FinishedRuns::default();
+        let mut joined = FinishedCells::default();
         for shard in order {
             files[shard].push_str(torn.map_or("", |length| &lines[0][..length]));
             let read = joined.add_shard_file(sweep, &files[shard]);

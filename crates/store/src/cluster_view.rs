@@ -166,7 +166,7 @@ impl ClusterView {
     }
 
     /// Whether all peers that are up are known to have heard of all changes.
-    pub(crate) fn has_spread(&self) -> bool {
+    pub(crate) fn have_changes_spread(&self) -> bool {
         let is_informed_or_suspected =
             |peer| self.informed_peers.contains(peer) || self.suspects.contains(peer);
         self.peers.keys().all(is_informed_or_suspected)

@@ -33,7 +33,7 @@ impl Node {
     }
 
     /// Starts or stops gossip, as the settings say.
-    pub(crate) fn start_gossip(&mut self, now: Instant) {
+    pub(crate) fn start_or_stop_gossip(&mut self, now: Instant) {
         if !self.config.settings.gossip.on {
             self.cluster_view.next_round_at = None;
             self.cluster_view.suspects.clear();
@@ -176,7 +176,7 @@ impl Node {
     /// (`settles_at`). Key ranges may start to move at that time, because the operations that are now in progress have
     /// ended by then.
     fn settle_if_changes_have_spread(&mut self, now: Instant) {
-        if self.cluster_view.settles_at.is_none() && self.cluster_view.has_spread() {
+        if self.cluster_view.settles_at.is_none() && self.cluster_view.have_changes_spread() {
             self.cluster_view.settles_at = Some(now + self.config.request_timeout);
             self.cluster_view.past_rings.clear();
             self.replica.disk.past_rings.clear();

@@ -116,7 +116,7 @@ impl Node {
 
     /// Starts the mechanisms that the settings switch on, and stops those that they switch off.
     fn start_mechanisms(&mut self, now: Instant) {
-        self.start_gossip(now);
+        self.start_or_stop_gossip(now);
         self.start_handoffs(now);
         self.start_anti_entropy(now);
     }

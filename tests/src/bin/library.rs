@@ -27,7 +27,7 @@ mod work {
     use ringside_lab::{BuiltIn, Duration, Instant, Lab, Scenario};
     use ringside_planning::latencies;
     use ringside_planning::latencies::{Options, Unit};
-    use ringside_planning::sweep::{FinishedRuns, RowMode, Sweep, SweepPlan};
+    use ringside_planning::sweep::{FinishedCells, RowMode, Sweep, SweepPlan};
     use ringside_tests::throughput::interval_log;
     use serde_json::{Value, json};
 
@@ -208,7 +208,7 @@ mod work {
         };
         let sweep = Sweep::new(plan).expect("the settings are valid");
         // A cell is one run of the sweep. `missing_cells` lists the unfinished cells, which is all of them here.
-        let mut cells = FinishedRuns::default();
+        let mut cells = FinishedCells::default();
         for cell_number in cells.missing_cells(&sweep) {
             let cell = sweep.run(cell_number, &|| false).expect("the settings are valid");
             cells

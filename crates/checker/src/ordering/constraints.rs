@@ -74,7 +74,7 @@ impl<'problem> Constraints<'problem> {
 
     /// Whether this step must read the latest write before it. That is the case if the step is a read or a
     /// compare-and-set, and its process is being checked.
-    pub(super) fn must_explain(&self, index: usize) -> bool {
+    pub(super) fn is_checked_read(&self, index: usize) -> bool {
         let step = &self.problem.steps[index];
         step.reads.is_some()
             && self.checked_process.is_none_or(|checked_process| checked_process == step.process)
@@ -129,7 +129,7 @@ impl<'problem> Constraints<'problem> {
             // If a value was written several times, `sources[read]` is only a guess, so the rules skip that read.
             let has_one_source = || self.problem.possible_sources(read).nth(1).is_none();
             let source = match self.sources[read] {
-                Some(source) if self.must_explain(read) && has_one_source() => source,
+                Some(source) if self.is_checked_read(read) && has_one_source() => source,
                 _ => continue,
             };
             let key_writes = writes_by_key.get(&step.key).map_or(&[][..], Vec::as_slice);

@@ -215,8 +215,9 @@ fn find_explanation(
     let Some(order) = search::find_order(&constraints, budget)? else {
         return Ok(Err(Cause::NoOrder));
     };
-    let is_relevant =
-        |index: &usize| problem.steps[*index].writes.is_some() || constraints.must_explain(*index);
+    let is_relevant = |index: &usize| {
+        problem.steps[*index].writes.is_some() || constraints.is_checked_read(*index)
+    };
     let order =
         order.into_iter().filter(is_relevant).map(|index| problem.steps[index].id).collect();
     Ok(Ok(Explanation { process, order }))

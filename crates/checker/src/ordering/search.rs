@@ -129,7 +129,7 @@ impl<'search> Prefix<'search> {
         self.ready.iter().map(|(_, index)| *index).filter(move |&index| {
             let step = &self.constraints.problem.steps[index];
             let value = self.state[self.values_offset + step.key] as usize;
-            let is_checked_read = self.constraints.must_explain(index);
+            let is_checked_read = self.constraints.is_checked_read(index);
             if step.writes.is_some() != wants_writes
                 || (is_checked_read && step.reads != Some(value))
             {
@@ -153,7 +153,7 @@ impl<'search> Prefix<'search> {
         if self.constraints.is_required[index] {
             self.unplaced_required = self.unplaced_required.wrapping_add_signed(change as isize);
             if let Some(value) = step.reads
-                && self.constraints.must_explain(index)
+                && self.constraints.is_checked_read(index)
             {
                 self.unplaced_reads[value] = self.unplaced_reads[value].wrapping_add_signed(change);
             }

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::process::ExitCode;
 
 use anyhow::{Context as _, Result, bail};
-use ringside_planning::sweep::{FinishedRuns, RowMode, Sweep};
+use ringside_planning::sweep::{FinishedCells, RowMode, Sweep};
 
 use super::arguments::{Merge, Out};
 use super::output::{self, SweepSummary};
@@ -22,7 +22,7 @@ pub(crate) fn merge(arguments: &Merge) -> Result<ExitCode> {
     if let Some(Out::ShardFile(path)) = arguments.out.as_ref().filter(|out| out.path().exists()) {
         parts.push(path);
     }
-    let mut whole: Option<(Sweep, FinishedRuns)> = None;
+    let mut whole: Option<(Sweep, FinishedCells)> = None;
     for part in parts {
         let name = input::name(part);
         let mut text = input::read(part)?;
@@ -33,7 +33,7 @@ pub(crate) fn merge(arguments: &Merge) -> Result<ExitCode> {
         }
         if whole.is_none() {
             let sweep = read_header(&text).with_context(|| format!("{name}: line 1"))?;
-            whole = Some((sweep, FinishedRuns::default()));
+            whole = Some((sweep, FinishedCells::default()));
         }
         let Some((sweep, cells)) = &mut whole else { continue };
         cells.add_shard_file(sweep, &text).context(name)?;
@@ -74,7 +74,7 @@ fn read_header(text: &str) -> Result<Sweep> {
 }
 
 /// Returns a sentence that names the missing runs, or `None` if all are there.
-fn describe_missing(sweep: &Sweep, cells: &FinishedRuns) -> Option<String> {
+fn describe_missing(sweep: &Sweep, cells: &FinishedCells) -> Option<String> {
     let missing = cells.missing_cells(sweep);
     if missing.is_empty() {
         return None;

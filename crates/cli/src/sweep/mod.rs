@@ -18,7 +18,7 @@ use std::thread;
 use anyhow::{Result, anyhow, bail};
 use ringside_lab::{Instant, Scenario};
 use ringside_planning::sweep::{
-    FinishedRuns, PlanError, RowMode, Sweep as CheckedSweep, SweepPlan,
+    FinishedCells, PlanError, RowMode, Sweep as CheckedSweep, SweepPlan,
 };
 
 use crate::identity::check_no_overwrite;
@@ -45,7 +45,7 @@ pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode> {
     for skipped in sweep.skipped() {
         note(&format!("skipped: {}: {}", skipped.combination, skipped.reason));
     }
-    let mut finished_runs = FinishedRuns::default();
+    let mut finished_runs = FinishedCells::default();
     let mut shard_file = match &arguments.out {
         None => None,
         Some(out) => {
@@ -141,7 +141,7 @@ fn plan_sweep(arguments: &Sweep) -> Result<CheckedSweep> {
 fn output_results(
     arguments: &Sweep,
     sweep: &CheckedSweep,
-    finished_runs: &FinishedRuns,
+    finished_runs: &FinishedCells,
     shard_file: Option<ShardFile>,
     earlier_run_count: u64,
     has_run_all_remaining: bool,

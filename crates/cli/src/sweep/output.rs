@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 
 use anyhow::Result;
-use ringside_planning::sweep::{Field, FinishedRuns, ImpossibleCombination, Sweep, SweepTable};
+use ringside_planning::sweep::{Field, FinishedCells, ImpossibleCombination, Sweep, SweepTable};
 use serde::Serialize;
 
 use crate::output::spreadsheet_text;
@@ -46,7 +46,11 @@ pub(super) struct RunCounts {
 
 impl<'a> SweepSummary<'a> {
     /// Creates a summary without an output file or a table.
-    pub(super) fn new(sweep: &'a Sweep, finished_runs: &FinishedRuns, newly_finished: u64) -> Self {
+    pub(super) fn new(
+        sweep: &'a Sweep,
+        finished_runs: &FinishedCells,
+        newly_finished: u64,
+    ) -> Self {
         Self {
             title: sweep
                 .combinations()

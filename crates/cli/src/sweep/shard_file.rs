@@ -5,7 +5,7 @@ use std::io::{Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, anyhow, bail};
-use ringside_planning::sweep::{FinishedRuns, Shard, Sweep};
+use ringside_planning::sweep::{FinishedCells, Shard, Sweep};
 
 /// A shard file that is being written, under a lock against other processes.
 pub(super) struct ShardFile {
@@ -20,7 +20,7 @@ impl ShardFile {
     pub(super) fn open(
         path: &Path,
         sweep: &Sweep,
-        cells: &mut FinishedRuns,
+        cells: &mut FinishedCells,
         shard: Option<Shard>,
     ) -> Result<Self> {
         let option = || format!("--out {}", path.display());
@@ -66,7 +66,7 @@ impl ShardFile {
     }
 
     /// Sorts the runs by the grid, so that the file does not depend on which run finished first.
-    pub(super) fn put_in_order(self, sweep: &Sweep, cells: &FinishedRuns) -> Result<()> {
+    pub(super) fn put_in_order(self, sweep: &Sweep, cells: &FinishedCells) -> Result<()> {
         let Self { path, file } = self;
         drop(file);
         write_atomically(&path, cells.text(sweep).as_bytes())

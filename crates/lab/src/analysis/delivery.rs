@@ -89,7 +89,7 @@ impl OperationAnalysis<'_> {
         let entries = entries_of(lab, self.operation.request);
         let answer_entry_number = |node| {
             let answer = entries.iter().find(|entry| is_answer_of(entry, node));
-            answer.map_or(self.operation.end_number(), |entry| entry.number)
+            answer.map_or(self.operation.end_entry_number(), |entry| entry.number)
         };
         arrivals(lab, write, self.voters.iter().map(|&node| (node, answer_entry_number(node))))
     }

@@ -65,7 +65,7 @@ impl<'run> OperationAnalysis<'run> {
         voters: Vec<NodeId>,
         records: &mut dyn Iterator<Item = &'run OperationRecord>,
     ) -> Self {
-        let end_entry_number = operation.end_number();
+        let end_entry_number = operation.end_entry_number();
         let mut others = Vec::new();
         let mut has_earlier_write = false;
         for other in records {
@@ -75,7 +75,8 @@ impl<'run> OperationAnalysis<'run> {
             {
                 continue;
             }
-            let is_earlier_write = other.acknowledged().is_some() && other.precedes(&operation);
+            let is_earlier_write =
+                other.acknowledged_version().is_some() && other.precedes(&operation);
             // Continue past the limit until an earlier write is found, so that many reads cannot hide it.
             if others.len() < MAX_EXAMINED_OPERATIONS || is_earlier_write {
                 others.push(other);
@@ -110,7 +111,7 @@ impl<'run> OperationAnalysis<'run> {
     /// A read that is not stale can still miss a write that is concurrent with its result. Such a write counts only if
     /// the read returned a value, and the write had not been deleted, replaced or expired.
     pub(crate) fn missed_write(&self) -> Option<AcknowledgedWrite<'run>> {
-        let result = self.operation.found()?;
+        let result = self.operation.read_result()?;
         let is_stale = self.is_stale();
         self.last_write_where(&|write| {
             !self.result_includes(write.version, write.record.rule)
@@ -121,7 +122,7 @@ impl<'run> OperationAnalysis<'run> {
     /// Whether a write that a read missed is a sibling of all the returned versions, and replaces none of them.
     pub(crate) fn is_sibling_of_result(&self, missed: AcknowledgedWrite<'_>) -> bool {
         // Only counters and sets have a `state`, and only registers have a `rank`. Neither kind has siblings.
-        self.operation.found().is_some_and(|result| {
+        self.operation.read_result().is_some_and(|result| {
             result.is_live()
                 && missed.version.state.is_none()
                 && missed.version.rank == 0
@@ -132,7 +133,7 @@ impl<'run> OperationAnalysis<'run> {
 
     /// Returns the latest acknowledged version that all the siblings of a read replace.
     pub(crate) fn parent(&self) -> Option<&'run Version> {
-        let siblings = self.operation.found().filter(|result| result.len() > 1)?;
+        let siblings = self.operation.read_result().filter(|result| result.len() > 1)?;
         let parent = self.last_write_where(&|write| {
             let dot = write.version.dot;
             !siblings.contains(dot) && siblings.iter().all(|sibling| sibling.past.contains(dot))
@@ -142,7 +143,7 @@ impl<'run> OperationAnalysis<'run> {
 
     /// Lists the writes whose versions a read returned, the latest first.
     pub(crate) fn returned_writes(&self) -> impl Iterator<Item = &'run OperationRecord> {
-        let result = self.operation.found();
+        let result = self.operation.read_result();
         self.others.iter().copied().filter(move |write| {
             result.zip(write.dot).is_some_and(|(result, dot)| result.contains(dot))
         })
@@ -151,7 +152,7 @@ impl<'run> OperationAnalysis<'run> {
     /// Returns a write whose version a read returned, although the writer had no acknowledgement when the read ended.
     pub(crate) fn unconfirmed_write(&self) -> Option<(&'run OperationRecord, Unconfirmed)> {
         self.returned_writes().find_map(|write| match write.outcome() {
-            _ if write.end_number() > self.operation.end_number() => {
+            _ if write.end_entry_number() > self.operation.end_entry_number() => {
                 Some((write, Unconfirmed::InProgress))
             }
             Some(Outcome::Silence) => Some((write, Unconfirmed::NoReply)),
@@ -163,13 +164,13 @@ impl<'run> OperationAnalysis<'run> {
     pub(crate) fn previous_read(&self) -> Option<&'run Siblings> {
         let client = self.operation.client();
         let mut earlier = self.others.iter().filter(|other| other.precedes(&self.operation));
-        earlier.find(|other| other.client() == client)?.found()
+        earlier.find(|other| other.client() == client)?.read_result()
     }
 
     /// Lists the writes that were acknowledged before the operation began.
     fn earlier_writes(&self) -> impl Iterator<Item = AcknowledgedWrite<'run>> {
         self.others.iter().filter_map(|&record| {
-            let version = record.acknowledged()?;
+            let version = record.acknowledged_version()?;
             record.precedes(&self.operation).then_some(AcknowledgedWrite { record, version })
         })
     }
@@ -181,8 +182,9 @@ impl<'run> OperationAnalysis<'run> {
     ) -> Option<AcknowledgedWrite<'run>> {
         let mut last: Option<AcknowledgedWrite<'run>> = None;
         for write in self.earlier_writes() {
-            let is_later =
-                last.is_none_or(|last| write.record.end_number() > last.record.end_number());
+            let is_later = last.is_none_or(|last| {
+                write.record.end_entry_number() > last.record.end_entry_number()
+            });
             if is_later && is_wanted(write) {
                 last = Some(write);
             }
@@ -204,7 +206,7 @@ impl<'run> OperationAnalysis<'run> {
 
     /// Whether the result of a read contains `version`, which was made under `rule`, or a version that replaces it.
     fn result_includes(&self, version: &Version, rule: VersionRule) -> bool {
-        let result = self.operation.found();
+        let result = self.operation.read_result();
         result.is_some_and(|result| {
             result.iter().any(|candidate| self.is_or_replaces(candidate, version, rule))
         })

@@ -41,7 +41,7 @@ pub(crate) enum Tiebreak {
 pub(crate) struct Disagreement<'entry> {
     pub(crate) behind: NodeId,
     /// The answer of the voter that is behind.
-    pub(crate) old_answer: &'entry Siblings,
+    pub(crate) stale_answer: &'entry Siblings,
     pub(crate) ahead: NodeId,
 }
 
@@ -65,9 +65,9 @@ impl<'run> OperationAnalysis<'run> {
             other.precedes(&self.operation)
                 && (!is_backward || other.client() == self.operation.client())
         });
-        let is_empty = !self.operation.found()?.is_live();
+        let is_empty = !self.operation.read_result()?.is_live();
         earlier.find_map(|read| {
-            let version = read.found()?.iter().find(|version| {
+            let version = read.read_result()?.iter().find(|version| {
                 // A result without a value agrees with a tombstone, even after the tombstone has been collected.
                 let agrees = is_empty && version.is_tombstone();
                 !agrees && !self.result_includes(version, read.rule)
@@ -82,7 +82,7 @@ impl<'run> OperationAnalysis<'run> {
         if !self.operation.rule.is_only(Order::LastWriteWins) {
             return None;
         }
-        let winning_version = self.operation.found()?.iter().next()?;
+        let winning_version = self.operation.read_result()?.iter().next()?;
         let winner = self.returned_writes().next()?;
         let AcknowledgedWrite { record: loser, version } =
             self.last_write_where(&|write| write.version.dot != winning_version.dot)?;
@@ -103,7 +103,7 @@ impl<'run> OperationAnalysis<'run> {
     /// Lists the writes that a read's result includes, the latest first. For a counter or a set, these are the updates
     /// that took effect.
     pub(crate) fn applied_writes(&self) -> Vec<&'run OperationRecord> {
-        let context = self.operation.found().map(Siblings::context).unwrap_or_default();
+        let context = self.operation.read_result().map(Siblings::context).unwrap_or_default();
         let is_applied =
             |write: &&OperationRecord| write.dot.is_some_and(|dot| context.contains(dot));
         self.others.iter().copied().filter(is_applied).collect()
@@ -114,8 +114,8 @@ impl<'run> OperationAnalysis<'run> {
         &self,
         entries: &[&'entry Entry],
     ) -> Vec<(NodeId, &'entry Siblings)> {
-        let end_number = self.operation.end_number();
-        let until_end = entries.iter().take_while(|entry| entry.number < end_number);
+        let end_entry_number = self.operation.end_entry_number();
+        let until_end = entries.iter().take_while(|entry| entry.number < end_entry_number);
         let answers = until_end.filter_map(|entry| match &entry.kind {
             EntryKind::Node { event: Event::Answered { from, siblings, .. }, .. } => {
                 self.voters.contains(from).then_some((*from, siblings))
@@ -130,10 +130,10 @@ impl<'run> OperationAnalysis<'run> {
         &self,
         entries: &[&'entry Entry],
     ) -> Option<Disagreement<'entry>> {
-        let result = self.operation.found()?;
+        let result = self.operation.read_result()?;
         let answers = self.counted_answers(entries);
-        let &(behind, old_answer) = answers.iter().find(|(_, answer)| *answer != result)?;
+        let &(behind, stale_answer) = answers.iter().find(|(_, answer)| *answer != result)?;
         let &(ahead, _) = answers.iter().find(|(_, answer)| *answer == result)?;
-        Some(Disagreement { behind, old_answer, ahead })
+        Some(Disagreement { behind, stale_answer, ahead })
     }
 }

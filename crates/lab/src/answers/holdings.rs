@@ -6,7 +6,7 @@ use ringside_store::crdt::DataType;
 use ringside_store::settings::Order;
 use ringside_store::version::{Actor, Dot, Siblings};
 
-use super::{describe_values, values_of, values_of_key};
+use super::{describe_values, values_of, values_or_initial};
 use crate::format::{client_text, describe_value, list};
 use crate::lab::Lab;
 
@@ -64,7 +64,7 @@ pub fn holdings_of(lab: &Lab, key: &str) -> KeyHoldings {
             let siblings = view.disk.get(&key);
             let values = match siblings {
                 // On a replica, a counter that nobody has changed shows as 0 and not as nothing.
-                None if replicas.contains(&view.id) => values_of_key(&key, &Siblings::new()),
+                None if replicas.contains(&view.id) => values_or_initial(&key, &Siblings::new()),
                 _ => siblings.map(values_of).unwrap_or_default(),
             };
             let is_deleted = siblings.is_some_and(|siblings| !siblings.is_live());

@@ -167,7 +167,7 @@ fn values_of(siblings: &Siblings) -> Vec<String> {
 }
 
 /// Like [`values_of`], but returns 0 for a counter that nobody has changed.
-fn values_of_key(key: &Key, siblings: &Siblings) -> Vec<String> {
+fn values_or_initial(key: &Key, siblings: &Siblings) -> Vec<String> {
     match key.data_type() {
         Some(data_type) if siblings.is_empty() => State::new(data_type).values(),
         _ => values_of(siblings),

@@ -160,7 +160,7 @@ impl ReadExplainer<'_> {
     /// Names two replicas that answered with different values.
     fn explain_disagreement(&self) -> Option<String> {
         let disagreement = self.analysis.disagreement(&self.entries)?;
-        let stale_values = describe_values(&values_of(disagreement.old_answer));
+        let stale_values = describe_values(&values_of(disagreement.stale_answer));
         Some(sentences::disagreement(&disagreement, &stale_values, self.result))
     }
 

@@ -44,7 +44,7 @@ pub(super) fn of_outcome(request: &RecordedRequest) -> Vec<String> {
         ),
         None => sentences.push(text!("It is still waiting for its quorum.").to_owned()),
     }
-    let stored = record.stored_on(record.end_number());
+    let stored = record.replicas_stored_before(record.end_entry_number());
     if !stored.is_empty() {
         sentences.push(count!(
             stored.len() as u64,

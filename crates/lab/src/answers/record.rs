@@ -35,8 +35,8 @@ impl RecordedRequest {
 
     /// Returns the request as it was at its answer.
     pub(super) fn frame(&self) -> OperationFrame {
-        let end_number = self.record.end_number();
-        let entries = self.entries.iter().take_while(|entry| entry.number <= end_number);
+        let end_entry_number = self.record.end_entry_number();
+        let entries = self.entries.iter().take_while(|entry| entry.number <= end_entry_number);
         let Some(frame) = operation_frame(entries) else {
             unreachable!("a record begins with its invocation");
         };

@@ -16,7 +16,7 @@ use super::read_reasons::ReadExplainer;
 use super::record::RecordedRequest;
 use super::{
     Answer, AnswerSubject, RequestResult, Status, describe_values, reasons, update_reasons,
-    values_of_key,
+    values_or_initial,
 };
 use crate::analysis::OperationAnalysis;
 use crate::answers::holdings::holdings_of;
@@ -193,7 +193,8 @@ impl Recorder {
     ) -> Answer {
         let record = &request.record;
         let key = &record.key;
-        let values = record.found().map(|found| values_of_key(key, found)).unwrap_or_default();
+        let values =
+            record.read_result().map(|found| values_or_initial(key, found)).unwrap_or_default();
         let summary = match request.status() {
             Status::Ok if record.operation == Operation::Get => describe_values(&values),
             Status::Ok => text!("ok").to_owned(),
@@ -202,7 +203,7 @@ impl Recorder {
         };
         // First explain a failure or a missing reply, if there was one.
         let mut sentences = reasons::of_outcome(request);
-        if let Some(result) = record.found() {
+        if let Some(result) = record.read_result() {
             let entries = request.entries.iter().collect();
             let explainer = ReadExplainer { recorder: self, analysis, result, entries };
             sentences.extend(if key.data_type().is_some() {

@@ -30,7 +30,7 @@ pub(super) fn of_update(request: &RecordedRequest, earlier: &[&OperationRecord])
     let is_retry = record.has_succeeded()
         && earlier.iter().any(|other| repeats(record, other) && other.dot.is_some());
     let is_counter = record
-        .acknowledged()
+        .acknowledged_version()
         .is_some_and(|version| matches!(version.state.as_deref(), Some(State::Counter(_))));
     let twice = (is_retry && is_counter).then(|| {
         text!("An earlier attempt without a confirmation was applied too, and the store cannot recognise a retry.").to_owned()
@@ -64,7 +64,7 @@ pub(super) fn explain_surprising_update(
         let has_lost = |remove: &&&OperationRecord| {
             // An add that follows a remove simply puts the member back.
             let is_added_again = last.operation == Operation::Add
-                && last.acknowledged().zip(remove.dot).is_none_or(|(state, dot)| state.past.contains(dot));
+                && last.acknowledged_version().zip(remove.dot).is_none_or(|(state, dot)| state.past.contains(dot));
             remove.operation == Operation::Remove && remove.value.as_ref() == Some(member) && !is_added_again
         };
         let remove = applied.iter().find(has_lost)?;

@@ -90,7 +90,7 @@ impl OutcomeSearch {
 
     /// Returns the number of states that were explored so far.
     pub fn states(&self) -> u32 {
-        self.ended_subsearch_states + self.explorers().map(Explorer::states).sum::<u32>()
+        self.ended_subsearch_states + self.explorers().map(Explorer::state_count).sum::<u32>()
     }
 
     /// Returns the number of steps that were tried so far.
@@ -129,8 +129,8 @@ impl OutcomeSearch {
                 .abandoned_at_depth
                 .map_or(SearchProgress::Exhausted, SearchProgress::Stopped));
         };
-        let megabytes = self.explorers().map(Explorer::bytes).sum::<u64>() / 1_000_000;
-        let states: u32 = self.explorers().map(Explorer::states).sum();
+        let megabytes = self.explorers().map(Explorer::estimated_bytes).sum::<u64>() / 1_000_000;
+        let states: u32 = self.explorers().map(Explorer::state_count).sum();
         if self.subsearches.len() > 1
             && (states >= self.limits.states || megabytes >= self.limits.megabytes.into())
         {
@@ -158,7 +158,7 @@ impl OutcomeSearch {
 
     fn end_subsearch(&mut self, index: usize) {
         let Subsearch { explorer, .. } = self.subsearches.remove(index);
-        self.ended_subsearch_states += explorer.states();
+        self.ended_subsearch_states += explorer.state_count();
         self.ended_subsearch_steps += explorer.steps_tried();
     }
 

@@ -54,9 +54,9 @@ impl Observer for Option<PhiRecorder> {
         None
     }
 
-    fn observe(&mut self, _: &Entry, _: &Anomalies) {}
+    fn on_entry(&mut self, _: &Entry, _: &Anomalies) {}
 
-    fn record(&mut self, observation: &Observation) {
+    fn on_observation(&mut self, observation: &Observation) {
         self.iter_mut().for_each(|recorder| recorder.record(observation));
     }
 }

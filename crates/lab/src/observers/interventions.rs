@@ -25,7 +25,7 @@ impl Observer for Interventions {
         Self::default()
     }
 
-    fn observe(&mut self, entry: &Entry, _: &Anomalies) {
+    fn on_entry(&mut self, entry: &Entry, _: &Anomalies) {
         if matches!(entry.kind, EntryKind::Intervention(_)) {
             if self.0.len() == MAX_INTERVENTIONS {
                 self.0.pop_front();

@@ -66,7 +66,7 @@ impl Observer for TimelineColumns {
         Self::default()
     }
 
-    fn observe(&mut self, entry: &Entry, anomalies: &Anomalies) {
+    fn on_entry(&mut self, entry: &Entry, anomalies: &Anomalies) {
         let mut column =
             Column { at: entry.at, entry: entry.number, events: 1, ..Column::default() };
         match &entry.kind {

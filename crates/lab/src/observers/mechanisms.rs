@@ -204,7 +204,7 @@ impl Mechanisms {
 
     /// Updates the hint counters when a node's hints change or its disk is wiped. The simulator reports these changes
     /// as observations, which are not in the journal.
-    pub(crate) fn record(&mut self, observation: &Observation) {
+    pub(crate) fn on_observation(&mut self, observation: &Observation) {
         match observation.kind {
             ObservationKind::Hints { node, held, kept, adopted, .. } => {
                 let current = DiskHintCounts { held: u64::from(held), kept, adopted };
@@ -220,7 +220,7 @@ impl Mechanisms {
     }
 
     /// Updates the counters for one entry of the journal.
-    pub(crate) fn observe(&mut self, entry: &Entry) {
+    pub(crate) fn on_entry(&mut self, entry: &Entry) {
         match &entry.kind {
             EntryKind::Node { event, .. } => {
                 self.count_operation_event(event);

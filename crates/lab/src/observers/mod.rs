@@ -54,10 +54,10 @@ pub(crate) trait Observer: Clone {
     fn begin(cluster: &Cluster) -> Self;
 
     /// Reads an entry of the journal, after its anomalies are known.
-    fn observe(&mut self, entry: &Entry, anomalies: &Anomalies);
+    fn on_entry(&mut self, entry: &Entry, anomalies: &Anomalies);
 
     /// Processes an omniscient observation.
-    fn record(&mut self, _observation: &Observation) {}
+    fn on_observation(&mut self, _observation: &Observation) {}
 
     /// Returns a copy for a checkpoint. The copy may leave out data that is older than the checkpoint's journal.
     fn clone_for_checkpoint(&self) -> Self {
@@ -84,13 +84,13 @@ macro_rules! observers {
             pub(crate) fn observe(&mut self, entry: &Entry, anomalies: &Anomalies) {
                 let about_operations = is_about_operations(&entry.kind);
                 $(if about_operations || <$kind>::READS_MESSAGES {
-                    self.$name.observe(entry, anomalies);
+                    self.$name.on_entry(entry, anomalies);
                 })*
             }
 
             /// Passes on an omniscient observation.
             pub(crate) fn record(&mut self, observation: &Observation) {
-                $(self.$name.record(observation);)*
+                $(self.$name.on_observation(observation);)*
             }
 
             /// Returns a copy for a checkpoint.

@@ -132,13 +132,13 @@ impl OperationRecord {
     }
 
     /// Returns the number of the entry that ended the operation, or `u64::MAX` while the client waits.
-    pub(crate) fn end_number(&self) -> u64 {
+    pub(crate) fn end_entry_number(&self) -> u64 {
         self.returned.as_ref().map_or(u64::MAX, |(time, _)| time.number)
     }
 
     /// Whether this operation had ended when `other` began.
     pub(crate) fn precedes(&self, other: &Self) -> bool {
-        self.end_number() < other.invoked.number
+        self.end_entry_number() < other.invoked.number
     }
 
     /// Whether `node` had stored the write, or a hint for it, before the entry numbered `before_entry`.
@@ -147,7 +147,7 @@ impl OperationRecord {
     }
 
     /// Lists the replicas that had stored the write before the entry numbered `before_entry`, sorted by ID.
-    pub(crate) fn stored_on(&self, before_entry: u64) -> Vec<NodeId> {
+    pub(crate) fn replicas_stored_before(&self, before_entry: u64) -> Vec<NodeId> {
         let stored = self
             .stored
             .iter()
@@ -157,7 +157,7 @@ impl OperationRecord {
     }
 
     /// Returns the result of a successful read.
-    pub(crate) fn found(&self) -> Option<&Siblings> {
+    pub(crate) fn read_result(&self) -> Option<&Siblings> {
         match self.outcome()? {
             Outcome::Answered(Response::Found { siblings, .. }) => Some(siblings),
             _ => None,
@@ -165,7 +165,7 @@ impl OperationRecord {
     }
 
     /// Returns the version of an acknowledged write.
-    pub(crate) fn acknowledged(&self) -> Option<&Arc<Version>> {
+    pub(crate) fn acknowledged_version(&self) -> Option<&Arc<Version>> {
         match self.outcome()? {
             Outcome::Answered(Response::Stored { version }) => Some(version),
             _ => None,
@@ -205,7 +205,7 @@ impl Observer for OperationLog {
         Self { records: Vec::new(), request_ids: Vec::new(), rule }
     }
 
-    fn observe(&mut self, entry: &Entry, _: &Anomalies) {
+    fn on_entry(&mut self, entry: &Entry, _: &Anomalies) {
         match &entry.kind {
             EntryKind::Intervention(Intervention::Settings(settings)) => {
                 self.rule = VersionRule::of(settings);

@@ -28,7 +28,7 @@ impl Observer for UserOperations {
         Self::default()
     }
 
-    fn observe(&mut self, entry: &Entry, _: &Anomalies) {
+    fn on_entry(&mut self, entry: &Entry, _: &Anomalies) {
         let begins = matches!(entry.kind, EntryKind::Invoked { .. });
         if !begins && self.order.is_empty() {
             return;

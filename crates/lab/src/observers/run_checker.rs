@@ -37,7 +37,7 @@ impl RunChecker {
     }
 
     /// Reads an entry of the journal.
-    pub(crate) fn observe(&mut self, entry: &Entry) {
+    pub(crate) fn on_entry(&mut self, entry: &Entry) {
         if self.metrics.evaluate_ended_seconds(entry.at) {
             self.collect_findings(entry.number.saturating_sub(1), None);
         }
@@ -50,7 +50,7 @@ impl RunChecker {
     }
 
     /// Processes an omniscient observation.
-    pub(crate) fn record(&mut self, observation: Observation) {
+    pub(crate) fn on_observation(&mut self, observation: Observation) {
         self.summary.record_observation(&observation);
         let previous_entry = observation.before.saturating_sub(1);
         self.metrics.record(observation);

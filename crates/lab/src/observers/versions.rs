@@ -49,7 +49,7 @@ pub(crate) enum VersionEvent {
     /// A node now holds these siblings.
     Held(NodeId, Siblings),
     /// A read returned two or more siblings. Other reads are not logged.
-    Found(Siblings),
+    SiblingsRead(Siblings),
     /// A node received a write, but the versions that it holds did not change.
     Unchanged(NodeId, Dot),
     /// A node lost its disk.
@@ -113,7 +113,7 @@ impl Observer for VersionLogs {
         Self::default()
     }
 
-    fn observe(&mut self, entry: &Entry, _: &Anomalies) {
+    fn on_entry(&mut self, entry: &Entry, _: &Anomalies) {
         let at = entry.at;
         match &entry.kind {
             EntryKind::Invoked { request, operation, key, value, .. } => {
@@ -143,7 +143,7 @@ impl Observer for VersionLogs {
                         VersionEvent::Acknowledged(Arc::clone(version))
                     }
                     Outcome::Answered(Response::Found { siblings, .. }) if siblings.len() > 1 => {
-                        VersionEvent::Found(siblings.clone())
+                        VersionEvent::SiblingsRead(siblings.clone())
                     }
                     _ if operation == Operation::Get => return,
                     _ => VersionEvent::Failed(*request),
@@ -154,7 +154,7 @@ impl Observer for VersionLogs {
         }
     }
 
-    fn record(&mut self, observation: &Observation) {
+    fn on_observation(&mut self, observation: &Observation) {
         match &observation.kind {
             // The simulator reports `Copy` when a node's versions of a key have changed.
             ObservationKind::Copy { node, key, siblings } => {

@@ -145,7 +145,7 @@ impl Run {
     /// the link opens at the end of that instant.
     pub(crate) fn link(&self) -> LinkContent {
         let scenario = self.scenario.clone();
-        let commands = self.commands().to_vec();
+        let commands = self.executed_commands().to_vec();
         LinkContent { scenario, commands, copied_at: self.now() }
     }
 
@@ -163,7 +163,7 @@ impl Run {
     pub(crate) fn to_scenario(&self) -> Scenario {
         let mut scenario = self.scenario.clone();
         let user_events = self
-            .commands()
+            .executed_commands()
             .iter()
             .map(|(at, command)| Event { at: at.since(Instant::ZERO), command: command.clone() });
         // Commands at the same instant keep their order: scheduled commands come first, as they did in the run.
@@ -195,7 +195,7 @@ impl Run {
     }
 
     /// The user's commands up to now, each with its time.
-    pub(crate) fn commands(&self) -> &[(Instant, Command)] {
+    pub(crate) fn executed_commands(&self) -> &[(Instant, Command)] {
         &self.all_commands[..self.executed_count]
     }
 

@@ -26,7 +26,7 @@ use ringside_store::{Instant, RequestId};
 use crate::lab::Lab;
 use crate::run::{CommandError, LinkError};
 use crate::scenario::Command;
-use crate::views::verdict::Breach;
+use crate::views::verdict::ViolatingAnswer;
 use checkpoints::Checkpoints;
 
 /// The number of journal entries that one slice of a seek replays. This is a few milliseconds of work.
@@ -64,7 +64,7 @@ pub struct Timeline {
     marks: VecDeque<Mark>,
     /// The operations whose answers made a key's history non-linearizable, each with the location of its answer and a
     /// text that explains the violation.
-    breaches: SortedMap<RequestId, (Breach, String)>,
+    violating_answers: SortedMap<RequestId, (ViolatingAnswer, String)>,
     /// The result of the last seek to an entry.
     last_seek: Option<EntrySeek>,
     /// The result of [`Timeline::columns`] before the last rewind, so that the app can still draw the known future.
@@ -90,13 +90,13 @@ impl Timeline {
         let furthest = lab.now();
         let checkpoints = Checkpoints::new(lab.at_start());
         let marks = VecDeque::new();
-        let breaches = SortedMap::new();
+        let violating_answers = SortedMap::new();
         Self {
             lab,
             checkpoints,
             furthest,
             marks,
-            breaches,
+            violating_answers,
             last_seek: None,
             columns_before_rewind: Vec::new(),
         }
@@ -248,7 +248,7 @@ impl Timeline {
 
     /// Of the client operations that have ended, returns the one that started last. If `key` is given, only operations
     /// on that key count. Returns `None` if the journal has no such operation, or has already dropped its entries.
-    pub fn latest_answered(&self, key: Option<&str>) -> Option<RequestId> {
+    pub fn latest_ended_operation(&self, key: Option<&str>) -> Option<RequestId> {
         let mut answered = SortedSet::new();
         let entries = self.lab.journal(0..self.lab.entries_written());
         entries.rev().find_map(|entry| match &entry.kind {

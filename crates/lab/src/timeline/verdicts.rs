@@ -10,15 +10,15 @@ use crate::observers::Anomaly;
 use crate::views::explain::Explanation;
 use crate::views::frame::log::log_with_anomalies;
 use crate::views::frame::{Focus, Frame, LogLine};
-use crate::views::verdict::{Breach, Verdict};
+use crate::views::verdict::{Verdict, ViolatingAnswer};
 
 impl Timeline {
     /// Checks the history of a key so far, as [`Lab::verdict`](crate::Lab::verdict) does. The answer that made the
     /// history non-linearizable gets a mark, and its operation has that anomaly from then on.
     pub fn verdict(&mut self, key: &str) -> Option<Verdict> {
         let verdict = self.lab.verdict(key)?;
-        if let Some((breach, witness)) = verdict.broken_by.zip(verdict.witness.as_ref()) {
-            self.mark_breach(breach, &witness.why);
+        if let Some((violation, witness)) = verdict.broken_by.zip(verdict.witness.as_ref()) {
+            self.mark_violation(violation, &witness.why);
         }
         Some(verdict)
     }
@@ -29,7 +29,7 @@ impl Timeline {
         let mut frame = self.lab.frame(focus);
         if let Some(operation) = &mut frame.operation
             && operation.outcome.is_some()
-            && self.breaches.contains_key(&operation.request)
+            && self.violating_answers.contains_key(&operation.request)
             && !operation.anomalies.iter().any(Anomaly::is_stale)
         {
             operation.anomalies.push(Anomaly::NotLinearizable);
@@ -41,13 +41,13 @@ impl Timeline {
     /// verdicts so far say of the operations.
     pub fn log(&self, count: usize) -> Vec<LogLine> {
         log_with_anomalies(&self.lab, count, |request| {
-            self.breaches.contains_key(&request).then_some(Anomaly::NotLinearizable)
+            self.violating_answers.contains_key(&request).then_some(Anomaly::NotLinearizable)
         })
     }
 
-    fn mark_breach(&mut self, breach: Breach, why: &str) {
-        if self.breaches.insert(breach.request, (breach, why.to_owned())).is_none() {
-            let mark = Mark::from(breach);
+    fn mark_violation(&mut self, violation: ViolatingAnswer, why: &str) {
+        if self.violating_answers.insert(violation.request, (violation, why.to_owned())).is_none() {
+            let mark = Mark::from(violation);
             let is_before =
                 |other: &Mark| (other.at, other.entry_number) <= (mark.at, mark.entry_number);
             self.marks.insert(self.marks.partition_point(is_before), mark);
@@ -59,7 +59,7 @@ impl Timeline {
         self.marks.retain(is_kept);
         let broken = self.marks.iter().filter(|mark| mark.kind == MarkKind::NotLinearizable);
         let broken: SortedSet<RequestId> = broken.filter_map(|mark| mark.request).collect();
-        self.breaches.retain(|request, _| broken.contains(request));
+        self.violating_answers.retain(|request, _| broken.contains(request));
     }
 
     /// Adds to the explanation of an answer that it broke the history of its key, if it has come by now. `anomalies` are
@@ -69,8 +69,9 @@ impl Timeline {
         explanation: &mut Explanation,
         anomalies: &[Anomaly],
     ) {
-        let breach = self.breaches.get(&explanation.request);
-        let Some((_, why)) = breach.filter(|(breach, _)| breach.entry < self.lab.entries_written())
+        let violation = self.violating_answers.get(&explanation.request);
+        let Some((_, why)) =
+            violation.filter(|(violation, _)| violation.entry < self.lab.entries_written())
         else {
             return;
         };

@@ -29,7 +29,7 @@ const SLICE: u64 = 4_000;
 /// same instants, and each message takes as long as its twin. Any difference is caused by what was changed.
 #[derive(Clone, Debug)]
 pub struct Twins {
-    sides: [Lab; 2],
+    runs: [Lab; 2],
     comparison: Comparison,
 }
 
@@ -37,7 +37,7 @@ impl Twins {
     /// Pairs two runs in their present states.
     pub fn of(first: Lab, second: Lab) -> Self {
         let comparison = Comparison::new([&first.scenario().store, &second.scenario().store]);
-        Self { sides: [first, second], comparison }
+        Self { runs: [first, second], comparison }
     }
 
     /// Pairs a run with a copy of its present state, and executes `change` in the copy.
@@ -53,7 +53,7 @@ impl Twins {
 
     /// Returns the two runs.
     pub const fn sides(&self) -> &[Lab; 2] {
-        &self.sides
+        &self.runs
     }
 
     /// Executes a command in both runs, at their present times.
@@ -62,12 +62,12 @@ impl Twins {
     ///
     /// The errors of [`Lab::command`]. If the second run refuses the command, the first has executed it.
     pub fn command(&mut self, command: &Command) -> Result<(), CommandError> {
-        self.sides.iter_mut().try_for_each(|lab| lab.command(command.clone()).map(|_| ()))
+        self.runs.iter_mut().try_for_each(|lab| lab.command(command.clone()).map(|_| ()))
     }
 
     /// Advances both runs to `until`.
     pub fn advance_to(&mut self, until: Instant) {
-        let Self { sides, comparison } = self;
+        let Self { runs: sides, comparison } = self;
         let mut arrived = [false; 2];
         while arrived != [true; 2] {
             // The run that is behind goes on: the comparison keeps a limited number of operations that wait for the other
@@ -81,7 +81,7 @@ impl Twins {
     /// Advances both runs towards `until`, but stops each one after about `most` further journal entries.
     /// Returns whether both have reached `until`.
     pub fn advance(&mut self, until: Instant, most: u64) -> bool {
-        let Self { sides, comparison } = self;
+        let Self { runs: sides, comparison } = self;
         let mut arrived = true;
         for (side, lab) in sides.iter_mut().enumerate() {
             arrived &= lab.advance_with(until, most, &mut |entry| comparison.observe(side, entry));
@@ -113,6 +113,6 @@ impl Twins {
 
     /// Returns the two runs, which go on by themselves from now on.
     pub fn into_sides(self) -> [Lab; 2] {
-        self.sides
+        self.runs
     }
 }

@@ -10,7 +10,7 @@ use ringside_store::Duration;
 
 use super::error::{AdvisorSloError, RequirementProblem};
 use super::slo::{AdvisorSlo, Requirement, percent_of};
-use crate::latencies::{Unit, percentile_share};
+use crate::latencies::{Unit, parse_quantile};
 
 /// The highest latency percentile that an SLO may name. A Monte Carlo prediction runs too few trials to estimate a
 /// higher percentile.
@@ -196,7 +196,7 @@ fn parse_percent(text: &str) -> Result<f64, RequirementProblem> {
 
 /// Parses a percentile such as `p99.9` or `95th`, and returns it in percent.
 fn parse_percentile(text: &str) -> Result<f64, RequirementProblem> {
-    percentile_share(text)
+    parse_quantile(text)
         .map(percent_of)
         .filter(|percentile| *percentile > 0.0 && *percentile <= MAX_PERCENTILE)
         .ok_or_else(|| RequirementProblem::NotAPercentile {

@@ -51,7 +51,7 @@ pub use distribution::{Bucket, Distribution};
 pub use format::Format;
 pub use level::{MeasuredLevel, MeasuredLevelError};
 pub use model::{MeasurementPoint, Model, Models, Setup};
-pub(crate) use percentiles::parse_quantile as percentile_share;
+pub(crate) use percentiles::parse_quantile;
 pub use prediction::{ModelPrediction, Unmeasured, predict};
 pub(crate) use ranges::{RangePlan, ShareRange, TimeKind, TimeRange, TrialResults};
 pub use remarks::{LatencyFileError, Note, Setting};

@@ -172,7 +172,7 @@ pub(super) fn read(
     sheet: &Sheet,
     options: &Options,
 ) -> Result<Latencies, LatencyFileError> {
-    let header = sheet.best_header(is_header);
+    let header = sheet.known_or_any_header(is_header);
     let (names, header_row_count) =
         header.map_or((Vec::new(), 0), |header| (header.names, header.rows_before_data));
     let data_rows = || sheet.rows().skip(header_row_count);

@@ -147,7 +147,7 @@ pub(super) fn read(
     sheet: &Sheet,
     options: &Options,
 ) -> Result<Latencies, LatencyFileError> {
-    let header_row = sheet.best_header(is_header);
+    let header_row = sheet.known_or_any_header(is_header);
     let (headers, rows_before_data) =
         header_row.map_or((Vec::new(), 0), |header| (header.names, header.rows_before_data));
     let rows: Vec<SheetRow> = sheet.rows().skip(rows_before_data).collect();

@@ -17,7 +17,7 @@ const CURVE_EXPONENTS: std::ops::RangeInclusive<i32> = -32..=64;
 /// The PBS prediction for a run's current settings.
 #[derive(Debug)]
 pub(super) struct Forecast {
-    pub(super) figures: PredictionReport,
+    pub(super) pbs_report: PredictionReport,
     /// The properties of the run that the model lacks, each in a sentence.
     pub(super) caveats: Vec<String>,
 }
@@ -49,13 +49,13 @@ impl Forecast {
         let prediction = Prediction::new(parameters.wars, &times_ms, SEED);
         let mut prediction = prediction.map_err(ForecastError::Times)?;
         prediction.run(0..TRIALS);
-        Ok(Self { figures: prediction.report(), caveats: parameters.caveats })
+        Ok(Self { pbs_report: prediction.report(), caveats: parameters.caveats })
     }
 
     /// Returns the chance of a fresh read at the first predicted time that is at least `ms`, or `None` if there is no
     /// such time.
     pub(super) fn fresh_at(&self, ms: f64) -> Option<Share> {
-        let points = &self.figures.p_consistent;
+        let points = &self.pbs_report.p_consistent;
         points.get(points.partition_point(|point| point.t_ms < ms)).map(|point| point.share)
     }
 

@@ -11,8 +11,8 @@ use ringside_lab::staleness::OperationReport;
 type MeasurementRow = (&'static str, fn(&ReportedRun<'_>) -> String);
 
 const ROWS: [MeasurementRow; 23] = [
-    ("reads", |run| operations(&run.counts.reads)),
-    ("writes", |run| operations(&run.counts.writes)),
+    ("reads", |run| operations(&run.summary.reads)),
+    ("writes", |run| operations(&run.summary.writes)),
     ("stale reads", stale),
     ("staleness age, p50", |run| format_time(run.measured.staleness.age_ms.p50)),
     ("staleness age, p95", |run| format_time(run.measured.staleness.age_ms.p95)),
@@ -38,8 +38,8 @@ const ROWS: [MeasurementRow; 23] = [
     ("repair backlog, max", |run| thousands(run.measured.debt.most)),
     ("hints, now", |run| thousands(run.measured.hint_queue.held)),
     ("hints, max", |run| thousands(run.measured.hint_queue.most)),
-    ("messages sent", |run| thousands(run.counts.messages.sent.values().sum())),
-    ("messages lost", |run| thousands(run.counts.messages.lost.values().sum())),
+    ("messages sent", |run| thousands(run.summary.messages.sent.values().sum())),
+    ("messages lost", |run| thousands(run.summary.messages.lost.values().sum())),
 ];
 
 /// Returns the section with the measurements.

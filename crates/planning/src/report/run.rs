@@ -19,7 +19,7 @@ pub(super) struct ReportedRun<'a> {
     /// The name of the run in tables.
     pub(super) name: &'static str,
     pub(super) lab: &'a Lab,
-    pub(super) counts: SummaryReport,
+    pub(super) summary: SummaryReport,
     pub(super) measured: Measured,
     /// The measured staleness curve.
     pub(super) curve: Vec<CurvePoint>,
@@ -35,7 +35,7 @@ impl<'a> ReportedRun<'a> {
         Self {
             name,
             lab,
-            counts: lab.summary().report(),
+            summary: lab.summary().report(),
             measured: lab.measured(),
             forecast: Forecast::new(lab, &curve),
             curve,

@@ -85,13 +85,13 @@ fn table(runs: &[ReportedRun<'_>]) -> ReportTable {
     for (index, name) in ["99%", "99.9%"].into_iter().enumerate() {
         rows.push(row(&format!("{name} are fresh after"), runs, |run| {
             let t_visibility = |forecast: &Forecast| {
-                forecast.figures.t_visibility_ms.get(index).map(format_quantile)
+                forecast.pbs_report.t_visibility_ms.get(index).map(format_quantile)
             };
             [predicted_cell(run, t_visibility), EMPTY_CELL.to_owned()]
         }));
     }
-    rows.extend(latency_rows("reads", runs, |report| &report.read_ms, |run| &run.counts.reads));
-    rows.extend(latency_rows("writes", runs, |report| &report.write_ms, |run| &run.counts.writes));
+    rows.extend(latency_rows("reads", runs, |report| &report.read_ms, |run| &run.summary.reads));
+    rows.extend(latency_rows("writes", runs, |report| &report.write_ms, |run| &run.summary.writes));
     ReportTable { headers, rows }
 }
 
@@ -143,7 +143,7 @@ fn latency_rows(
             let latency = &measured_operations(run).latency_ms;
             let measured = [latency.p50, latency.p99, latency.p99_9][index];
             let predicted_latency = |forecast: &Forecast| {
-                predicted_quantiles(&forecast.figures).get(index).map(format_quantile)
+                predicted_quantiles(&forecast.pbs_report).get(index).map(format_quantile)
             };
             [predicted_cell(run, predicted_latency), format_time(measured)]
         })
@@ -194,7 +194,7 @@ fn chart(runs: &[ReportedRun<'_>]) -> Option<Chart> {
             [_] => label.to_owned(),
             _ => format!("{}, {label}", run.name),
         };
-        if let Ok(Forecast { figures, .. }) = &run.forecast {
+        if let Ok(Forecast { pbs_report: figures, .. }) = &run.forecast {
             // `p_consistent` is the predicted curve: the chance of a fresh read at each time, earliest first.
             let shown = figures.p_consistent.iter().filter(|point| point.t_ms <= end_ms);
             let line = shown.map(|point| (point.t_ms, Some(point.share.value)));
@@ -238,7 +238,7 @@ fn chart(runs: &[ReportedRun<'_>]) -> Option<Chart> {
 fn describe_curve(run: &ReportedRun<'_>) -> String {
     let forecast = run.forecast.as_ref().ok();
     let fresh_right_after_write = forecast.and_then(|forecast| forecast.fresh_at(0.0));
-    let t_visibility = forecast.and_then(|forecast| forecast.figures.t_visibility_ms.first());
+    let t_visibility = forecast.and_then(|forecast| forecast.pbs_report.t_visibility_ms.first());
     let predicted =
         fresh_right_after_write.zip(t_visibility).map(|(fresh_right_after_write, t_visibility)| {
             format!(
@@ -264,7 +264,7 @@ fn describe_curve(run: &ReportedRun<'_>) -> String {
 /// - the time after a write within which 90% of the measured reads began.
 fn curve_end_ms(run: &ReportedRun<'_>) -> f64 {
     let t_visibility =
-        run.forecast.as_ref().ok().and_then(|forecast| forecast.figures.t_visibility_ms.last());
+        run.forecast.as_ref().ok().and_then(|forecast| forecast.pbs_report.t_visibility_ms.last());
     let total_reads: u64 = run.curve.iter().map(|point| point.reads).sum();
     let mut cumulative_reads = 0;
     let p90_point = run.curve.iter().find(|point| {
@@ -282,7 +282,7 @@ fn curve_end_ms(run: &ReportedRun<'_>) -> f64 {
 /// the shortest half-life.
 fn knee_ms(runs: &[ReportedRun<'_>]) -> f64 {
     let knee = |run: &ReportedRun<'_>| {
-        let points = &run.forecast.as_ref().ok()?.figures.p_consistent;
+        let points = &run.forecast.as_ref().ok()?.pbs_report.p_consistent;
         let halfway_share = f64::midpoint(points.first()?.share.value, 1.0);
         let halfway_point = points.iter().find(|point| point.share.value >= halfway_share)?;
         Some(halfway_point.t_ms / 4.0).filter(|ms| *ms > 0.0)

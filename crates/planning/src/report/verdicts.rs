@@ -79,7 +79,7 @@ fn key_row(verdict: &Verdict) -> Vec<String> {
     };
     let linearizable = match (verdict.linearizable, verdict.broken_by, &verdict.unknown_reason) {
         (Some(true), ..) => "yes".to_owned(),
-        (Some(false), Some(breach), _) => format!("no, since {}", moment(breach.at)),
+        (Some(false), Some(violation), _) => format!("no, since {}", moment(violation.at)),
         (Some(false), None, _) => "no".to_owned(),
         (None, _, Some(reason)) => format!("unknown: {reason}"),
         (None, _, None) => "unknown".to_owned(),

@@ -29,5 +29,5 @@ pub use plan::{
     HeaderError, ImpossibleCombination, PlanError, SHARD_FORMAT, Sweep, SweepCombination, SweepPlan,
 };
 pub use predicted::{SweepFigures, SweepPrediction};
-pub use shard::{FinishedRuns, Shard, ShardError, ShardFileError, ShardLineError};
+pub use shard::{FinishedCells, Shard, ShardError, ShardFileError, ShardLineError};
 pub use table::{Field, RowMode, SweepTable};

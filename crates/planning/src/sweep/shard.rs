@@ -106,7 +106,7 @@ enum Line {
 
 /// The finished cells of one sweep, each stored as its line in a shard file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct FinishedRuns {
+pub struct FinishedCells {
     /// Maps each header line to the cells that followed that header. The inner map goes from a cell's number to its
     /// line. There are several headers if different versions of the program ran the cells.
     lines_by_header: BTreeMap<String, BTreeMap<u64, String>>,
@@ -169,7 +169,7 @@ fn describe_versions([first, second]: &[String; 2]) -> String {
     if first == second { String::new() } else { format!(", from ringside {first} and {second}") }
 }
 
-impl FinishedRuns {
+impl FinishedCells {
     /// Adds the cells in the text of a shard file, which must include its header.
     ///
     /// Several shard files may be concatenated, and empty lines are skipped. A last line without a line feed is

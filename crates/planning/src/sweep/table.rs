@@ -13,7 +13,7 @@ use serde_json::Value;
 use super::cell::RunResult;
 use super::plan::{Sweep, SweepCombination};
 use super::predicted::{SweepFigures, SweepPrediction};
-use super::shard::FinishedRuns;
+use super::shard::FinishedCells;
 
 /// The names of the columns, and rows with one field per column.
 #[derive(Clone, Debug, PartialEq)]
@@ -144,7 +144,7 @@ pub enum RowMode {
 
 impl Sweep {
     /// Makes the table of the finished runs.
-    pub fn table(&self, finished_runs: &FinishedRuns, mode: RowMode) -> SweepTable {
+    pub fn table(&self, finished_runs: &FinishedCells, mode: RowMode) -> SweepTable {
         let seed_count = u64::from(self.seed_count());
         let axes = self.grid().axes();
         // An axis is one varied setting. `axis.field` is not a `Field`, but the setting's path, such as `cluster.r`.

@@ -301,7 +301,7 @@ impl Cluster {
     }
 
     /// Starts the workload's next operation.
-    pub(super) fn start_next_operation(&mut self) {
+    pub(super) fn start_next_workload_operation(&mut self) {
         let operation_number = self.workload_operation_count;
         let Some(arrivals) = &mut self.workload else {
             debug_assert!(

@@ -380,7 +380,7 @@ impl Cluster {
                 }
             }
             QueuedEvent::WorkloadOperation { epoch } if epoch == self.workload_epoch => {
-                self.start_next_operation();
+                self.start_next_workload_operation();
             }
             QueuedEvent::WorkloadOperation { .. } => {}
             QueuedEvent::ClientDeadline => self.end_overdue_operations(),

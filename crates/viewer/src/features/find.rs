@@ -211,11 +211,11 @@ mod tests {
 
     #[test]
     fn the_condition_of_each_invariant_can_be_chosen() {
-        for breach in Invariant::ALL.into_iter().filter_map(Invariant::violation_trigger) {
-            let state = FindState { is_limited_to_key: true, ..FindState::new(Some(&breach)) };
+        for trigger in Invariant::ALL.into_iter().filter_map(Invariant::violation_trigger) {
+            let state = FindState { is_limited_to_key: true, ..FindState::new(Some(&trigger)) };
             assert_eq!(
                 state.condition_and_can_limit("cart"),
-                (breach.restricted_to_key("cart").expect("of a key"), true)
+                (trigger.restricted_to_key("cart").expect("of a key"), true)
             );
         }
     }

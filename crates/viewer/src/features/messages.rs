@@ -189,7 +189,7 @@ impl Messages {
     /// Shows the selected operation, or else the latest operation that was answered.
     fn show_operation(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
         let latest_answered_operation =
-            || session.run.operation(session.run.timeline.latest_answered(None)?);
+            || session.run.operation(session.run.timeline.latest_ended_operation(None)?);
         let operation = snapshot.frame.operation.clone().or_else(latest_answered_operation);
         let sequence = operation
             .as_ref()

@@ -103,7 +103,7 @@ impl TwinsFrame {
                 [self.shown_setting.map_or_else(this_run, setting_name), setting_name(setting)]
             }
             Some(CompareWith::Run(number)) => {
-                [this_run(), RunName { number, forked_at: None }.short()]
+                [this_run(), RunName { number, forked_at: None }.short_name()]
             }
             Some(CompareWith::Advised(quorum)) => {
                 [this_run(), format!("N {}, R {}, W {}", quorum.n(), quorum.r(), quorum.w())]

@@ -105,7 +105,10 @@ impl Session {
                 Some(language) => language.written_into(&fragment),
                 None => fragment,
             };
-            self.store(StorageKey::Run, &format!("{} {fragment}", self.url_state.entry.run_id));
+            self.save_in_browser(
+                StorageKey::Run,
+                &format!("{} {fragment}", self.url_state.entry.run_id),
+            );
         }
     }
 
@@ -113,7 +116,7 @@ impl Session {
         // A run that is on its way to a moment would not be stored.
         self.complete_seek();
         self.url_state.next_language = Some(language);
-        self.store(StorageKey::Language, language.tag());
+        self.save_in_browser(StorageKey::Language, language.tag());
         // The language in a URL takes precedence over the stored one.
         if let Some(fragment) = &self.url_state.fragment {
             self.replace_url(language.written_into(fragment));

@@ -113,7 +113,7 @@ fn slide_caption(slide: &Slide) -> ShownCaption {
 
 /// Returns the rules of a story, or `None` if the story is not over.
 fn rules_caption(state: &StoryState) -> Option<ShownCaption> {
-    if state.phase() != Phase::Over {
+    if state.phase() != Phase::Summary {
         return None;
     }
     let story = &state.prepared()?.story;
@@ -129,7 +129,7 @@ fn rules_caption(state: &StoryState) -> Option<ShownCaption> {
 fn step_caption(story: &StoryState) -> Option<ShownCaption> {
     let number = story.step_index()? + 1;
     Some(ShownCaption::Step {
-        label: text!("Step {step} of {steps}", step = number, steps = story.steps()),
+        label: text!("Step {step} of {steps}", step = number, steps = story.step_count()),
         text: translated(&story.step()?.definition.caption).to_owned(),
     })
 }

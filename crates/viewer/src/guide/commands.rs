@@ -41,7 +41,7 @@ impl Guide {
     }
 
     /// Whether the user's commands are graded, so that the app must add no command of its own.
-    pub(crate) fn is_graded(&self) -> bool {
+    pub(crate) fn is_in_challenge(&self) -> bool {
         self.challenge().is_some()
     }
 
@@ -84,7 +84,7 @@ impl Guide {
             command,
             Command::Quorum { .. } | Command::Levels { .. } | Command::Settings(_)
         );
-        let stays_paused = (is_setting && self.is_graded())
+        let stays_paused = (is_setting && self.is_in_challenge())
             || (self.is_lesson_shown() && command.request().is_none());
         // The ring shows at once that a message is held or dropped, so these commands need no time.
         let needs_time = !matches!(command, Command::Hold(_) | Command::Drop(_));

@@ -58,7 +58,7 @@ impl Guide {
             (State::Story(story), _) => story.handle(event),
             (State::Lesson(lesson), _) => match (&mut lesson.story, event) {
                 // A story that has finished is not suspended, because the lesson continues from the story's end.
-                (Some(story), Event::Interruption) if story.phase() == Phase::Over => {}
+                (Some(story), Event::Interruption) if story.phase() == Phase::Summary => {}
                 (Some(story), _) => story.handle(event),
                 (None, _) => {}
             },

@@ -71,7 +71,7 @@ impl Guide {
     }
 
     /// Sets the [`ExamplePosition::hidden_requests`] of the open example.
-    pub(crate) fn show_hidden_requests(&mut self, requests: Vec<(Instant, RequestId)>) {
+    pub(crate) fn set_hidden_requests(&mut self, requests: Vec<(Instant, RequestId)>) {
         if let State::Example(position, _) = &mut self.state {
             position.hidden_requests = requests;
         }
@@ -85,7 +85,7 @@ impl Guide {
     }
 
     /// Sets the caption of the example's line. With `None`, the caption of the open view is shown.
-    pub(crate) fn describe_line(&mut self, caption: Option<Caption>) {
+    pub(crate) fn set_line_caption(&mut self, caption: Option<Caption>) {
         if let State::Example(_, line_caption) = &mut self.state {
             *line_caption = caption;
         }

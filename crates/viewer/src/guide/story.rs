@@ -37,7 +37,7 @@ pub enum Phase {
     /// The user has turned to something else, and the story waits.
     Suspended,
     /// The story has passed its last step, and shows its summary.
-    Over,
+    Summary,
 }
 
 /// The open story, and the user's progress through it.
@@ -70,7 +70,7 @@ impl StoryState {
     }
 
     /// Returns the number of steps, which is zero until the story is prepared.
-    pub fn steps(&self) -> usize {
+    pub fn step_count(&self) -> usize {
         self.prepared.as_ref().map_or(0, |prepared_story| prepared_story.timed_story.steps.len())
     }
 
@@ -81,21 +81,21 @@ impl StoryState {
 
     /// Returns the next or the previous position, or `None` if there is no position in that direction.
     pub fn neighbour(&self, forward: bool) -> Option<StoryPosition> {
-        let last = self.steps().checked_sub(1)?;
-        if self.phase == Phase::Over {
+        let last = self.step_count().checked_sub(1)?;
+        if self.phase == Phase::Summary {
             return (!forward).then_some(StoryPosition::Step(last));
         }
         match self.last_shown_step {
             None => forward.then_some(StoryPosition::Step(0)),
             Some(step) if !forward => step.checked_sub(1).map(StoryPosition::Step),
-            Some(step) if step >= last => Some(StoryPosition::End),
+            Some(step) if step >= last => Some(StoryPosition::Summary),
             Some(step) => Some(StoryPosition::Step(step + 1)),
         }
     }
 
     /// Whether the story shows its last step or its summary.
     pub fn is_at_end(&self) -> bool {
-        self.phase == Phase::Over || self.neighbour(true) == Some(StoryPosition::End)
+        self.phase == Phase::Summary || self.neighbour(true) == Some(StoryPosition::Summary)
     }
 
     /// Whether the story sets the pace and chooses what is shown.
@@ -126,7 +126,7 @@ impl StoryState {
             story::Cue::Show(index) => Cue::Show(index),
             story::Cue::Stop => Cue::Stop,
             story::Cue::End => {
-                self.phase = Phase::Over;
+                self.phase = Phase::Summary;
                 Cue::Stop
             }
         }
@@ -229,9 +229,9 @@ impl Guide {
     }
 
     /// Shows the story's summary.
-    pub(crate) const fn show_rules(&mut self) {
+    pub(crate) const fn show_summary(&mut self) {
         if let Some(story) = self.story_mut() {
-            story.phase = Phase::Over;
+            story.phase = Phase::Summary;
         }
     }
 }

@@ -84,5 +84,5 @@ pub enum StoryPosition {
     /// The step with this index.
     Step(usize),
     /// The rules at the end.
-    End,
+    Summary,
 }

@@ -44,7 +44,7 @@ pub(super) fn draw(frame: &StatesFrame, marks: &ValueMarks, size: Size) -> Scene
     }
     let corner = |row: usize| Point::new(left, top + HEAD + LABEL + row as f64 * step);
     for (index, row) in frame.inputs[..inputs].iter().enumerate() {
-        scene.begin_group(format!("input {index}"), corner(index), frame.are_inputs_past);
+        scene.begin_group(format!("input {index}"), corner(index), frame.are_inputs_historical);
         table.draw_row(&mut scene, marks, row, false);
     }
     if let Some(result) = &frame.result {

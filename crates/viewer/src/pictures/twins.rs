@@ -94,7 +94,8 @@ fn draw_ring(
     let seat = ring.arrangement.seats[seat_index];
     let client_centre = ring.to_scene(seat.centre);
     // Draw a line from the client to each holder whose reply counted towards the read's quorum.
-    for holder in holder_frames.iter().filter(|holder| holder.is_read && answer.is_some()) {
+    for holder in holder_frames.iter().filter(|holder| holder.counted_for_read && answer.is_some())
+    {
         if let Some(holder_centre) = ring.node(holder.node) {
             scene.line(Paint::Line, client_centre, holder_centre);
         }
@@ -148,7 +149,7 @@ fn draw_holder(
     if holder.has_write {
         scene.path(Paint::Written, half_circle(0));
     }
-    if holder.is_read {
+    if holder.counted_for_read {
         scene.path(Paint::Read, half_circle(1));
     }
     scene.describe(&text!(

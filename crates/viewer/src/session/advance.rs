@@ -354,7 +354,7 @@ impl Session {
         self.dismiss_operation();
         let workload = self.lab().workload().clone();
         let mut previous_workload = None;
-        if !self.guide.is_graded() && !has_reads(&workload) {
+        if !self.guide.is_in_challenge() && !has_reads(&workload) {
             let enabled_workload = Workload { on: true, ..workload.clone() };
             let read_workload = if has_reads(&enabled_workload) {
                 enabled_workload

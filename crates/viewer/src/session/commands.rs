@@ -27,7 +27,7 @@ pub(super) struct Form {
     pub(super) value: ValueField,
     person: Person,
     /// The coordinator that the user has chosen, if any.
-    pub(super) through: Option<NodeId>,
+    pub(super) chosen_coordinator: Option<NodeId>,
     ttl: Option<Duration>,
 }
 
@@ -37,7 +37,7 @@ impl Form {
             FormMessage::SetValue(value) => self.value = ValueField::typed(value),
             FormMessage::ProposeValue(value) => self.value = ValueField::proposed(&value),
             FormMessage::SetPerson(person) => self.person = person,
-            FormMessage::SetCoordinator(through) => self.through = through,
+            FormMessage::SetCoordinator(through) => self.chosen_coordinator = through,
             FormMessage::SetTtl(ttl) => self.ttl = ttl,
         }
     }
@@ -46,8 +46,11 @@ impl Form {
 impl Session {
     /// Returns the form for the next request. During a partition, its person and its coordinator are on the same side.
     pub(crate) fn request_form(&self) -> RequestForm {
-        let (person, through) =
-            self.person_and_coordinator(&self.selection.key, self.form.person, self.form.through);
+        let (person, through) = self.person_and_coordinator(
+            &self.selection.key,
+            self.form.person,
+            self.form.chosen_coordinator,
+        );
         RequestForm {
             key: self.selection.key.clone(),
             data_type: self.run.scenario.data_type(&self.selection.key),
@@ -56,7 +59,7 @@ impl Session {
             value: self.form.value.text.clone(),
             person,
             through,
-            chosen_coordinator: self.form.through,
+            chosen_coordinator: self.form.chosen_coordinator,
             ttl: self.form.ttl,
         }
     }
@@ -249,14 +252,14 @@ impl Session {
                 return Err(error);
             }
         };
-        let old_branch = self.run.branches.name().short();
+        let old_branch = self.run.branches.name().short_name();
         let mut text = text!(
             "You started a new branch. Click the thin line to return to {kept}.",
             kept = old_branch
         );
         if let Some(dropped) = self.run.branches.next_to_drop() {
             text.push(' ');
-            text.push_str(&text!("{run} was dropped to make room.", run = dropped.short()));
+            text.push_str(&text!("{run} was dropped to make room.", run = dropped.short_name()));
         }
         self.run.branches.branch(old_timeline, self.run.timeline.now());
         self.notify(Notice::info(text));

@@ -23,11 +23,11 @@ impl Session {
             LayoutMessage::ToggleStage => self.layout.is_stage_on = !self.layout.is_stage_on,
             LayoutMessage::SetTheme(theme) => {
                 self.layout.theme = theme;
-                self.store(StorageKey::Theme, theme.name());
+                self.save_in_browser(StorageKey::Theme, theme.name());
             }
             LayoutMessage::SetKeySettings(key_settings) => {
                 self.layout.key_settings = key_settings;
-                self.store(StorageKey::KeySettings, key_settings.encode());
+                self.save_in_browser(StorageKey::KeySettings, key_settings.encode());
             }
             LayoutMessage::SetTimescale(timescale) => self.layout.timescale = timescale,
             LayoutMessage::SetCurveTime(time_ms) => self.layout.selected_curve_time_ms = time_ms,
@@ -48,7 +48,7 @@ impl Session {
         }
         self.set_view(view);
         self.layout.chosen_view = view;
-        self.store(StorageKey::View, view.name());
+        self.save_in_browser(StorageKey::View, view.name());
     }
 
     /// Opens a view without storing it as the user's choice. Closes any panel that belongs to the previous view.
@@ -94,11 +94,11 @@ impl Session {
 
     fn toggle_disclosure(&mut self, disclosure: Disclosure) {
         self.layout.disclosures = self.layout.disclosures.toggled(disclosure);
-        self.store(StorageKey::Disclosures, &self.layout.disclosures.encode());
+        self.save_in_browser(StorageKey::Disclosures, &self.layout.disclosures.encode());
     }
 
     /// Closes the card "Why?" if it is open, and returns to the view from which it was opened.
-    pub(super) fn close_why(&mut self) {
+    pub(super) fn close_why_card(&mut self) {
         if self.layout.panel == Some(SidePanel::Why) {
             self.show_panel(None);
         }

@@ -278,7 +278,7 @@ impl Session {
         self.effects.push_back(effect);
     }
 
-    pub(crate) fn store(&mut self, key: StorageKey, text: &str) {
+    pub(crate) fn save_in_browser(&mut self, key: StorageKey, text: &str) {
         self.emit(Effect::Store(key, text.to_owned()));
     }
 

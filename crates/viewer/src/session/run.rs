@@ -130,7 +130,7 @@ impl Session {
         let node_count = self.lab().cluster().nodes().count();
         self.selection.reset(node_count);
         // Forget the chosen coordinator (`through`) if the new run has no such node.
-        self.form.through.take_if(|node| node.index() >= node_count);
+        self.form.chosen_coordinator.take_if(|node| node.index() >= node_count);
         self.compare_with.take_if(|comparison| !comparison.exists_in_every_run());
         // The user has a checklist of things to try. Do not credit the user with tasks that the new run already
         // contains.
@@ -180,7 +180,7 @@ impl Session {
     pub(super) fn record_change(&mut self, change: Change) {
         if change != Change::Seek {
             self.reached_mark = None;
-            self.close_why();
+            self.close_why_card();
             self.selection.highlighted = Rc::default();
             self.pacing.forget_progress();
             self.url_state.mark_outdated();

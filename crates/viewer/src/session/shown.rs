@@ -71,7 +71,7 @@ impl Session {
         self.checklist.mark_done(lab.tasks_done());
         let refusal = lab.refusals().last().cloned();
         if self.checklist.count() != previous_done_count {
-            self.store(StorageKey::Checklist, &self.checklist.encode());
+            self.save_in_browser(StorageKey::Checklist, &self.checklist.encode());
         }
         if let Some(refusal) = &refusal
             && self.last_shown.refusal.as_ref() != Some(refusal)

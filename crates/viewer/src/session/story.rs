@@ -59,7 +59,7 @@ impl Session {
                 self.fallback_operation(timed_step, &prepared_story.timed_story.steps[..index])
             })
             .unzip();
-        self.close_why();
+        self.close_why_card();
         if let Some(story_view) = timed_step.view {
             self.set_view(view_kind_of(story_view));
             self.layout.staleness_chart = match story_view {
@@ -99,7 +99,7 @@ impl Session {
                 return None;
             }
         }
-        let latest = self.run.timeline.latest_answered(step.key.as_deref())?;
+        let latest = self.run.timeline.latest_ended_operation(step.key.as_deref())?;
         Some((latest, self.run.key_of(latest)?))
     }
 }

@@ -51,7 +51,7 @@ impl Session {
         let lacks_keys = key_count(self.lab()) < KEYS_FOR_A_JOIN / 2;
         let other_sides = self.lab().sides().into_iter().skip(1);
         // A challenge counts every command, so the student gives only the one that she has asked for.
-        let is_prepared = self.guide.is_graded() || (has_gossip && !lacks_keys);
+        let is_prepared = self.guide.is_in_challenge() || (has_gossip && !lacks_keys);
         let first =
             if is_prepared { join.clone() } else { self.switch_command(Mechanism::Gossip, true) };
         if self.execute_user_command(first).is_err() {

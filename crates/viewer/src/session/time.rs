@@ -52,7 +52,7 @@ impl Session {
         self.speed = speed;
         self.pacing.restart();
         self.guide.handle(Event::SpeedChoice);
-        self.store(StorageKey::Speed, &speed.encode());
+        self.save_in_browser(StorageKey::Speed, &speed.encode());
     }
 
     /// Steps forward or back by one event.

@@ -64,6 +64,6 @@ impl Session {
         let nodes = self.lab().cluster().nodes().count();
         self.selection.reset(nodes);
         self.selection.dismissed = point.dismissed;
-        self.form.through.take_if(|node| node.index() >= nodes);
+        self.form.chosen_coordinator.take_if(|node| node.index() >= nodes);
     }
 }

@@ -39,7 +39,7 @@ impl RunName {
     pub const FIRST: Self = Self { number: 1, forked_at: None };
 
     /// Returns the short name, such as `Run 2`.
-    pub fn short(self) -> String {
+    pub fn short_name(self) -> String {
         text!("Run {number}", number = self.number)
     }
 
@@ -47,11 +47,11 @@ impl RunName {
     pub fn long(self) -> String {
         match self.forked_at {
             Some(at) => {
-                let run = self.short();
+                let run = self.short_name();
                 let at = format::seconds(at);
                 text!("{run} (branched at {at})")
             }
-            None => self.short(),
+            None => self.short_name(),
         }
     }
 }

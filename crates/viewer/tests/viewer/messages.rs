@@ -101,7 +101,7 @@ fn nothing_overlaps_at_any_step_of_any_story() {
         tab.wait_until(|model| {
             model.guide.story().is_some_and(|story| story.step_index().is_some())
         });
-        for step in 1..=tab.model().guide.story().map_or(0, StoryState::steps) {
+        for step in 1..=tab.model().guide.story().map_or(0, StoryState::step_count) {
             let context = format!("{} {step}", built_in.name);
             tab.look(ViewKind::Messages);
             assert_nothing_overlaps(&tab, &context);

@@ -61,7 +61,7 @@ fn every_view_can_be_read_at_every_step_of_every_story() {
         tab.wait_until(|model| {
             model.guide.story().is_some_and(|story| story.step_index().is_some())
         });
-        let steps = tab.model().guide.story().map_or(0, StoryState::steps);
+        let steps = tab.model().guide.story().map_or(0, StoryState::step_count);
         for step in 1..=steps {
             let was_playing = tab.model().playing;
             for view in VIEWS {

@@ -40,7 +40,7 @@ fn check_story(name: &str) {
         }
     }
     tab.wait_until(|model| !model.playing);
-    assert_eq!(phase(&tab), Some(Phase::Over), "{name}");
+    assert_eq!(phase(&tab), Some(Phase::Summary), "{name}");
 }
 
 #[test]
@@ -79,11 +79,11 @@ fn with_reduced_motion_each_step_is_reached_by_next_and_nothing_moves() {
     browser.reduced_motion = true;
     let mut tab = browser.open("?scenario=versions-d1-d5");
     tab.wait_until(|model| shown(model).is_some());
-    for step in 0..tab.model().guide.story().expect("a story").steps() {
+    for step in 0..tab.model().guide.story().expect("a story").step_count() {
         assert_eq!((shown(&tab.model()), tab.model().playing), (Some(step), false));
         tab.send(Shortcut::RemoteKey { forward: true });
     }
-    assert_eq!(phase(&tab), Some(Phase::Over));
+    assert_eq!(phase(&tab), Some(Phase::Summary));
     tab.send(StoryMessage::Previous);
     assert_eq!(phase(&tab), Some(Phase::InControl));
 }

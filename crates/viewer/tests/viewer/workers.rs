@@ -36,7 +36,7 @@ fn find(tab: &mut Tab, condition: &str) {
 }
 
 #[test]
-fn the_guarantee_is_proved_for_the_r_in_force_and_its_shortest_breach_can_be_watched() {
+fn the_guarantee_is_proved_for_the_r_in_force_and_its_shortest_violation_can_be_watched() {
     let mut tab = Tab::quiet();
     assert!(matches!(
         *wait_for_proof(&mut tab, Question::StaleRead),

@@ -21,17 +21,17 @@ pub(super) fn seats(ring: &RingFrame) -> Html {
             format::first_few(&nodes, MAX_NAMED_REPLICAS)
         }
     };
-    let read = names(|holder| holder.is_read);
+    let read = names(|holder| holder.counted_for_read);
     let written = names(|holder| holder.has_write);
     let shared = names(HolderFrame::is_in_both_quorums);
-    let sentence = if ring.is_forecast {
+    let sentence = if ring.is_worst_case {
         text!("At worst, R: {read}. W: {written}. In both: {shared}.")
     } else {
         text!("Answered the read: {read}. Has the write: {written}. In both: {shared}.")
     };
     // A write reaches more than W replicas, so only the rows of the forecast are named after the quorum sizes.
     let [read_label, written_label] =
-        if ring.is_forecast { ["R", "W"] } else { [text!("read" in "a copy"), text!("written")] };
+        if ring.is_worst_case { ["R", "W"] } else { [text!("read" in "a copy"), text!("written")] };
     let row = |label: &'static str, class: &'static str, has: fn(&HolderFrame) -> bool| {
         let seat = |holder: &HolderFrame| {
             html! {
@@ -41,12 +41,12 @@ pub(super) fn seats(ring: &RingFrame) -> Html {
         html! { <div><b>{ label }</b>{ for holders.iter().map(seat) }</div> }
     };
     html! {
-        <div class={classes!("seats", ring.is_forecast.then_some("is-forecast"))} role="img"
+        <div class={classes!("seats", ring.is_worst_case.then_some("is-forecast"))} role="img"
             aria-label={sentence.clone()} title={sentence}>
             if holders.len() <= MAX_NAMED_REPLICAS {
                 <div><b />{ for holders.iter().map(|holder| html! { <span>{ holder.node.to_string() }</span> }) }</div>
             }
-            { row(read_label, "is-read", |holder| holder.is_read) }
+            { row(read_label, "is-read", |holder| holder.counted_for_read) }
             { row(written_label, "is-written", |holder| holder.has_write) }
         </div>
     }

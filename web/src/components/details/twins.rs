@@ -105,7 +105,7 @@ fn comparison_selects(runtime: &Runtime, twins: &TwinsFrame, position: &Timeline
     let branches =
         position.runs.iter().enumerate().filter(|(index, _)| *index != position.shown_run);
     comparison_options
-        .extend(branches.map(|(_, run)| option(run.short(), CompareWith::Run(run.number))));
+        .extend(branches.map(|(_, run)| option(run.short_name(), CompareWith::Run(run.number))));
     let Some(CompareWith::Setting(setting)) = twins.compare_with else {
         let [_, twin_name] = twins.names();
         // A run with the advisor's recommended N, R and W is listed only while it is the twin.

@@ -100,7 +100,7 @@ pub(super) fn RingDrawing(props: &RingDrawingProps) -> Html {
     );
     html! {
         // In a forecast, the holders show the worst case for a future write and read, instead of a real operation.
-        <svg class={classes!("ring-drawing", ring.is_forecast.then_some("is-forecast"))} viewBox={view_box()}
+        <svg class={classes!("ring-drawing", ring.is_worst_case.then_some("is-forecast"))} viewBox={view_box()}
             role="img" aria-label={description}>
             // `track` is the outline of the ring, and `gaps` are the parts of it that a partition has broken.
             { path("wire", arrangement.track.clone() + &tethers.concat()) }
@@ -163,7 +163,7 @@ fn node_group(
                     if holder.has_write {
                         { path("half", "M0-53A53 53 0 0 0 0 53".to_owned()) }
                     }
-                    if holder.is_read {
+                    if holder.counted_for_read {
                         <path class="half is-read" pathLength="18.02" d="M0-53A53 53 0 0 1 0 53" />
                     }
                     <circle class="disc is-large" r={HOLDER_RADIUS.to_string()} />
@@ -214,9 +214,9 @@ fn notes(
         return notes;
     };
     notes.extend(values_note(&values_of(holder)));
-    if props.ring.holders.len() <= MAX_ANNOTATED_HOLDERS && !props.ring.is_forecast {
+    if props.ring.holders.len() <= MAX_ANNOTATED_HOLDERS && !props.ring.is_worst_case {
         notes.extend(holder.has_write.then(|| text!("written").to_owned()));
-        notes.extend(holder.is_read.then(|| text!("read" in "a copy").to_owned()));
+        notes.extend(holder.counted_for_read.then(|| text!("read" in "a copy").to_owned()));
     }
     notes
 }

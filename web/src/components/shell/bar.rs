@@ -26,10 +26,10 @@ pub(crate) fn bar(runtime: &Runtime, model: &ViewModel) -> Html {
             </button>
             if let Some(story) = model.guide.standalone_story() {
                 <span class="bar-position">
-                    if story.phase() == Phase::Over {
+                    if story.phase() == Phase::Summary {
                         { text!("The end") }
                     } else if let Some(shown) = story.step_index() {
-                        { text!("{part} of {cases}", part = shown + 1, cases = story.steps()) }
+                        { text!("{part} of {cases}", part = shown + 1, cases = story.step_count()) }
                     }
                     <button type="button" class="icon-button" aria-label={text!("Close the story")}
                         title={text!("Close the story")} onclick={runtime.callback(close_story)}>

@@ -27,7 +27,7 @@ pub(crate) fn story_bar(runtime: &Runtime, story: &StoryState) -> Html {
                 <button type="button" class="link" onclick={runtime.send_callback(StoryMessage::Resume(shown))}>
                     { text!("Continue the story") }
                 </button>
-            } else if story.phase() == Phase::Over {
+            } else if story.phase() == Phase::Summary {
                 <button type="button" class="link" onclick={runtime.send_callback(StoryMessage::Tell)}>{ text!("Play again") }</button>
             }
         </>

@@ -110,7 +110,7 @@ fn other_runs(runtime: &Runtime, position: &TimelinePosition) -> Html {
     let run = |(index, name): (usize, &RunName)| {
         html! {
             <button type="button" title={name.long()} onclick={runtime.send_callback(TimeMessage::SwitchBranch(index))}>
-                { name.short() }
+                { name.short_name() }
             </button>
         }
     };

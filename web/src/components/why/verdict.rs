@@ -37,11 +37,11 @@ pub(super) fn verdict(runtime: &Runtime, key_verdict: &KeyVerdict) -> Html {
             if let Some(witness) = &verdict.witness {
                 { witness_bars(runtime, witness) }
             }
-            if let Some(breach) = verdict.broken_by {
+            if let Some(violation) = verdict.broken_by {
                 <p>
                     { text!("It was linearizable until the last of these answers arrived. ") }
-                    <button type="button" class="link" onclick={runtime.send_callback(TimeMessage::ToMark(breach.into()))}>
-                        { text!("Go to {time}", time = format::moment(breach.at)) }
+                    <button type="button" class="link" onclick={runtime.send_callback(TimeMessage::ToMark(violation.into()))}>
+                        { text!("Go to {time}", time = format::moment(violation.at)) }
                     </button>
                 </p>
             }

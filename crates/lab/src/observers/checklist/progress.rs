@@ -27,7 +27,7 @@ impl Observer for Progress {
         Self::default()
     }
 
-    fn observe(&mut self, entry: &Entry, anomalies: &Anomalies) {
+    fn on_entry(&mut self, entry: &Entry, anomalies: &Anomalies) {
         let task = match &entry.kind {
             EntryKind::Returned { request, outcome } if self.own.contains_key(request) => {
                 if anomalies.for_request(*request).iter().any(Anomaly::is_stale) {

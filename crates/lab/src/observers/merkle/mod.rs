@@ -48,7 +48,7 @@ impl Observer for Exchanges {
         Self::default()
     }
 
-    fn record(&mut self, observation: &Observation) {
+    fn on_observation(&mut self, observation: &Observation) {
         let at = observation.at;
         match &observation.kind {
             ObservationKind::ExchangeBegun(begun) => {
@@ -86,7 +86,7 @@ impl Observer for Exchanges {
         }
     }
 
-    fn observe(&mut self, entry: &Entry, _: &Anomalies) {
+    fn on_entry(&mut self, entry: &Entry, _: &Anomalies) {
         let at = entry.at;
         match &entry.kind {
             EntryKind::Delivered { message } => self.set_fate(message, Fate::Arrived(at)),

@@ -46,7 +46,7 @@ impl Default for OperationCounters {
 impl Summary {
     /// Updates the mechanisms' counters from an observation: a report of node state that the journal does not contain.
     pub(crate) fn record_observation(&mut self, observation: &Observation) {
-        self.mechanisms.record(observation);
+        self.mechanisms.on_observation(observation);
     }
 
     /// Copies the counts of events and messages from the journal.
@@ -57,7 +57,7 @@ impl Summary {
     /// Updates the counters from a journal entry. The caller may skip entries about sent and delivered messages,
     /// because `copy_counts` provides those numbers.
     pub(crate) fn observe(&mut self, entry: &Entry) {
-        self.mechanisms.observe(entry);
+        self.mechanisms.on_entry(entry);
         match &entry.kind {
             EntryKind::Invoked { request, operation, .. } => {
                 self.in_progress.insert(*request, (entry.at, *operation));

@@ -53,7 +53,7 @@ pub(crate) struct Histories {
     /// The size and the first violations of each key's history, by the key's index.
     key_states: Vec<KeyState>,
     /// Whether some keys have no history, because there were too many keys.
-    has_skipped_keys: bool,
+    has_unrecorded_keys: bool,
     /// The recorded operations whose outcome or dot is still to come.
     open_operations: HashTable<RequestId, OpenOperation>,
     log: RecordLog,
@@ -125,7 +125,7 @@ impl Observer for Histories {
         Self::new(cluster.settings())
     }
 
-    fn observe(&mut self, entry: &Entry, anomalies: &Anomalies) {
+    fn on_entry(&mut self, entry: &Entry, anomalies: &Anomalies) {
         self.current_entry_number = entry.number;
         match &entry.kind {
             // Only counters and sets have a `data_type`. Such keys get no history.
@@ -188,7 +188,7 @@ impl Histories {
         Self {
             key_indices: HashTable::default(),
             key_states: Vec::new(),
-            has_skipped_keys: false,
+            has_unrecorded_keys: false,
             open_operations: HashTable::default(),
             log: RecordLog::default(),
             current_entry_number: 0,
@@ -207,8 +207,8 @@ impl Histories {
     }
 
     /// Whether some keys have no history, because there were too many keys.
-    pub(crate) const fn has_skipped_keys(&self) -> bool {
-        self.has_skipped_keys
+    pub(crate) const fn has_unrecorded_keys(&self) -> bool {
+        self.has_unrecorded_keys
     }
 
     /// Decides whether a new operation on `key` is recorded, and counts it as recorded or unrecorded. Returns the
@@ -220,7 +220,7 @@ impl Histories {
         let key_index = match self.key_indices.get(key) {
             Some(key_index) => *key_index,
             None if self.key_indices.len() >= MAX_KEYS && (is_full || !is_user) => {
-                self.has_skipped_keys = true;
+                self.has_unrecorded_keys = true;
                 return None;
             }
             None => {
@@ -374,7 +374,7 @@ mod tests {
             let refused = EntryKind::Returned { request, outcome: Outcome::Refused };
             for what in [asked, refused] {
                 let entry = Entry { number: 0, at: Instant::from_us(ordinal), kind: what };
-                histories.observe(&entry, &Anomalies::default());
+                histories.on_entry(&entry, &Anomalies::default());
             }
         }
     }
@@ -439,9 +439,9 @@ mod tests {
     fn the_number_of_known_keys_is_bounded() {
         let mut histories = Histories::new(&Settings::default());
         ask(&mut histories, ClientId(1), (0..).take(MAX_KEYS));
-        assert!(!histories.has_skipped_keys());
+        assert!(!histories.has_unrecorded_keys());
         ask(&mut histories, ClientId(1), (1_000_000..).take(5));
-        assert!(histories.has_skipped_keys());
+        assert!(histories.has_unrecorded_keys());
         assert_eq!((histories.key_indices.len(), histories.key_states.len()), (MAX_KEYS, MAX_KEYS));
         assert!(histories.with_history(&key_of(1_000_000), |_| ()).is_none());
         ask(&mut histories, ClientId::USER, std::iter::once(1_000_000));

@@ -26,10 +26,10 @@ impl Explainer<'_> {
         let operation = &self.analysis.operation;
         let mut details = vec![self.introduction()];
         // `found` is the result of a successful read, and `acknowledged` is the version of a successful write.
-        if let Some(result) = operation.found() {
+        if let Some(result) = operation.read_result() {
             details.extend(self.read_details(result));
             details.extend(self.sibling_details(result));
-        } else if let Some(version) = operation.acknowledged() {
+        } else if let Some(version) = operation.acknowledged_version() {
             details.extend(self.write_details(version));
         } else {
             if let Some(outcome) = &self.frame.outcome {

@@ -57,7 +57,7 @@ pub fn explain(lab: &Lab, request: RequestId) -> Option<Explanation> {
     let analysis = OperationAnalysis::of(lab, request, frame.voters())?;
     let explainer = Explainer { lab, analysis, frame, entries };
     let operation = &explainer.analysis.operation;
-    let mut reasons = match operation.found() {
+    let mut reasons = match operation.read_result() {
         Some(result) => explainer.read_reasons(result),
         None if operation.has_succeeded() => explainer.write_reasons(),
         None => explainer.failure_reasons(),
@@ -76,7 +76,7 @@ impl Explainer<'_> {
     fn heading(&self) -> String {
         let record = &self.analysis.operation;
         let who = client_name(record.client());
-        if let Some(result) = record.found() {
+        if let Some(result) = record.read_result() {
             return text!("Why did {who} read {value}?", value = result_name(&record.key, result));
         }
         let operation = operation_title(record);

@@ -185,7 +185,7 @@ impl Explainer<'_> {
             ));
         }
         if let Some(disagreement) = analysis.disagreement(&self.entries) {
-            let stale_values = result_name(&analysis.operation.key, disagreement.old_answer);
+            let stale_values = result_name(&analysis.operation.key, disagreement.stale_answer);
             reasons.push(sentences::disagreement(&disagreement, &stale_values, result));
         } else if result.state().is_some() && analysis.voters.len() > 1 {
             // Only a counter or a set has a state.

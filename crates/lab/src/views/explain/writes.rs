@@ -109,7 +109,7 @@ impl Explainer<'_> {
                 });
             }
         }
-        let storing_nodes = record.stored_on(AFTER_ALL_ENTRIES);
+        let storing_nodes = record.replicas_stored_before(AFTER_ALL_ENTRIES);
         if record.returned.is_some() && !storing_nodes.is_empty() {
             reasons.truncate(Explanation::MAX_REASONS - 1);
             reasons.push(text!(

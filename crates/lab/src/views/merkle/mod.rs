@@ -63,7 +63,7 @@ pub struct ExchangeFrame {
     /// The bytes that the exchange sent, and the bytes that a comparison without Merkle trees would send.
     pub bytes: BytesFrame,
     /// The number of keys that were deferred to a later exchange because of anti-entropy's rate limit.
-    pub deferred_keys: u32,
+    pub deferred_key_count: u32,
 }
 
 /// A range that two nodes compare.
@@ -193,7 +193,7 @@ pub fn exchange(
         messages: exchange_messages(record),
         differing_keys: keys,
         bytes: bytes_frame(record.bytes, &bucket_sizes, measured_at),
-        deferred_keys: record.deferred_key_count,
+        deferred_key_count: record.deferred_key_count,
     })
 }
 

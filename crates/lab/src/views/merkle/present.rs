@@ -60,7 +60,7 @@ pub fn current_merkle_trees(
         messages: Vec::new(),
         differing_keys: keys,
         bytes: bytes_frame(0, &holdings, lab.now()),
-        deferred_keys: 0,
+        deferred_key_count: 0,
     })
 }
 

@@ -44,7 +44,7 @@ pub struct RingFrame {
     /// The key's replicas in the order of their node IDs, followed by the fallbacks.
     pub holders: Vec<HolderFrame>,
     /// Whether the marks show the worst case for a future write and read, instead of a real operation.
-    pub is_forecast: bool,
+    pub is_worst_case: bool,
     /// The selected operation as its client sees it, or `None` if the caption is not about that operation.
     pub answer: Option<AnswerFrame>,
     /// The replicas that lack a version which another replica holds.
@@ -70,13 +70,13 @@ pub struct HolderFrame {
     /// node had the latest write at the time of the read.
     pub has_write: bool,
     /// Whether the node's answer counted towards the read's quorum.
-    pub is_read: bool,
+    pub counted_for_read: bool,
 }
 
 impl HolderFrame {
     /// Whether the node is a replica that both has the write and answered the read.
     pub const fn is_in_both_quorums(&self) -> bool {
-        self.has_write && self.is_read && self.fallback_for.is_none()
+        self.has_write && self.counted_for_read && self.fallback_for.is_none()
     }
 }
 
@@ -85,7 +85,7 @@ impl HolderFrame {
 pub fn ring_frame(lab: &Lab, frame: &Frame, narration: Narration) -> RingFrame {
     let Some(key) = &frame.key else {
         let caption = Caption::new(text!("No key is selected."), "");
-        return RingFrame { is_forecast: true, caption, ..RingFrame::default() };
+        return RingFrame { is_worst_case: true, caption, ..RingFrame::default() };
     };
     let replica_versions = replica_versions(lab, &lab.key(&key.key));
     // The marks and the caption come from the journal, which keeps only the latest entries. So ignore the selected
@@ -112,7 +112,7 @@ pub fn ring_frame(lab: &Lab, frame: &Frame, narration: Narration) -> RingFrame {
     };
     RingFrame {
         holders,
-        is_forecast: answer.is_none(),
+        is_worst_case: answer.is_none(),
         answer,
         stale_replicas: replica_versions.stale(),
         has_conflict: replica_versions.newest.len() > 1,
@@ -132,7 +132,7 @@ fn key_holders(lab: &Lab, key: &KeyFrame) -> Vec<HolderFrame> {
             versions,
             fallback_for,
             has_write: false,
-            is_read: false,
+            counted_for_read: false,
         };
         if let Some(replica) = key.replicas.iter().find(|replica| replica.node == node_view.id) {
             replicas.push(new_holder(replica.versions.clone(), None));
@@ -170,7 +170,7 @@ fn mark_worst_case(frame: &Frame, replica_versions: &ReplicaVersions, holders: &
     let running_count = ranked_indices.len();
     for (rank, index) in ranked_indices.into_iter().enumerate() {
         holders[index].has_write = rank < written_count;
-        holders[index].is_read = rank + usize::from(frame.quorum.r()) >= running_count;
+        holders[index].counted_for_read = rank + usize::from(frame.quorum.r()) >= running_count;
     }
 }
 
@@ -198,15 +198,17 @@ fn mark_read(read: &OperationFrame, analysis: &OperationAnalysis<'_>, holders: &
     let is_stale = analysis.is_stale();
     let returned_versions = read.outcome.as_ref().map_or(&[][..], |outcome| &outcome.versions);
     for holder in holders {
-        holder.is_read = analysis.voters.contains(&holder.node);
-        let counted_replica =
-            read.replicas.iter().find(|replica| replica.node == holder.node && holder.is_read);
+        holder.counted_for_read = analysis.voters.contains(&holder.node);
+        let counted_replica = read
+            .replicas
+            .iter()
+            .find(|replica| replica.node == holder.node && holder.counted_for_read);
         let has_returned_version = counted_replica.is_some_and(|replica| {
             replica.versions.iter().any(|version| returned_versions.contains(version))
         });
         let had_last_write = last_write
             .is_some_and(|write| write.record.had_reached(holder.node, invoked_entry_number));
         holder.has_write =
-            !(is_stale && holder.is_read) && (has_returned_version || had_last_write);
+            !(is_stale && holder.counted_for_read) && (has_returned_version || had_last_write);
     }
 }

@@ -138,8 +138,11 @@ impl OperationContext<'_> {
             );
         }
         // The written version, if the key is a counter or a set. Only versions of these types have a `state`.
-        let crdt_version =
-            self.analysis.operation.acknowledged().filter(|version| version.state.is_some());
+        let crdt_version = self
+            .analysis
+            .operation
+            .acknowledged_version()
+            .filter(|version| version.state.is_some());
         let headline = match Person::of(operation.client).map(Person::name) {
             _ if let Some(Version { dot, value: Some(value), .. }) =
                 crdt_version.map(Arc::as_ref) =>
@@ -176,7 +179,9 @@ impl OperationContext<'_> {
 
     /// Lists the values that are siblings of the written version, at the first node that has such siblings.
     fn siblings_of_write(&self) -> Vec<&str> {
-        let Some(written) = self.analysis.operation.acknowledged() else { return Vec::new() };
+        let Some(written) = self.analysis.operation.acknowledged_version() else {
+            return Vec::new();
+        };
         let dot = written.dot.to_string();
         let mut versions_by_holder = self.holders.iter().map(|holder| &holder.versions);
         let versions_with_siblings = versions_by_holder.find(|versions| {

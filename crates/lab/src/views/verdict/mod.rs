@@ -16,7 +16,7 @@
 //! | a get that failed | fail |
 //! | a put whose value has a time to live | a write of its value, and then a write of nothing that may take effect at any later time, or never |
 //!
-//! A violation is reported in two parts. Its *witness* is a few operations that together prove it. Its [`Breach`] is
+//! A violation is reported in two parts. Its *witness* is a few operations that together prove it. Its [`ViolatingAnswer`] is
 //! the first answer after which the history shows it.
 //!
 //! Two puts of the same text count as different values, because a value is identified by its dot, the unique ID that
@@ -30,14 +30,14 @@
 //! - It trusts the clocks, although a plain (not dotted) version vector can cover writes that its writer had not seen.
 //! - It ignores expiry: a version whose value has expired is still the same version.
 
-mod breach;
 mod descriptions;
 mod register;
 mod sessions;
 mod siblings;
 mod versions;
+mod violation;
 
-pub use breach::Breach;
+pub use violation::ViolatingAnswer;
 
 use ringside_language::text;
 use ringside_sim::ClientId;
@@ -68,7 +68,7 @@ pub struct Verdict {
     /// The operations that prove that the key is not linearizable, or `None` if no violation was found.
     pub witness: Option<WitnessFrame>,
     /// The first answer that showed a violation of linearizability, or `None` if no violation was found.
-    pub broken_by: Option<Breach>,
+    pub broken_by: Option<ViolatingAnswer>,
     /// The verdicts on the session guarantees. Empty if the key's history was not recorded.
     pub sessions: Vec<SessionVerdict>,
     /// A note that tells the user that their requests count as several clients, because the requests went through
@@ -85,7 +85,7 @@ pub struct Verdict {
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct FalseSiblings {
     /// The request, the time and the journal entry of the read's answer.
-    pub read: Breach,
+    pub read: ViolatingAnswer,
     /// A sentence that describes the two versions.
     pub why: String,
 }
@@ -100,7 +100,7 @@ pub struct SessionVerdict {
     /// The operations that violate the guarantee, or `None` if it held.
     pub witness: Option<WitnessFrame>,
     /// The first answer that showed a violation of the guarantee, or `None` if the guarantee held.
-    pub broken_by: Option<Breach>,
+    pub broken_by: Option<ViolatingAnswer>,
 }
 
 /// A few operations that together prove a violation. Like every `*Frame` type, this is data for the app to draw.
@@ -148,7 +148,7 @@ impl Lab {
             .with_history(&self.key(key), |history| check_history(key, history));
         let why = || text!("there were too many keys to record the history of each").to_owned();
         verdict.or_else(|| {
-            self.observers.histories.has_skipped_keys().then(|| unknown_verdict(key, why()))
+            self.observers.histories.has_unrecorded_keys().then(|| unknown_verdict(key, why()))
         })
     }
 
@@ -169,7 +169,7 @@ impl Lab {
 }
 
 fn check_history(key: &str, history: &KeyHistory) -> Verdict {
-    let (register_verdict, broken_by) = breach::check(history);
+    let (register_verdict, broken_by) = violation::check(history);
     Verdict {
         key: key.to_owned(),
         operations: history.operations.len() as u64,

@@ -2,7 +2,7 @@
 //! In this file, an *answer* is always the result that a client receives, not a replica's reply to a coordinator.
 //!
 //! A version *includes* itself and every version that it replaces. A *witness* is the pair of operations that proves a
-//! violation, and a [`Breach`] identifies the answer that revealed it. Operations are identified by their index in
+//! violation, and a [`ViolatingAnswer`] identifies the answer that revealed it. Operations are identified by their index in
 //! `KeyHistory::operations`. `seen_versions` holds every version that any client has seen, and compares versions.
 
 use std::fmt;
@@ -14,7 +14,7 @@ use ringside_store::version::Version;
 use ringside_store::{Operation, RequestId};
 
 use super::versions::{SeenVersions, VersionRank};
-use super::{Breach, SessionVerdict, descriptions};
+use super::{SessionVerdict, ViolatingAnswer, descriptions};
 use crate::observers::verdict::{HistoryEvent, KeyHistory, OperationResult, Versions};
 
 /// The versions that an operation returned or wrote. The session checker treats them as the operation's value.
@@ -66,12 +66,12 @@ impl<'log> OperationVersions<'log> {
 /// in `history.violations`. The two guarantees for writes are checked here, by comparing versions.
 ///
 /// A linearizable history keeps all four guarantees, even if the store's clocks leave two writes unordered. So a
-/// guarantee for writes can count as violated only once the history is no longer linearizable. `linearizability_breach`
+/// guarantee for writes can count as violated only once the history is no longer linearizable. `first_not_linearizable`
 /// is the answer that first made the history non-linearizable. `linearizable` is `None` if linearizability is unknown.
 pub(super) fn check(
     history: &KeyHistory,
     linearizable: Option<bool>,
-    linearizability_breach: Option<Breach>,
+    first_not_linearizable: Option<ViolatingAnswer>,
 ) -> Vec<SessionVerdict> {
     let seen_versions = SeenVersions::new(history);
     let session_history = to_session_history(history, &seen_versions);
@@ -100,14 +100,14 @@ pub(super) fn check(
             witness.operations.iter().map(|id| id.0 as usize).collect();
         let explanation = explain_violation(history, guarantee, &operation_indices);
         // The violation is revealed when a client sees the result of the witness's last operation. If
-        // `linearizability_breach` has a later journal entry, the violation is attributed to that breach instead.
+        // `first_not_linearizable` has a later journal entry, the violation is attributed to that answer instead.
         let revealing_answer = operation_indices
             .last()
             .and_then(|last_index| first_answer_revealing(history, *last_index, &seen_versions));
         let broken_by = revealing_answer
             .into_iter()
-            .chain(linearizability_breach)
-            .max_by_key(|breach| breach.entry);
+            .chain(first_not_linearizable)
+            .max_by_key(|violation| violation.entry);
         let witness = Some(super::build_witness(history, &operation_indices, &explanation));
         SessionVerdict { guarantee: guarantee_name(guarantee), holds: false, witness, broken_by }
     };
@@ -133,7 +133,8 @@ fn read_guarantee_verdict(
             &explain_violation(history, guarantee, &operation_indices),
         )
     });
-    let broken_by = read_index.and_then(|read_index| Breach::of(&history.operations[read_index]));
+    let broken_by =
+        read_index.and_then(|read_index| ViolatingAnswer::of(&history.operations[read_index]));
     SessionVerdict {
         guarantee: guarantee_name(guarantee),
         holds: read_index.is_none(),
@@ -192,7 +193,7 @@ fn first_answer_revealing<'log>(
     history: &KeyHistory<'log>,
     operation_index: usize,
     seen_versions: &SeenVersions<'log>,
-) -> Option<Breach> {
+) -> Option<ViolatingAnswer> {
     let written = seen_versions.written(&history.operations[operation_index]);
     let reveals_result = |index: usize| match history.operations[index].result {
         OperationResult::Found(_) | OperationResult::Stored(_) if index == operation_index => true,
@@ -206,7 +207,7 @@ fn first_answer_revealing<'log>(
     };
     history.events.iter().find_map(|event| match event {
         HistoryEvent::Returned(index) if reveals_result(*index) => {
-            Breach::of(&history.operations[*index])
+            ViolatingAnswer::of(&history.operations[*index])
         }
         _ => None,
     })

@@ -7,7 +7,7 @@ use ringside_sim::ClientId;
 use ringside_store::Operation;
 use ringside_store::version::{Dot, Version};
 
-use super::{Breach, FalseSiblings, descriptions};
+use super::{FalseSiblings, ViolatingAnswer, descriptions};
 use crate::observers::verdict::{HistoryEvent, KeyHistory, OperationResult};
 
 /// The versions that clients had received and written, by the positions of the events.
@@ -61,7 +61,7 @@ pub(super) fn find_false_siblings(history: &KeyHistory) -> Option<FalseSiblings>
                         older = descriptions::version(older)
                     );
                     return Some(FalseSiblings {
-                        read: Breach::of(operation)?,
+                        read: ViolatingAnswer::of(operation)?,
                         why: descriptions::sentence(&why),
                     });
                 }

@@ -90,7 +90,7 @@ impl VersionCatalog {
                 facts.writer.get_or_insert(writer);
                 facts.value = value.as_ref().map(|value| value.as_str().to_owned());
             }
-            VersionEvent::Held(_, siblings) | VersionEvent::Found(siblings) => {
+            VersionEvent::Held(_, siblings) | VersionEvent::SiblingsRead(siblings) => {
                 self.record_siblings(siblings, false);
             }
             // A node received the write but kept its own versions. The event has only the write's dot, so just add that

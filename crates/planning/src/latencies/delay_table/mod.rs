@@ -145,7 +145,7 @@ fn detect_columns(sheet: &Sheet) -> Result<(Vec<Column>, usize), LatencyFileErro
         ));
     }
     // If no row looks like a header, use the first row as one, so that an error can name its invalid cell.
-    let header = sheet.best_header(is_header).unwrap_or_else(|| first_row.to_header(1));
+    let header = sheet.known_or_any_header(is_header).unwrap_or_else(|| first_row.to_header(1));
     Ok((
         columns_from_header(&header.names).map_err(|problem| problem.at_line(header.line))?,
         header.rows_before_data,

@@ -171,7 +171,10 @@ impl Sheet {
     }
 
     /// Finds a header that `is_known` accepts, or else any header.
-    pub(super) fn best_header(&self, is_known: impl Fn(&[String]) -> bool) -> Option<SheetHeader> {
+    pub(super) fn known_or_any_header(
+        &self,
+        is_known: impl Fn(&[String]) -> bool,
+    ) -> Option<SheetHeader> {
         self.header(is_known).or_else(|| self.header(|_| true))
     }
 }

@@ -108,7 +108,7 @@ impl HistorySlides {
             // Outside a presentation there is nothing to guess, so the caption also gives the other model's verdict.
             _ => Caption::new(headline_of(model_index), headline_of(1 - model_index)),
         };
-        session.guide.describe_line(Some(caption));
+        session.guide.set_line_caption(Some(caption));
         frame.notes =
             verdict.map(|verdict| sentences(&self.recorded.history, verdict)).unwrap_or_default();
         frame.notes.truncate(MAX_NOTES);

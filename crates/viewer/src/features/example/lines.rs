@@ -168,7 +168,7 @@ impl LinePlayer {
             session.dismiss_operation();
         }
         session.guide.show_line(line, Some(requests.into()));
-        session.guide.show_hidden_requests(hidden_requests.unwrap_or_default());
+        session.guide.set_hidden_requests(hidden_requests.unwrap_or_default());
         session.is_view_model_outdated = true;
     }
 
@@ -370,7 +370,7 @@ impl LinePlayer {
         let has_caption = frame.is_answer_hidden
             || matches!(session.layout.view, ViewKind::Messages | ViewKind::Ring);
         let caption = has_caption.then(|| self.caption(snapshot, frame.is_answer_hidden));
-        session.guide.describe_line(caption);
+        session.guide.set_line_caption(caption);
     }
 
     fn caption(&self, snapshot: &Snapshot, is_answer_hidden: bool) -> Caption {

@@ -153,7 +153,8 @@ impl Editor {
     fn store_draft(&mut self, session: &mut Session) {
         let valid_text =
             self.last_valid_text.as_ref().map(|parsed| parsed.text.to_string()).unwrap_or_default();
-        session.store(StorageKey::Example, &format!("{valid_text}{SEPARATOR}{}", self.text));
+        session
+            .save_in_browser(StorageKey::Example, &format!("{valid_text}{SEPARATOR}{}", self.text));
         self.draft = Some(Draft { valid_text, text: self.text.to_string() });
     }
 

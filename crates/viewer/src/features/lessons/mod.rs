@@ -262,7 +262,7 @@ impl Lessons {
                 quiz.progress.apply(Event::Reveal);
                 quiz.progress.apply(Event::Answered);
                 session.set_playing(false);
-                session.go_in_story(story_position?, false);
+                session.go_to_story_position(story_position?, false);
             }
             Some(QuestionStage::Explain) => {
                 quiz.progress.apply(Event::Continue);
@@ -271,7 +271,7 @@ impl Lessons {
             None if session.guide.story().is_none() => return Some(index),
             None if is_story_over => return Some(index + 1),
             // `true` makes the run continue to play from the new position.
-            None => session.go_in_story(next_story_position?, true),
+            None => session.go_to_story_position(next_story_position?, true),
         }
         None
     }
@@ -280,7 +280,7 @@ impl Lessons {
     fn grade_challenge(&mut self, session: &mut Session, after_grading: AfterGrading) {
         session.complete_seek();
         self.forget_grade();
-        if !session.guide.is_graded() {
+        if !session.guide.is_in_challenge() {
             return;
         }
         session.dismiss_action_notice();
@@ -379,7 +379,7 @@ impl Feature for Lessons {
                 session.guide.set_lesson(Some(position.at(Section::Goal)));
             }
             Section::Challenge => {
-                if !session.guide.is_graded()
+                if !session.guide.is_in_challenge()
                     && let Some(challenge) = &lesson.challenge
                 {
                     session.guide.begin_challenge(Rc::new(challenge.clone()));

@@ -52,7 +52,7 @@ impl Quiz {
             if let Some(step) = story.step_index() {
                 self.progress.apply(Event::Reach(step));
             }
-            if story.phase() == Phase::Over {
+            if story.phase() == Phase::Summary {
                 self.progress.apply(Event::End);
             }
         }

@@ -94,7 +94,7 @@ impl Session {
         if let Some(number) = tour {
             self.begin_tour(number.saturating_sub(1));
         } else if replay.is_none() && !has_example {
-            self.begin_scenario();
+            self.tell_story_or_play();
         }
     }
 

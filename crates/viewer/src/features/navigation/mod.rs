@@ -142,7 +142,7 @@ impl Session {
             Ok(scenario) => {
                 if self.open_with_undo(scenario, Origin::BuiltIn(built_in.name), false) {
                     self.reset_form();
-                    self.begin_scenario();
+                    self.tell_story_or_play();
                 }
             }
             Err(error) => self.refuse(error.to_string()),
@@ -151,7 +151,7 @@ impl Session {
 
     /// Begins a built-in scenario that was just opened, either by telling its story or by playing the run. The story is
     /// told if the user has chosen the automatic pace.
-    fn begin_scenario(&mut self) {
+    fn tell_story_or_play(&mut self) {
         if self.guide.chosen_speed(self.speed).is_automatic && self.guide.lesson().is_none() {
             self.tell_story();
         } else {

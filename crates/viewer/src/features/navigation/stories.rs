@@ -24,10 +24,10 @@ impl Session {
                 if let Some(position) =
                     self.guide.story().and_then(|story| story.neighbour(forward))
                 {
-                    self.go_in_story(position, self.is_playing());
+                    self.go_to_story_position(position, self.is_playing());
                 }
             }
-            StoryMessage::Resume(position) => self.go_in_story(position, true),
+            StoryMessage::Resume(position) => self.go_to_story_position(position, true),
             StoryMessage::Close => {
                 self.close_story();
                 self.cancel_story_plans();
@@ -85,12 +85,12 @@ impl Session {
     }
 
     /// Goes to a position in the story. If the user has changed the run, the story's original run replaces it.
-    pub(crate) fn go_in_story(&mut self, position: StoryPosition, should_play: bool) {
+    pub(crate) fn go_to_story_position(&mut self, position: StoryPosition, should_play: bool) {
         let Some(story) = self.guide.story().filter(|story| story.prepared().is_some()) else {
             return;
         };
         let StoryPosition::Step(index) = position else {
-            self.guide.show_rules();
+            self.guide.show_summary();
             return self.set_playback(Playback::Paused);
         };
         if !story.has_original_run() {

@@ -31,7 +31,7 @@ pub struct StatesFrame {
     /// The merged state, or `None` if a story or a lesson has not reached the merge yet.
     pub result: Option<StatesRow>,
     /// Whether the inputs are earlier states that no node holds any more.
-    pub are_inputs_past: bool,
+    pub are_inputs_historical: bool,
     /// A sentence that states the correct value: the value that results from all acknowledged updates.
     pub true_value_text: String,
 }
@@ -135,12 +135,16 @@ impl StatesFrame {
             value: held.state.value().as_str().to_owned(),
             clock: (merge.data_type == DataType::Set).then(|| held.clock.to_string()),
         };
-        let are_inputs_past = merge.relation != Relation::WillMerge;
+        let are_inputs_historical = merge.relation != Relation::WillMerge;
         let input_row = |held: &HeldState| {
             let nodes = format::first_few(&held.nodes, 3);
             state_row(
                 held,
-                if are_inputs_past { text!("earlier on {nodes}") } else { text!("on {nodes}") },
+                if are_inputs_historical {
+                    text!("earlier on {nodes}")
+                } else {
+                    text!("on {nodes}")
+                },
             )
         };
         let nodes = format::first_few(&merge.result.nodes, 3);
@@ -164,7 +168,7 @@ impl StatesFrame {
                 .collect(),
             inputs: merge.inputs.iter().map(input_row).collect(),
             result: Some(state_row(&merge.result, result_label)),
-            are_inputs_past,
+            are_inputs_historical,
             true_value_text: text!("The confirmed updates give {truth}.", truth = true_value),
         }
     }

@@ -209,7 +209,7 @@ fn guides() -> BoxedStrategy<Action> {
     prop_oneof![
         6 => one_of([Shortcut::RemoteKey { forward: true }]),
         1 => one_of([Shortcut::RemoteKey { forward: false }, Shortcut::TellStory]),
-        2 => one_of([StoryMessage::Close, StoryMessage::Resume(StoryPosition::Step(1)), StoryMessage::Resume(StoryPosition::End)]),
+        2 => one_of([StoryMessage::Close, StoryMessage::Resume(StoryPosition::Step(1)), StoryMessage::Resume(StoryPosition::Summary)]),
         1 => one_of([Message::CloseTour, RunMessage::OpenTour(4).into()]),
         1 => one_of(LESSONS.map(|name| LessonMessage::Open(name.to_owned()))),
         1 => one_of([LessonMessage::Close, LessonMessage::Pick(0), LessonMessage::OpenFreePlay, LessonMessage::GradeAndShare]),

@@ -8,7 +8,7 @@ use super::{Finding, Invariant, Violation};
 use crate::format::Person;
 use crate::lab::Lab;
 use crate::observers::{Anomaly, FirstAnomaly};
-use crate::views::verdict::{Breach, Verdict};
+use crate::views::verdict::{Verdict, ViolatingAnswer};
 
 /// Returns whether an invariant has held so far. `verdict` is the verdict on the selected key.
 pub(super) fn finding(lab: &Lab, invariant: Invariant, verdict: Option<&Verdict>) -> Finding {
@@ -89,7 +89,7 @@ fn finding_from_verdict(invariant: Invariant, verdict: &Verdict) -> Finding {
             .map(|related| evidence(verdict, related.read, &related.why)),
         _ => {
             let why = verdict.witness.as_ref().map(|witness| witness.why.as_str());
-            verdict.broken_by.map(|breach| evidence(verdict, breach, why.unwrap_or_default()))
+            verdict.broken_by.map(|violation| evidence(verdict, violation, why.unwrap_or_default()))
         }
     };
     evidence.map_or(Finding::Holds, Finding::Broken)
@@ -101,8 +101,8 @@ fn violation(verdict: &Verdict, guarantee: Guarantee) -> Option<Violation> {
     Some(evidence(verdict, session.broken_by?, &session.witness.as_ref()?.why))
 }
 
-fn evidence(verdict: &Verdict, breach: Breach, why: &str) -> Violation {
-    let Breach { request, at, entry } = breach;
+fn evidence(verdict: &Verdict, violation: ViolatingAnswer, why: &str) -> Violation {
+    let ViolatingAnswer { request, at, entry } = violation;
     let request = Some(request);
     let key = Some(verdict.key.clone());
     let why = why.to_owned();

@@ -9,7 +9,7 @@ use crate::observers::{Mark, MarkKind};
 
 /// The answer with which a key's history stopped being linearizable. Nothing later can change that.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub struct Breach {
+pub struct ViolatingAnswer {
     /// The operation that ended with it.
     pub request: RequestId,
     /// The time of the answer.
@@ -18,7 +18,7 @@ pub struct Breach {
     pub entry: u64,
 }
 
-impl Breach {
+impl ViolatingAnswer {
     /// Returns the answer of an operation, or `None` if it has none yet.
     pub(super) fn of(operation: &KeyOperation) -> Option<Self> {
         let KeyOperation { request, entry_number, returned, .. } = *operation;
@@ -26,8 +26,8 @@ impl Breach {
     }
 }
 
-impl From<Breach> for Mark {
-    fn from(Breach { request, at, entry }: Breach) -> Self {
+impl From<ViolatingAnswer> for Mark {
+    fn from(ViolatingAnswer { request, at, entry }: ViolatingAnswer) -> Self {
         let kind = MarkKind::NotLinearizable;
         Self { at, entry_number: entry, kind, request: Some(request) }
     }
@@ -37,7 +37,7 @@ impl From<Breach> for Mark {
 ///
 /// A violation is reported for the shortest prefix of the history that shows it, together with the answer that ends
 /// that prefix. So the verdict stays the same while the history grows.
-pub(super) fn check(history: &KeyHistory) -> (RegisterVerdict, Option<Breach>) {
+pub(super) fn check(history: &KeyHistory) -> (RegisterVerdict, Option<ViolatingAnswer>) {
     let mut sound = 0;
     let mut broken = history.events.len();
     let mut verdict = register::check(history, broken);
@@ -77,9 +77,9 @@ fn witness_end(history: &KeyHistory, verdict: &RegisterVerdict, until: usize) ->
 }
 
 /// Returns the last answer in the first `until` events.
-fn last_answer(history: &KeyHistory, until: usize) -> Option<Breach> {
+fn last_answer(history: &KeyHistory, until: usize) -> Option<ViolatingAnswer> {
     history.events[..until].iter().rev().find_map(|event| match event {
-        HistoryEvent::Returned(number) => Breach::of(&history.operations[*number]),
+        HistoryEvent::Returned(number) => ViolatingAnswer::of(&history.operations[*number]),
         HistoryEvent::Invoked(_) => None,
     })
 }
