@@ -1,5 +1,7 @@
 //! The command-line arguments. The doc comments on clap's items are the text of `--help`.
 //!
+//! A *typed example* is a script that the user writes, with lines such as `Ann reads x`.
+//!
 //! Many options set `allow_negative_numbers` or `allow_hyphen_values` although a negative value is invalid. A value
 //! such as `-1` then reaches the option's parser, which explains the problem. Otherwise clap would report an unknown
 //! flag.
@@ -223,6 +225,7 @@ pub(crate) struct Predict {
 }
 
 // "The paper" in the help below is the PBS paper (Bailis et al., VLDB 2012).
+// `Apart`, the value of `--coordinator apart`, means that the coordinator is apart from the key's replicas.
 /// The node that coordinates a write and a read.
 #[derive(Clone, Copy, Debug, ValueEnum)]
 pub(crate) enum Coordinator {

@@ -43,11 +43,12 @@ struct StoryOutput<'a> {
     title: &'a str,
     steps: Vec<StepOutput<'a>>,
     /// One or two sentences that sum up the story, printed under "To remember".
-    rules: &'a [String],
+    #[serde(rename = "rules")]
+    summary: &'a [String],
     /// An experiment for the reader to do next, printed under "To try". Empty if there is none.
     #[serde(rename = "try")]
     suggestion: &'a str,
-    /// The real time that the app takes to play the story at its default speed, or `None` if the scenario has no story.
+    /// The real time that the app takes to play the story at its default pace, or `None` if the scenario has no story.
     #[serde(rename = "length_ms")]
     playback_length_ms: Option<f64>,
     /// A message about the step that the run never reached, or `None` if the run reached all steps.
@@ -65,7 +66,7 @@ struct StepOutput<'a> {
     #[serde(rename = "lens")]
     view: Option<View>,
     key: Option<&'a str>,
-    /// The real time from the start of the playback until the app shows this step, at its default speed.
+    /// The real time from the start of the playback until the app shows this step, at its default pace.
     shown_at_ms: Option<f64>,
 }
 
@@ -98,7 +99,7 @@ pub(crate) fn tell(arguments: &Tell) -> Result<ExitCode> {
     let output = StoryOutput {
         title: &scenario.title,
         steps: step_outputs(&timed_story, &rehearsal.step_times_ms),
-        rules: &story.rules,
+        summary: &story.rules,
         suggestion: &story.suggestion,
         playback_length_ms: Some(rehearsal.length_ms.round()),
         unreached_message,
@@ -164,7 +165,7 @@ fn tell_without_story(
     let output = StoryOutput {
         title: &scenario.title,
         steps: steps.collect(),
-        rules: &[],
+        summary: &[],
         suggestion: "",
         playback_length_ms: None,
         unreached_message: None,
@@ -196,9 +197,9 @@ fn format_story(story: &StoryOutput) -> String {
     lines.extend(
         story.steps.iter().map(|step| format!("{:>9.3} s  {}", step.at_ms / 1e3, step.caption)),
     );
-    if !story.rules.is_empty() {
+    if !story.summary.is_empty() {
         lines.extend([String::new(), "To remember".to_owned()]);
-        lines.extend(story.rules.iter().map(|rule| format!("  {rule}")));
+        lines.extend(story.summary.iter().map(|sentence| format!("  {sentence}")));
     }
     if !story.suggestion.is_empty() {
         lines.extend([String::new(), "To try".to_owned(), format!("  {}", story.suggestion)]);

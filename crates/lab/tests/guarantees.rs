@@ -43,7 +43,7 @@ impl Followed {
             && let Some(Strength::Kept) = expected.as_ref().map(ReadGuarantee::strength)
         {
             assert_eq!(
-                guarantees::guarantee(&self.lab).strength(),
+                guarantees::read_guarantee(&self.lab).strength(),
                 Strength::Kept,
                 "{expected:?} was expected"
             );
@@ -64,7 +64,7 @@ impl Followed {
         for entry in new {
             match &entry.kind {
                 EntryKind::Invoked { request, operation: Operation::Get, .. } => {
-                    let guarantee = guarantees::guarantee(&self.lab);
+                    let guarantee = guarantees::read_guarantee(&self.lab);
                     self.kept += u64::from(guarantee.strength() == Strength::Kept);
                     self.reads.insert(*request, Some(guarantee));
                 }
@@ -231,14 +231,14 @@ fn writes_under_a_weaker_quorum_are_guaranteed_only_once_they_are_repaired() {
     let mut run = Followed::of(scenario(3, r#"{ "read_repair": "off" }"#));
     run.command(Command::Quorum { n: 3, r: 1, w: 1 });
     assert_eq!(
-        guarantees::guarantee(&run.lab).describe(),
+        guarantees::read_guarantee(&run.lab).describe(),
         "Read and write quorums may not overlap, so a read can be stale."
     );
     run.command(Command::Partition(vec![NodeId(0), NodeId(1)]));
     run.run(2_000);
     run.command(Command::Heal);
     run.command(Command::Quorum { n: 3, r: 2, w: 2 });
-    let guarantee = guarantees::guarantee(&run.lab);
+    let guarantee = guarantees::read_guarantee(&run.lab);
     let [Exception::UnderReplicated(keys)] = guarantee.exceptions[..] else {
         panic!("{guarantee:?}")
     };
@@ -249,10 +249,10 @@ fn writes_under_a_weaker_quorum_are_guaranteed_only_once_they_are_repaired() {
     run.run(8_000);
     assert!(!run.broken.is_empty(), "reads were stale until then");
     assert_eq!(
-        guarantees::guarantee(&run.lab).strength(),
+        guarantees::read_guarantee(&run.lab).strength(),
         Strength::Kept,
         "{:?}",
-        guarantees::guarantee(&run.lab)
+        guarantees::read_guarantee(&run.lab)
     );
 }
 
@@ -265,7 +265,7 @@ fn the_guarantee_is_kept_while_a_node_joins() {
     run.run(1_000);
     run.command(Command::Join(NodeId(5)));
     run.run(1_500);
-    let guarantee = guarantees::guarantee(&run.lab);
+    let guarantee = guarantees::read_guarantee(&run.lab);
     assert!(guarantee.are_ranges_moving && guarantee.strength() == Strength::Kept, "{guarantee:?}");
     assert_eq!(guarantee.describe(), "Read and write quorums always share at least one replica.");
     assert_eq!(
@@ -282,13 +282,16 @@ fn a_sloppy_quorum_guarantees_nothing_as_soon_as_nodes_can_be_suspected() {
         format!(r#"{{ "quorum": {{ "sloppy": true }}, "gossip": {{ "on": {gossip} }} }}"#)
     };
     let lab = |gossip| Lab::open(scenario(1, &store(gossip))).expect("a run");
-    assert_eq!(guarantees::guarantee(&lab(false)).strength(), Strength::Kept);
-    assert_eq!(guarantees::guarantee(&lab(true)).exceptions, [Exception::Fallbacks(Vec::new())]);
+    assert_eq!(guarantees::read_guarantee(&lab(false)).strength(), Strength::Kept);
+    assert_eq!(
+        guarantees::read_guarantee(&lab(true)).exceptions,
+        [Exception::Fallbacks(Vec::new())]
+    );
     let mut lab = lab(true);
     lab.advance_to(Instant::from_us(3_000_000));
     lab.command(Command::Crash(NodeId(2))).expect("a crash");
     lab.advance_to(Instant::from_us(9_000_000));
-    let [reason, ..] = &guarantees::guarantee(&lab).exceptions[..] else {
+    let [reason, ..] = &guarantees::read_guarantee(&lab).exceptions[..] else {
         panic!("it promises something")
     };
     assert_eq!(reason.describe(), "Sloppy quorum: fallbacks vote in place of C.");
@@ -323,30 +326,30 @@ fn the_last_write_wins_only_by_clocks_that_are_right() {
     let mut scenario = scenario(1, r#"{ "versions": { "order": "last_write_wins" } }"#);
     scenario.workload.on = false;
     let mut lab = Lab::open(scenario).expect("a run");
-    assert_eq!(guarantees::guarantee(&lab).strength(), Strength::Kept);
+    assert_eq!(guarantees::read_guarantee(&lab).strength(), Strength::Kept);
     let clock = |skew: &str| {
         let json = format!(r#"{{ "clock": {{ "node": "C", "skew": "{skew}" }} }}"#);
         serde_json::from_str::<Command>(&json).expect("a command")
     };
     lab.command(clock("60s")).expect("a clock");
     assert_eq!(
-        guarantees::guarantee(&lab).exceptions,
+        guarantees::read_guarantee(&lab).exceptions,
         [Exception::WrongClocksWithTimestamps(vec![NodeId(2)])]
     );
     let answers = answers(&mut lab, &[("first", 2), ("second", 0), ("", 0)]);
     assert_eq!(answers, ["first"], "the second write was acknowledged, and is lost");
     lab.command(clock("0ms")).expect("a clock");
-    assert_eq!(guarantees::guarantee(&lab).strength(), Strength::Kept);
+    assert_eq!(guarantees::read_guarantee(&lab).strength(), Strength::Kept);
 }
 
 #[test]
 fn values_that_expire_need_clocks_that_are_right() {
     let scenario = BuiltIn::find("clocks").expect("built in").scenario().expect("a scenario");
     let mut lab = Lab::open(scenario).expect("a run");
-    assert_eq!(guarantees::guarantee(&lab).strength(), Strength::Kept, "no value expires yet");
+    assert_eq!(guarantees::read_guarantee(&lab).strength(), Strength::Kept, "no value expires yet");
     lab.advance_to(Instant::from_us(7_500_000));
     assert_eq!(
-        guarantees::guarantee(&lab).exceptions,
+        guarantees::read_guarantee(&lab).exceptions,
         [Exception::WrongClocksWithExpiry(vec![NodeId(2), NodeId(4)])]
     );
     let answers = answers(&mut lab, &[("", 2), ("", 0)]);

@@ -182,7 +182,7 @@ fn levels_guarantee_what_their_sets_share() {
             "{read}, {write}"
         );
         let strength = if between { Strength::Kept } else { Strength::Absent };
-        assert_eq!(guarantees::guarantee(&lab).strength(), strength, "{read}, {write}");
+        assert_eq!(guarantees::read_guarantee(&lab).strength(), strength, "{read}, {write}");
     }
     lab.command(levels(LocalQuorum, LocalQuorum)).expect("possible");
     let overlap = &invariants(&lab, None)[1];
@@ -197,7 +197,7 @@ fn levels_guarantee_what_their_sets_share() {
     assert_eq!(predicted.read.map(pbs::Level::name), Some("LOCAL_QUORUM"));
     lab.command(Command::Quorum { n: 6, r: 3, w: 4 }).expect("possible");
     assert_eq!(
-        guarantees::guarantee(&lab).strength(),
+        guarantees::read_guarantee(&lab).strength(),
         Strength::Kept,
         "any three and any four of six"
     );

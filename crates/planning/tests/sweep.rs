@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 use proptest::prelude::*;
 use ringside_lab::{BuiltIn, Duration, Instant, Lab};
 use ringside_planning::sweep::{
-    Axis, Field, FinishedCells, PlanError, RowMode, Shard, Sweep, SweepPlan,
+    Axis, Field, FinishedRuns, PlanError, RowMode, Shard, Sweep, SweepPlan,
 };
 
 fn plan(vary: &[&str], seeds: u32) -> SweepPlan {
@@ -23,33 +23,33 @@ fn plan(vary: &[&str], seeds: u32) -> SweepPlan {
     }
 }
 
-/// A sweep of twelve cells, and the results of all cells.
-static WHOLE: LazyLock<(Sweep, FinishedCells)> = LazyLock::new(|| {
+/// A sweep of twelve runs, and the results of all runs.
+static WHOLE: LazyLock<(Sweep, FinishedRuns)> = LazyLock::new(|| {
     let plan = plan(&["cluster.r=1..2", "load.rate=50,200"], 3);
     let sweep = Sweep::new(plan).expect("possible");
-    let cells = run_cells(&sweep, 0..sweep.cell_count());
-    (sweep, cells)
+    let runs = finish_runs(&sweep, 0..sweep.run_count());
+    (sweep, runs)
 });
 
-fn run_cells(sweep: &Sweep, numbers: impl IntoIterator<Item = u64>) -> FinishedCells {
-    let mut cells = FinishedCells::default();
+fn finish_runs(sweep: &Sweep, numbers: impl IntoIterator<Item = u64>) -> FinishedRuns {
+    let mut runs = FinishedRuns::default();
     for number in numbers {
-        let cell = sweep.run(number, &|| false).expect("possible").expect("not stopped");
-        cells.add(sweep, number, cell).expect("a valid cell");
+        let run = sweep.run(number, &|| false).expect("possible").expect("not stopped");
+        runs.add(sweep, number, run).expect("a valid run");
     }
-    cells
+    runs
 }
 
-/// Returns the lines of all cells.
+/// Returns the lines of all runs.
 fn lines() -> Vec<String> {
-    let (sweep, cells) = &*WHOLE;
-    cells.text(sweep).lines().skip(1).map(str::to_owned).collect()
+    let (sweep, runs) = &*WHOLE;
+    runs.text(sweep).lines().skip(1).map(str::to_owned).collect()
 }
 
 #[test]
 fn a_row_combines_the_counts_of_its_runs() {
-    let (sweep, cells) = &*WHOLE;
-    let table = sweep.table(cells, RowMode::FinishedCombinations);
+    let (sweep, runs) = &*WHOLE;
+    let table = sweep.table(runs, RowMode::FinishedCombinations);
     assert_eq!(table.rows.len(), 4);
     for (row, (r, rate)) in [(1, 50), (1, 200), (2, 50), (2, 200)].into_iter().enumerate() {
         let mut reads = 0;
@@ -82,24 +82,24 @@ fn a_row_combines_the_counts_of_its_runs() {
 fn a_run_can_be_stopped() {
     let (sweep, _) = &*WHOLE;
     assert_eq!(sweep.run(0, &|| true), Ok(None), "stopped before its prediction");
-    assert_eq!(sweep.run(1, &|| true).map(|cell| cell.is_some()), Ok(true), "too short to stop");
+    assert_eq!(sweep.run(1, &|| true).map(|run| run.is_some()), Ok(true), "too short to stop");
 }
 
 #[test]
 fn seeds_start_at_the_seed_of_the_scenario_and_end_at_the_largest_number() {
-    let describe_cells = |plan| {
+    let describe_runs = |plan| {
         let sweep = Sweep::new(plan).expect("possible");
-        (0..sweep.cell_count()).map(|cell| sweep.describe_cell(cell)).collect::<Vec<_>>()
+        (0..sweep.run_count()).map(|run| sweep.describe_run(run)).collect::<Vec<_>>()
     };
-    let own = describe_cells(SweepPlan { first_seed: None, ..plan(&["cluster.r=2"], 2) });
+    let own = describe_runs(SweepPlan { first_seed: None, ..plan(&["cluster.r=2"], 2) });
     assert_eq!(own, ["cluster.r=2 seed 1", "cluster.r=2 seed 2"]);
     let last = SweepPlan { first_seed: Some(u64::MAX - 1), ..plan(&[], 2) };
-    assert_eq!(describe_cells(last)[1], format!("the unchanged scenario seed {}", u64::MAX));
+    assert_eq!(describe_runs(last)[1], format!("the unchanged scenario seed {}", u64::MAX));
     let past = SweepPlan { first_seed: Some(u64::MAX), ..plan(&[], 2) };
     assert_eq!(Sweep::new(past).map(|_| ()), Err(PlanError::Seeds));
     assert_eq!(Sweep::new(plan(&[], 0)).map(|_| ()), Err(PlanError::Seeds));
     let many = Sweep::new(plan(&["cluster.request_timeout=1s,2s"], 500_001)).map(|_| ());
-    assert_eq!(many, Err(PlanError::TooManyCells));
+    assert_eq!(many, Err(PlanError::TooManyRuns));
 }
 
 #[test]
@@ -143,22 +143,22 @@ fn a_shard_file_says_which_program_made_which_runs() {
     };
     let old = program("0.1.0");
     let new = program("0.2.0");
-    let mut cells = FinishedCells::default();
-    cells.add_shard_file(&new, &run_cells(&old, [0, 3]).text(&old)).expect("a part of it");
-    for number in cells.missing_cells(&new) {
-        let cell = new.run(number, &|| false).expect("possible").expect("not stopped");
-        cells.add(&new, number, cell).expect("a valid cell");
+    let mut runs = FinishedRuns::default();
+    runs.add_shard_file(&new, &finish_runs(&old, [0, 3]).text(&old)).expect("a part of it");
+    for number in runs.missing_runs(&new) {
+        let run = new.run(number, &|| false).expect("possible").expect("not stopped");
+        runs.add(&new, number, run).expect("a valid run");
     }
-    let text = cells.text(&new);
+    let text = runs.text(&new);
     let headers: Vec<bool> = text.lines().map(Sweep::is_header).collect();
     assert_eq!(headers, [true, false, false, true, false, false]);
-    assert!(cells.program_versions().into_iter().eq(["0.1.0", "0.2.0"]));
-    let mut again = FinishedCells::default();
+    assert!(runs.program_versions().into_iter().eq(["0.1.0", "0.2.0"]));
+    let mut again = FinishedRuns::default();
     again.add_shard_file(&old, &text).expect("its own text");
-    assert_eq!(again, cells);
+    assert_eq!(again, runs);
     // The same run with other results is refused, whichever program made it.
-    let other = run_cells(&new, [0]).text(&new).replacen("\"failed\":0", "\"failed\":1", 1);
-    let error = cells.add_shard_file(&new, &other).expect_err("two results of one run").to_string();
+    let other = finish_runs(&new, [0]).text(&new).replacen("\"failed\":0", "\"failed\":1", 1);
+    let error = runs.add_shard_file(&new, &other).expect_err("two results of one run").to_string();
     assert!(error.ends_with("with different results, from ringside 0.1.0 and 0.2.0"), "{error}");
 }
 
@@ -166,11 +166,11 @@ fn a_shard_file_says_which_program_made_which_runs() {
 fn the_original_value_of_a_varied_field_may_be_invalid() {
     let mut plan = plan(&["cluster.n=3..4"], 1);
     plan.scenario["cluster"]["n"] = 90.into();
-    assert_eq!(Sweep::new(plan).expect("each n is set").combinations().len(), 2);
+    assert_eq!(Sweep::new(plan).expect("each n is set").possible_combinations().len(), 2);
 }
 
 proptest! {
-    // A case parses and joins some twenty cells: few are enough.
+    // A case parses and joins some twenty runs: few are enough.
     #![proptest_config(ProptestConfig::with_cases(32))]
 
     /// Each line goes into one or more shard files. Lines are shuffled, the last line of a file may be cut off, and the
@@ -187,7 +187,7 @@ proptest! {
         for (line, shards) in lines.iter().zip(&shards_by_line) {
             shards.iter().for_each(|&shard| files[shard].extend([line, "\n"]));
         }
-        let mut joined = FinishedCells::default();
+        let mut joined = FinishedRuns::default();
         for shard in order {
             files[shard].push_str(torn.map_or("", |length| &lines[0][..length]));
             let read = joined.add_shard_file(sweep, &files[shard]);
@@ -199,9 +199,9 @@ proptest! {
     }
 
     #[test]
-    fn each_cell_belongs_to_one_shard(of in 1..20_u32, cell: u64) {
+    fn each_run_belongs_to_one_shard(of in 1..20_u32, run: u64) {
         let shard = |part: u32| format!("{part}/{of}").parse::<Shard>().expect("a part");
-        let holding: Vec<Shard> = (1..=of).map(shard).filter(|shard| shard.contains(cell)).collect();
-        prop_assert_eq!(holding, [shard(1).shard_of(cell)]);
+        let holding: Vec<Shard> = (1..=of).map(shard).filter(|shard| shard.contains(run)).collect();
+        prop_assert_eq!(holding, [shard(1).shard_of(run)]);
     }
 }

@@ -27,7 +27,7 @@ mod work {
     use ringside_lab::{BuiltIn, Duration, Instant, Lab, Scenario};
     use ringside_planning::latencies;
     use ringside_planning::latencies::{Options, Unit};
-    use ringside_planning::sweep::{FinishedCells, RowMode, Sweep, SweepPlan};
+    use ringside_planning::sweep::{FinishedRuns, RowMode, Sweep, SweepPlan};
     use ringside_tests::throughput::interval_log;
     use serde_json::{Value, json};
 
@@ -207,14 +207,12 @@ mod work {
             skip_impossible: false,
         };
         let sweep = Sweep::new(plan).expect("the settings are valid");
-        // A cell is one run of the sweep. `missing_cells` lists the unfinished cells, which is all of them here.
-        let mut cells = FinishedCells::default();
-        for cell_number in cells.missing_cells(&sweep) {
-            let cell = sweep.run(cell_number, &|| false).expect("the settings are valid");
-            cells
-                .add(&sweep, cell_number, cell.expect("the run is never cancelled"))
-                .expect("the cell is not finished yet");
+        let mut runs = FinishedRuns::default();
+        for run_number in runs.missing_runs(&sweep) {
+            let run = sweep.run(run_number, &|| false).expect("the settings are valid");
+            runs.add(&sweep, run_number, run.expect("the run is never cancelled"))
+                .expect("the run is not finished yet");
         }
-        black_box(sweep.table(&cells, RowMode::FinishedCombinations));
+        black_box(sweep.table(&runs, RowMode::FinishedCombinations));
     }
 }

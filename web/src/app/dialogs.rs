@@ -29,7 +29,7 @@ pub(super) fn runs(_: &Runtime, _: &ViewModel) -> Html {
 }
 
 pub(super) fn find(_: &Runtime, model: &ViewModel) -> Html {
-    html! { <FindDialog state={model.snapshot.find.clone()} selected={model.selection.key.clone()} /> }
+    html! { <FindDialog state={model.snapshot.find_dialog.clone()} selected={model.selection.key.clone()} /> }
 }
 
 pub(super) fn help(_: &Runtime, model: &ViewModel) -> Html {

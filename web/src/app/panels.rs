@@ -35,7 +35,7 @@ pub(super) fn why(_: &Runtime, model: &ViewModel) -> Html {
 pub(super) fn guarantees(_: &Runtime, model: &ViewModel) -> Html {
     let snapshot = &model.snapshot;
     html! {
-        <InvariantsPanel list={snapshot.guarantees.clone()} selected={model.selection.key.clone()}
+        <InvariantsPanel list={snapshot.invariant_statuses.clone()} selected={model.selection.key.clone()}
             proofs={snapshot.model_check_results.clone()} quorum={snapshot.frame.quorum} />
     }
 }

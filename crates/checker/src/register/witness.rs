@@ -131,11 +131,12 @@ impl<K: PartialEq, V: Ord + Display> WitnessExplainer<'_, K, V> {
         let writes_the_value = |call: &Call<V>| {
             call.written().is_some_and(|value| Some(value) == read_operation.call.observed())
         };
-        // Look for a failed write of the value. `may_count` means "may have taken effect", so it is false for a failed
-        // write. A write that began after the read ended cannot be the source of the read's value, and is ignored.
+        // Look for a failed write of the value. A write that began after the read ended cannot be the source of the
+        // read's value, and is ignored.
         let is_failed_source = |write: &Operation<K, V>| {
+            let may_have_taken_effect = write.may_count();
             write.key == read_operation.key
-                && !write.may_count()
+                && !may_have_taken_effect
                 && write.invoked < read_operation.returned()
                 && writes_the_value(&write.call)
         };
@@ -173,27 +174,21 @@ impl<K: PartialEq, V: Ord + Display> WitnessExplainer<'_, K, V> {
         (Contradiction::BeforeItsWrite { read: read.id, write: write.id }, why)
     }
 
-    /// Explains a [`Contradiction::TwoOrders`]. `zones_in_conflict` holds the four operations that put the values A and
+    /// Explains a [`Contradiction::TwoOrders`]. `pair` holds the four operations that put the values A and
     /// B in both orders.
-    fn explain_two_orders(&self, zones_in_conflict: ZonePair) -> (Contradiction, String) {
-        let earlier_on_a = zones_in_conflict.first_to_end_in_a.map(|op| op.id);
-        let later_on_b = zones_in_conflict.last_to_begin_in_b.id;
-        let earlier_on_b = zones_in_conflict.first_to_end_in_b.id;
-        let later_on_a = zones_in_conflict.last_to_begin_in_a.id;
-        let value_a = self.value_text(later_on_a);
-        let value_b = self.value_text(later_on_b);
-        let opening_clause = earlier_on_a.map_or_else(
+    fn explain_two_orders(&self, pair: ZonePair) -> (Contradiction, String) {
+        let first = pair.first_to_end_in_a.map(|op| op.id);
+        let then = pair.last_to_begin_in_b.id;
+        let second = pair.first_to_end_in_b.id;
+        let again = pair.last_to_begin_in_a.id;
+        let value_a = self.value_text(again);
+        let value_b = self.value_text(then);
+        let opening_clause = first.map_or_else(
             || format!("the register began with {value_a}"),
-            |earlier_on_a| {
-                format!(
-                    "{} ended before {} began",
-                    self.describe(earlier_on_a),
-                    self.describe(later_on_b)
-                )
-            },
+            |first| format!("{} ended before {} began", self.describe(first), self.describe(then)),
         );
-        let uniqueness_clause = if self.has_unique_value(zones_in_conflict.last_to_begin_in_b)
-            && self.has_unique_value(zones_in_conflict.last_to_begin_in_a)
+        let uniqueness_clause = if self.has_unique_value(pair.last_to_begin_in_b)
+            && self.has_unique_value(pair.last_to_begin_in_a)
         {
             "each was written only once"
         } else {
@@ -202,18 +197,10 @@ impl<K: PartialEq, V: Ord + Display> WitnessExplainer<'_, K, V> {
         let why = format!(
             "{opening_clause}, so {value_a} came before {value_b}; {} ended before {} began, so {value_b} came \
              before {value_a}; and {uniqueness_clause}",
-            self.describe(earlier_on_b),
-            self.describe(later_on_a)
+            self.describe(second),
+            self.describe(again)
         );
-        (
-            Contradiction::TwoOrders {
-                first: earlier_on_a,
-                then: later_on_b,
-                second: earlier_on_b,
-                again: later_on_a,
-            },
-            why,
-        )
+        (Contradiction::TwoOrders { first, then, second, again }, why)
     }
 
     /// Explains a [`Contradiction::NoOrder`], by searching for the longest valid order.

@@ -55,8 +55,8 @@ pub(super) struct AcrossKeysChecker<'keys, K> {
     guarantee: Guarantee,
     /// The write of each version of each key.
     writes_by_version: Vec<BTreeMap<VersionId, SessionOp>>,
-    /// For each session and key index, the predecessors, sorted by `returned`. Each entry holds the write of the
-    /// newest version that the session had written or read by that position.
+    /// For each session and key index, the predecessors, sorted by `returned`. Each entry holds the write that
+    /// began last among those whose versions the session had written or read by that position.
     predecessors: BTreeMap<(u64, usize), Vec<Predecessor>>,
 }
 
@@ -88,7 +88,7 @@ impl<'keys, K: Display + Clone> AcrossKeysChecker<'keys, K> {
         }
         for list in predecessors.values_mut() {
             sort_by_key(list, |predecessor| predecessor.returned);
-            // If an entry's version is older than the previous entry's version, carry the newer version forward.
+            // If the previous entry's write began later than this entry's write, carry that write forward.
             for index in 1..list.len() {
                 if list[index].write_invoked < list[index - 1].write_invoked {
                     let returned = list[index].returned;
@@ -114,8 +114,8 @@ impl<'keys, K: Display + Clone> AcrossKeysChecker<'keys, K> {
             }
         }
         sort_by_key(&mut read_events, |(position, ..)| *position);
-        // For each reading session and each writing session, the latest writes that the reader has seen, on up to two
-        // different keys. Two are enough: whichever key is read next, one of the two writes is on a different key.
+        // For each reading session and each writing session, the seen writes that began last, on up to two different
+        // keys. Two are enough: whichever key is read next, one of the two writes is on a different key.
         let mut seen_per_reader: BTreeMap<u64, BTreeMap<u64, Vec<SeenWrite>>> = BTreeMap::new();
         for (position, key_index, op) in read_events {
             let seen_per_writer = seen_per_reader.entry(op.process).or_default();
@@ -142,12 +142,12 @@ impl<'keys, K: Display + Clone> AcrossKeysChecker<'keys, K> {
             if let Some(&write) = write.filter(|write| write.process != op.process) {
                 let seen_writes = seen_per_writer.entry(write.process).or_default();
                 seen_writes.push(SeenWrite { key_index, write, read: op.id });
-                // Keep the newest write, and the newest write on any other key.
+                // Keep the write that began last, and the one that began last on any other key.
                 sort_by_key(seen_writes, |seen_write| std::cmp::Reverse(seen_write.write.invoked));
-                let newest_key_index = seen_writes[0].key_index;
+                let last_key_index = seen_writes[0].key_index;
                 let other_key_entry = seen_writes
                     .iter()
-                    .position(|seen_write| seen_write.key_index != newest_key_index);
+                    .position(|seen_write| seen_write.key_index != last_key_index);
                 if let Some(other_key_entry) = other_key_entry {
                     seen_writes.swap(1, other_key_entry);
                 }
@@ -169,10 +169,11 @@ impl<'keys, K: Display + Clone> AcrossKeysChecker<'keys, K> {
         let ended_count = predecessors
             .partition_point(|predecessor| predecessor.returned < seen_write.write.invoked);
         let predecessor = predecessors[..ended_count].last()?;
-        // `read` returned some version, and `write_span` is the interval in which that version was written. If several
-        // writes could have produced the version, `source_span` is set and covers all of those writes.
+        let returned_version = read.read?;
+        // `write_span` is the interval in which the returned version was written. If several writes could have produced
+        // the version, `source_span` is set and covers all of those writes.
         let write_span =
-            read.source_span.or(self.keys[key_index].1.write_spans[read.read? as usize])?;
+            read.source_span.or(self.keys[key_index].1.write_spans[returned_version as usize])?;
         (write_span.end < predecessor.write_invoked).then_some((*predecessor, *seen_write))
     }
 
@@ -205,15 +206,16 @@ impl<'keys, K: Display + Clone> AcrossKeysChecker<'keys, K> {
         sort_by(&mut operations, Ord::cmp);
         operations.dedup();
         let why = format!(
-            "{} ended before {} on key {other_key} began, so by {} a session that has seen {} sees {} or a newer value on key {key}; \
-             {} ended before {} began, which found an older value",
-            describe(predecessor.operation),
-            describe(seen_write.write.id),
-            self.guarantee.name(),
-            written_value(seen_write.write.id),
-            written_value(predecessor.write),
-            describe(seen_write.read),
-            describe(read.id),
+            "{predecessor_op} ended before {seen_write_op} on key {other_key} began, so by {guarantee} a session \
+             that has seen {seen_value} sees {predecessor_value} or a newer value on key {key}; \
+             {earlier_read} ended before {violating_read} began, which found an older value",
+            predecessor_op = describe(predecessor.operation),
+            seen_write_op = describe(seen_write.write.id),
+            guarantee = self.guarantee.name(),
+            seen_value = written_value(seen_write.write.id),
+            predecessor_value = written_value(predecessor.write),
+            earlier_read = describe(seen_write.read),
+            violating_read = describe(read.id),
         );
         debug_assert!(
             operations.iter().all(|id| {

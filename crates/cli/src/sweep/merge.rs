@@ -4,7 +4,7 @@ use std::path::Path;
 use std::process::ExitCode;
 
 use anyhow::{Context as _, Result, bail};
-use ringside_planning::sweep::{FinishedCells, RowMode, Sweep};
+use ringside_planning::sweep::{FinishedRuns, RowMode, Sweep};
 
 use super::arguments::{Merge, Out};
 use super::output::{self, SweepSummary};
@@ -22,7 +22,7 @@ pub(crate) fn merge(arguments: &Merge) -> Result<ExitCode> {
     if let Some(Out::ShardFile(path)) = arguments.out.as_ref().filter(|out| out.path().exists()) {
         parts.push(path);
     }
-    let mut whole: Option<(Sweep, FinishedCells)> = None;
+    let mut whole: Option<(Sweep, FinishedRuns)> = None;
     for part in parts {
         let name = input::name(part);
         let mut text = input::read(part)?;
@@ -33,20 +33,20 @@ pub(crate) fn merge(arguments: &Merge) -> Result<ExitCode> {
         }
         if whole.is_none() {
             let sweep = read_header(&text).with_context(|| format!("{name}: line 1"))?;
-            whole = Some((sweep, FinishedCells::default()));
+            whole = Some((sweep, FinishedRuns::default()));
         }
-        let Some((sweep, cells)) = &mut whole else { continue };
-        cells.add_shard_file(sweep, &text).context(name)?;
+        let Some((sweep, runs)) = &mut whole else { continue };
+        runs.add_shard_file(sweep, &text).context(name)?;
     }
-    let Some((sweep, cells)) = whole else { bail!("there are no shard files") };
-    output::warn_of_mixed_versions(&cells.program_versions());
-    let missing = describe_missing(&sweep, &cells);
-    let mut summary = SweepSummary::new(&sweep, &cells, 0);
+    let Some((sweep, runs)) = whole else { bail!("there are no shard files") };
+    output::warn_of_mixed_versions(&runs.program_versions());
+    let missing = describe_missing(&sweep, &runs);
+    let mut summary = SweepSummary::new(&sweep, &runs, 0);
     summary.out = arguments.out.as_ref().map(Out::to_string);
     if let Some(out @ Out::ShardFile(path)) = &arguments.out {
-        write_atomically(path, cells.text(&sweep).as_bytes())?;
+        write_atomically(path, runs.text(&sweep).as_bytes())?;
         missing.iter().for_each(|missing| warn(missing));
-        let text = format!("{} of {} runs are in {out}", cells.count(), sweep.cell_count());
+        let text = format!("{} of {} runs are in {out}", runs.count(), sweep.run_count());
         print(&if arguments.json { summary.json()? } else { text })?;
         return Ok(ExitCode::SUCCESS);
     }
@@ -57,7 +57,7 @@ pub(crate) fn merge(arguments: &Merge) -> Result<ExitCode> {
         warn(missing);
     }
     let of = if arguments.each_seed { RowMode::EachRun } else { RowMode::BegunCombinations };
-    let table = sweep.table(&cells, of);
+    let table = sweep.table(&runs, of);
     if let Some(out) = &arguments.out {
         write_atomically(out.path(), &output::csv(&table)?)?;
     }
@@ -74,23 +74,23 @@ fn read_header(text: &str) -> Result<Sweep> {
 }
 
 /// Returns a sentence that names the missing runs, or `None` if all are there.
-fn describe_missing(sweep: &Sweep, cells: &FinishedCells) -> Option<String> {
-    let missing = cells.missing_cells(sweep);
+fn describe_missing(sweep: &Sweep, runs: &FinishedRuns) -> Option<String> {
+    let missing = runs.missing_runs(sweep);
     if missing.is_empty() {
         return None;
     }
-    let shards = cells.shards_of(&missing).unwrap_or_default();
+    let shards = runs.shards_of(&missing).unwrap_or_default();
     let shards: Vec<String> = shards.iter().map(ToString::to_string).collect();
     let of = match &shards[..] {
         [] => String::new(),
         shards => format!(", from --shard {}", shards.join(" and ")),
     };
     let mut named: Vec<String> =
-        missing.iter().take(NAMED).map(|cell| sweep.describe_cell(*cell)).collect();
+        missing.iter().take(NAMED).map(|run| sweep.describe_run(*run)).collect();
     if missing.len() > NAMED {
         named.push(format!("and {} more", missing.len() - NAMED));
     }
     let count = missing.len();
-    let all = sweep.cell_count();
+    let all = sweep.run_count();
     Some(format!("{count} of {all} runs are missing{of}: {}", named.join(", ")))
 }

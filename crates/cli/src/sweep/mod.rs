@@ -1,7 +1,7 @@
 //! `ringside sweep` and `ringside merge`.
 //!
-//! A *sweep* runs a scenario for every combination of the varied settings, each with several seeds. A *cell* is one
-//! combination with one seed, so there is one run for each cell. A *shard* is a subset of the cells, so that several
+//! A *sweep* runs a scenario for every combination of the varied settings, each with several seeds. A *run* is one
+//! combination with one seed. A *shard* is a subset of the runs, so that several
 //! machines can share a sweep. Finished runs are saved in a *shard file*, from which an interrupted sweep continues.
 
 mod arguments;
@@ -18,7 +18,7 @@ use std::thread;
 use anyhow::{Result, anyhow, bail};
 use ringside_lab::{Instant, Scenario};
 use ringside_planning::sweep::{
-    FinishedCells, PlanError, RowMode, Sweep as CheckedSweep, SweepPlan,
+    FinishedRuns, PlanError, RowMode, Sweep as CheckedSweep, SweepPlan,
 };
 
 use crate::identity::check_no_overwrite;
@@ -45,7 +45,7 @@ pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode> {
     for skipped in sweep.skipped() {
         note(&format!("skipped: {}: {}", skipped.combination, skipped.reason));
     }
-    let mut finished_runs = FinishedCells::default();
+    let mut finished_runs = FinishedRuns::default();
     let mut shard_file = match &arguments.out {
         None => None,
         Some(out) => {
@@ -54,13 +54,13 @@ pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode> {
     };
     let earlier_run_count = finished_runs.count();
     if earlier_run_count > 0 {
-        note(&format!("{earlier_run_count} of {} runs are already finished", sweep.cell_count()));
+        note(&format!("{earlier_run_count} of {} runs are already finished", sweep.run_count()));
     }
-    let mut remaining_cells = finished_runs.missing_cells(&sweep);
-    remaining_cells
-        .retain(|cell_number| arguments.shard.is_none_or(|shard| shard.contains(*cell_number)));
+    let mut remaining_runs = finished_runs.missing_runs(&sweep);
+    remaining_runs
+        .retain(|run_number| arguments.shard.is_none_or(|shard| shard.contains(*run_number)));
     let mut program_versions = finished_runs.program_versions();
-    if !remaining_cells.is_empty() {
+    if !remaining_runs.is_empty() {
         program_versions.insert(sweep.program_version().to_owned());
     }
     output::warn_of_mixed_versions(&program_versions);
@@ -68,20 +68,20 @@ pub(crate) fn sweep(arguments: &Sweep) -> Result<ExitCode> {
     let jobs = arguments.jobs.or_else(|| thread::available_parallelism().ok());
     let jobs = jobs.unwrap_or(NonZero::<usize>::MIN);
     let mut runs_with_refusals = 0_u64;
-    workers::run(&sweep, &remaining_cells, jobs, &stop, &mut |cell_number, cell_result| {
-        runs_with_refusals += u64::from(cell_result.refused > 0);
-        let line = finished_runs.add(&sweep, cell_number, cell_result)?;
+    workers::run(&sweep, &remaining_runs, jobs, &stop, &mut |run_number, run_result| {
+        runs_with_refusals += u64::from(run_result.refused > 0);
+        let line = finished_runs.add(&sweep, run_number, run_result)?;
         shard_file.as_mut().map_or(Ok(()), |shard_file| shard_file.append(line))
     })?;
     if runs_with_refusals > 0 {
         warn(&format!(
             "in {runs_with_refusals} of {} runs the cluster refused scheduled commands; `ringside run` \
              with the same settings lists them",
-            remaining_cells.len()
+            remaining_runs.len()
         ));
     }
     let has_run_all_remaining =
-        remaining_cells.iter().all(|cell_number| finished_runs.contains(*cell_number));
+        remaining_runs.iter().all(|run_number| finished_runs.contains(*run_number));
     output_results(
         arguments,
         &sweep,
@@ -129,7 +129,7 @@ fn plan_sweep(arguments: &Sweep) -> Result<CheckedSweep> {
     };
     CheckedSweep::new(plan).map_err(|error| match error {
         PlanError::Grid(_) | PlanError::Impossible { .. } => anyhow!("--vary: {error}"),
-        PlanError::Seeds | PlanError::TooManyCells => {
+        PlanError::Seeds | PlanError::TooManyRuns => {
             anyhow!("--seeds {}: {error}", arguments.seeds)
         }
         PlanError::Scenario(error) => source.locate_error(&error),
@@ -141,7 +141,7 @@ fn plan_sweep(arguments: &Sweep) -> Result<CheckedSweep> {
 fn output_results(
     arguments: &Sweep,
     sweep: &CheckedSweep,
-    finished_runs: &FinishedCells,
+    finished_runs: &FinishedRuns,
     shard_file: Option<ShardFile>,
     earlier_run_count: u64,
     has_run_all_remaining: bool,
@@ -149,7 +149,7 @@ fn output_results(
     let mut summary =
         SweepSummary::new(sweep, finished_runs, finished_runs.count() - earlier_run_count);
     summary.out = arguments.out.as_ref().map(Out::to_string);
-    let progress_text = format!("{} of {} runs", finished_runs.count(), sweep.cell_count());
+    let progress_text = format!("{} of {} runs", finished_runs.count(), sweep.run_count());
     if let Some(out @ Out::ShardFile(_)) = &arguments.out {
         shard_file.map_or(Ok(()), |shard_file| shard_file.put_in_order(sweep, finished_runs))?;
         if !has_run_all_remaining {
@@ -164,7 +164,7 @@ fn output_results(
     let row_mode =
         if arguments.each_seed { RowMode::EachRun } else { RowMode::FinishedCombinations };
     let table = sweep.table(finished_runs, row_mode);
-    let is_sweep_complete = finished_runs.count() == sweep.cell_count();
+    let is_sweep_complete = finished_runs.count() == sweep.run_count();
     if let (Some(out), Some(shard_file)) = (&arguments.out, shard_file) {
         // If no row is complete yet, keep any existing file instead of overwriting it with an empty table.
         if !table.rows.is_empty() {

@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 
 use anyhow::Result;
-use ringside_planning::sweep::{Field, FinishedCells, ImpossibleCombination, Sweep, SweepTable};
+use ringside_planning::sweep::{Field, FinishedRuns, ImpossibleCombination, Sweep, SweepTable};
 use serde::Serialize;
 
 use crate::output::spreadsheet_text;
@@ -46,22 +46,17 @@ pub(super) struct RunCounts {
 
 impl<'a> SweepSummary<'a> {
     /// Creates a summary without an output file or a table.
-    pub(super) fn new(
-        sweep: &'a Sweep,
-        finished_runs: &FinishedCells,
-        newly_finished: u64,
-    ) -> Self {
+    pub(super) fn new(sweep: &'a Sweep, finished_runs: &FinishedRuns, newly_finished: u64) -> Self {
         Self {
             title: sweep
-                .combinations()
+                .possible_combinations()
                 .first()
                 .map_or("", |combination| combination.title.as_str()),
             out: None,
             first_seed: sweep.first_seed(),
             seeds: sweep.seed_count(),
             runs: RunCounts {
-                // A cell is one run: one combination with one seed.
-                all: sweep.cell_count(),
+                all: sweep.run_count(),
                 finished: finished_runs.count(),
                 newly_finished,
             },

@@ -5,7 +5,7 @@ use std::io::{Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, anyhow, bail};
-use ringside_planning::sweep::{FinishedCells, Shard, Sweep};
+use ringside_planning::sweep::{FinishedRuns, Shard, Sweep};
 
 /// A shard file that is being written, under a lock against other processes.
 pub(super) struct ShardFile {
@@ -20,7 +20,7 @@ impl ShardFile {
     pub(super) fn open(
         path: &Path,
         sweep: &Sweep,
-        cells: &mut FinishedCells,
+        runs: &mut FinishedRuns,
         shard: Option<Shard>,
     ) -> Result<Self> {
         let option = || format!("--out {}", path.display());
@@ -39,7 +39,7 @@ impl ShardFile {
         let mut text = String::new();
         file.read_to_string(&mut text).with_context(option)?;
         check_beginning(path, &text, sweep)?;
-        cells.add_shard_file(sweep, &text).map_err(|error| {
+        runs.add_shard_file(sweep, &text).map_err(|error| {
             anyhow!("--out {}: {error}; remove the file or choose another --out", path.display())
         })?;
         // A last line without an end was being written when its writer was stopped.
@@ -52,7 +52,7 @@ impl ShardFile {
         if header != Some(sweep.header_line()) {
             part.append(sweep.header_line())?;
         }
-        if let Some(line) = shard.and_then(|shard| cells.record_shard(shard)) {
+        if let Some(line) = shard.and_then(|shard| runs.record_shard(shard)) {
             part.append(&line)?;
         }
         Ok(part)
@@ -66,10 +66,10 @@ impl ShardFile {
     }
 
     /// Sorts the runs by the grid, so that the file does not depend on which run finished first.
-    pub(super) fn put_in_order(self, sweep: &Sweep, cells: &FinishedCells) -> Result<()> {
+    pub(super) fn put_in_order(self, sweep: &Sweep, runs: &FinishedRuns) -> Result<()> {
         let Self { path, file } = self;
         drop(file);
-        write_atomically(&path, cells.text(sweep).as_bytes())
+        write_atomically(&path, runs.text(sweep).as_bytes())
     }
 
     /// Removes the file.

@@ -11,22 +11,22 @@ use ringside_planning::sweep::{RunResult, Sweep};
 
 use crate::stop::Stop;
 
-/// Runs cells on `jobs` threads, and passes each to `keep` as it is finished. Returns early if a stop is
-/// requested; unfinished runs are then dropped. A problem with one cell stops all.
+/// Simulates runs on `jobs` threads, and passes each to `keep` as it is finished. Returns early if a stop is
+/// requested; unfinished runs are then dropped. A problem with one run stops all.
 pub(super) fn run(
     sweep: &Sweep,
-    cells: &[u64],
+    run_numbers: &[u64],
     jobs: NonZero<usize>,
     stop: &Stop,
     keep: &mut dyn FnMut(u64, RunResult) -> Result<()>,
 ) -> Result<()> {
     let next = AtomicUsize::new(0);
     let work = |sender: &mpsc::Sender<Result<(u64, RunResult)>>| {
-        while let Some(&number) = cells.get(next.fetch_add(1, Ordering::Relaxed)) {
+        while let Some(&number) = run_numbers.get(next.fetch_add(1, Ordering::Relaxed)) {
             let result = match sweep.run(number, &|| stop.is_requested()) {
-                Ok(Some(cell)) => Ok((number, cell)),
+                Ok(Some(run_result)) => Ok((number, run_result)),
                 Ok(None) => return,
-                Err(error) => Err(error).with_context(|| sweep.describe_cell(number)),
+                Err(error) => Err(error).with_context(|| sweep.describe_run(number)),
             };
             // The receiver is gone only if the program is ending.
             if sender.send(result).is_err() || stop.is_requested() {
@@ -34,19 +34,19 @@ pub(super) fn run(
             }
         }
     };
-    let bar = new_bar(cells.len());
+    let bar = new_bar(run_numbers.len());
     bar.tick();
     let mut problem = None;
     thread::scope(|scope| {
         let (sender, receiver) = mpsc::channel();
-        for _ in 0..jobs.get().min(cells.len()) {
+        for _ in 0..jobs.get().min(run_numbers.len()) {
             let work = &work;
             let sender = sender.clone();
             scope.spawn(move || work(&sender));
         }
         drop(sender);
         for result in receiver {
-            if let Err(error) = result.and_then(|(number, cell)| keep(number, cell)) {
+            if let Err(error) = result.and_then(|(number, run_result)| keep(number, run_result)) {
                 problem.get_or_insert(error);
                 stop.request();
             }
@@ -58,8 +58,8 @@ pub(super) fn run(
 }
 
 /// Creates a progress bar on the error stream, which is visible only on a terminal.
-fn new_bar(cells: usize) -> ProgressBar {
-    let bar = ProgressBar::new(cells as u64);
+fn new_bar(run_count: usize) -> ProgressBar {
+    let bar = ProgressBar::new(run_count as u64);
     match ProgressStyle::with_template("{bar:40} {percent:>3}%  {pos} of {len} runs  {eta} left") {
         Ok(style) => bar.with_style(style),
         Err(_) => bar,

@@ -47,8 +47,8 @@ impl Run {
             // These commands only ask for output. They do not change the cluster.
             Command::Show(_) | Command::ShowClocks(_) => {}
             // Both commands tell clients about the key's versions without a read, so that their next writes replace
-            // those versions. `Inform` tells the client that the user has for the coordinator `through`.
-            // `InformPeople` tells every person.
+            // those versions. The user has a separate client at each node. `Inform` tells the one at the node
+            // `through`, or the user's default client if `through` is `None`. `InformPeople` tells every person.
             Command::Inform { key, through } => cluster.inform(&cluster.key(key), *through)?,
             Command::InformPeople { key } => cluster.inform_people(&cluster.key(key)),
             Command::Quorum { n, r, w } => {

@@ -22,7 +22,7 @@ pub use error::{CommandError, LinkError};
 pub use formats::formats;
 pub(crate) use link::FORMAT as LINK_FORMAT;
 pub use link::{clean_link, has_link, url_fragment};
-pub(crate) use schedule::Due;
+pub(crate) use schedule::PlannedCommand;
 pub use schedule::Refusal;
 
 use ringside_sim::{Cluster, Regions};

@@ -18,7 +18,7 @@ pub struct Refusal {
 
 /// A command that is due at an instant.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Due {
+pub(crate) struct PlannedCommand {
     pub(crate) at: Instant,
     pub(crate) number: u32,
     pub(crate) command: Command,
@@ -28,7 +28,7 @@ pub(crate) struct Due {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Schedule {
     /// Sorted by time, the next one last; of one instant, the one planned first is executed first.
-    due: Vec<Due>,
+    due: Vec<PlannedCommand>,
     /// The number of the next command to be added.
     next: u32,
     refusals: Vec<Refusal>,
@@ -37,9 +37,13 @@ pub(crate) struct Schedule {
 impl Schedule {
     /// Creates the schedule of a scenario's events, whose numbers are their places in the file.
     pub(crate) fn new(events: impl Iterator<Item = (Duration, Command)>) -> Self {
-        let mut due: Vec<Due> = (0..)
+        let mut due: Vec<PlannedCommand> = (0..)
             .zip(events)
-            .map(|(number, (at, command))| Due { at: Instant::ZERO + at, number, command })
+            .map(|(number, (at, command))| PlannedCommand {
+                at: Instant::ZERO + at,
+                number,
+                command,
+            })
             .collect();
         let next = due.len() as u32;
         sort_by_key(&mut due, |due| std::cmp::Reverse((due.at, due.number)));
@@ -71,18 +75,18 @@ impl Schedule {
         let number = self.next;
         self.next += 1;
         let index = self.due.partition_point(|due| due.at > at);
-        self.due.insert(index, Due { at, number, command });
+        self.due.insert(index, PlannedCommand { at, number, command });
         number
     }
 
     /// Removes and returns the command of a number.
-    pub(super) fn take(&mut self, number: u32) -> Option<Due> {
+    pub(super) fn take(&mut self, number: u32) -> Option<PlannedCommand> {
         let index = self.due.iter().position(|due| due.number == number)?;
         Some(self.due.remove(index))
     }
 
     /// The commands that are still due, the next one first.
-    pub(crate) fn iter(&self) -> impl ExactSizeIterator<Item = &Due> {
+    pub(crate) fn iter(&self) -> impl ExactSizeIterator<Item = &PlannedCommand> {
         self.due.iter().rev()
     }
 }

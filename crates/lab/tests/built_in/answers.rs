@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ringside_lab::guarantees::Strength;
-use ringside_lab::guarantees::guarantee;
+use ringside_lab::guarantees::read_guarantee;
 use ringside_lab::twins::{Companion, TwinSetting};
 use ringside_lab::{Focus, Instant, Lab, NodeId, timeline::Timeline};
 use ringside_sim::EntryKind;
@@ -236,7 +236,7 @@ fn a_twin_with_streaming_finds_what_the_run_does_not() {
 fn no_read_is_guaranteed_the_last_write_while_its_owners_are_empty() {
     let strength = |seconds: u64| {
         let until = Instant::from_us(seconds * 1_000_000);
-        guarantee(&run_until(scenario_with("joined-empty", &[]), until).lab).strength()
+        read_guarantee(&run_until(scenario_with("joined-empty", &[]), until).lab).strength()
     };
     assert_eq!([2, 11, 25].map(strength), [Strength::Kept, Strength::Broken, Strength::Kept]);
 }

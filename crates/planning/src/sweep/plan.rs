@@ -2,11 +2,10 @@
 //!
 //! A sweep runs one scenario with many settings and seeds. A *combination* is one value for each varied field of the
 //! scenario, and the *grid* is all combinations. A combination is *impossible* if it makes the scenario invalid, for
-//! example because R exceeds N. Each possible combination is a *row* of the results. A *cell* is a single run (not a
-//! cell of a table): one combination with one seed.
+//! example because R exceeds N. A *run* is one possible combination with one seed.
 //!
-//! The cells can be divided into *shards* that run separately. A *shard file* has a header line with the plan, followed
-//! by a line for each finished cell.
+//! The runs can be divided into *shards* for separate processes. A *shard file* has a header line with the plan,
+//! followed by a line for each finished run.
 
 use std::fmt;
 
@@ -25,8 +24,8 @@ pub const SHARD_FORMAT: u32 = 1;
 const HEADER_PREFIX: &str = "{\"sweep_format\"";
 /// How error messages refer to the inputs that define a sweep's scenario.
 const SCENARIO_INPUTS: &str = "the scenario or its --set";
-/// The maximum number of cells in a sweep.
-const MAX_CELLS: u64 = 1_000_000;
+/// The maximum number of runs in a sweep.
+const MAX_RUNS: u64 = 1_000_000;
 
 /// The plan of a sweep.
 #[derive(Clone, Debug)]
@@ -56,18 +55,18 @@ pub struct Sweep {
     /// The header, serialised as one line.
     header_line: String,
     grid: Grid,
-    rows: Vec<SweepCombination>,
+    possible_combinations: Vec<SweepCombination>,
     skipped: Vec<ImpossibleCombination>,
 }
 
 /// The header line of a shard file. It records every input that the runs depend on, and most of its fields mirror
 /// [`SweepPlan`]. If another version of the program continues the file, that version adds its own header before its
-/// cells.
+/// runs.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct SweepHeader {
     pub(super) sweep_format: u32,
-    /// The version of the program that ran the cells, such as `0.1.0 (6b02414c3f 2026-12-23)`.
+    /// The version of the program that simulated the runs, such as `0.1.0 (6b02414c3f 2026-12-23)`.
     pub(super) program: String,
     pub(super) scenario: Value,
     pub(super) vary: Vec<Axis>,
@@ -78,7 +77,7 @@ pub(super) struct SweepHeader {
     pub(super) skip_impossible: bool,
 }
 
-/// A possible combination, which is one row of the results.
+/// A possible combination.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SweepCombination {
     /// The index of the combination in the grid.
@@ -124,8 +123,8 @@ pub enum PlanError {
     Scenario(ScenarioError),
     /// There are no seeds, or the last seed would exceed `u64::MAX`.
     Seeds,
-    /// There are more than 1,000,000 cells.
-    TooManyCells,
+    /// There are more than 1,000,000 runs.
+    TooManyRuns,
 }
 
 impl fmt::Display for PlanError {
@@ -149,8 +148,8 @@ impl fmt::Display for PlanError {
             Self::Seeds => f.write_str(
                 "there must be at least one seed, and the last seed must fit in 64 bits",
             ),
-            Self::TooManyCells => {
-                write!(f, "the combinations and seeds make more than {MAX_CELLS} runs")
+            Self::TooManyRuns => {
+                write!(f, "the combinations and seeds make more than {MAX_RUNS} runs")
             }
         }
     }
@@ -188,7 +187,7 @@ impl Sweep {
     ///
     /// # Errors
     ///
-    /// Fails if a varied field or a combination is invalid, or if the number of seeds or cells is out of range.
+    /// Fails if a varied field or a combination is invalid, or if the number of seeds or runs is out of range.
     pub fn new(plan: SweepPlan) -> Result<Self, PlanError> {
         let SweepPlan {
             program_version: program,
@@ -214,7 +213,10 @@ impl Sweep {
         // The header line is filled in below, once the first seed is known.
         let mut sweep = Self::from_parsed_header(header, String::new())?;
         if first_seed.is_none() {
-            let first_scenario = sweep.rows.first().map(|row| sweep.scenario(row.grid_index));
+            let first_scenario = sweep
+                .possible_combinations
+                .first()
+                .map(|combination| sweep.scenario(combination.grid_index));
             sweep.header.first_seed =
                 first_scenario.and_then(Result::ok).map_or(0, |scenario| scenario.seed);
         }
@@ -224,7 +226,7 @@ impl Sweep {
         Ok(sweep)
     }
 
-    /// Whether a line of a shard file is a header. Each header names the version of the program that ran the cells
+    /// Whether a line of a shard file is a header. Each header names the version of the program that simulated the runs
     /// below that header.
     pub fn is_header(line: &str) -> bool {
         line.starts_with(HEADER_PREFIX)
@@ -250,10 +252,16 @@ impl Sweep {
     /// Builds and checks the scenario of every combination. `header_line` is `header` in its serialised form.
     fn from_parsed_header(header: SweepHeader, header_line: String) -> Result<Self, PlanError> {
         let grid = Grid::new(header.vary.clone()).map_err(PlanError::Grid)?;
-        let combination_count = grid.combination_count();
+        let grid_size = grid.combination_count();
         header.check_seeds()?;
-        let mut sweep = Self { header, header_line, grid, rows: Vec::new(), skipped: Vec::new() };
-        for grid_index in 0..combination_count {
+        let mut sweep = Self {
+            header,
+            header_line,
+            grid,
+            possible_combinations: Vec::new(),
+            skipped: Vec::new(),
+        };
+        for grid_index in 0..grid_size {
             match sweep.scenario(grid_index) {
                 Ok(Scenario { title, cluster, .. }) => {
                     // A consistency level such as QUORUM overrides the scenario's R or W.
@@ -262,7 +270,11 @@ impl Sweep {
                         .map_or([cluster.n, cluster.r, cluster.w], |quorum| {
                             [quorum.n(), quorum.r(), quorum.w()]
                         });
-                    sweep.rows.push(SweepCombination { grid_index, title, quorum });
+                    sweep.possible_combinations.push(SweepCombination {
+                        grid_index,
+                        title,
+                        quorum,
+                    });
                 }
                 Err(error) if sweep.header.vary.is_empty() => {
                     return Err(PlanError::Scenario(error));
@@ -273,15 +285,16 @@ impl Sweep {
                 }
             }
         }
-        let rejects_impossible = sweep.rows.is_empty() || !sweep.header.skip_impossible;
+        let rejects_impossible =
+            sweep.possible_combinations.is_empty() || !sweep.header.skip_impossible;
         if let Some(first) = sweep.skipped.first().filter(|_| rejects_impossible) {
             let count = sweep.skipped.len() as u32;
             let first = first.clone();
-            let are_all_impossible = sweep.rows.is_empty();
+            let are_all_impossible = sweep.possible_combinations.is_empty();
             return Err(PlanError::Impossible { first, count, are_all_impossible });
         }
-        if sweep.cell_count() > MAX_CELLS {
-            return Err(PlanError::TooManyCells);
+        if sweep.run_count() > MAX_RUNS {
+            return Err(PlanError::TooManyRuns);
         }
         Ok(sweep)
     }
@@ -310,17 +323,18 @@ impl Sweep {
     pub fn differing_input(&self, other: &Self) -> Option<&'static str> {
         let ours = &self.header;
         let theirs = &other.header;
-        let grid_indices =
-            |sweep: &Self| -> Vec<u32> { sweep.rows.iter().map(|row| row.grid_index).collect() };
-        let differs_in_rows = grid_indices(self) != grid_indices(other);
+        let grid_indices = |sweep: &Self| -> Vec<u32> {
+            sweep.possible_combinations.iter().map(|combination| combination.grid_index).collect()
+        };
+        let differs_in_combinations = grid_indices(self) != grid_indices(other);
         let differs_in_skip_impossible = ours.skip_impossible != theirs.skip_impossible;
         let comparisons = [
             (ours.vary != theirs.vary, "--vary"),
             (ours.first_seed != theirs.first_seed, "--seed"),
             (ours.seeds != theirs.seeds, "--seeds"),
             (ours.trials != theirs.trials, "--trials"),
-            (differs_in_rows && differs_in_skip_impossible, "--skip-impossible"),
-            (differs_in_rows, SCENARIO_INPUTS),
+            (differs_in_combinations && differs_in_skip_impossible, "--skip-impossible"),
+            (differs_in_combinations, SCENARIO_INPUTS),
         ];
         if let Some((_, input)) = comparisons.into_iter().find(|(differs, _)| *differs) {
             return Some(input);
@@ -329,7 +343,9 @@ impl Sweep {
             return None;
         }
         // The scenarios or the durations are written differently, but may still give the same runs.
-        self.rows.iter().find_map(|row| self.differing_input_of_combination(other, row.grid_index))
+        self.possible_combinations.iter().find_map(|combination| {
+            self.differing_input_of_combination(other, combination.grid_index)
+        })
     }
 
     /// Compares the runs of one combination in two sweeps. Returns the name of the input that makes them differ, or
@@ -359,8 +375,8 @@ impl Sweep {
     }
 
     /// Lists the possible combinations.
-    pub fn combinations(&self) -> &[SweepCombination] {
-        &self.rows
+    pub fn possible_combinations(&self) -> &[SweepCombination] {
+        &self.possible_combinations
     }
 
     /// Lists the impossible combinations, which are left out.
@@ -378,39 +394,42 @@ impl Sweep {
         self.header.seeds
     }
 
-    /// Returns how many cells there are. They are numbered from zero, row by row and within a row seed by seed.
-    pub fn cell_count(&self) -> u64 {
-        self.rows.len() as u64 * u64::from(self.header.seeds)
+    /// Returns how many runs there are. They are numbered from zero, by combination and then by seed.
+    pub fn run_count(&self) -> u64 {
+        self.possible_combinations.len() as u64 * u64::from(self.header.seeds)
     }
 
-    /// Returns the row and the seed of the cell with this number.
-    pub(super) fn row_and_seed(&self, cell_number: u64) -> (&SweepCombination, u64) {
+    /// Returns the combination and the seed of the run with this number.
+    pub(super) fn combination_and_seed(&self, run_number: u64) -> (&SweepCombination, u64) {
         let seed_count = u64::from(self.header.seeds);
         (
-            &self.rows[(cell_number / seed_count) as usize],
-            self.header.first_seed + cell_number % seed_count,
+            &self.possible_combinations[(run_number / seed_count) as usize],
+            self.header.first_seed + run_number % seed_count,
         )
     }
 
-    /// Finds the cell that runs a combination with `seed`. Returns its number, or `None` if the sweep has no such cell.
-    pub(super) fn cell_number(&self, grid_index: u32, seed: u64) -> Option<u64> {
-        let row_index = self.rows.binary_search_by_key(&grid_index, |row| row.grid_index).ok()?;
+    /// Returns the number of the run of a combination with `seed`, or `None` if the sweep has no such run.
+    pub(super) fn run_number(&self, grid_index: u32, seed: u64) -> Option<u64> {
+        let combination_index = self
+            .possible_combinations
+            .binary_search_by_key(&grid_index, |combination| combination.grid_index)
+            .ok()?;
         let seed_index = seed.checked_sub(self.header.first_seed)?;
         let seed_count = u64::from(self.header.seeds);
-        (seed_index < seed_count).then_some(row_index as u64 * seed_count + seed_index)
+        (seed_index < seed_count).then_some(combination_index as u64 * seed_count + seed_index)
     }
 
-    /// Whether a cell also computes the PBS prediction for its row. The prediction does not depend on the seed, so only
-    /// one cell in each row computes it. To spread this work over the shards, the choice rotates: row 0 uses its first
-    /// seed, row 1 its second seed, and so on.
-    pub(super) fn has_prediction(&self, cell_number: u64) -> bool {
+    /// Whether a run also computes the PBS prediction for its combination. The prediction does not depend on the seed,
+    /// so only one run of each combination computes it. To spread this work over the shards, the choice rotates: the
+    /// first combination uses its first seed, the second combination its second seed, and so on.
+    pub(super) fn has_prediction(&self, run_number: u64) -> bool {
         let seed_count = u64::from(self.header.seeds);
-        cell_number % seed_count == (cell_number / seed_count) % seed_count
+        run_number % seed_count == (run_number / seed_count) % seed_count
     }
 
-    /// Describes a cell, such as `cluster.r=1 seed 4`.
-    pub fn describe_cell(&self, cell_number: u64) -> String {
-        let (row, seed) = self.row_and_seed(cell_number);
-        format!("{} seed {seed}", self.grid.describe(row.grid_index))
+    /// Describes a run, such as `cluster.r=1 seed 4`.
+    pub fn describe_run(&self, run_number: u64) -> String {
+        let (combination, seed) = self.combination_and_seed(run_number);
+        format!("{} seed {seed}", self.grid.describe(combination.grid_index))
     }
 }

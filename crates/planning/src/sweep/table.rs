@@ -10,10 +10,10 @@ use serde::ser::SerializeMap;
 use serde::{Serialize, Serializer};
 use serde_json::Value;
 
-use super::cell::RunResult;
 use super::plan::{Sweep, SweepCombination};
 use super::predicted::{SweepFigures, SweepPrediction};
-use super::shard::FinishedCells;
+use super::run::RunResult;
+use super::shard::FinishedRuns;
 
 /// The names of the columns, and rows with one field per column.
 #[derive(Clone, Debug, PartialEq)]
@@ -144,7 +144,7 @@ pub enum RowMode {
 
 impl Sweep {
     /// Makes the table of the finished runs.
-    pub fn table(&self, finished_runs: &FinishedCells, mode: RowMode) -> SweepTable {
+    pub fn table(&self, finished_runs: &FinishedRuns, mode: RowMode) -> SweepTable {
         let seed_count = u64::from(self.seed_count());
         let axes = self.grid().axes();
         // An axis is one varied setting. `axis.field` is not a `Field`, but the setting's path, such as `cluster.r`.
@@ -155,7 +155,7 @@ impl Sweep {
         }
         let mut rows = Vec::new();
         // The runs of one combination have consecutive numbers.
-        for (index, combination) in self.combinations().iter().enumerate() {
+        for (index, combination) in self.possible_combinations().iter().enumerate() {
             let first_run_number = index as u64 * seed_count;
             let runs_of_combination: Vec<RunResult> = (first_run_number
                 ..first_run_number + seed_count)

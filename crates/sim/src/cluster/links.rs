@@ -3,6 +3,9 @@
 //!
 //! A link has one direction. A *cut* link loses all its messages. A *clogged* link holds its messages back until
 //! the link is unclogged. An *impaired* link has an extra delay or its own loss rate.
+//!
+//! The extra delay is `slower` in a `LinkImpairment` and `by` in an `Intervention`. The loss rate is `loss` in a
+//! `LinkImpairment` and `share` in an `Intervention`.
 
 use ringside_sorted::{SortedMap, SortedSet};
 
@@ -82,8 +85,7 @@ impl Cluster {
         let impaired: Vec<(Link, LinkImpairment)> =
             self.impairments().iter().map(|(link, impairment)| (*link, *impairment)).collect();
         for (link, impairment) in impaired {
-            let extra_delay = impairment.slower;
-            if extra_delay > Duration::ZERO {
+            if impairment.slower > Duration::ZERO {
                 self.set_link_extra_delay(link, Duration::ZERO);
             }
             if impairment.loss.is_some() {
@@ -102,10 +104,10 @@ impl Cluster {
         &mut self,
         from: NodeId,
         to: NodeId,
-        by: Duration,
+        extra_delay: Duration,
     ) -> Result<(), ClusterError> {
         self.check_link((from, to))?;
-        self.set_link_extra_delay((from, to), by);
+        self.set_link_extra_delay((from, to), extra_delay);
         Ok(())
     }
 
@@ -186,9 +188,9 @@ impl Cluster {
     }
 
     /// Sets the loss rate for messages sent between nodes from now on.
-    pub fn set_loss(&mut self, loss: f64) {
-        self.network.channels.loss = loss;
-        self.record_intervention(Intervention::Loss(loss));
+    pub fn set_loss(&mut self, loss_rate: f64) {
+        self.network.channels.loss = loss_rate;
+        self.record_intervention(Intervention::Loss(loss_rate));
     }
 
     /// Sets the duplication rate for messages sent between nodes from now on.

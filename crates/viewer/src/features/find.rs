@@ -180,7 +180,7 @@ impl Feature for Find {
 
     fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
         if session.layout.dialog == Some(Dialog::Find) {
-            snapshot.find = Some(self.state.clone());
+            snapshot.find_dialog = Some(self.state.clone());
         }
     }
 }

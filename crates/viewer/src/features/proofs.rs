@@ -24,9 +24,9 @@ const REMEMBERED: usize = 100;
 
 /// The answers that have arrived for the settings in force.
 #[derive(Debug, Default, PartialEq)]
-pub struct ProofAnswers(Vec<(Quorum, Question, Rc<ModelCheckResult>)>);
+pub struct ModelCheckResults(Vec<(Quorum, Question, Rc<ModelCheckResult>)>);
 
-impl ProofAnswers {
+impl ModelCheckResults {
     /// Returns the answer for an N, R and W, or `None` if it has not arrived or these settings can't be checked.
     pub fn get(&self, quorum: Quorum, question: Question) -> Option<&Rc<ModelCheckResult>> {
         let mut answers = self.0.iter();
@@ -97,7 +97,7 @@ impl Feature for Proofs {
             self.ordered = numbers;
             session.emit(Effect::SendToWorker(WorkerKind::Prover, encode(&open)));
         }
-        snapshot.model_check_results = Rc::new(ProofAnswers(answers));
+        snapshot.model_check_results = Rc::new(ModelCheckResults(answers));
     }
 }
 

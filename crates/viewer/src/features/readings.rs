@@ -185,7 +185,7 @@ impl Feature for Readings {
         }
         snapshot.slo_status = self.slo_status.clone();
         if session.layout.panel == Some(SidePanel::Guarantees) {
-            snapshot.guarantees = Some(Rc::new(invariants(lab, snapshot.verdict.latest())));
+            snapshot.invariant_statuses = Some(Rc::new(invariants(lab, snapshot.verdict.latest())));
         }
     }
 }

@@ -21,7 +21,7 @@ use super::hash_ring::HashRingFrame;
 use super::lessons::LessonFrame;
 use super::merkle::MerkleFrame;
 use super::messages::MessagesFrame;
-use super::proofs::ProofAnswers;
+use super::proofs::ModelCheckResults;
 use super::readings::KeyVerdict;
 use super::staleness::{Predictions, StalenessReadings};
 use super::twins::TwinsFrame;
@@ -87,14 +87,14 @@ pub struct Snapshot {
     pub verdict: KeyVerdict,
     /// The explanation of the selected operation, while the card "Why?" is open.
     pub why: Option<Rc<Why>>,
-    /// Each guarantee with its status in this run, while the Guarantees panel is open.
-    pub guarantees: Option<Rc<Vec<InvariantStatus>>>,
+    /// The status of each invariant in this run, while the panel "Guarantees", which lists them, is open.
+    pub invariant_statuses: Option<Rc<Vec<InvariantStatus>>>,
     /// The detailed measurements of staleness.
     pub staleness_readings: Rc<StalenessReadings>,
     /// The staleness that the PBS model (probabilistically bounded staleness) predicts.
     pub predictions: Rc<Predictions>,
     /// The results of model checking for the current settings.
-    pub model_check_results: Rc<ProofAnswers>,
+    pub model_check_results: Rc<ModelCheckResults>,
     /// The data of the open view.
     pub view_frame: ViewFrame,
     /// The open view's own caption, or else the ring's caption. The caption that the user sees is built from it.
@@ -103,8 +103,8 @@ pub struct Snapshot {
     pub example: Option<Rc<ExampleFrame>>,
     /// The open lesson.
     pub lesson: Option<Rc<LessonFrame>>,
-    /// The search for a run, while its dialog is open.
-    pub find: Option<FindState>,
+    /// The state of the Find dialog, which searches for a run, while it is open.
+    pub find_dialog: Option<FindState>,
     /// The state of the advisor, while it is open.
     pub advisor: Option<Rc<AdvisorState>>,
     /// Whether a second window shows the run.
@@ -147,7 +147,7 @@ pub enum ViewFrame {
 impl Snapshot {
     /// Returns a snapshot of the run at the current moment, without the data that features add.
     pub(crate) fn new(session: &mut Session) -> Self {
-        let (frame, ring) = session.show_frames();
+        let (frame, ring) = session.build_and_record_frames();
         let lab = session.lab();
         let client_reads = match session.selection.shown_key() {
             Some(key) if session.layout.panel == Some(SidePanel::Request) => {
@@ -186,14 +186,14 @@ impl Snapshot {
             slo_status: Rc::default(),
             verdict: KeyVerdict::unchecked(session.selection.shown_key()),
             why: None,
-            guarantees: None,
+            invariant_statuses: None,
             staleness_readings: Rc::default(),
             predictions: Rc::default(),
             model_check_results: Rc::default(),
             view_frame: ViewFrame::Nothing,
             example: None,
             lesson: None,
-            find: None,
+            find_dialog: None,
             advisor: None,
             has_second_window: false,
         }
@@ -203,7 +203,7 @@ impl Snapshot {
 impl Session {
     /// Assigns a shape and a colour to each of `values`, which are the selected key's values in the open view.
     pub(super) fn assign_value_marks(&mut self, snapshot: &mut Snapshot, values: &[&str]) {
-        self.mark_values(&snapshot.frame, &snapshot.ring, values);
+        self.assign_missing_value_marks(&snapshot.frame, &snapshot.ring, values);
         snapshot.value_marks = self.value_marks();
     }
 
@@ -211,7 +211,7 @@ impl Session {
     /// tour.
     pub(super) fn add_offers(&mut self, snapshot: &mut Snapshot, offers: Vec<Offer>) {
         if self.may_offer() && snapshot.offers.is_empty() && !self.run.timeline.is_in_the_past() {
-            self.offered_by_view = offers.first().copied();
+            self.first_view_offer = offers.first().copied();
             snapshot.offers = offers;
         }
     }

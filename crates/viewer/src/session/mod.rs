@@ -96,7 +96,7 @@ pub struct Session {
     last_shown: LastShown,
     /// The first action that the open view offered below its caption in the last snapshot. A presenter's remote
     /// control triggers this action.
-    pub(crate) offered_by_view: Option<Offer>,
+    pub(crate) first_view_offer: Option<Offer>,
 
     /// Whether the user has moved the pointer or pressed a key. Until then, the app preloads no further code.
     has_user_interacted: bool,
@@ -131,7 +131,7 @@ impl Session {
             notice: None,
             url_state: UrlState::new(&environment, Origin::Own),
             last_shown: LastShown::default(),
-            offered_by_view: None,
+            first_view_offer: None,
             has_user_interacted: false,
             parts: Parts::default(),
             running_timers: [false; Timer::COUNT],

@@ -137,8 +137,8 @@ impl Session {
     /// Performs the first offered action, for a presenter's remote control. Returns `false` if nothing is offered.
     pub(super) fn take_first_offer(&mut self) -> bool {
         self.complete_seek();
-        let first = self.offered_by_view.or_else(|| {
-            let (frame, ring) = self.show_frames();
+        let first = self.first_view_offer.or_else(|| {
+            let (frame, ring) = self.build_and_record_frames();
             self.offers(&frame, &ring).first().copied()
         });
         first.inspect(|offer| self.take_offer(*offer)).is_some()
@@ -204,7 +204,7 @@ impl Session {
 
     /// Opens the Merkle trees view. If the caption is about an anti-entropy exchange, the view follows that exchange.
     fn show_merkle_trees(&mut self) {
-        let (_, ring) = self.show_frames();
+        let (_, ring) = self.build_and_record_frames();
         if let Topic::Repair(repair) = ring.topic
             && repair.kind.is_anti_entropy()
         {

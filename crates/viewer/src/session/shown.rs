@@ -1,7 +1,6 @@
-//! The parts of a snapshot that the session builds: the ring, the marks of values, and the timeline.
+//! The parts of a snapshot that the session builds: the ring, the value marks, and the timeline.
 //!
-//! "Mark" has two uses here. A *value mark* (`ValueMarks`) is the colour and shape with which a value is drawn. A
-//! *timeline mark* is a notable event of the run, such as a stale read or an alert.
+//! A *value mark* is the colour and shape with which a value is drawn.
 
 use std::rc::Rc;
 
@@ -50,7 +49,12 @@ impl Session {
     }
 
     /// Assigns value marks to `values`, so that their shapes differ from each other and from the values on the ring.
-    pub(crate) fn mark_values(&mut self, frame: &Frame, ring: &RingFrame, values: &[&str]) {
+    pub(crate) fn assign_missing_value_marks(
+        &mut self,
+        frame: &Frame,
+        ring: &RingFrame,
+        values: &[&str],
+    ) {
         let Some(key) = &frame.key else { return };
         if !self.last_shown.value_marks.has_all(&key.key, values) {
             let mut all_values = shown_values(frame, ring);
@@ -68,7 +72,7 @@ impl Session {
     pub(crate) fn observe_run(&mut self) {
         let lab = self.run.timeline.lab();
         let previous_done_count = self.checklist.count();
-        self.checklist.mark_done(lab.tasks_done());
+        self.checklist.record_done(lab.tasks_done());
         let refusal = lab.refusals().last().cloned();
         if self.checklist.count() != previous_done_count {
             self.save_in_browser(StorageKey::Checklist, &self.checklist.encode());
@@ -84,8 +88,9 @@ impl Session {
     }
 
     /// Builds the frame of the selected key and operation, and the data of the Ring view. Records both as shown.
-    pub(crate) fn show_frames(&mut self) -> (Frame, RingFrame) {
-        self.offered_by_view = None;
+    pub(crate) fn build_and_record_frames(&mut self) -> (Frame, RingFrame) {
+        // Forget the action that the open view offered in the last snapshot. `add_offers` records the next one.
+        self.first_view_offer = None;
         let frame = self.selected_frame();
         let ring = self.ring_frame(&frame);
         self.record_shown(&frame, &ring);
@@ -148,10 +153,12 @@ impl Session {
         let timeline = &self.run.timeline;
         let columns = timeline.columns();
         let shows_alerts = self.shows_alerts();
-        let alerts = timeline.marks().filter(|mark| shows_alerts && mark.kind == MarkKind::Alert);
-        // For each alert, find the index of the last column at or before it.
-        let alert_columns = alerts.map(|mark| {
-            columns.partition_point(|column| column.entry <= mark.entry_number).saturating_sub(1)
+        // `marks()` lists the notable events of the run, such as stale reads and alerts.
+        let alerts = timeline.marks().filter(|event| shows_alerts && event.kind == MarkKind::Alert);
+        // For each alert, find the index of the last column at or before it. Positions are the numbers of entries in
+        // the journal, the run's record of everything that has happened.
+        let alert_columns = alerts.map(|alert| {
+            columns.partition_point(|column| column.entry <= alert.entry_number).saturating_sub(1)
         });
         TimelinePosition {
             alert_columns: alert_columns.collect(),
@@ -159,9 +166,8 @@ impl Session {
                 .partition_point(|column| column.entry < timeline.lab().entries_written()),
             columns: Rc::new(columns.to_vec()),
             furthest: timeline.furthest(),
-            // `TimelinePosition` calls each branch a run.
-            runs: self.run.branches.names(),
-            shown_run: self.run.branches.shown(),
+            branch_names: self.run.branches.names(),
+            shown_branch: self.run.branches.shown(),
         }
     }
 

@@ -30,7 +30,7 @@ impl Checklist {
 
     /// Adds the tasks that a run has shown since it was opened. What was done once stays done, also after a step back
     /// in time.
-    pub fn mark_done(&mut self, done: &SortedSet<Task>) {
+    pub fn record_done(&mut self, done: &SortedSet<Task>) {
         self.done.extend(done.iter().filter(|task| !self.known.contains(*task)));
     }
 
@@ -54,16 +54,16 @@ mod tests {
     fn a_checklist_is_stored_and_read_again() {
         let mut list = Checklist::default();
         assert_eq!(Checklist::read(&list.encode()), list);
-        list.mark_done(&SortedSet::from([Task::Siblings]));
-        list.mark_done(&SortedSet::from([Task::FailedPut]));
-        list.mark_done(&SortedSet::new());
+        list.record_done(&SortedSet::from([Task::Siblings]));
+        list.record_done(&SortedSet::from([Task::FailedPut]));
+        list.record_done(&SortedSet::new());
         assert_eq!(
             (list.count(), list.has(Task::Siblings), list.has(Task::Repair)),
             (2, true, false)
         );
         assert_eq!(Checklist::read(&list.encode()), list);
         list.exclude_tasks(&SortedSet::from([Task::Repair]));
-        list.mark_done(&SortedSet::from([Task::Repair, Task::ReadBack]));
+        list.record_done(&SortedSet::from([Task::Repair, Task::ReadBack]));
         assert!(
             !list.has(Task::Repair) && list.has(Task::ReadBack),
             "the link's author did the repair"

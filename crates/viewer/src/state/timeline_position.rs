@@ -19,10 +19,10 @@ pub struct TimelinePosition {
     pub alert_columns: Vec<usize>,
     /// The number of columns that lie behind the present moment.
     pub past_column_count: usize,
-    /// The run and its forks, in the order in which they began.
-    pub runs: Rc<Vec<RunName>>,
-    /// The index of the run that is shown.
-    pub shown_run: usize,
+    /// The names of the branches, in the order in which they began.
+    pub branch_names: Rc<Vec<RunName>>,
+    /// The index of the branch that is shown.
+    pub shown_branch: usize,
 }
 
 /// The name of a run or a fork.

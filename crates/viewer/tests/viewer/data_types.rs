@@ -53,7 +53,7 @@ fn the_buttons_of_a_counter_count_and_a_link_repeats_them() {
     assert_eq!((states(&tab).columns.len(), states(&tab).inputs.len()), (2, 2));
     click(&mut tab, Message::Request(Verb::Delete));
     assert_eq!(value(&tab), "1");
-    assert_eq!(states(&tab).true_value_text, "The confirmed updates give 1.");
+    assert_eq!(states(&tab).confirmed_value_text, "The confirmed updates give 1.");
     assert_eq!(Browser::default().open(&tab.share()).values_at(NodeId(1)), ["1"]);
 }
 

@@ -123,7 +123,7 @@ fn after_a_command_the_story_goes_on_in_the_run_without_it() {
     let then = tab.moment();
     tab.click_write();
     assert_eq!(
-        (phase(&tab), tab.model().snapshot.position.runs.len()),
+        (phase(&tab), tab.model().snapshot.position.branch_names.len()),
         (Some(Phase::Suspended), 1)
     );
     tab.send(StoryMessage::Resume(StoryPosition::Step(1)));

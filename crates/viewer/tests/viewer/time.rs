@@ -138,7 +138,8 @@ fn commands_in_the_past_begin_one_branch_and_both_runs_can_be_continued() {
     tab.send(Command::Crash(A));
     assert_says(tab.notice(), "return to Run 1");
     tab.send(Command::Crash(B));
-    let names: Vec<_> = tab.model().snapshot.position.runs.iter().map(|run| run.long()).collect();
+    let names: Vec<_> =
+        tab.model().snapshot.position.branch_names.iter().map(|run| run.long()).collect();
     assert_eq!(names, ["Run 1", "Run 2 (branched at 1.5 s)"]);
     tab.play_to(at_ms(3_000));
     let new_end = tab.moment();
@@ -156,7 +157,7 @@ fn a_refused_command_in_the_past_discards_nothing() {
     let end = tab.moment();
     tab.scrub_to(at_ms(1_000));
     tab.send(Command::Restart(B));
-    assert_eq!(tab.model().snapshot.position.runs.len(), 1);
+    assert_eq!(tab.model().snapshot.position.branch_names.len(), 1);
     tab.send(TimeMessage::ToEnd);
     assert_eq!(tab.moment(), end);
 }
@@ -166,7 +167,7 @@ fn a_broken_guarantee_leads_to_its_evidence() {
     let mut tab = played("not-linearizable", 7_000);
     tab.open_panel(SidePanel::Guarantees);
     let finding = |tab: &Tab| {
-        let list = tab.model().snapshot.guarantees.clone().expect("the panel is open");
+        let list = tab.model().snapshot.invariant_statuses.clone().expect("the panel is open");
         list.iter()
             .find(|status| status.invariant == Invariant::Linearizable)
             .expect("a row")

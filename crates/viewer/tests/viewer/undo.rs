@@ -56,10 +56,10 @@ fn undo_of_an_action_in_the_past_returns_to_the_run_with_its_future() {
     let end = tab.moment();
     tab.send(TimeMessage::StepBack);
     tab.send(Command::Crash(A));
-    assert_eq!(tab.model().snapshot.position.runs.len(), 2);
+    assert_eq!(tab.model().snapshot.position.branch_names.len(), 2);
     tab.send(Message::Undo);
     tab.send(TimeMessage::ToEnd);
-    assert_eq!((tab.model().snapshot.position.runs.len(), tab.moment()), (1, end));
+    assert_eq!((tab.model().snapshot.position.branch_names.len(), tab.moment()), (1, end));
 }
 
 #[test]

@@ -153,7 +153,7 @@ fn reset_and_another_scenario_can_be_undone_with_all_branches() {
     tab.send(RunMessage::Reset);
     assert_eq!(tab.notice(), "The run was reset.");
     assert_eq!(
-        (tab.model().snapshot.position.runs.len(), tab.model().form.key.as_str()),
+        (tab.model().snapshot.position.branch_names.len(), tab.model().form.key.as_str()),
         (1, "colour")
     );
     tab.send(RunMessage::Undo);

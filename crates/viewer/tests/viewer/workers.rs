@@ -28,7 +28,8 @@ fn wait_for_proof(tab: &mut Tab, question: Question) -> Rc<ModelCheckResult> {
 
 fn find(tab: &mut Tab, condition: &str) {
     tab.send(FindMessage::Open(None));
-    let conditions = tab.model().snapshot.find.clone().expect("the dialog is open").conditions;
+    let conditions =
+        tab.model().snapshot.find_dialog.clone().expect("the dialog is open").conditions;
     let index =
         conditions.iter().position(|other| other.describe() == condition).expect("a condition");
     tab.send(FindMessage::Choose(index));
@@ -120,7 +121,10 @@ fn closing_the_dialog_ends_the_search() {
     tab.send(LayoutMessage::ShowDialog(None));
     assert!(!tab.run_worker(WorkerKind::Finder));
     tab.send(FindMessage::Open(None));
-    assert_eq!(tab.model().snapshot.find.as_ref().map(|find| &find.phase), Some(&FindPhase::Idle));
+    assert_eq!(
+        tab.model().snapshot.find_dialog.as_ref().map(|find| &find.phase),
+        Some(&FindPhase::Idle)
+    );
 }
 
 #[test]

@@ -102,8 +102,11 @@ fn comparison_selects(runtime: &Runtime, twins: &TwinsFrame, position: &Timeline
         .map(|setting| option(setting.display_name().to_owned(), CompareWith::Setting(*setting)))
         .collect();
     // Each branch of the timeline is a run.
-    let branches =
-        position.runs.iter().enumerate().filter(|(index, _)| *index != position.shown_run);
+    let branches = position
+        .branch_names
+        .iter()
+        .enumerate()
+        .filter(|(index, _)| *index != position.shown_branch);
     comparison_options
         .extend(branches.map(|(_, run)| option(run.short_name(), CompareWith::Run(run.number))));
     let Some(CompareWith::Setting(setting)) = twins.compare_with else {

@@ -51,7 +51,7 @@ pub(super) fn state_details(frame: &StatesFrame) -> Html {
         <>
             { text_table(text!("All states"), &[text!("Value"), text!("State"), text!("Held by")], rows) }
             if frame.result.is_some() {
-                <p>{ &frame.true_value_text }</p>
+                <p>{ &frame.confirmed_value_text }</p>
             }
         </>
     }

@@ -7,7 +7,7 @@ use ringside_lab::guarantees::{Finding, InvariantStatus, Outcome};
 use ringside_lab::model_checking::Question;
 use ringside_language::text;
 use ringside_viewer::features::find::FindMessage;
-use ringside_viewer::features::proofs::ProofAnswers;
+use ringside_viewer::features::proofs::ModelCheckResults;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, SelectionMessage, TimeMessage, format};
@@ -25,7 +25,7 @@ pub(crate) struct InvariantsPanelProps {
     /// The selected key.
     pub(crate) selected: String,
     /// The results of model checking.
-    pub(crate) proofs: Rc<ProofAnswers>,
+    pub(crate) proofs: Rc<ModelCheckResults>,
     /// The N, R and W in force.
     pub(crate) quorum: Quorum,
 }

@@ -106,7 +106,11 @@ fn plans(runtime: &Runtime, frame: &Frame) -> Html {
 
 /// Renders the other branches of the run, each as a thin line that switches to that branch.
 fn other_runs(runtime: &Runtime, position: &TimelinePosition) -> Html {
-    let others = position.runs.iter().enumerate().filter(|(index, _)| *index != position.shown_run);
+    let others = position
+        .branch_names
+        .iter()
+        .enumerate()
+        .filter(|(index, _)| *index != position.shown_branch);
     let run = |(index, name): (usize, &RunName)| {
         html! {
             <button type="button" title={name.long()} onclick={runtime.send_callback(TimeMessage::SwitchBranch(index))}>

@@ -1,4 +1,7 @@
 //! The charts of metrics over virtual time. Each point comes from one time window of the run.
+//!
+//! The *repair backlog* has a (key, replica) pair for each replica that is stale for a key. The measurements call it
+//! `debt`: a pair is `accrued` when it is added, and `paid` when it is repaired.
 
 use ringside_lab::slo::{Indicator, SloStatus, TargetStatus};
 use ringside_lab::staleness::{Measured, Window};
@@ -22,7 +25,8 @@ pub(crate) fn closed_windows(windows: &[Window]) -> &[Window] {
 pub(crate) struct ChartData<'a> {
     /// The windows of the run, oldest first.
     pub(crate) windows: &'a [Window],
-    /// The status of the run's SLOs. Some charts draw an SLO's thresholds as horizontal lines.
+    /// The status of the run's SLOs: one `TargetStatus` for each SLO, whose `objective` is the SLO's definition. Some
+    /// charts draw an SLO's thresholds as horizontal lines.
     pub(crate) slo_status: &'a SloStatus,
     /// The measurements of the whole run.
     pub(crate) measured: &'a Measured,
@@ -120,8 +124,6 @@ pub(crate) static CHARTS: [TimeChart; 7] = [
         empty_text: NO_WRITES,
         plot: backlog,
         summary: |data| {
-            // `debt` is the repair backlog. It has one (key, replica) pair for each replica that is stale for a key.
-            // `accrual_per_s` is the rate at which pairs are added, and `payoff_per_s` is the rate of their repair.
             let backlog = &data.measured.debt;
             count!(
                 backlog.pairs,
@@ -144,15 +146,15 @@ pub(crate) static CHARTS: [TimeChart; 7] = [
             let queue = &data.measured.hint_queue;
             let held = queue.held;
             let bytes = queue.bytes;
-            let peak_held = queue.most;
+            // The largest number of hints that were held at once.
+            let most = queue.most;
             match queue.oldest_ms.map(format::measured_duration_ms) {
                 Some(oldest) => {
                     text!(
-                        "{held} held now, {bytes} bytes, the oldest for {oldest}; {most} at most.",
-                        most = peak_held
+                        "{held} held now, {bytes} bytes, the oldest for {oldest}; {most} at most."
                     )
                 }
-                None => text!("{held} held now, {bytes} bytes; {most} at most.", most = peak_held),
+                None => text!("{held} held now, {bytes} bytes; {most} at most."),
             }
         },
     },
@@ -163,6 +165,7 @@ pub(crate) static CHARTS: [TimeChart; 7] = [
         plot: conflicts,
         summary: |data| {
             let conflicts = &data.measured.conflicts;
+            // `{branches}` is the number of sibling versions in those reads and merges.
             text!(
                 "{reads} reads returned siblings, and {merges} merges left siblings: {branches} \
                  versions in all.",
@@ -250,9 +253,7 @@ fn convergence(data: &ChartData<'_>) -> Plot {
     time_plot(data, y_axis, lines, thresholds)
 }
 
-/// Plots the repair backlog, which has a (key, replica) pair for each replica that is stale for a key. `debt` is the
-/// number of pairs at the end of a window. `accrued` counts the pairs that were added in the window, and `paid` counts
-/// the pairs that were repaired.
+/// Plots the repair backlog at the end of each window, and the pairs that were added and repaired in the window.
 fn backlog(data: &ChartData<'_>) -> Plot {
     let lines = vec![
         line(data, text!("backlog"), Stroke::Solid, |window| Some(window.debt as f64)),

@@ -15,9 +15,9 @@ use super::{
 };
 use crate::lab::Lab;
 use crate::observers::metrics::RingReport;
-use crate::run::Due;
+use crate::run::PlannedCommand;
 use crate::views::guarantees::centres_guarantee;
-use crate::views::guarantees::guarantee;
+use crate::views::guarantees::read_guarantee;
 
 /// The number of positions on the ring: 2^64.
 pub(crate) const FULL_TURN: f64 = 18_446_744_073_709_551_616.0;
@@ -46,8 +46,9 @@ impl Lab {
             quorum,
             levels: cluster.levels(),
             placement: cluster.placement().cloned(),
+            // What is guaranteed across data centres, if there are any.
             centres_guarantee: centres_guarantee(self),
-            read_guarantee: guarantee(self),
+            read_guarantee: read_guarantee(self),
             latency: self.run.latency.clone(),
             // The legs are a write, its acknowledgement, a read and its answer. Each can have its own delay.
             legs: self.run.legs.clone(),
@@ -58,7 +59,7 @@ impl Lab {
             workload: self.run.workload.clone(),
             service: self.run.service.clone(),
             coordinator_choice: cluster.coordinator(),
-            // Chaos is the injector of random faults, and `chaos()` is its intensity, from 0 to 1.
+            // "Chaos" is the simulator's name for random faults. `chaos()` is their intensity, from 0 to 1.
             chaos: cluster.chaos(),
             mean_fault_interval: cluster.chaos_gap(),
             active_random_faults: cluster.chaos_faults(),
@@ -111,18 +112,23 @@ fn link_losses(lab: &Lab) -> Vec<((NodeId, NodeId), f64)> {
 pub fn planned_event_indices(lab: &Lab) -> Vec<u32> {
     let event_count = lab.run.scenario.events.len() as u32;
     // The schedule numbers the scenario's events first. Higher numbers belong to commands that the user planned.
-    lab.run.schedule.iter().map(|due| due.number).filter(|number| *number < event_count).collect()
+    lab.run
+        .schedule
+        .iter()
+        .map(|planned| planned.number)
+        .filter(|number| *number < event_count)
+        .collect()
 }
 
 /// Returns the numbers that the schedule has given to the planned writes, reads and deletes.
 pub fn planned_request_numbers(lab: &Lab) -> Vec<u32> {
-    let requests = lab.run.schedule.iter().filter(|due| due.command.request().is_some());
-    requests.map(|due| due.number).collect()
+    let requests = lab.run.schedule.iter().filter(|planned| planned.command.request().is_some());
+    requests.map(|planned| planned.number).collect()
 }
 
 fn planned_command_frames(lab: &Lab) -> Vec<PlannedCommandFrame> {
-    let to_frame = |due: &Due| {
-        let Due { number, at, command } = due;
+    let to_frame = |planned: &PlannedCommand| {
+        let PlannedCommand { number, at, command } = planned;
         PlannedCommandFrame { number: *number, at: *at, description: command.describe() }
     };
     lab.run.schedule.iter().take(MAX_PLANNED_COMMANDS).map(to_frame).collect()

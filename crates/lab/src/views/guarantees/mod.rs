@@ -212,7 +212,7 @@ impl ReadGuarantee {
 }
 
 /// Returns the guarantee for reads under the current N, R and W or consistency levels.
-pub fn guarantee(lab: &Lab) -> ReadGuarantee {
+pub fn read_guarantee(lab: &Lab) -> ReadGuarantee {
     let quorum = lab.run.cluster.quorum();
     let has_levels = lab.run.cluster.levels() != Levels::default();
     // Without data centres there is no `placement`. A level is then just a number of answers, so R and W describe

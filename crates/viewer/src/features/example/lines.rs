@@ -5,6 +5,9 @@
 //! A step is a line that does something, such as a request or a crash, with its start and end in virtual time. Steps
 //! that are joined by `meanwhile` have the same start. An answer is the result of a request or of a `show` line. A
 //! question is a step that ends in `?`. Its answer is hidden until the user reveals it, so that students can guess.
+//! `Answer::at` is the time at which the request or the `show` line starts, and `Answer::ended_at` is when it ends.
+//!
+//! The *guide* (`session.guide`) is the part of the session that leads the user through a run, here through an example.
 
 use ringside_lab::answers::{Answer, Status, answers_of};
 use ringside_lab::format::capitalised;
@@ -172,8 +175,9 @@ impl LinePlayer {
         session.is_view_model_outdated = true;
     }
 
-    /// Lists the requests for a key whose answers are hidden, from the first of the `shown` requests up to the current
-    /// line. Each comes with the last moment before it begins.
+    /// Lists the requests for `key` that have hidden answers and start no later than the current step. Each is paired
+    /// with the last moment before it starts. `shown` lists the requests in the message diagram, oldest first. If the
+    /// diagram is full, requests that are older than all of those are left out.
     fn hidden_requests(
         &self,
         key: &str,
@@ -317,7 +321,7 @@ impl LinePlayer {
     }
 
     /// Adds the answers to `frame`, and gives the line's caption to the guide.
-    pub(super) fn show(
+    pub(super) fn fill_frame(
         &self,
         session: &mut Session,
         snapshot: &mut Snapshot,

@@ -452,7 +452,7 @@ impl Feature for Editor {
             has_other_draft: self.draft(session).is_some_and(|draft| *draft.text != *self.text),
         };
         match &parsed.content {
-            Content::Example(player) => player.show(session, snapshot, &mut frame),
+            Content::Example(player) => player.fill_frame(session, snapshot, &mut frame),
             Content::TextbookHistory(history) => history.show(session, snapshot, &mut frame),
         }
         // The answers belong to the last valid text, so keep only those before the first line that has changed since.

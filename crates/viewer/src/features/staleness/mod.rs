@@ -234,7 +234,10 @@ fn take_readings(lab: &Lab, timescale: Timescale) -> ReadingDetails {
     // `guarantee` takes these levels into account, and `guarantee_under` ignores them.
     let guarantees = quorums_to_compare(current_quorum).into_iter().map(|quorum| {
         let is_current = quorum == current_quorum;
-        (quorum, if is_current { guarantees::guarantee(lab) } else { guarantee_under(lab, quorum) })
+        (
+            quorum,
+            if is_current { guarantees::read_guarantee(lab) } else { guarantee_under(lab, quorum) },
+        )
     });
     ReadingDetails {
         slo_status: lab.slo_status(timescale),

@@ -32,8 +32,8 @@ pub struct StatesFrame {
     pub result: Option<StatesRow>,
     /// Whether the inputs are earlier states that no node holds any more.
     pub are_inputs_historical: bool,
-    /// A sentence that states the correct value: the value that results from all acknowledged updates.
-    pub true_value_text: String,
+    /// A sentence that states the value that results from all confirmed updates.
+    pub confirmed_value_text: String,
 }
 
 /// One state of the counter or the set, as a row of the table.
@@ -154,10 +154,11 @@ impl StatesFrame {
             Relation::Updated if nodes.is_empty() => String::new(),
             Relation::Updated => text!("on {nodes}"),
         };
-        let true_value = match merge.data_type {
-            DataType::Counter => merge.truth.sum().to_string(),
+        let confirmed_updates = &merge.truth;
+        let confirmed_value = match merge.data_type {
+            DataType::Counter => confirmed_updates.sum().to_string(),
             DataType::Set => {
-                format!("{{{}}}", format::joined(&merge.truth.members().collect::<Vec<_>>()))
+                format!("{{{}}}", format::joined(&confirmed_updates.members().collect::<Vec<_>>()))
             }
         };
         Self {
@@ -169,7 +170,10 @@ impl StatesFrame {
             inputs: merge.inputs.iter().map(input_row).collect(),
             result: Some(state_row(&merge.result, result_label)),
             are_inputs_historical,
-            true_value_text: text!("The confirmed updates give {truth}.", truth = true_value),
+            confirmed_value_text: text!(
+                "The confirmed updates give {truth}.",
+                truth = confirmed_value
+            ),
         }
     }
 }

@@ -107,7 +107,7 @@ impl Laws {
             ("Type a key first", &|| model.form.key.is_empty()),
             ("This is the start of the run", &|| lab.entries_written() == 0),
             ("The scheduled command", &|| !lab.refusals().is_empty()),
-            ("You started a new branch", &|| model.snapshot.position.shown_run > 0),
+            ("You started a new branch", &|| model.snapshot.position.shown_branch > 0),
             ("No link is cut", &|| model.playing || lab.cluster().cuts().is_empty()),
             ("The challenge has ended", &|| model.guide.lesson().is_some()),
             ("is not allowed here", &|| model.guide.lesson().is_some()),

@@ -12,7 +12,7 @@ use ringside_store::{Instant, RequestId};
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
-use super::guarantee;
+use super::read_guarantee;
 use crate::format::{client_text, moment};
 use crate::lab::Lab;
 use crate::views::verdict::Verdict;
@@ -233,7 +233,7 @@ impl InvariantStatus {
 ///
 /// The call visits every key once, which takes a few tenths of a millisecond for a few thousand keys.
 pub fn invariants(lab: &Lab, verdict: Option<&Verdict>) -> Vec<InvariantStatus> {
-    let read_guarantee = guarantee(lab);
+    let read_guarantee = read_guarantee(lab);
     let listed =
         Invariant::ALL.into_iter().filter(|invariant| verdict.is_some() || !invariant.is_per_key());
     let status_of = |invariant| InvariantStatus {

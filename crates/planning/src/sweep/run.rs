@@ -1,4 +1,4 @@
-//! Cells, the units of work of a sweep: one combination with one seed.
+//! Runs, the units of work of a sweep. A run is one combination with one seed.
 
 use ringside_staleness::Tallies;
 use ringside_store::Instant;
@@ -30,7 +30,7 @@ pub struct RunResult {
     /// The number of commands of the schedule that the cluster refused.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub refused: u32,
-    /// The PBS prediction for the combination, in one cell of each row. `None` in the others.
+    /// The PBS prediction for the combination, in one of its runs. `None` in the others.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub predicted: Option<SweepPrediction>,
 }
@@ -41,29 +41,29 @@ fn is_zero(count: &u32) -> bool {
 }
 
 impl Sweep {
-    /// Runs a cell from its beginning to its end.
+    /// Simulates a run from its beginning to its end.
     ///
     /// `stop` is called regularly during the run. If it returns `true`, the run is abandoned and the result is `None`.
     ///
     /// # Errors
     ///
-    /// The invalid field of the scenario. The cells of a checked sweep have no invalid fields.
+    /// The invalid field of the scenario. The runs of a checked sweep have no invalid fields.
     ///
     /// # Panics
     ///
-    /// Panics if the sweep has no cell of this number.
+    /// Panics if the sweep has no run of this number.
     pub fn run(
         &self,
-        cell: u64,
+        run_number: u64,
         stop: &dyn Fn() -> bool,
     ) -> Result<Option<RunResult>, ScenarioError> {
-        let (row, seed) = self.row_and_seed(cell);
-        let combination = row.grid_index;
+        let (possible_combination, seed) = self.combination_and_seed(run_number);
+        let combination = possible_combination.grid_index;
         let mut scenario = self.scenario(combination)?;
         scenario.seed = seed;
         let until = Instant::ZERO + self.header.until.unwrap_or(scenario.duration);
         let mut lab = Lab::open(scenario)?.for_interest(Interest::Operations);
-        let predicted = if self.has_prediction(cell) {
+        let predicted = if self.has_prediction(run_number) {
             let Some(predicted) = SweepPrediction::run(&lab, self.header.trials, stop) else {
                 return Ok(None);
             };
