@@ -141,6 +141,14 @@ impl<'run> OperationAnalysis<'run> {
         parent.map(|write| write.version)
     }
 
+    /// Returns the parent if a sentence can call it by its value: it has a value, and no sibling has the same.
+    pub(crate) fn distinct_parent(&self) -> Option<&'run Version> {
+        let siblings = self.operation.read_result()?;
+        self.parent().filter(|parent| {
+            parent.value.is_some() && siblings.iter().all(|sibling| sibling.value != parent.value)
+        })
+    }
+
     /// Lists the writes whose versions a read returned, the latest first.
     pub(crate) fn returned_writes(&self) -> impl Iterator<Item = &'run OperationRecord> {
         let result = self.operation.read_result();

@@ -7,7 +7,7 @@ use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{Mechanism, Message};
+use ringside_viewer::{FormMessage, Mechanism, Message};
 
 use crate::harness::{Browser, Tab, assert_says};
 
@@ -177,6 +177,26 @@ fn writes_on_both_sides_become_siblings_with_a_common_parent_and_are_merged() {
     for mut tab in after_reset() {
         click(&mut tab, Command::Quorum { n: 3, r: 1, w: 1 });
         make_and_merge_a_conflict(&mut tab);
+    }
+}
+
+#[test]
+fn the_parent_of_siblings_is_not_named_if_a_sibling_has_the_same_value() {
+    for mut tab in after_reset() {
+        click(&mut tab, Command::Quorum { n: 3, r: 1, w: 1 });
+        partition(&mut tab);
+        let parent = tab.values_at(NodeId(0)).pop().expect("a value");
+        tab.send(FormMessage::SetValue(parent.clone()));
+        write(&mut tab);
+        take(&mut tab, Offer::WriteAsBen);
+        take(&mut tab, Offer::Heal);
+        click(&mut tab, Command::Quorum { n: 3, r: 3, w: 1 });
+        tab.click_read();
+        tab.outcome();
+        tab.send(Message::Explain(tab.operation().request));
+        let reasons = tab.explanation().reasons.join(" ");
+        assert_says(&reasons, &format!("Ann wrote {parent}"));
+        assert_says(&reasons, "Neither writer had seen the other write.");
     }
 }
 

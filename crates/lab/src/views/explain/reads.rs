@@ -107,18 +107,12 @@ impl Explainer<'_> {
                 .push(text!("Neither clock covers the other, so the store keeps both.").to_owned());
             return reasons;
         }
-        reasons.push(
-            match self
-                .analysis
-                .parent()
-                .and_then(|parent| parent.value.is_some().then(|| version_name(parent)))
-            {
-                Some(parent) => {
-                    text!("Each writer replaced {parent} without seeing the other write.")
-                }
-                None => text!("Neither writer had seen the other write.").to_owned(),
-            },
-        );
+        reasons.push(match self.analysis.distinct_parent().map(version_name) {
+            Some(parent) => {
+                text!("Each writer replaced {parent} without seeing the other write.")
+            }
+            None => text!("Neither writer had seen the other write.").to_owned(),
+        });
         let what = payload_name(earlier);
         let who = client_name(later.client());
         match arrival_before_sibling(self.lab, earlier, later) {
