@@ -92,7 +92,8 @@ impl Session {
         if self.selection_follows_run() {
             self.selection.operation = Some(request);
             self.selection.followed_key = Some(key);
-            self.is_view_model_outdated = true;
+            // An operation that is too fast to watch can wait for the next snapshot, which shows it whole.
+            self.is_view_model_outdated |= !self.is_too_fast_to_watch();
         }
     }
 }
