@@ -139,7 +139,7 @@ fn slo_objects(plan: &RulesPlan, target: &ExportedTarget) -> Vec<Yaml> {
             ("duration", Yaml::Plain(format_duration(plan.window_ms()))),
             ("isRolling", Yaml::Plain("true".to_owned())),
         ];
-        let objective = vec![
+        let target_fields = vec![
             ("displayName", Yaml::text(sli.describe_allowed_share(target.allowed_share))),
             ("target", Yaml::Plain(decimal(1.0 - target.allowed_share))),
         ];
@@ -151,7 +151,7 @@ fn slo_objects(plan: &RulesPlan, target: &ExportedTarget) -> Vec<Yaml> {
             ("indicatorRef", Yaml::text(join_names(&plan.name, &sli.name))),
             ("timeWindow", Yaml::List(vec![Yaml::Map(window)])),
             ("budgetingMethod", Yaml::text("Occurrences")),
-            ("objectives", Yaml::List(vec![Yaml::Map(objective)])),
+            ("objectives", Yaml::List(vec![Yaml::Map(target_fields)])),
             ("alertPolicies", Yaml::List(policies.collect())),
         ];
         object("SLO", &join_names(&plan.name, &id), &title, spec)

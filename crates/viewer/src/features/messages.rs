@@ -62,9 +62,9 @@ pub struct Paging {
 struct ShownPage {
     frame: Rc<MessagesFrame>,
     caption: Caption,
-    /// The number of journal entries that had been written when the page was built.
+    /// The number of journal entries that had been written when this page was built.
     entries_written: u64,
-    /// The real time at which the page was built, in milliseconds.
+    /// The real time at which this page was built, in milliseconds.
     built_ms: f64,
 }
 

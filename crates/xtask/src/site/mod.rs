@@ -188,7 +188,7 @@ fn read(file: &Path) -> Result<Vec<u8>> {
     fs::read(file).map_err(|error| anyhow!("{} can't be read ({error}).", file.display()))
 }
 
-/// Copies a file, or a folder with its contents. An existing folder at `to` is replaced.
+/// Duplicates a file, or a folder with its contents. An existing folder at `to` is replaced.
 fn copy(from: &Path, to: &Path) -> Result<()> {
     if from.is_dir() {
         recreate_folder(to)?;

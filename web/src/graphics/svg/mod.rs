@@ -67,13 +67,13 @@ pub(crate) async fn svg_to_png(svg: &str) -> Option<Blob> {
             height * PNG_SCALE,
         )
         .ok()?;
-    let blob_promise = Promise::new(&mut |resolve: Function, reject: Function| {
+    let pending_blob = Promise::new(&mut |resolve: Function, reject: Function| {
         if let Err(error) = canvas.to_blob(&resolve) {
             // `reject` does not throw.
             _ = reject.call1(&JsValue::NULL, &error);
         }
     });
-    JsFuture::from(blob_promise).await.ok()?.dyn_into().ok()
+    JsFuture::from(pending_blob).await.ok()?.dyn_into().ok()
 }
 
 /// Builds SVG markup from DOM elements.

@@ -49,7 +49,7 @@ impl Summary {
         self.mechanisms.on_observation(observation);
     }
 
-    /// Copies the counts of events and messages from the journal.
+    /// Takes the counts of events and messages from the journal.
     pub(crate) const fn copy_counts(&mut self, journal: &Journal) {
         (self.events, self.messages) = (journal.written(), *journal.messages());
     }
