@@ -17,7 +17,7 @@ pub(crate) struct Cluster {
 
     /// Whether a read uses the same coordinator as the previous write
     #[arg(long, value_enum, default_value_t = Through::Any, requires = "nodes")]
-    coordinator_relation: Through,
+    through: Through,
 }
 
 /// The nodes through which a write and the read after it go.
@@ -33,7 +33,7 @@ enum Through {
 
 impl Cluster {
     pub(crate) const fn through(self) -> pbs::Through {
-        match self.coordinator_relation {
+        match self.through {
             Through::Any => pbs::Through::Any,
             Through::Same => pbs::Through::Same,
             Through::Another => pbs::Through::Another,
