@@ -1,7 +1,8 @@
 //! Data for the Ring view: which replicas of a key have the write, which answered the read, and the caption.
 //!
 //! The view can *mark* each replica in two ways: as having the write ([`HolderFrame::has_write`]), and as having
-//! answered the read ([`HolderFrame::is_read`]). The marks show whether the write quorum and the read quorum overlap.
+//! answered the read ([`HolderFrame::counted_for_read`]). The marks show whether the write quorum and the read
+//! quorum overlap.
 
 mod answer;
 mod caption;
