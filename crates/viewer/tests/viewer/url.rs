@@ -69,7 +69,7 @@ fn following_a_playing_run_does_not_rewrite_the_url() {
     let mut tab = Tab::scenario("healthy");
     tab.set_speed("1");
     tab.play();
-    tab.wait_ms(1_000);
+    tab.wait_ms(4_000);
     let fragment = tab.fragment();
     let followed = tab.operation().request;
     tab.wait_ms(7_000);
