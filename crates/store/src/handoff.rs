@@ -1,8 +1,8 @@
 //! Handoff: a node sends data that it should not keep to the node that should have it.
 //!
-//! There are two kinds. A *hint* is delivered to the replica that it was kept for. A *misplaced key* is a key that the
-//! node stores but does not replicate, for example after the ring has changed. It is sent to one of the key's
-//! *owners*, which are its replicas on the current ring.
+//! There are two kinds. A *hint* is delivered to the replica that it was kept for. If that replica has left, the hint
+//! goes to all of the key's *owners*, which are its replicas on the current ring. A *misplaced key* is a key that the
+//! node stores but does not replicate, for example after the ring has changed. It is sent to one of the key's owners.
 
 use ringside_sorted::{SortedMap, SortedSet};
 
@@ -138,25 +138,37 @@ impl Node {
     /// Delivers hints to the replicas that are believed to be up, as many as the rate limit permits. The node calls
     /// this periodically by itself, unless `Config::holds_hints` is set.
     pub fn deliver_hints(&mut self, now: Instant) {
-        let targets: Vec<NodeId> =
-            self.replica.disk.hints.targets().map(|(target, _)| target).collect();
-        for target in targets {
+        // Redirect first, so that the redirected hints are sent in this call too.
+        for target in self.hint_targets() {
+            if self.is_gone(target) {
+                self.expire_hints(now, target);
+                self.redirect_hints(now, target);
+            }
+        }
+        for target in self.hint_targets() {
+            self.expire_hints(now, target);
             self.deliver_hints_to(now, target);
         }
     }
 
-    fn deliver_hints_to(&mut self, now: Instant, target: NodeId) {
+    fn hint_targets(&self) -> Vec<NodeId> {
+        self.replica.disk.hints.targets().map(|(target, _)| target).collect()
+    }
+
+    /// Drops the hints for `target` that are older than the hint window.
+    fn expire_hints(&mut self, now: Instant, target: NodeId) {
         let hint_lifetime = self.config.settings.hints.window;
         let dropped = self.replica.disk.hints.drop_expired(target, hint_lifetime, now);
         if dropped > 0 {
             let hint_count = self.replica.disk.hints.len();
             self.replica.emit(Event::HintsExpired { target, dropped, held: hint_count });
         }
-        // Hints cannot be delivered in two cases, and are then stored as this node's own keys. In the first case, the
-        // target has left the cluster. In the second, the target is this node itself, which happens if this node became
-        // a replica of the key while it coordinated the write.
-        if target == self.replica.id || self.is_gone(target) {
-            return self.adopt_hints(now, target);
+    }
+
+    fn deliver_hints_to(&mut self, now: Instant, target: NodeId) {
+        // The target is this node itself if this node became a replica of the key while it coordinated the write.
+        if target == self.replica.id {
+            return self.redirect_hints(now, target);
         }
         if !self.cluster_view.believes_up(target) {
             return;
@@ -180,20 +192,32 @@ impl Node {
         self.replica.disk.membership.get(node).is_some_and(|member| member.status.is_gone())
     }
 
-    /// Moves the hints for `target` into this node's own storage. If this node does not own those keys, a later check
-    /// hands them over as misplaced keys.
-    fn adopt_hints(&mut self, now: Instant, target: NodeId) {
+    /// Finds new recipients for the hints for `target`, which has left the cluster or is this node itself.
+    ///
+    /// If the target has left, this node cannot tell which owner of a key lacks the write. As in Cassandra, the hint
+    /// therefore goes to all owners. This node stores the versions itself if it is an owner or there is no other
+    /// recipient.
+    fn redirect_hints(&mut self, now: Instant, target: NodeId) {
+        let own_id = self.replica.id;
+        let n = self.config.quorum.n();
+        let order = self.replica.order;
+        let is_target_gone = self.is_gone(target);
         let keys: Vec<Key> =
             self.replica.disk.hints.for_target(target).map(|(key, _)| key.clone()).collect();
         for key in keys {
-            if let Some(hint) = self.replica.disk.hints.adopt(target, &key) {
+            let mut recipients = self.cluster_view.ring().preference_list(key.position(), n);
+            let is_owner = recipients.contains(&own_id);
+            recipients.retain(|owner| is_target_gone && *owner != own_id && *owner != target);
+            if let Some(hint) = self.replica.disk.hints.redirect(target, &key, &recipients, order)
+                && (is_owner || recipients.is_empty())
+            {
                 self.replica.merge(now, &key, &hint.siblings);
             }
         }
         debug_assert_eq!(
             self.replica.disk.hints.for_target(target).count(),
             0,
-            "hints must be accounted for, but some for {target} remain after all were adopted"
+            "hints must be accounted for, but some for {target} remain after all were redirected"
         );
     }
 

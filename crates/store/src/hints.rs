@@ -32,7 +32,7 @@ pub struct HintStore {
     revision: u64,
     /// The number of hints that were ever added, including those that have since been removed.
     total_kept: u64,
-    /// The number of hints that were *adopted*: moved into the node's own storage, because they could not be delivered.
+    /// The number of hints that were *adopted*: merged into the node's own storage or into its other hints.
     total_adopted: u64,
     /// The keys whose hints have changed since an observer last emptied this list, or `None` if changes are not
     /// recorded.
@@ -51,24 +51,65 @@ impl HintStore {
         max_hints: u32,
         order: Order,
     ) -> bool {
+        let has_room = self.by_target.get(&target).map_or(0, BTreeMap::len) < max_hints as usize;
+        if !has_room && !self.has(target, key) {
+            return false;
+        }
+        self.insert(target, key, siblings, now, order);
+        true
+    }
+
+    /// Whether there is a hint for this target and key.
+    fn has(&self, target: NodeId, key: &Key) -> bool {
+        self.by_target.get(&target).is_some_and(|hints| hints.contains_key(key))
+    }
+
+    /// Merges versions into the hint for a target and key. If there is no such hint, creates one with the time
+    /// `first_kept_at`.
+    fn insert(
+        &mut self,
+        target: NodeId,
+        key: &Key,
+        siblings: &Siblings,
+        first_kept_at: Instant,
+        order: Order,
+    ) {
         let hints = self.by_target.entry(target).or_default();
-        let is_full = hints.len() >= max_hints as usize;
         if let Some(hint) = hints.get_mut(key) {
             let old_bytes = size_bytes(key, &hint.siblings);
             hint.siblings.merge(siblings, order);
             self.bytes = self.bytes + size_bytes(key, &hint.siblings) - old_bytes;
-            self.note_change(key);
-            return true;
+        } else {
+            self.bytes += size_bytes(key, siblings);
+            self.total_kept += 1;
+            self.by_age.insert((first_kept_at, target, key.clone()));
+            hints.insert(key.clone(), Hint { siblings: siblings.clone(), first_kept_at });
         }
-        if is_full {
-            return false;
-        }
-        self.bytes += size_bytes(key, siblings);
-        self.total_kept += 1;
-        self.by_age.insert((now, target, key.clone()));
-        hints.insert(key.clone(), Hint { siblings: siblings.clone(), first_kept_at: now });
         self.note_change(key);
-        true
+    }
+
+    /// Replaces the hint for `target` with a hint of the same age for each of `new_targets`, and returns the old hint.
+    /// The limit of hints per target does not apply, because the write may exist nowhere else.
+    ///
+    /// In the totals, the first new hint continues the old hint. If no new hint is needed, the old hint counts as
+    /// adopted.
+    pub(crate) fn redirect(
+        &mut self,
+        target: NodeId,
+        key: &Key,
+        new_targets: &[NodeId],
+        order: Order,
+    ) -> Option<Hint> {
+        let hint = self.take(target, key)?;
+        if new_targets.iter().all(|new_target| self.has(*new_target, key)) {
+            self.total_adopted += 1;
+        } else {
+            self.total_kept -= 1;
+        }
+        for new_target in new_targets {
+            self.insert(*new_target, key, &hint.siblings, hint.first_kept_at, order);
+        }
+        Some(hint)
     }
 
     /// Drops a delivered hint, unless newer versions were merged into it after `delivered` was sent. Returns whether
@@ -130,14 +171,7 @@ impl HintStore {
         self.by_target.values().flatten().map(|(key, hint)| size_bytes(key, &hint.siblings)).sum()
     }
 
-    /// Removes and returns a hint that the caller moves into the node's own storage, and counts it as adopted.
-    pub(crate) fn adopt(&mut self, target: NodeId, key: &Key) -> Option<Hint> {
-        let hint = self.take(target, key)?;
-        self.total_adopted += 1;
-        Some(hint)
-    }
-
-    /// Removes the hints for a replica that are older than `max_age`, and returns how many were removed.
+    /// Removes the hints for a replica that are older than `max_age`, and returns their number.
     pub(crate) fn drop_expired(&mut self, target: NodeId, max_age: Duration, now: Instant) -> u32 {
         let hints = self.by_target.get(&target);
         let expired =
@@ -198,8 +232,8 @@ impl HintStore {
         self.total_kept
     }
 
-    /// The number of hints that were moved into the node's own storage instead of being delivered, usually because
-    /// their target left the cluster.
+    /// The number of hints that were merged into the node's own storage or into its other hints instead of being
+    /// delivered, usually because their target left the cluster.
     pub const fn adopted(&self) -> u64 {
         self.total_adopted
     }
@@ -232,6 +266,27 @@ mod tests {
         let value = Some(Value::new("four"));
         let past = Context::new();
         Siblings::of(Arc::new(Version::for_test(dot, past, value)))
+    }
+
+    #[test]
+    fn a_refused_hint_leaves_no_target_behind() {
+        let mut store = HintStore::default();
+        assert!(!store.keep(NodeId(1), &Key::new("k"), &set(1), Instant::ZERO, 0, Order::Dotted));
+        assert_eq!(store.targets().count(), 0);
+    }
+
+    #[test]
+    fn a_redirected_hint_keeps_its_age_and_is_counted_once_for_each_target() {
+        let key = Key::new("k");
+        let kept_at = Instant::from_us(5);
+        let mut store = HintStore::default();
+        store.keep(NodeId(0), &key, &set(1), kept_at, 1, Order::Dotted);
+        store.redirect(NodeId(0), &key, &[NodeId(1), NodeId(2)], Order::Dotted);
+        let hints: Vec<_> = store.of_key(&key).map(|(target, _, at)| (target, at)).collect();
+        assert_eq!(hints, [(NodeId(1), kept_at), (NodeId(2), kept_at)]);
+        assert_eq!((store.kept(), store.adopted()), (2, 0));
+        store.redirect(NodeId(1), &key, &[NodeId(2)], Order::Dotted);
+        assert_eq!((store.kept(), store.adopted(), store.len()), (2, 1, 1));
     }
 
     #[derive(Clone, Debug)]

@@ -124,9 +124,15 @@ impl Clock {
         if self.skew_us == 0 && self.drift_ppm == 0 {
             return now;
         }
-        let drift_us = i128::from(now.since(self.since).0) * i128::from(self.drift_ppm) / 1_000_000;
-        let wall_us = i128::from(now.0) + i128::from(self.skew_us) + drift_us;
+        let wall_us = i128::from(now.0) + self.offset_us(now);
         Instant(u64::try_from(wall_us.max(0)).unwrap_or(u64::MAX))
+    }
+
+    /// Returns the microseconds by which this clock is ahead at the virtual time `now`, from its skew and its drift.
+    /// A slow clock has its full lag here, even while [`Self::wall`] still shows zero.
+    pub fn offset_us(self, now: Instant) -> i128 {
+        let drift_us = i128::from(now.since(self.since).0) * i128::from(self.drift_ppm) / 1_000_000;
+        i128::from(self.skew_us) + drift_us
     }
 
     /// Returns the first virtual time at which this clock shows `wall_time` or later. If it never does, the result is

@@ -98,8 +98,8 @@ pub enum ObservationKind {
         oldest: Option<Instant>,
         /// The number of hints that the node has ever kept, including hints that it no longer holds.
         kept: u64,
-        /// The number of hints that the node has moved into its own storage instead of delivering them, usually because
-        /// their target left the cluster.
+        /// The number of hints that the node has merged into its own data or into its other hints, usually because the
+        /// replica that they were meant for left the cluster.
         adopted: u64,
     },
     /// The ring (as [`Cluster::ring`] returns it) or N changed, so keys may have other replicas now.

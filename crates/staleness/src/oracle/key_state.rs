@@ -49,7 +49,7 @@ pub(super) struct KeyState<S: StoreModel> {
     pub(super) overwrites: Overwrites<S>,
     /// The pending writes, in causal chains. One empty chain is kept for reuse.
     chains: SmallVec<[WriteChain<S>; 1]>,
-    /// Whether a write was lost because the disks that held it were wiped, and no write has been acknowledged since.
+    /// Whether a write was lost because the disks that held it were wiped, and no write has replaced it since.
     pub(super) has_unrecovered_loss: bool,
     /// The number of operations on the key.
     pub(super) operation_count: u32,
@@ -206,7 +206,8 @@ impl<S: StoreModel> KeyState<S> {
         // This is the earliest time at which the write, or a write that replaces it, vanishes.
         let earliest_vanishing =
             self.frontier.add(request.into(), write.write, versions, write.vanishes_at);
-        self.has_unrecovered_loss = false;
+        // A new value replaces a lost value, but an update of a counter or a set replaces no other update.
+        self.has_unrecovered_loss &= self.updates.is_some();
         let AcknowledgedWrite { acknowledged_at: at, vanishes_at: own_vanishing, .. } = write;
         let request = request.into();
         // `overwrites` guards the write, which means that it watches whether the write gets overwritten.

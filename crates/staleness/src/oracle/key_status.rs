@@ -77,7 +77,8 @@ impl<'a, S: StoreModel> KeyStatus<'a, S> {
         })
     }
 
-    /// Whether the last acknowledged write was lost with its disks: every read misses it.
+    /// Whether every read misses a write that was lost with its disks: the last acknowledged write, or any acknowledged
+    /// update of a counter or a set.
     pub const fn is_lost(&self) -> bool {
         self.state.has_unrecovered_loss
     }

@@ -69,7 +69,28 @@ pub struct Dot {
 }
 
 impl fmt::Display for Dot {
+    /// Writes the actor and the counter, as in `A1`. If the actor's name ends in a digit, a colon separates the two,
+    /// as in `L1:1`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}{}", self.actor, self.counter)
+        let actor = self.actor.to_string();
+        let ends_in_digit = actor.ends_with(|last: char| last.is_ascii_digit());
+        write!(f, "{actor}{}{}", if ends_in_digit { ":" } else { "" }, self.counter)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Names;
+
+    #[test]
+    fn a_counter_never_runs_into_the_name_of_its_actor() {
+        let names = Names { nodes: vec!["L".to_owned(), "L1".to_owned()], people: Vec::new() };
+        let written = |node, generation, counter| {
+            let dot = Dot { actor: Actor { node: NodeId(node), generation }, counter };
+            names.in_texts(|| dot.to_string())
+        };
+        let dots = [written(0, 0, 11), written(1, 0, 1), written(1, 1, 1), written(0, 4, 1)];
+        assert_eq!(dots, ["L11", "L1:1", "L1'1", "L'4:1"]);
     }
 }

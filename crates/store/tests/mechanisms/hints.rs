@@ -1,7 +1,7 @@
 //! Hints: their holders, limits and votes.
 
 use ringside_store::settings::{Holder, Settings};
-use ringside_store::{Detection, Duration, Event, HintCause, HintRefusal, NodeId};
+use ringside_store::{Detection, Duration, Event, HintCause, HintRefusal, Node, NodeId};
 
 use crate::harness::{TestCluster, put, quorum};
 
@@ -199,5 +199,36 @@ fn a_sloppy_quorum_without_fallbacks_uses_the_nodes_that_are_up() {
         assert_eq!(cluster.complete(0, put("k", "v")).is_ok(), works, "W = {w}");
         assert_eq!(cluster.read(1, "k").len(), usize::from(works));
         assert_eq!(held(&cluster), 0);
+    }
+}
+
+#[test]
+fn a_hint_for_a_node_that_has_left_reaches_the_new_replica() {
+    for holder in [Holder::Coordinator, Holder::StandIn] {
+        let mut cluster = TestCluster::with(5, quorum(3, 1, 1), |settings| {
+            settings.hints.on = true;
+            settings.hints.holder = holder;
+            settings.gossip.on = true;
+            settings.gossip.detection = Detection::Timeout { after: Duration::from_secs(5) };
+        });
+        cluster.reconfigure(|config| config.holds_hints = true);
+        let old_replicas = cluster.preference_list("k");
+        let leaver = old_replicas[2];
+        cluster.run(Duration::from_secs(3));
+        cluster.crash(leaver);
+        cluster.run(Duration::from_secs(20));
+        cluster.complete(old_replicas[0], put("k", "v"));
+        cluster.restart(leaver);
+        cluster.run(Duration::from_secs(5));
+        cluster.drive(NodeId(leaver), Node::leave);
+        cluster.run(Duration::from_secs(60));
+        let replicas = cluster.preference_list("k");
+        let newcomer = replicas[2];
+        assert!(!old_replicas.contains(&newcomer), "{holder:?}");
+        assert_eq!((held(&cluster), cluster.held(newcomer, "k").len()), (1, 0), "{holder:?}");
+        (0..5).for_each(|node| cluster.drive(NodeId(node), Node::deliver_hints));
+        cluster.deliver_all();
+        assert_eq!(held(&cluster), 0, "{holder:?}");
+        assert!(replicas.iter().all(|node| cluster.held(*node, "k") == ["v"]), "{holder:?}");
     }
 }
