@@ -112,7 +112,7 @@ impl<'de> Visitor<'de> for JsonVisitor {
         }
         // The JSON parser reads an integer of more than 64 bits as a float. Reject it, because two different integers
         // could round to the same float.
-        if number.abs() >= u64::MAX as f64 {
+        if number >= u64::MAX as f64 || number <= i64::MIN as f64 {
             return Err(E::custom(
                 "a number larger than 64 bits would lose digits: write it as a string",
             ));

@@ -44,6 +44,7 @@ fn json_is_read_in_any_layout() {
         events.join(" "),
         format!("# from a tool\n{}", events.join("\r\n")),
         events.join("\n").replace('{', "{\n  ").replace(", ", ",\n  ").replace('}', "\n}"),
+        events.join("\n").replace('{', "{\n\u{a0}\u{a0}").replace(' ', "\u{a0}"),
     ] {
         assert_eq!(parsed(&text).history, expected.history, "{text}");
     }
@@ -242,5 +243,35 @@ fn siblings_leave_the_guarantees_undecided() {
     for (_, verdict) in report.judgements {
         let GuaranteeVerdict::Undecided { why, .. } = verdict else { panic!("{verdict:?}") };
         assert!(why.starts_with("process 1's read of [1 2] returned siblings"), "{why}");
+    }
+}
+
+#[test]
+fn the_names_of_fields_ignore_letter_case() {
+    let json = r#"{"process": 0, "type": "invoke", "f": "write", "key": "x", "value": 1}
+        {"process": 0, "type": "ok", "f": "write", "key": "x", "value": 1}
+        {"process": 1, "type": "invoke", "f": "read", "key": "y", "value": null}
+        {"process": 1, "type": "ok", "f": "read", "key": "y", "value": 1}"#;
+    let edn = json.replace("{\"", "{:").replace(", \"", ", :").replace("\": ", " ");
+    for text in [json, &edn.replace("null", "nil")] {
+        for name in ["Key", "KEY", "Process", "Type", "Value"] {
+            let changed = text.replace(&name.to_lowercase(), name);
+            assert_eq!(parsed(&changed), parsed(text), "{changed}");
+        }
+    }
+}
+
+#[test]
+fn a_value_is_never_rounded_or_respaced() {
+    let write = |value: &str| {
+        format!(
+            "{{\u{a0}\"process\": 0, \"type\": \"invoke\", \"f\": \"write\", \"value\": {value}}}"
+        )
+    };
+    let written = |value: &str| parsed(&write(value)).history.operations()[0].call.clone();
+    assert_eq!(written("-9223372036854775808"), Call::Write(Datum::Int(i64::MIN)));
+    assert_eq!(written("\"a\\\"\u{a0}b\""), Call::Write(Datum::Text("a\"\u{a0}b".to_owned())));
+    for value in ["-9223372036854775809", "-10000000000000000001", "18446744073709551616"] {
+        assert!(read_error(&write(value)).contains("would lose digits"), "{value}");
     }
 }

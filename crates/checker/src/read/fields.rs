@@ -219,7 +219,7 @@ impl EventFields {
 }
 
 /// An event's map, with access to its fields by name. A name is a JSON string (`"process"`) or an EDN keyword
-/// (`:process`).
+/// (`:process`), in any letter case.
 struct FieldMap {
     map: BTreeMap<Datum, Datum>,
     /// The prefix that all keywords are assumed to share, such as `op/` if the map has `:op/process`. Usually empty.
@@ -242,13 +242,30 @@ impl FieldMap {
             Datum::Text(name) | Datum::Word(name) => Some(name.trim_start_matches(':')),
             _ => None,
         });
-        names.filter(|name| !NON_KEY_FIELDS.contains(name)).map(str::to_owned).collect()
+        let is_known =
+            |name: &str| NON_KEY_FIELDS.iter().any(|known| known.eq_ignore_ascii_case(name));
+        names.filter(|name| !is_known(name)).map(str::to_owned).collect()
     }
 
-    /// Removes a field from the map, and returns its value.
+    /// Removes a field from the map, and returns its value. A name in lower case is preferred to other spellings.
     fn take(&mut self, name: &str) -> Option<Datum> {
         let keyword_value = self.map.remove(&Datum::Word(format!(":{}{name}", self.namespace)));
-        keyword_value.or_else(|| self.map.remove(&Datum::Text(name.to_owned())))
+        keyword_value.or_else(|| self.map.remove(&Datum::Text(name.to_owned()))).or_else(|| {
+            let map_key = self.map.keys().find(|map_key| self.has_name(map_key, name))?.clone();
+            self.map.remove(&map_key)
+        })
+    }
+
+    /// Whether a key of the map is `name`, ignoring letter case.
+    fn has_name(&self, map_key: &Datum, name: &str) -> bool {
+        let written = match map_key {
+            Datum::Text(text) => Some(text.as_str()),
+            Datum::Word(word) => {
+                word.strip_prefix(':').and_then(|rest| rest.strip_prefix(&self.namespace))
+            }
+            _ => None,
+        };
+        written.is_some_and(|written| written.eq_ignore_ascii_case(name))
     }
 }
 

@@ -1,5 +1,7 @@
 //! A reader of JSON: events on lines of their own, in an array, or one after the other in any layout.
 
+use std::borrow::Cow;
+
 use super::ReadError;
 use crate::Datum;
 
@@ -8,7 +10,8 @@ pub(super) fn read(
     text: &str,
     mut event: impl FnMut(u32, Datum) -> Result<(), ReadError>,
 ) -> Result<(), ReadError> {
-    let mut reader = JsonReader { text, at: 0, line: 1 };
+    let text = with_plain_spaces(text);
+    let mut reader = JsonReader { text: &text, at: 0, line: 1 };
     // The lines of the opening brackets.
     let mut open: Vec<u32> = Vec::new();
     loop {
@@ -33,6 +36,27 @@ pub(super) fn read(
             Err(ReadError { line, problem: "the array that begins here is never closed".into() })
         }
     }
+}
+
+/// Replaces the no-break spaces with which web pages indent JSON, and similar spaces. Strings stay as they are.
+fn with_plain_spaces(text: &str) -> Cow<'_, str> {
+    let is_special_space = |character: char| !character.is_ascii() && character.is_whitespace();
+    if text.is_ascii() || !text.contains(is_special_space) {
+        return Cow::Borrowed(text);
+    }
+    let mut is_in_string = false;
+    let mut is_escaped = false;
+    let replace = |character: char| {
+        match character {
+            '"' if !is_escaped => is_in_string = !is_in_string,
+            // A comment line may have an unmatched quotation mark.
+            '\n' => is_in_string = false,
+            _ => {}
+        }
+        is_escaped = character == '\\' && !is_escaped;
+        if !is_in_string && is_special_space(character) { ' ' } else { character }
+    };
+    Cow::Owned(text.chars().map(replace).collect())
 }
 
 /// Whether a text is JSON, by its first event: its first key is a string with a colon after it.
