@@ -284,3 +284,24 @@ fn workloads_of_forks_and_scripts_keep_their_meaning() {
         );
     }
 }
+
+#[test]
+fn a_property_is_recognised_with_any_separator() {
+    for separator in ["=", ":", ": ", " ", "\u{a0}=\u{a0}"] {
+        let text = format!("table: users\nreadproportion{separator}0.05\n");
+        let workload = workload::read("x", &text).expect(&text);
+        assert!((workload.settings.read_share - 0.5).abs() < 1e-9, "{text}");
+    }
+}
+
+#[test]
+fn a_continued_command_is_joined_as_a_shell_joins_it() {
+    for text in [
+        "cassandra-stress write\\\n  -rate\\\n\tthreads=7",
+        "cassandra-stress write -rate thr\\\neads=7",
+        "# cassandra-stress write -rate\\\n#   threads=7",
+    ] {
+        let workload = workload::read("x", text).expect(text);
+        assert_eq!(workload.settings.clients, 7, "{text}");
+    }
+}

@@ -8,7 +8,9 @@ use ringside_store::Duration;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use super::{Advice, AdviceRow, Band, Figures, FreshAfter, PerOperation, PercentileBands};
+use super::{
+    Advice, AdviceRow, Band, Figures, FreshAfter, PerOperation, PercentileBands, Requirement,
+};
 use ringside_lab::format::duration;
 use ringside_lab::guarantees::QuorumFacts;
 
@@ -170,7 +172,7 @@ impl Advice {
     /// - the share of fresh reads right after a write, and after each delay that the SLO names
     /// - the share of all reads that are stale
     /// - the time after a write until 99.9% of reads are fresh (t-visibility)
-    /// - the p99 latencies of reads and of writes
+    /// - the latencies of reads and of writes, at the percentile that is closest to the SLO's, or else at p99
     /// - the number of messages for one read plus one write
     /// - the number of replicas that may be down for reads and for writes, as in `2/1`
     /// - whether the choice meets the SLO
@@ -182,7 +184,10 @@ impl Advice {
             if delay == Duration::ZERO { "at once".to_owned() } else { delay.to_string() }
         };
         names.extend(fresh_shares.iter().map(column_name));
-        let other_names = ["stale", "t 99.9%", "read p99", "write p99", "msgs", "down", "meets"];
+        let [read_percentile, write_percentile] = self.shown_percentiles();
+        let read_name = format!("read {}", read_percentile.name());
+        let write_name = format!("write {}", write_percentile.name());
+        let other_names = ["stale", "t 99.9%", &read_name, &write_name, "msgs", "down", "meets"];
         names.extend(other_names.map(str::to_owned));
         let cells_of = |row: &AdviceRow| {
             let facts = row.facts;
@@ -193,8 +198,8 @@ impl Advice {
             cells.extend([
                 format_percent(figures.p_stale),
                 format_ms(figures.t_visibility_ms.p99_9),
-                format_ms(figures.read_ms.p99),
-                format_ms(figures.write_ms.p99),
+                format_ms(read_percentile.of(figures.read_ms)),
+                format_ms(write_percentile.of(figures.write_ms)),
                 (row.messages.read + row.messages.write).to_string(),
                 format!("{}/{}", facts.max_down_for_reads, facts.max_down_for_writes),
                 if row.is_undecided() { "?" } else { in_english(|| row.verdict()) }.to_owned(),
@@ -202,6 +207,50 @@ impl Advice {
             cells
         };
         [names].into_iter().chain(self.rows.iter().map(cells_of)).collect()
+    }
+
+    /// Chooses the percentiles of the table's columns for reads and for writes.
+    fn shown_percentiles(&self) -> [ShownPercentile; 2] {
+        let mut highest: [Option<f64>; 2] = [None; 2];
+        for requirement in self.slo.requirements() {
+            let (column, percentile) = match requirement {
+                Requirement::ReadLatency { percentile, .. } => (0, *percentile),
+                Requirement::WriteLatency { percentile, .. } => (1, *percentile),
+                _ => continue,
+            };
+            highest[column] = Some(highest[column].unwrap_or(0.0).max(percentile));
+        }
+        highest.map(|percentile| match percentile {
+            Some(..75.0) => ShownPercentile::Median,
+            Some(99.5..) => ShownPercentile::P99_9,
+            _ => ShownPercentile::P99,
+        })
+    }
+}
+
+/// A latency percentile that the table can show.
+#[derive(Clone, Copy)]
+enum ShownPercentile {
+    Median,
+    P99,
+    P99_9,
+}
+
+impl ShownPercentile {
+    const fn name(self) -> &'static str {
+        match self {
+            Self::Median => "p50",
+            Self::P99 => "p99",
+            Self::P99_9 => "p99.9",
+        }
+    }
+
+    const fn of(self, percentiles: PercentileBands) -> Option<Band> {
+        match self {
+            Self::Median => percentiles.p50,
+            Self::P99 => percentiles.p99,
+            Self::P99_9 => percentiles.p99_9,
+        }
     }
 }
 

@@ -119,10 +119,25 @@ fn split_words(text: &str) -> Vec<String> {
     words
 }
 
+/// Whether a lower limit excludes its own value, as in `> 1` or `above 1`.
+fn is_strict_lower_limit(text: &str, words: &[String]) -> bool {
+    (text.contains('>') && !text.contains(">="))
+        || words.iter().any(|word| word == "over" || word == "above")
+}
+
+/// Whether the words put an upper limit on a percentage, as in `at most 99%`.
+fn limits_percentage_from_above(words: &[String]) -> bool {
+    let words: Vec<&str> =
+        words.iter().map(String::as_str).filter(|word| !FILLER_WORDS.contains(word)).collect();
+    words.windows(2).any(|pair| UPPER_LIMIT_WORDS.contains(&pair[0]) && pair[1].ends_with('%'))
+}
+
 /// Parses one requirement, or returns the reason why it is invalid. The result is a list, because a latency limit that
 /// applies to both reads and writes becomes two requirements.
 fn parse_requirement(text: &str) -> Result<Vec<Requirement>, RequirementProblem> {
     let mut words = split_words(text);
+    let is_strict = is_strict_lower_limit(text, &words);
+    let has_maximum_percentage = limits_percentage_from_above(&words);
     // Removes all of the keywords from `words`, and returns whether any of them was present.
     let mut remove_any = |keywords: &[&str]| {
         let count_before = words.len();
@@ -143,7 +158,7 @@ fn parse_requirement(text: &str) -> Result<Vec<Requirement>, RequirementProblem>
     }
     let values: Vec<&str> = words.iter().map(String::as_str).collect();
     Ok(match ([mentions_fresh, mentions_stale, mentions_replicas], &values[..]) {
-        ([true, false, false], [one, other]) => {
+        ([true, false, false], [one, other]) if !has_maximum_percentage => {
             // The percentage and the duration may come in either order.
             let (percent_text, duration_text) =
                 if other.ends_with('%') { (other, one) } else { (one, other) };
@@ -157,10 +172,8 @@ fn parse_requirement(text: &str) -> Result<Vec<Requirement>, RequirementProblem>
         ([false, true, false], [percent_text]) if !is_lower_limit => {
             vec![Requirement::Stale { percent: parse_percent(percent_text)? }]
         }
-        // Refuse `replicas > 1`. `>` and `>=` both set `is_lower_limit`, so `> 1` would be misread as "at least 1".
-        ([false, false, true], [min_text])
-            if !is_upper_limit && (text.contains(">=") || !text.contains('>')) =>
-        {
+        // Refuse `replicas > 1` and `replicas above 1`, which do not mean "at least 1".
+        ([false, false, true], [min_text]) if !is_upper_limit && !is_strict => {
             let min = min_text.parse().ok().filter(|count| *count > 0);
             vec![Requirement::Replicas { min: min.ok_or(RequirementProblem::UnknownForm)? }]
         }
@@ -231,6 +244,7 @@ mod tests {
             ),
             ("95th percentile < 5ms", "read p95 <= 5ms, write p95 <= 5ms"),
             ("at least 2 copies & >= 90% fresh at once", "replicas >= 2, 90% fresh after 0s"),
+            ("over 99% fresh in under 10ms", "99% fresh after 10ms"),
             ("replicas >= 3", "replicas >= 3"),
         ] {
             assert_eq!(
@@ -251,6 +265,9 @@ mod tests {
             ("stale <= -1%", "\"-1%\" is not a percentage"),
             ("read p99 <= 1,500ms", "\"1,500\": this comma may separate decimals or thousands"),
             ("copies > 1", "each part must look like"),
+            ("replicas above 1", "each part must look like"),
+            ("over 2 copies", "each part must look like"),
+            ("at most 99% fresh after 1s", "each part must look like"),
             ("0% fresh after 1s", "the share of fresh reads must be above 0%"),
             ("95% fresh after 500", "\"500\" is not a valid duration"),
             ("read p100 <= 1s", "\"p100\" is not a percentile"),

@@ -1,5 +1,7 @@
 //! The meanings of a table's columns, which come from their headers or from the user.
 
+use ringside_sorted::SortedSet;
+
 use super::problem::LatencyProblem;
 use super::series::{self, has_word};
 use super::sheet::SheetRow;
@@ -7,6 +9,8 @@ use super::sheet::SheetRow;
 /// Words in the header of the column that names the operations.
 const OPERATION_HEADERS: [&str; 9] =
     ["op", "operation", "type", "kind", "method", "label", "command", "verb", "test"];
+/// A column with more different cells than this holds keys or free text, even if one of its cells is `read`.
+const MAX_OPERATION_NAMES: usize = 12;
 /// Headers of a column that tells whether an operation has succeeded.
 const OUTCOME_HEADERS: [&str; 6] =
     ["status", "outcome", "result", "code", "statuscode", "responsecode"];
@@ -83,7 +87,15 @@ pub(super) fn find_operation_column(
     let mostly_plain = || free().find(|column| 2 * plain_name_count(*column) > rows.len());
     let has_letters =
         |column: &usize| rows.iter().any(|row| row.cell(*column).contains(char::is_alphabetic));
-    by_header.or_else(mostly_plain).or_else(|| free().filter(has_header).find(has_letters))
+    // Most rows may have other operations, such as `DELETE` or `SCAN`.
+    let has_some_plain_names = |column: &usize| {
+        let cells = SortedSet::from_unsorted(rows.iter().map(|row| row.cell(*column)));
+        plain_name_count(*column) > 0 && cells.len() <= MAX_OPERATION_NAMES
+    };
+    by_header
+        .or_else(mostly_plain)
+        .or_else(|| free().filter(has_header).find(has_letters))
+        .or_else(|| free().find(has_some_plain_names))
 }
 
 /// Whether a header and a cell below it, or a label and its value, say that an operation has failed.

@@ -194,7 +194,7 @@ pub(super) fn read(
         latency_columns.iter().map(|column| columns::name(&names, *column)).collect();
     let units: Vec<Option<Unit>> =
         latency_column_names.iter().map(|name| Unit::in_name(name)).collect();
-    let mut parse_report = ParseReport::default();
+    let mut parse_report = ParseReport::for_sheet(sheet);
     // Maps each operation's name to a histogram: the number of latencies in each bucket (see `DROPPED_BITS`).
     let mut histograms: BTreeMap<String, BTreeMap<u64, f64>> = BTreeMap::new();
     let mut failed_count = 0_u64;

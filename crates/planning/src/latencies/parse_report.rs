@@ -6,7 +6,7 @@ use ringside_language::{count, text};
 use super::problem::LatencyProblem;
 use super::selection::distinct;
 use super::series::{self, Series, SeriesKind};
-use super::sheet::{self, DecimalMark, SheetRow};
+use super::sheet::{self, DecimalMark, Sheet, SheetRow};
 use super::{Latencies, LatencyData, LatencyFileError, Options, Unit};
 
 /// The maximum number of names in each list of the summary.
@@ -43,6 +43,12 @@ pub(super) struct ParseReport {
 }
 
 impl ParseReport {
+    /// Begins the report on a table, and records that the remarks below the table are left out.
+    pub(super) fn for_sheet(sheet: &Sheet) -> Self {
+        let describe = |line: &u32| text!("the text in line {line}");
+        Self { left_out: sheet.remark_lines.iter().map(describe).collect(), ..Self::default() }
+    }
+
     /// Records that `unit` was used, and returns it. If the user gave the same unit, `source` is ignored and
     /// `UnitSource::User` is recorded.
     pub(super) fn record_unit(
@@ -131,10 +137,13 @@ impl ParseReport {
                 vec![text!("{uses}, based on the file name", uses = series_descriptions.concat())];
         }
         let summary = self.summary(format_description, series_descriptions);
+        let uses_posts = series
+            .iter()
+            .any(|series| series.kind == SeriesKind::Write && series::is_post(&series.name));
         Ok(Latencies {
             summary,
             content: LatencyData::Measured(series),
-            notes: Vec::new(),
+            notes: uses_posts.then(series::post_note).into_iter().collect(),
             is_cassandra: false,
         })
     }

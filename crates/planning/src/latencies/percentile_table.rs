@@ -187,7 +187,7 @@ pub(super) fn read(
     );
     let selection =
         Selection::new(options.tag.as_deref(), groups.iter().map(|group| &*group.name))?;
-    let mut parse_report = ParseReport::default();
+    let mut parse_report = ParseReport::for_sheet(sheet);
     let mut series = Vec::new();
     for CellGroup { name, kind, cells } in
         groups.iter().filter(|group| selection.contains(&group.name))

@@ -1,11 +1,12 @@
 //! A series is a named set of measured times in a latency file, such as `READ` or `write_ms`. This module infers from
 //! the name which kind of operation the series measures.
 
+use ringside_language::text;
 use ringside_sorted::SortedSet;
 
 use super::distribution::Distribution;
 use super::problem::LatencyProblem;
-use super::{Unit, selection};
+use super::{Note, Unit, selection};
 
 /// Words that name a read.
 const READ_WORDS: [&str; 8] =
@@ -51,7 +52,7 @@ const OTHER_OPERATION_WORDS: [&str; 21] = [
     "timeouts",
 ];
 /// Words that name a write only if they are the whole name: `SET` is a write, but `result set` is not.
-const STANDALONE_WRITE_WORDS: [&str; 2] = ["set", "sets"];
+const STANDALONE_WRITE_WORDS: [&str; 4] = ["set", "sets", "post", "patch"];
 /// Words that begin the name of an operation, a series or a column that measures a node's local work.
 const LOCAL_FIRST_WORDS: [&str; 2] = ["local", "replica"];
 /// Words anywhere in the name of a Prometheus metric that measures a node's local work.
@@ -165,9 +166,27 @@ pub(super) fn is_plain_name(name: &str) -> bool {
     significant_words(name).len() == 1 && SeriesKind::from_name(name) != SeriesKind::Unknown
 }
 
+/// Whether a name is the HTTP method POST. A POST is usually a write, but some stores also use it for queries.
+pub(super) fn is_post(name: &str) -> bool {
+    significant_words(name) == ["post"]
+}
+
+/// Returns the note for a file whose POST requests are used as its writes.
+pub(super) fn post_note() -> Note {
+    text!("its POST requests are read as writes, although a POST can also be a query")
+        .to_owned()
+        .into()
+}
+
 /// If a kind of operation has a series with a plain name, changes the other series of that kind to `Unknown`, so that
-/// predictions do not use them. For example, `READ` is preferred to `Intended-READ` or `read_input`.
+/// predictions do not use them. For example, `READ` is preferred to `Intended-READ` or `read_input`. Any other write is
+/// preferred to `POST`.
 pub(super) fn prefer_plain_names(series: &mut [Series]) {
+    if series.iter().any(|series| series.kind == SeriesKind::Write && !is_post(&series.name)) {
+        for series in series.iter_mut().filter(|series| is_post(&series.name)) {
+            series.kind = SeriesKind::Unknown;
+        }
+    }
     let plainly_named = series.iter().filter(|series| is_plain_name(&series.name));
     let kinds_with_plain_name = SortedSet::from_unsorted(plainly_named.map(|series| series.kind));
     for series in series.iter_mut().filter(|series| {
@@ -242,6 +261,10 @@ mod tests {
             ("read table users", SeriesKind::Read),
             ("local_read_us", SeriesKind::LocalRead),
             ("SET", SeriesKind::Write),
+            ("POST", SeriesKind::Write),
+            ("PATCH", SeriesKind::Write),
+            ("GET /post/1", SeriesKind::Read),
+            ("post_processing_ms", SeriesKind::Unknown),
             ("result set", SeriesKind::Unknown),
             ("reads/s", SeriesKind::Unknown),
             ("read_repair", SeriesKind::Unknown),

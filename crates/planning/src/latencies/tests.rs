@@ -134,6 +134,102 @@ fn tables_of_operations_are_not_doubled() {
 }
 
 #[test]
+fn posts_are_the_writes_unless_there_are_other_writes() {
+    let mentions_posts = |text: &str| {
+        read_text(text).expect(text).notes.iter().any(|note| note.message.contains("POST"))
+    };
+    let histogram = |method: &str, from_ms: f64, to_ms: f64| {
+        let buckets = [(from_ms.to_string(), 0), (to_ms.to_string(), 9), ("+Inf".to_owned(), 9)];
+        buckets
+            .map(|(le, count)| {
+                format!("http_ms_bucket{{method=\"{method}\",le=\"{le}\"}} {count}\n")
+            })
+            .concat()
+    };
+    let metrics = histogram("GET", 1.999, 2.0) + &histogram("POST", 3.999, 4.0);
+    let table = "Start,RequestType,latency_ms\n6,GET,2\n7,GET,2\n8,POST,4\n9,POST,4\n";
+    for text in [
+        table,
+        "operation,latency_ms\nGET,2\nPOST,4\nGET,2\nPOST,4",
+        "method,p50_ms,p99_ms\nGET,2,2\nPOST,4,4",
+        &metrics,
+    ] {
+        let expected = [(SeriesKind::Read, 2_000), (SeriesKind::Write, 4_000)];
+        assert_eq!(quantiles(text, 0.5), expected, "{text}");
+        assert!(mentions_posts(text), "{text}");
+    }
+    for text in [format!("{table}10,PUT,3\n11,PUT,3"), metrics + &histogram("PUT", 2.999, 3.0)] {
+        let mut writes = quantiles(&text, 0.5);
+        writes.retain(|(kind, _)| *kind == SeriesKind::Write);
+        assert_eq!(writes, [(SeriesKind::Write, 3_000)], "{text}");
+        assert!(!mentions_posts(&text), "{text}");
+    }
+}
+
+#[test]
+fn reads_are_found_in_a_column_that_mostly_has_other_operations() {
+    let text = "RequestType,latency_ms\nGET,2\nGET,2\nSCAN,40\nSCAN,40\nDELETE,9";
+    assert!(quantiles(text, 0.5).contains(&(SeriesKind::Read, 2_000)));
+}
+
+/// Tables of each kind, with `{}` in place of one time in each row.
+const TABLES: [(&str, [&str; 3]); 8] = [
+    ("operation,latency_ms,node", ["write,{},north", "read,{},north", "write,{},south"]),
+    ("op,ms", ["write,{}", "read,{}", "read,{}"]),
+    ("op\tlatency_ms", ["read LOCAL_ONE\t{}", "read LOCAL_ONE\t{}", "write ALL\t{}"]),
+    ("op, node, latency_ms", ["read ONE, a, {}", "read ONE, b, {}", "write ALL, a, {}"]),
+    ("percentile,read ms", ["p50,{}", "p95,{}", "p99,{}"]),
+    (
+        "Percentile  Read Latency (ms)  Write Latency (ms)",
+        ["50%  {}  1", "95%  {}  2", "99%  {}  3"],
+    ),
+    ("op;p50 (ms);p99 (ms)", ["read;{};9", "write;{};9", "scan;{};9"]),
+    ("w,ars", ["{},1", "{},1", "{},1"]),
+];
+
+fn table_with_times((header, rows): (&str, [&str; 3]), times: [&str; 3]) -> String {
+    let rows = rows.iter().zip(times).map(|(row, time)| row.replace("{}", time));
+    [header.to_owned()].into_iter().chain(rows).collect::<Vec<_>>().join("\n")
+}
+
+#[test]
+fn a_bad_time_is_blamed_on_its_own_line_in_every_row() {
+    for table in TABLES {
+        for bad_time in ["NaN", "n/a", "timeout", "-3", "#DIV/0!"] {
+            for bad_rows in [0..1, 0..2, 1..2, 2..3] {
+                let mut times = ["1.5", "2.5", "3.5"];
+                times[bad_rows.clone()].fill(bad_time);
+                let text = table_with_times(table, times);
+                let error = read_text(&text).expect_err(&text);
+                let expected = format!("line {}: `{bad_time}`", bad_rows.start + 2);
+                assert!(error.starts_with(&expected), "{text}\n{error}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_sentence_below_a_table_changes_no_time_and_is_named() {
+    for table in TABLES {
+        let text = table_with_times(table, ["1.5", "2.5", "3.5"]);
+        let plain = read_text(&text).expect(&text);
+        assert!(!plain.summary.contains("the text in line"), "{text}");
+        for sentence in [
+            "Measured on three nodes.",
+            "Reads were measured on 3 nodes, at QUORUM, in March.",
+            "The p99 is high; we do not know why",
+            "(All times are in ms.)",
+            "Taken from the dashboard.\nAsk the team for details.",
+        ] {
+            let text = format!("{text}\n\n{sentence}\n");
+            let latencies = read_text(&text).expect(&text);
+            assert_eq!(latencies.content, plain.content, "{text}");
+            assert!(latencies.summary.contains("the text in line 6"), "{}", latencies.summary);
+        }
+    }
+}
+
+#[test]
 fn a_unit_below_a_single_name_is_no_header_of_delays() {
     assert_eq!(quantiles("read latency\nms\n1.5\n1.5", 0.5), [(SeriesKind::Read, 1_500)]);
 }

@@ -219,7 +219,10 @@ fn find_mix_command_among(text: &str, is_eligible: fn(&str) -> bool) -> Option<M
         while command.ends_with('\\') {
             command.pop();
             let Some((_, next_line)) = lines.next() else { break };
-            command += next_line.trim_start_matches(['#', ' ', '\t']).trim_end();
+            // As in a shell, the indentation of the next line separates words.
+            let uncommented = next_line.trim_start().strip_prefix('#');
+            command +=
+                uncommented.map_or(next_line, |rest| rest.trim_start_matches('#')).trim_end();
         }
         // Remove the backslashes and quotes that protect parentheses from the shell.
         command.retain(|character| !matches!(character, '\\' | '"' | '\''));

@@ -46,8 +46,7 @@ impl<'text> Properties<'text> {
             if line_text.ends_with('\\') {
                 return Err(WorkloadProblem::ContinuedProperty.at_line(line_number));
             }
-            // In a Java properties file, a name ends at an equals sign, a colon or whitespace.
-            let Some((name, value)) = line_text.split_once(['=', ':', ' ', '\t']) else {
+            let Some((name, value)) = line_text.split_once(ends_name) else {
                 return Err(WorkloadProblem::NotAProperty { text: line_text.to_owned() }
                     .at_line(line_number));
             };
@@ -150,10 +149,14 @@ impl<'text> Properties<'text> {
     }
 }
 
+/// Whether a character ends the name of a property in a Java properties file.
+fn ends_name(character: char) -> bool {
+    character == '=' || character == ':' || character.is_whitespace()
+}
+
 /// Whether `text` sets a supported YCSB property. Comment lines do not count.
 pub(super) fn has_supported_property(text: &str) -> bool {
-    let mut names =
-        text.lines().filter_map(|line| line.trim_start().split(['=', ' ', '\t']).next());
+    let mut names = text.lines().filter_map(|line| line.trim_start().split(ends_name).next());
     names.any(|name| SUPPORTED_PROPERTIES.contains(&name))
 }
 

@@ -51,7 +51,7 @@ pub(super) fn read(sheet: &Sheet, options: &Options) -> Result<Latencies, Latenc
         |index: usize| columns.get(index).is_none_or(|column| column.name_if_ignored.is_none());
     let decimal_mark = sheet::detect_decimal_mark(data_rows(), is_column_used)?;
     // `parse_report` records the units and the ignored columns, for the summary that the user sees.
-    let mut parse_report = ParseReport::default();
+    let mut parse_report = ParseReport::for_sheet(sheet);
     let mut delay_count = 0;
     for row in data_rows() {
         for (index, cell) in row.non_empty_cells() {

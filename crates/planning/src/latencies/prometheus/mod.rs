@@ -19,7 +19,7 @@ use super::parse_report::{ParseReport, UnitSource};
 use super::percentiles::{self, CASSANDRA_BUCKET_RATIO, Percentiles};
 use super::problem::{BucketError, LatencyProblem};
 use super::selection::{self, Selection};
-use super::series::{Series, SeriesKind, has_word, split_words};
+use super::series::{self, Series, SeriesKind, has_word, split_words};
 use super::{Format, Latencies, LatencyFileError, Options, Unit, columns};
 
 /// The labels whose values name operations.
@@ -159,6 +159,14 @@ impl<'a> Candidate<'a> {
         }
     }
 
+    /// Whether a label says that the histogram measures POST requests, and nothing else names its operations.
+    fn measures_posts(&self) -> bool {
+        let is_post = |(label, value): &(String, String)| {
+            OPERATION_LABELS.contains(&label.as_str()) && series::is_post(value)
+        };
+        self.kind == SeriesKind::Unknown && self.labels.iter().any(is_post)
+    }
+
     const fn is_summary(&self) -> bool {
         self.histogram.classic.is_empty() && self.histogram.native.is_empty()
     }
@@ -193,6 +201,18 @@ impl<'a> Candidate<'a> {
         !has_word(self.metric, &NON_LATENCY_WORDS)
             && (!self.is_summary() || (has_quantiles && has_latency_name))
     }
+}
+
+/// Marks the histograms of POST requests as writes if there are no other writes. Returns whether it marked any.
+fn use_posts_as_writes(candidates: &mut [Candidate<'_>]) -> bool {
+    let has_writes = candidates.iter().any(|candidate| candidate.kind == SeriesKind::Write);
+    let uses_posts = !has_writes && candidates.iter().any(Candidate::measures_posts);
+    if uses_posts {
+        for candidate in candidates.iter_mut().filter(|candidate| candidate.measures_posts()) {
+            candidate.kind = SeriesKind::Write;
+        }
+    }
+    uses_posts
 }
 
 /// Keeps only the most suitable histograms, because several may cover the same operations, and returns the others.
@@ -235,6 +255,7 @@ fn latencies_from_histograms(
         .filter(Candidate::measures_latency)
         .collect();
     let count_text = count!(candidates.len() as u64, "# histogram", "# histograms");
+    let uses_posts = use_posts_as_writes(&mut candidates);
     let left_out = remove_less_suitable(&mut candidates);
     // List first the histograms that were dropped last, because they came closest to being used.
     parse_report
@@ -291,10 +312,9 @@ fn latencies_from_histograms(
     parse_report.summed_labels =
         selection::distinct(parse_report.summed_labels.iter().map(String::as_str));
     let format = format!("{}, {count_text}", Format::Prometheus.name());
-    Ok(Latencies {
-        is_cassandra,
-        ..parse_report.into_latencies(&format, file_name, series, options)?
-    })
+    let mut latencies = parse_report.into_latencies(&format, file_name, series, options)?;
+    latencies.notes.extend(uses_posts.then(series::post_note));
+    Ok(Latencies { is_cassandra, ..latencies })
 }
 
 /// Lists the labels whose values differ within a group of histograms.

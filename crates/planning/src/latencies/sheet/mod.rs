@@ -2,12 +2,14 @@
 //! the header, and reads the times in the cells.
 
 mod number;
+mod remark;
 mod separator;
 
 use csv::{ReaderBuilder, StringRecord};
 use ringside_lab::format::shortened;
 
 use super::problem::LatencyProblem;
+use super::series::is_plain_name;
 use super::{LatencyFileError, Unit};
 pub(super) use number::DecimalMark;
 use number::{delay_ms, split_unit};
@@ -17,8 +19,23 @@ const HEADER_SEARCH_ROWS: usize = 30;
 /// Spreadsheet error values. They begin with `#`, but are not comments.
 const SHEET_ERRORS: [&str; 7] =
     ["#DIV/0!", "#N/A", "#NAME?", "#NULL!", "#NUM!", "#REF!", "#VALUE!"];
+/// What programs and people write in place of a missing number, in lower case.
+const PLACEHOLDERS: [&str; 12] = [
+    "nan",
+    "na",
+    "n/a",
+    "null",
+    "nil",
+    "none",
+    "inf",
+    "infinity",
+    "undefined",
+    "timeout",
+    "?",
+    "-",
+];
 
-/// A table without its empty lines and comments.
+/// A table without its empty lines, its comments and the remarks below it.
 pub(super) struct Sheet {
     /// The table's lines, cleaned up for the CSV reader.
     table: String,
@@ -28,6 +45,8 @@ pub(super) struct Sheet {
     pub(super) separator: u8,
     /// The number of the file's last line.
     pub(super) last_line: u32,
+    /// The numbers of the lines below the table that hold sentences.
+    pub(super) remark_lines: Vec<u32>,
 }
 
 /// A row that is not empty.
@@ -63,20 +82,19 @@ impl Sheet {
         // Excel may declare the separator in a line such as `sep=;` above the table.
         let separator_line =
             content_lines.next_if(|(_, line)| line.len() == 5 && line.starts_with("sep="));
-        let first_lines: Vec<&str> =
-            content_lines.clone().take(HEADER_SEARCH_ROWS).map(|(_, line)| line).collect();
+        let (mut line_numbers, lines): (Vec<u32>, Vec<&str>) = content_lines.unzip();
+        let first_lines = &lines[..remark::table_length(&lines, None).min(HEADER_SEARCH_ROWS)];
         let separator = separator_line
-            .map_or_else(|| separator::find(&first_lines), |(_, line)| line.as_bytes()[4]);
+            .map_or_else(|| separator::find(first_lines), |(_, line)| line.as_bytes()[4]);
         let mut table = String::new();
-        let mut line_numbers = Vec::new();
-        for (line_number, line) in content_lines {
+        let remark_lines = line_numbers.split_off(remark::table_length(&lines, Some(separator)));
+        for line in &lines[..line_numbers.len()] {
             match separator {
                 b' ' => table += &separator::cells(line).join("\t"),
                 b'|' => table += line.trim_matches('|'),
                 _ => table += line,
             }
             table.push('\n');
-            line_numbers.push(line_number);
         }
         let separator = if separator == b' ' { b'\t' } else { separator };
         Self {
@@ -84,6 +102,7 @@ impl Sheet {
             line_numbers,
             separator,
             last_line: text.lines().take(max_lines).count().max(1) as u32,
+            remark_lines,
         }
     }
 
@@ -107,13 +126,9 @@ impl Sheet {
         let first_rows: Vec<SheetRow> = self.rows().take(HEADER_SEARCH_ROWS).collect();
         let rows_before_numeric_row =
             first_rows.iter().take_while(|row| !row.has_only_numbers()).count();
-        let row_has_number = |index: usize| {
-            first_rows
-                .get(index)
-                .is_some_and(|row| row.non_empty_cells().any(|(_, cell)| is_number(cell)))
-        };
+        let has_number = |index: usize| first_rows.get(index).is_some_and(SheetRow::has_number);
         let candidate_rows = (0..rows_before_numeric_row)
-            .filter(|index| !row_has_number(*index) && row_has_number(index + 1));
+            .filter(|index| !has_number(*index) && has_number(index + 1));
         // Each candidate row gives up to three possible headers, which are tried in this order: `header_with_units`,
         // `earlier_header`, and the row itself.
         let headers = candidate_rows.flat_map(|index| {
@@ -141,28 +156,32 @@ impl Sheet {
                     rows_before_data: index + 1,
                 }
             });
-            // The candidate row may be a data row whose times are missing, such as `read,,`. So if the candidate has
-            // fewer values than the next row, also try the nearest earlier row that has a name in every column.
-            let width = first_rows[index + 1].width();
-            let earlier_rows = (0..index).rev().take_while(|earlier| !row_has_number(*earlier));
+            // The candidate row may be a data row whose times are missing or invalid, such as `read,,` or `read,NaN`.
+            // Then try the nearest earlier row that has a name in every column.
+            let rows_below = &first_rows[index + 1..];
+            let width = rows_below[0].width();
+            let earlier_rows = (0..index).rev().take_while(|earlier| !has_number(*earlier));
             let has_name_in_every_column = |earlier: &usize| {
-                first_rows[*earlier].width() == width
-                    && first_rows[*earlier].non_empty_cells().count() == width
+                let row = &first_rows[*earlier];
+                row.width() == width
+                    && row.non_empty_cells().count() == width
+                    && !row.is_bad_data_row(rows_below)
             };
+            let is_bad_data_row = first_rows[index].is_bad_data_row(rows_below);
             let has_missing_cells = first_rows[index].non_empty_cells().count()
-                < first_rows[index + 1].non_empty_cells().count();
+                < rows_below[0].non_empty_cells().count();
             let earlier_header = earlier_rows
-                .filter(|_| has_missing_cells)
+                .filter(|_| has_missing_cells || is_bad_data_row)
                 .find(has_name_in_every_column)
                 .map(|earlier| first_rows[earlier].to_header(earlier + 1));
-            header_with_units
-                .into_iter()
-                .chain(earlier_header)
-                .chain([first_rows[index].to_header(index + 1)])
+            let is_inside_table = earlier_header.is_some() || (0..index).any(has_number);
+            let own_header = (!is_bad_data_row || !is_inside_table)
+                .then(|| first_rows[index].to_header(index + 1));
+            header_with_units.into_iter().chain(earlier_header).chain(own_header)
         });
         // Fall back to the first row, because a table may have no data rows, or an invalid first data row.
         let could_be_header = |row: &&SheetRow| {
-            !row_has_number(0)
+            !has_number(0)
                 && first_rows.get(1).is_none_or(|next_row| next_row.width() == row.width())
         };
         let first_row_header =
@@ -200,6 +219,24 @@ impl SheetRow {
         self.non_empty_cells().all(|(_, cell)| is_number(cell))
     }
 
+    fn has_number(&self) -> bool {
+        self.non_empty_cells().any(|(_, cell)| is_number(cell))
+    }
+
+    /// Whether this row, which has no numbers, is a data row with an invalid time, such as `write,NaN,north`.
+    /// `rows_below` begins with the first row that has a number.
+    fn is_bad_data_row(&self, rows_below: &[Self]) -> bool {
+        let fits_column = |(column, cell): (usize, &str)| {
+            rows_below.iter().filter(|row| row.has_number()).any(|row| {
+                let cell_below = row.cell(column);
+                cell_below == cell
+                    || (is_number(cell_below) && is_bad_number(cell))
+                    || (is_plain_name(cell_below) && is_plain_name(cell))
+            })
+        };
+        self.non_empty_cells().any(fits_column)
+    }
+
     /// Makes a header whose column names are this row's cells.
     pub(super) fn to_header(&self, rows_before_data: usize) -> SheetHeader {
         SheetHeader {
@@ -233,6 +270,13 @@ pub(super) fn is_number(cell: &str) -> bool {
     [DecimalMark::Point, DecimalMark::Comma]
         .into_iter()
         .any(|mark| delay_ms(cell, mark, 1e-6).is_ok())
+}
+
+/// Whether a cell stands in the place of a time, but is not a valid one: `NaN`, `#N/A` or `-3`.
+fn is_bad_number(cell: &str) -> bool {
+    PLACEHOLDERS.iter().any(|placeholder| placeholder.eq_ignore_ascii_case(cell))
+        || SHEET_ERRORS.contains(&cell)
+        || cell.strip_prefix('-').is_some_and(is_number)
 }
 
 /// Returns the unit that follows the number in a cell.
