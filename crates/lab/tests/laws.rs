@@ -142,7 +142,7 @@ fn a_delete_whose_tombstones_are_dropped_is_owed_by_nobody() {
 }
 
 #[test]
-fn hints_for_a_node_that_is_removed_are_dropped() {
+fn a_hint_for_a_node_that_is_removed_goes_to_the_replicas_of_its_key() {
     let mut run = ByHand::new(|scenario| {
         (scenario.store.gossip.on, scenario.store.hints.on) = (true, true);
     });
@@ -155,7 +155,8 @@ fn hints_for_a_node_that_is_removed_are_dropped() {
     assert_eq!((hints.writes, hints.kept, hints.dropped), (2, 1, 0), "one hint has both writes");
     run.run(Command::Remove { node: away, notified_node: by }, 10_000);
     let hints = run.lab.summary().mechanisms().hints;
-    assert_eq!((hints.kept, hints.delivered, hints.expired, hints.dropped), (1, 0, 0, 1));
+    // The holder is the key's new replica, so two other replicas get the hint.
+    assert_eq!((hints.kept, hints.delivered, hints.expired, hints.dropped), (2, 2, 0, 0));
     assert_eq!(run.lab.measured().hint_queue.held, 0);
     let [accrued, paid, written_off, open] = run.backlog();
     assert!(written_off > 0 && open == 0 && accrued == paid + written_off);

@@ -23,6 +23,7 @@ mod lineage;
 mod messages;
 mod missed_write;
 mod model_checking;
+mod model_checking_settings;
 mod model_parameters;
 mod naive_sessions;
 mod needs;

@@ -64,6 +64,7 @@ fn a_refusal_names_the_field_and_the_reason() {
             "cluster.request_timeout: \"5\" is not a valid duration",
         ),
         ("cluster.request_timeout", json!(5), "expected a duration with a unit, such as \"250ms\""),
+        ("duration", json!("103680000009600us"), "duration: 1200.01d is longer than 1000d"),
         ("duration", json!("0s"), "duration: must be longer than zero"),
         ("format", json!(3), "format: 3 is unknown: this program reads format 2"),
         ("network.loss", json!(1.5), "network.loss: 1.5 is out of bounds: use 0 to 1"),

@@ -13,7 +13,7 @@ mod surprises;
 use ringside_sim::{Entry, Outcome};
 use ringside_store::settings::Order;
 use ringside_store::version::{Siblings, Version};
-use ringside_store::{NodeId, RequestId};
+use ringside_store::{NodeId, RequestId, Value};
 
 use crate::lab::Lab;
 use crate::observers::metrics::Write;
@@ -131,22 +131,16 @@ impl<'run> OperationAnalysis<'run> {
         })
     }
 
-    /// Returns the latest acknowledged version that all the siblings of a read replace.
-    pub(crate) fn parent(&self) -> Option<&'run Version> {
+    /// Returns the value of the latest acknowledged version that all the siblings of a read replace. Returns `None` if
+    /// that version is a tombstone, or if a sibling has the same value, because the value would then not identify it.
+    pub(crate) fn parent_value(&self) -> Option<&'run Value> {
         let siblings = self.operation.read_result().filter(|result| result.len() > 1)?;
         let parent = self.last_write_where(&|write| {
             let dot = write.version.dot;
             !siblings.contains(dot) && siblings.iter().all(|sibling| sibling.past.contains(dot))
-        });
-        parent.map(|write| write.version)
-    }
-
-    /// Returns the parent if a sentence can call it by its value: it has a value, and no sibling has the same.
-    pub(crate) fn distinct_parent(&self) -> Option<&'run Version> {
-        let siblings = self.operation.read_result()?;
-        self.parent().filter(|parent| {
-            parent.value.is_some() && siblings.iter().all(|sibling| sibling.value != parent.value)
-        })
+        })?;
+        let value = parent.version.value.as_ref()?;
+        siblings.iter().all(|sibling| sibling.value.as_ref() != Some(value)).then_some(value)
     }
 
     /// Lists the writes whose versions a read returned, the latest first.

@@ -4,7 +4,7 @@
 use ringside_sim::{Entry, EntryKind};
 use ringside_store::settings::Order;
 use ringside_store::version::{Siblings, Version};
-use ringside_store::{Event, NodeId};
+use ringside_store::{Event, NodeId, Operation};
 
 use super::{AcknowledgedWrite, OperationAnalysis};
 use crate::observers::{Anomaly, OperationRecord};
@@ -65,15 +65,37 @@ impl<'run> OperationAnalysis<'run> {
             other.precedes(&self.operation)
                 && (!is_backward || other.client() == self.operation.client())
         });
-        let is_empty = !self.operation.read_result()?.is_live();
+        let result = self.operation.read_result()?;
         earlier.find_map(|read| {
             let version = read.read_result()?.iter().find(|version| {
-                // A result without a value agrees with a tombstone, even after the tombstone has been collected.
-                let agrees = is_empty && version.is_tombstone();
-                !agrees && !self.result_includes(version, read.rule)
+                // Nodes drop old tombstones. So a result lacks a delete only if it has a value that was deleted, and it
+                // rightly lacks a value that was deleted since.
+                let is_deleted = |returned: &Version| {
+                    !returned.is_tombstone() && self.is_or_replaces(version, returned, read.rule)
+                };
+                let matters = if version.is_tombstone() {
+                    result.iter().any(|returned| is_deleted(returned))
+                } else {
+                    !self.was_deleted_since(read, version)
+                };
+                matters && !self.result_includes(version, read.rule)
             })?;
             let write = self.others.iter().copied().find(|write| write.dot == Some(version.dot));
             Some(SeenWrite { read, version, write })
+        })
+    }
+
+    /// Whether a delete has replaced a version that `read` returned. The version of an unconfirmed delete is not known,
+    /// so such a delete counts if it began after `read` and a voter has stored it.
+    fn was_deleted_since(&self, read: &OperationRecord, version: &Version) -> bool {
+        let mut deletes = self.others.iter().filter(|other| other.operation == Operation::Delete);
+        deletes.any(|delete| {
+            if let Some(tombstone) = delete.acknowledged_version() {
+                return self.is_or_replaces(tombstone, version, delete.rule);
+            }
+            let start = self.operation.invoked.number;
+            read.precedes(delete)
+                && self.voters.iter().any(|voter| delete.had_reached(*voter, start))
         })
     }
 

@@ -1,13 +1,16 @@
 //! The result of a `show` command: the values that each node stores for a key, as data and as sentences.
 
+use std::fmt::Display;
+
 use ringside_language::{count, text};
 use ringside_store::NodeId;
-use ringside_store::crdt::DataType;
+use ringside_store::crdt::{DataType, PnCounter, State};
 use ringside_store::settings::Order;
-use ringside_store::version::{Actor, Dot, Siblings};
+use ringside_store::version::{Actor, Dot, Siblings, Version};
 
+use super::read_reasons::list_nodes;
 use super::{describe_values, values_of, values_or_initial};
-use crate::format::{client_text, describe_value, list};
+use crate::format::{client_text, counter_totals, describe_value, list};
 use crate::lab::Lab;
 
 /// The replicas of a key, and the values that each node holds for the key.
@@ -128,49 +131,85 @@ impl KeyHoldings {
     }
 }
 
-/// Returns a sentence for each version of a key in the cluster. The sentence gives the version's vector clock, or its
-/// timestamp under last write wins.
+/// Returns a sentence for each version of a key that a member holds. The sentence gives the version's vector clock, its
+/// timestamp under last write wins, or the totals of a counter.
 pub(super) fn describe_clocks(lab: &Lab, key: &str) -> Vec<String> {
     let key = lab.key(key);
-    let cluster = lab.cluster();
-    let mut sentences = Vec::new();
-    for version in cluster.nodes().filter_map(|view| view.disk.get(&key)).flat_map(Siblings::iter) {
-        let name = version.value.as_ref().map_or_else(
-            || text!("the tombstone").to_owned(),
-            |value| describe_value(value.as_str()),
-        );
-        // The version's `dot` identifies the write that created it, and `past` holds the writes that the version
-        // replaces. `past` consists of a vector, plus any dots `beyond` that vector.
-        let Dot { actor, counter } = version.dot;
-        let mut clock = version.past.to_vector();
-        // Only counters and sets have a `state`. Their versions are merged, so timestamps decide nothing for them.
-        let sentence = if cluster.settings().versions.order == Order::LastWriteWins
-            && version.state.is_none()
-        {
-            text!("The timestamp of {name} is {time} ms.", time = version.written.as_ms())
-        } else if version.past.beyond().is_empty() && clock.get(actor) + 1 >= counter {
-            clock.raise(actor, counter);
-            text!("The clock of {name} is {clock}.", clock = format_clock_entries(clock.iter()))
-        } else {
-            // The clock has a gap, which a vector cannot express, so list the dots separately. For example, if the
-            // write A3 has seen only A1, the vector `[(A,3)]` would wrongly claim that A3 has also seen A2.
-            let extra_dots = version.past.beyond().iter().map(|dot| (dot.actor, dot.counter));
-            let dots = extra_dots.chain([(actor, counter)]);
-            text!(
-                "The clock of {name} is {clock}, plus the writes {dots}.",
-                clock = format_clock_entries(version.past.vector().iter()),
-                dots = format_clock_entries(dots)
-            )
-        };
-        if !sentences.contains(&sentence) {
-            sentences.push(sentence);
+    let members = lab.members();
+    let order = lab.cluster().settings().versions.order;
+    // Each entry has the nodes whose versions get the same sentence.
+    let mut entries: Vec<(String, &Version, Vec<NodeId>)> = Vec::new();
+    for view in lab.cluster().nodes().filter(|view| members.contains(&view.id)) {
+        for version in view.disk.get(&key).into_iter().flat_map(Siblings::iter) {
+            let sentence = describe_clock(version, &name_of(version), order);
+            match entries.iter_mut().find(|(other, ..)| *other == sentence) {
+                Some((.., nodes)) if nodes.contains(&view.id) => {}
+                Some((.., nodes)) => nodes.push(view.id),
+                None => entries.push((sentence, &**version, vec![view.id])),
+            }
         }
     }
-    sentences
+    let describe_entry = |(sentence, version, holders): &(String, &Version, Vec<NodeId>)| {
+        let nodes = list_nodes(holders);
+        if let Some(State::Counter(counter)) = version.state.as_deref() {
+            return text!("The totals on {nodes} are {totals}.", totals = format_totals(counter));
+        }
+        // Versions with equal values are told apart by their nodes, and siblings with equal values also by their dots.
+        let equals = entries.iter().filter(|(other_sentence, other, _)| {
+            other_sentence != sentence && other.value == version.value
+        });
+        let other_holders: Vec<&NodeId> = equals.flat_map(|(.., holders)| holders).collect();
+        if other_holders.is_empty() {
+            return sentence.clone();
+        }
+        let mut value = name_of(version);
+        if other_holders.iter().any(|node| holders.contains(node)) {
+            value = format!("{value} ({})", version.dot);
+        }
+        describe_clock(version, &text!("{value} on {nodes}"), order)
+    };
+    entries.iter().map(describe_entry).collect()
+}
+
+fn name_of(version: &Version) -> String {
+    let value = version.value.as_ref();
+    value.map_or_else(|| text!("the tombstone").to_owned(), |value| describe_value(value.as_str()))
+}
+
+/// Gives the vector clock or the timestamp of the version that `name` names.
+fn describe_clock(version: &Version, name: &str, order: Order) -> String {
+    // The version's `dot` identifies the write that created it, and `past` holds the writes that the version
+    // replaces. `past` consists of a vector, plus any dots `beyond` that vector.
+    let Dot { actor, counter } = version.dot;
+    let mut clock = version.past.to_vector();
+    // Only counters and sets have a `state`. Their versions are merged, so timestamps decide nothing for them.
+    if order == Order::LastWriteWins && version.state.is_none() {
+        text!("The timestamp of {name} is {time} ms.", time = version.written.as_ms())
+    } else if version.past.beyond().is_empty() && clock.get(actor) + 1 >= counter {
+        clock.raise(actor, counter);
+        text!("The clock of {name} is {clock}.", clock = format_clock_entries(clock.iter()))
+    } else {
+        // The clock has a gap, which a vector cannot express, so list the dots separately. For example, if the
+        // write A3 has seen only A1, the vector `[(A,3)]` would wrongly claim that A3 has also seen A2.
+        let extra_dots = version.past.beyond().iter().map(|dot| (dot.actor, dot.counter));
+        let dots = extra_dots.chain([(actor, counter)]);
+        text!(
+            "The clock of {name} is {clock}, plus the writes {dots}.",
+            clock = format_clock_entries(version.past.vector().iter()),
+            dots = format_clock_entries(dots)
+        )
+    }
+}
+
+/// Writes what each node has added to a counter and subtracted from it: `[(A,+5),(B,+1 −2)]`.
+fn format_totals(counter: &PnCounter) -> String {
+    format_clock_entries(
+        counter.entries().iter().map(|(actor, count)| (*actor, counter_totals(*count))),
+    )
 }
 
 /// Formats the entries of a clock, or a list of dots, as the Dynamo paper does: `[(A,2),(B,1)]`.
-fn format_clock_entries(entries: impl Iterator<Item = (Actor, u64)>) -> String {
+fn format_clock_entries(entries: impl Iterator<Item = (Actor, impl Display)>) -> String {
     let pairs: Vec<String> =
         entries.map(|(actor, counter)| format!("({actor},{counter})")).collect();
     format!("[{}]", pairs.join(","))

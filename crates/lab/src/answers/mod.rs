@@ -14,6 +14,7 @@
 //! assert_eq!([&answers[0].summary, &answers[1].summary], ["ok", "v1"]);
 //! ```
 
+mod erasures;
 mod holdings;
 mod read_reasons;
 mod reasons;

@@ -3,18 +3,20 @@
 //!
 //! Each `explain_*` method returns a sentence, or `None` if its case does not apply.
 
-use ringside_language::text;
+use ringside_language::{count, text};
 use ringside_sim::{Entry, EntryKind};
 use ringside_store::settings::Order;
 use ringside_store::version::Siblings;
 use ringside_store::{Event, NodeId};
 
+use super::erasures::Erasure;
 use super::recorder::Recorder;
 use super::update_reasons::explain_surprising_update;
 use super::{describe_values, values_of};
 use crate::analysis::OperationAnalysis;
 use crate::format::{capitalised, client_name, client_text, describe_value, first_few, list};
-use crate::observers::{OperationRecord, describe_anomalies};
+use crate::observers::{Anomaly, OperationRecord, describe_anomalies};
+use crate::views::explain::names::payload_name;
 use crate::views::explain::sentences;
 
 /// The maximum number of nodes that a sentence lists by name.
@@ -71,8 +73,13 @@ impl ReadExplainer<'_> {
     }
 
     fn explain_anomalies(&self) -> Option<String> {
-        let anomalies = self.analysis.anomalies;
-        (!anomalies.is_empty()).then(|| format!("{}.", capitalised(&describe_anomalies(anomalies))))
+        let mut anomalies = self.analysis.anomalies.to_vec();
+        // Concurrent tombstones are siblings too, but the client sees no value that conflicts with another.
+        if !self.result.is_live() {
+            anomalies.retain(|anomaly| !matches!(anomaly, Anomaly::Conflict { .. }));
+        }
+        (!anomalies.is_empty())
+            .then(|| format!("{}.", capitalised(&describe_anomalies(&anomalies))))
     }
 
     /// Says that nobody has written the key, if the analysis has seen every request on the key.
@@ -102,31 +109,62 @@ impl ReadExplainer<'_> {
 
     fn explain_missed_write(&self) -> Option<String> {
         let write = self.recorder.request(self.analysis.missed_write()?.record);
-        let mut sentence = text!(
+        let mut reasons = vec![text!(
             "The read is stale: the answer came from {nodes}, which did not have {write}.",
             nodes = list_nodes(&self.analysis.voters),
             write = write.describe()
-        );
+        )];
         let fallbacks = write.frame().voting_fallbacks();
         if !fallbacks.is_empty() {
-            sentence.push(' ');
-            sentence += &text!(
+            reasons.push(text!(
                 "That write had a sloppy quorum, with votes from {nodes}.",
                 nodes = list(&fallbacks)
-            );
+            ));
         }
-        Some(sentence)
+        reasons.extend(self.explain_erasures(&write.record));
+        Some(reasons.join(" "))
     }
 
     /// Names an earlier read that returned a newer version than this read.
     fn explain_newer_earlier_read(&self) -> Option<String> {
         let seen = self.analysis.missed_previously_read_write()?;
-        let write = self.describe_write(seen.write?);
-        Some(text!(
+        let mut reasons = vec![text!(
             "An earlier read by {who} returned {write}, but this answer came from {nodes}, which did not have it.",
             who = client_name(seen.read.client()),
+            write = self.describe_write(seen.write?),
             nodes = list_nodes(&self.analysis.voters)
-        ))
+        )];
+        reasons.extend(self.explain_erasures(seen.write?));
+        Some(reasons.join(" "))
+    }
+
+    /// Names the voters that had stored a missed write and then lost it. If every node that had stored the write has
+    /// lost it, they are all named.
+    fn explain_erasures(&self, write: &OperationRecord) -> Vec<String> {
+        let read_start = self.analysis.operation.invoked.number;
+        let erasure_at = |node: NodeId| self.recorder.erasures.of(write, node, read_start);
+        let mut holders = write.replicas_stored_before(read_start);
+        if holders.iter().any(|node| erasure_at(*node).is_none()) {
+            holders.retain(|node| self.analysis.voters.contains(node));
+        }
+        let nodes_with = |erasure: Erasure| -> Vec<NodeId> {
+            holders.iter().copied().filter(|node| erasure_at(*node) == Some(erasure)).collect()
+        };
+        let mut reasons = Vec::new();
+        let wiped = nodes_with(Erasure::Wipe);
+        if !wiped.is_empty() {
+            reasons.push(sentences::lost_disks(&wiped, &payload_name(write), list_nodes));
+        }
+        let forgetful = nodes_with(Erasure::DroppedTombstone);
+        if !forgetful.is_empty() {
+            reasons.push(count!(
+                forgetful.len() as u64,
+                "{nodes} had stored the delete, but then dropped its tombstone.",
+                "{nodes} had stored the delete, but then dropped their tombstones.",
+                nodes = list_nodes(&forgetful)
+            ));
+        }
+        reasons
     }
 
     /// Names two concurrent writes whose versions the read returned as siblings.
@@ -136,10 +174,13 @@ impl ReadExplainer<'_> {
         }
         let mut writes = self.analysis.returned_writes();
         let later = writes.next()?;
-        let earlier = writes.next()?;
+        // A delete is explained by a value that stays, and not by another tombstone.
+        let earlier = writes.find(|write| later.value.is_some() || write.value.is_some())?;
         let who = client_name(later.client());
         let other = self.describe_write(earlier);
-        let is_retry = later.client() == earlier.client() && later.value == earlier.value;
+        let is_retry = later.client() == earlier.client()
+            && later.value == earlier.value
+            && !earlier.has_succeeded();
         Some(match later.value.as_ref().map(|value| describe_value(value.as_str())) {
             // With dotted version vectors, siblings prove that one writer had not seen the other write. With other
             // kinds of clock they do not, so just say what the clocks show.
@@ -186,6 +227,6 @@ impl ReadExplainer<'_> {
 }
 
 /// Lists nodes for a sentence. A long list is cut short.
-fn list_nodes(nodes: &[NodeId]) -> String {
+pub(super) fn list_nodes(nodes: &[NodeId]) -> String {
     if nodes.len() > MAX_NAMED_NODES { first_few(nodes, MAX_NAMED_NODES) } else { list(nodes) }
 }

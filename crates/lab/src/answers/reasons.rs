@@ -1,7 +1,7 @@
 //! The reasons why a request has failed, has no known outcome, or has reached its quorum in an unusual way.
 
 use ringside_language::{count, text};
-use ringside_sim::{Endpoint, EntryKind, Loss, MessageKind, Outcome};
+use ringside_sim::{Endpoint, Entry, EntryKind, Loss, MessageKind, Outcome};
 use ringside_store::{Response, UnavailableReason};
 
 use super::record::RecordedRequest;
@@ -29,6 +29,12 @@ pub(super) fn of_outcome(request: &RecordedRequest) -> Vec<String> {
                 "It needed # votes, and got {answered}."
             ));
             sentences.extend(lost_votes(&frame, list));
+        }
+        Some(Outcome::Silence) if has_reached_no_replica(request) => {
+            sentences.push(text!(
+                "The update reached no replica, but {who} cannot know that.",
+                who = client_name(record.client())
+            ));
         }
         Some(Outcome::Silence) if has_lost_reply(request) => {
             sentences.push(text!(
@@ -64,4 +70,15 @@ fn has_lost_reply(request: &RecordedRequest) -> bool {
         }
         _ => false,
     })
+}
+
+/// Whether an update of a counter or a set was lost on its way to the replica that should have applied it.
+fn has_reached_no_replica(request: &RecordedRequest) -> bool {
+    let is_lost_request = |entry: &Entry| match entry.kind {
+        EntryKind::Lost { message, .. } => message.kind == MessageKind::Request,
+        _ => false,
+    };
+    request.record.operation.is_update()
+        && request.record.dot.is_none()
+        && request.entries.iter().any(is_lost_request)
 }

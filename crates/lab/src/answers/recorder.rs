@@ -11,6 +11,7 @@ use ringside_sim::{ClientId, Entry, EntryKind, Intervention};
 use ringside_sorted::sort_by_key;
 use ringside_store::{Instant, Operation, RequestId};
 
+use super::erasures::Erasures;
 use super::holdings::describe_clocks;
 use super::read_reasons::ReadExplainer;
 use super::record::RecordedRequest;
@@ -38,6 +39,7 @@ pub struct Recorder {
     /// The rule that currently orders versions.
     version_rule: VersionRule,
     has_workload: bool,
+    pub(super) erasures: Erasures,
 }
 
 impl Recorder {
@@ -59,6 +61,7 @@ impl Recorder {
             answers_to_shows: Vec::new(),
             version_rule: VersionRule::of(&lab.scenario().store),
             has_workload: false,
+            erasures: Erasures::default(),
         }
     }
 
@@ -106,6 +109,7 @@ impl Recorder {
     }
 
     fn observe(&mut self, entry: &Entry) {
+        self.erasures.observe(entry);
         match &entry.kind {
             EntryKind::Intervention(Intervention::Settings(settings)) => {
                 self.version_rule = VersionRule::of(settings);

@@ -11,9 +11,10 @@ use super::recorder::Recorder;
 use crate::format::{client_name, describe_value};
 use crate::observers::OperationRecord;
 
-/// Explains an update. `earlier` are the requests on its key that began before it ended.
+/// Explains an update. `earlier` are the requests on its key that began before it ended, the latest first.
 pub(super) fn of_update(request: &RecordedRequest, earlier: &[&OperationRecord]) -> Vec<String> {
     let record = &request.record;
+    // A person's hidden coordinator forwards too, but the user sees only that the person sends the update.
     let forwarded = request.entries.iter().find_map(|entry| match entry.kind {
         EntryKind::Sent {
             message:
@@ -24,11 +25,12 @@ pub(super) fn of_update(request: &RecordedRequest, earlier: &[&OperationRecord])
                     ..
                 },
             ..
-        } => Some(text!("{node} is not a replica, so it forwards the update to {replica}.")),
+        } if node.person().is_none() => {
+            Some(text!("{node} is not a replica, so it forwards the update to {replica}."))
+        }
         _ => None,
     });
-    let is_retry = record.has_succeeded()
-        && earlier.iter().any(|other| repeats(record, other) && other.dot.is_some());
+    let is_retry = record.has_succeeded() && repeats_applied_attempt(record, earlier);
     let is_counter = record
         .acknowledged_version()
         .is_some_and(|version| matches!(version.state.as_deref(), Some(State::Counter(_))));
@@ -38,12 +40,18 @@ pub(super) fn of_update(request: &RecordedRequest, earlier: &[&OperationRecord])
     forwarded.into_iter().chain(twice).collect()
 }
 
-/// Whether an update is the same as an earlier one of its client that was not confirmed.
-fn repeats(record: &OperationRecord, earlier: &OperationRecord) -> bool {
-    !earlier.has_succeeded()
-        && earlier.precedes(record)
-        && (earlier.client(), earlier.operation, &earlier.value)
-            == (record.client(), record.operation, &record.value)
+/// Whether an update repeats an attempt that was applied without a confirmation. The attempts are the client's
+/// previous updates of the key, back to the last update that was confirmed or was different.
+fn repeats_applied_attempt(record: &OperationRecord, earlier: &[&OperationRecord]) -> bool {
+    let own_updates = earlier.iter().filter(|other| {
+        other.client() == record.client()
+            && other.is_write()
+            && other.invoked.number < record.invoked.number
+    });
+    let mut attempts = own_updates.take_while(|other| {
+        !other.has_succeeded() && other.operation == record.operation && other.value == record.value
+    });
+    attempts.any(|attempt| !attempt.stored.is_empty())
 }
 
 /// Names an update that surprises among those that a read has found, which come with the latest first.

@@ -33,8 +33,8 @@ pub use interventions::describe_intervention;
 pub(crate) use interventions::{describe_coordinator_choice, describe_links, signed_duration};
 pub use people::Person;
 pub use phrases::{
-    client_name, client_text, describe_levels, endpoint_name, kind_name, loss_reason,
-    operation_name, setting_changes,
+    client_name, client_text, counter_totals, describe_levels, endpoint_name, kind_name,
+    loss_reason, operation_name, setting_changes,
 };
 pub(crate) use phrases::{
     describe_update_command, describe_value, failed_write_rule, hint_refusal_reason, read_result,

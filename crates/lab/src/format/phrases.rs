@@ -2,6 +2,7 @@
 
 use ringside_language::text;
 use ringside_sim::{ClientId, Endpoint, Loss, MessageKind};
+use ringside_store::crdt::Count;
 use ringside_store::version::Siblings;
 use ringside_store::{HintRefusal, Levels, Operation, Settings, Value};
 use serde_json::Value as Json;
@@ -168,5 +169,14 @@ fn add_changes(path: &str, from: &Json, to: &Json, changes: &mut Vec<(String, St
         _ if from == to => {}
         (_, Json::String(text)) => changes.push((path.to_owned(), text.clone())),
         (_, to) => changes.push((path.to_owned(), to.to_string())),
+    }
+}
+
+/// Writes what one node has added to a counter and subtracted from it: `+3 −1`.
+pub fn counter_totals(count: Count) -> String {
+    match count {
+        Count { added, subtracted: 0 } => format!("+{added}"),
+        Count { added: 0, subtracted } => format!("\u{2212}{subtracted}"),
+        Count { added, subtracted } => format!("+{added} \u{2212}{subtracted}"),
     }
 }

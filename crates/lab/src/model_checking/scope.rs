@@ -184,7 +184,7 @@ fn describe_starting_states(setup: &ModelSetup, script: &Script) -> Vec<String> 
         clauses.push(text!("the slowest and the fastest clock take part"));
     } else if setup.has_skew() {
         clauses.push(text!("the old value has the timestamp of the slowest or the fastest clock"));
-    } else if uses_timestamp_order(store) {
+    } else if uses_timestamp_order(store) && !setup.left_out.clocks {
         clauses.push(text!("the clocks agree"));
     }
     if store.versions.truncation.is_some_and(|rule| rule.age.as_us() > 0) {
@@ -203,15 +203,24 @@ fn describe_starting_states(setup: &ModelSetup, script: &Script) -> Vec<String> 
 fn describe_omissions(setup: &ModelSetup, script: &Script, question: Question) -> Vec<String> {
     let store = &setup.store;
     let is_last_write_wins = store.versions.order == Order::LastWriteWins && !store.quorum.register;
+    let node_count = setup.node_count(script);
+    let has_more_nodes = node_count < setup.cluster.nodes + setup.left_out.node_count;
     // Each entry holds whether the omission applies, and its description.
     let omissions = [
         (true, text!("more operations, and overlapping requests by one client")),
         (true, text!("changes of settings or membership")),
         (true, text!("delays between a client and its coordinator")),
+        (true, text!("the lengths of timeouts, and queues at busy nodes")),
         (
-            !setup.uses_scenario_nodes && setup.node_count(script) == setup.cluster.n,
+            !setup.uses_scenario_nodes && node_count == setup.cluster.n,
             text!("coordinators that are not replicas"),
         ),
+        (has_more_nodes && node_count > setup.cluster.n, text!("the other nodes of the cluster")),
+        (setup.left_out.data_types, text!("counters and sets")),
+        (setup.left_out.clocks && !setup.has_skew(), text!("wrong clocks")),
+        (setup.left_out.clocks && setup.has_skew(), text!("the other wrong clocks")),
+        (store.gossip.on && !setup.is_sloppy(), text!("gossip and failure detection")),
+        (setup.is_sloppy(), text!("the timing of gossip and failure detection")),
         (setup.is_sloppy(), text!("a partition that begins or heals between the operations")),
         (
             // `is_sloppy` also requires gossip.

@@ -20,6 +20,9 @@ pub(super) const MAX_NODES: u16 = 12;
 pub(super) const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
 /// A time after which the client has certainly given up too. It is longer than [`REQUEST_TIMEOUT`].
 pub(super) const MAX_CLIENT_WAIT: Duration = Duration::from_secs(5);
+/// The largest clock offset that a search uses, in microseconds: 400 days. A larger offset orders timestamps in the
+/// same way, and the distance between two such clocks would exceed the bounds of a scenario.
+const MAX_OFFSET_US: i64 = 400 * 86_400 * 1_000_000;
 
 /// A small cluster, with the settings of the store and the faults that may happen.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -29,6 +32,18 @@ pub struct ModelSetup {
     pub(super) uses_scenario_nodes: bool,
     pub(super) store: Settings,
     pub(super) faults: Faults,
+    pub(super) left_out: LeftOut,
+}
+
+/// The parts of a run that its setup does not have. The scope of a search names them.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct LeftOut {
+    /// The number of nodes that the run has beyond those of the setup.
+    pub(super) node_count: u16,
+    /// Whether the run has a wrong clock that the setup does not have.
+    pub(super) clocks: bool,
+    /// Whether the run has counters or sets.
+    pub(super) data_types: bool,
 }
 
 impl ModelSetup {
@@ -39,7 +54,7 @@ impl ModelSetup {
     /// Returns the reason if N, R and W are invalid or too large.
     pub fn with_defaults(n: u16, r: u16, w: u16) -> Result<Self, ModelCheckError> {
         let quorum = checked_quorum(n, r, w)?;
-        Self::new(quorum, &Settings::default(), &vec![0; n.into()])
+        Self::new(quorum, &Settings::default(), n, &[])
     }
 
     /// Returns the setup that matches the current settings of a run.
@@ -62,12 +77,18 @@ impl ModelSetup {
         if frame.placement.is_some() {
             return Err(ModelCheckError::DataCentres);
         }
-        // Round the skews to whole milliseconds. Otherwise a drifting clock would give a different setup in every
-        // frame.
+        // The offsets come from the clocks' settings and not from the times that they show, because a slow clock shows
+        // zero at the start of a run. Rounding them to whole milliseconds keeps a drifting clock from giving a
+        // different setup in every frame.
         let round_away_from_zero = |us: i64| us.signum() * (us.abs() + 999) / 1_000 * 1_000;
-        let skews: Vec<i64> =
-            frame.nodes.iter().map(|node| round_away_from_zero(node.skew_us)).collect();
-        Self::new(quorum, &frame.settings, &skews)
+        let offsets_us = frame.clocks.iter().map(|clock| clock.offset_us(frame.now));
+        let skews: Vec<i64> = offsets_us.map(|us| round_away_from_zero(us as i64)).collect();
+        let mut setup = Self::new(quorum, &frame.settings, frame.nodes.len() as u16, &skews)?;
+        // If timestamps order the versions, the scope names clock drift anyway.
+        let has_drift = frame.clocks.iter().any(|clock| clock.drift_ppm != 0);
+        setup.left_out.clocks |= has_drift && !uses_timestamp_order(&frame.settings);
+        setup.left_out.data_types = frame.has_data_types;
+        Ok(setup)
     }
 
     /// Like [`ModelSetup::of_run`], but keeps the scenario's own nodes and ring. This is needed to check the scenario's
@@ -98,11 +119,24 @@ impl ModelSetup {
                 .collect(),
             ..setup.cluster
         };
-        Ok(Self { cluster, uses_scenario_nodes: true, ..setup })
+        let mut setup = Self { cluster, uses_scenario_nodes: true, ..setup };
+        let is_left_out = |clock: &Clock| {
+            let is_skew_used = setup.has_skew() && clock.node.person().is_none();
+            (clock.skew.0 != 0 && !is_skew_used)
+                || (clock.drift_ppm != 0 && !uses_timestamp_order(&setup.store))
+        };
+        let clocks = scenario_cluster.clocks.iter().any(is_left_out);
+        setup.left_out = LeftOut { clocks, ..LeftOut::default() };
+        Ok(setup)
     }
 
-    /// Builds a setup. `skews` has the clock skew of every node, in microseconds.
-    fn new(quorum: Quorum, store: &Settings, skews: &[i64]) -> Result<Self, ModelCheckError> {
+    /// Builds the setup for a run of `node_count` nodes. `skews` has the skew of every clock, in microseconds.
+    fn new(
+        quorum: Quorum,
+        store: &Settings,
+        node_count: u16,
+        skews: &[i64],
+    ) -> Result<Self, ModelCheckError> {
         let n = quorum.n();
         if n > MAX_REPLICAS {
             return Err(ModelCheckError::TooManyReplicas);
@@ -115,12 +149,23 @@ impl ModelSetup {
         if uses_timestamp_order(store) && lowest_skew < highest_skew {
             let extremes =
                 [lowest_skew.min(0), highest_skew.max(0)].into_iter().filter(|skew| *skew != 0);
-            let clock = |(skew, node)| Clock { node: NodeId(node), skew: Skew(skew), drift_ppm: 0 };
+            let clock = |(skew_us, node): (i64, u16)| {
+                let skew = Skew(skew_us.clamp(-MAX_OFFSET_US, MAX_OFFSET_US));
+                Clock { node: NodeId(node), skew, drift_ppm: 0 }
+            };
             clocks.extend(extremes.zip(0..).map(clock));
         }
         // Use at most 2N nodes, which is enough for each side of a partition to have a whole preference list. Also keep
         // at least one node whose clock is correct.
-        let nodes = (skews.len() as u16).clamp(n, 2 * n).max(clocks.len() as u16 + 1);
+        let nodes = node_count.clamp(n, 2 * n).max(clocks.len() as u16 + 1);
+        let is_used =
+            |skew: &i64| !clocks.is_empty() && [lowest_skew, 0, highest_skew].contains(skew);
+        let left_out = LeftOut {
+            node_count: node_count.saturating_sub(nodes),
+            // Only the differences between clocks matter, so nothing is left out if all clocks are equally wrong.
+            clocks: lowest_skew < highest_skew && !skews.iter().all(is_used),
+            data_types: false,
+        };
         let cluster = Cluster {
             nodes,
             tokens: Tokens::Random(8),
@@ -141,6 +186,7 @@ impl ModelSetup {
             uses_scenario_nodes: false,
             store: store.clone(),
             faults: Faults::default(),
+            left_out,
         })
     }
 

@@ -43,7 +43,7 @@ struct DiskHintCounts {
     held: u64,
     /// The total number of hints that the disk has ever kept.
     kept: u64,
-    /// The total number of hints that the node turned into its own data, because the intended replica left the cluster.
+    /// The total number of hints that the node merged into its own data or into its other hints.
     adopted: u64,
 }
 
@@ -61,8 +61,8 @@ pub struct HintCounters {
     pub delivered: u64,
     /// Hints that expired.
     pub expired: u64,
-    /// Hints that were discarded before they could be delivered or expire. Either the replica left the cluster, and the
-    /// data went to the key's new owners, or the node that held the hint lost its disk.
+    /// Hints that were discarded before they could be delivered or expire. Either the node that held the hint lost its
+    /// disk, or that node merged the hint into its own data or into its other hints.
     pub dropped: u64,
     /// The highest number of hints that one node has held at once.
     pub most_held: u64,

@@ -43,6 +43,9 @@ pub(crate) fn check_positive(path: &str, duration: Duration) -> CheckResult {
 /// Checks that a duration is at most [`MAX_DURATION`].
 pub(crate) fn check_max_duration(path: &str, duration: Duration) -> CheckResult {
     if duration > MAX_DURATION {
+        // Give the duration in days, like the limit. Round up, so that it is visibly longer than the limit.
+        let centidays = duration.as_us().div_ceil(86_400_000_000 / 100);
+        let duration = format!("{}d", centidays as f64 / 100.0);
         return Err(ScenarioError::new(
             path,
             text!("{duration} is longer than {LONGEST}", LONGEST = MAX_DURATION),

@@ -13,7 +13,7 @@ use crate::format::shortened;
 const CURLY_QUOTES: [char; 6] =
     ['\u{201c}', '\u{201d}', '\u{201e}', '\u{2018}', '\u{2019}', '\u{ab}'];
 
-/// Parses JSON, which may have comments and trailing commas.
+/// Parses JSON, which may have comments, trailing commas and no-break spaces.
 ///
 /// # Errors
 ///
@@ -67,7 +67,7 @@ pub fn is_json_object(text: &str) -> bool {
     blank_out_extensions(text).trim_start().starts_with('{')
 }
 
-/// Replaces comments and trailing commas with spaces. Everything else keeps its line and column.
+/// Replaces comments, trailing commas and special spaces with ordinary spaces. Everything else keeps its line and column.
 pub(super) fn blank_out_extensions(text: &str) -> Cow<'_, str> {
     let bytes = text.as_bytes();
     let mut ranges_to_blank = Vec::new();
@@ -77,7 +77,10 @@ pub(super) fn blank_out_extensions(text: &str) -> Cow<'_, str> {
     let mut offset = 0;
     while let Some(&byte) = bytes.get(offset) {
         let remaining = &bytes[offset..];
-        let comment_length = match remaining {
+        let skipped_length = match remaining {
+            // Web pages indent with the no-break space, U+00A0, or with a space from U+2000 to U+200B, or U+202F.
+            [0xc2, 0xa0, ..] => Some(2),
+            [0xe2, 0x80, 0x80..=0x8b | 0xaf, ..] => Some(3),
             [b'/', b'/', ..] => {
                 Some(remaining.iter().position(|byte| *byte == b'\n').unwrap_or(remaining.len()))
             }
@@ -87,7 +90,7 @@ pub(super) fn blank_out_extensions(text: &str) -> Cow<'_, str> {
             },
             _ => None,
         };
-        if let Some(length) = comment_length {
+        if let Some(length) = skipped_length {
             ranges_to_blank.push(offset..offset + length);
             offset += length;
             continue;
@@ -173,6 +176,16 @@ mod tests {
     }
 
     #[test]
+    fn the_spaces_of_a_web_page_are_skipped_outside_strings() {
+        for space in ['\u{a0}', '\u{2003}', '\u{200b}', '\u{202f}'] {
+            let text = format!("{space}{{\n{space}\"a\":{space}\"b{space}c\",{space}\n}}");
+            assert_eq!(read_json(&text), Ok(json!({"a": format!("b{space}c")})));
+            assert!(is_json_object(&text));
+            assert_eq!(ScenarioError::new("a", "").line(&text), Some(2));
+        }
+    }
+
+    #[test]
     fn mistakes_are_named() {
         for (text, expected) in [
             ("{\"a\": \u{201c}b\u{201d}}", "line 1, column 7: not JSON: replace the curly"),
@@ -198,7 +211,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn every_byte_keeps_its_position(text in "[\\[\\]{}\":,\\\\ /*\n\u{e9}1]{0,40}") {
+        fn every_byte_keeps_its_position(text in "[\\[\\]{}\":,\\\\ /*\n\u{e9}\u{a0}\u{202f}1]{0,40}") {
             prop_assert_eq!(blank_out_extensions(&text).len(), text.len());
             let _ = (read_json(&text), duplicate_field_warnings(&text));
         }

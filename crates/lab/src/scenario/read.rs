@@ -35,11 +35,12 @@ impl Scenario {
     /// # Errors
     ///
     /// The field at fault, as for [`Scenario::parse`].
-    pub fn from_value(value: Value) -> Result<Self, ScenarioError> {
+    pub fn from_value(mut value: Value) -> Result<Self, ScenarioError> {
         if !value.is_object() {
             let reason = text!("a scenario is one object with fields such as title and cluster");
             return Err(ScenarioError::new("", reason));
         }
+        make_whole_numbers_integers(&mut value);
         let mut value = migrate(value)?;
         let names = value.get("names").map(deserialize::<Names>).transpose();
         let names = names.map_err(|error| error.within("names"))?.unwrap_or_default();
@@ -81,6 +82,25 @@ impl Story {
     /// The line and column of invalid JSON, or the field at fault.
     pub fn parse(text: &str) -> Result<Self, ScenarioError> {
         deserialize(&read_json(text)?)
+    }
+}
+
+/// Replaces numbers such as `3.0` with `3`. JSON Schema counts them as integers, and some programs write them so.
+fn make_whole_numbers_integers(value: &mut Value) {
+    /// Floats represent every integer up to this size exactly.
+    const MAX_EXACT: f64 = (1_u64 << 53) as f64;
+    match value {
+        Value::Array(items) => items.iter_mut().for_each(make_whole_numbers_integers),
+        Value::Object(fields) => fields.values_mut().for_each(make_whole_numbers_integers),
+        Value::Number(number) if number.is_f64() => {
+            if let Some(float) = number.as_f64()
+                && float.fract() == 0.0
+                && float.abs() <= MAX_EXACT
+            {
+                *number = (float as i64).into();
+            }
+        }
+        _ => {}
     }
 }
 

@@ -11,7 +11,7 @@ use crate::observers::OperationRecord;
 /// The maximum number of characters of a value in a reason.
 const MAX_CHARACTERS: usize = 24;
 
-fn value_name(value: &Value) -> String {
+pub(super) fn value_name(value: &Value) -> String {
     describe_value(&shortened(value.as_str(), MAX_CHARACTERS))
 }
 
@@ -30,7 +30,7 @@ pub(super) fn operation_title(record: &OperationRecord) -> String {
 }
 
 /// Names what a write brings to the replicas: its value, `the delete` or `the update`.
-pub(super) fn payload_name(write: &OperationRecord) -> String {
+pub(crate) fn payload_name(write: &OperationRecord) -> String {
     match &write.value {
         _ if write.operation.is_update() => text!("the update").to_owned(),
         Some(value) => value_name(value),

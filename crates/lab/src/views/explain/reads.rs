@@ -4,7 +4,9 @@ use ringside_language::{count, text};
 use ringside_store::settings::Order;
 use ringside_store::version::Siblings;
 
-use super::names::{operation_title, payload_name, result_name, version_name, write_name};
+use super::names::{
+    operation_title, payload_name, result_name, value_name, version_name, write_name,
+};
 use super::writes::{describe_arrivals, describe_write_quorum};
 use super::{Explainer, sentences};
 use crate::analysis::delivery::{Arrival, DeliveryState, arrival_before_sibling};
@@ -107,7 +109,7 @@ impl Explainer<'_> {
                 .push(text!("Neither clock covers the other, so the store keeps both.").to_owned());
             return reasons;
         }
-        reasons.push(match self.analysis.distinct_parent().map(version_name) {
+        reasons.push(match self.analysis.parent_value().map(value_name) {
             Some(parent) => {
                 text!("Each writer replaced {parent} without seeing the other write.")
             }

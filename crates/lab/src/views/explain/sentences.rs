@@ -57,6 +57,12 @@ pub(crate) fn sloppy_quorum(
     fallbacks: &[NodeId],
     list_nodes: fn(&[NodeId]) -> String,
 ) -> Option<String> {
+    // In a typed example, a person who coordinates her own write may also keep its hint.
+    if let [who] = fallbacks
+        && who.person().is_some()
+    {
+        return Some(text!("Sloppy quorum: the hint that {who} keeps counts as a vote."));
+    }
     let nodes = list_nodes(fallbacks);
     (!fallbacks.is_empty()).then(|| {
         count!(
@@ -65,6 +71,21 @@ pub(crate) fn sloppy_quorum(
             "Sloppy quorum: the fallbacks {nodes} count as votes."
         )
     })
+}
+
+/// Says that nodes were wiped after they had stored a write. `what` names the write's value, and `list_nodes` lists
+/// nodes for a sentence.
+pub(crate) fn lost_disks(
+    wiped: &[NodeId],
+    what: &str,
+    list_nodes: fn(&[NodeId]) -> String,
+) -> String {
+    let nodes = list_nodes(wiped);
+    count!(
+        wiped.len() as u64,
+        "{nodes} had stored {what}, but then lost its disk.",
+        "{nodes} had stored {what}, but then lost their disks."
+    )
 }
 
 /// Says which votes were lost, with a sentence for each cause. `list_nodes` lists nodes for a sentence.

@@ -251,9 +251,9 @@ impl Cause {
         }
     }
 
-    fn describe(self, nodes: &[NodeId], what: &str) -> String {
-        let node_count = nodes.len() as u64;
-        let nodes = list_nodes(nodes);
+    fn describe(self, node_ids: &[NodeId], what: &str) -> String {
+        let node_count = node_ids.len() as u64;
+        let nodes = list_nodes(node_ids);
         match self {
             Self::Late => text!("When {nodes} answered, {what} was still on its way there."),
             Self::Lost(Loss::Cut) => text!("A partition kept {what} from reaching {nodes}."),
@@ -271,11 +271,7 @@ impl Cause {
                 "{nodes} had a full mailbox when {what} arrived.",
                 "{nodes} had full mailboxes when {what} arrived."
             ),
-            Self::Wiped => count!(
-                node_count,
-                "{nodes} had stored {what}, but then lost its disk.",
-                "{nodes} had stored {what}, but then lost their disks."
-            ),
+            Self::Wiped => sentences::lost_disks(node_ids, what, list_nodes),
             Self::Discarded => text!("{nodes} had received {what}, but had not kept it."),
             Self::Suspected => text!("{nodes} seemed to be down, so {what} was not sent there."),
             Self::NotAsked => count!(

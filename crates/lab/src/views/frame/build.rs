@@ -66,6 +66,8 @@ impl Lab {
             settings: cluster.settings().clone(),
             balance: self.shares.balance,
             nodes: cluster.nodes().map(|node| node_frame(self, &node)).collect(),
+            clocks: cluster.nodes_and_people().map(|node| node.clock).collect(),
+            has_data_types: self.scenario().has_data_types(),
             cuts: to_vec(cluster.cuts()),
             // A clogged link holds its messages until it is unclogged.
             clogs: to_vec(cluster.clogs()),

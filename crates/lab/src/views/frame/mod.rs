@@ -26,8 +26,8 @@ pub use reader::is_writing;
 
 use ringside_sim::{ClientId, CoordinatorChoice, Endpoint, LinkImpairment, Loss, Regions};
 use ringside_store::{
-    Duration, Instant, Level, Levels, NodeId, Operation, Placement, Quorum, RequestId, Settings,
-    Status,
+    Clock, Duration, Instant, Level, Levels, NodeId, Operation, Placement, Quorum, RequestId,
+    Settings, Status,
 };
 
 use crate::observers::Anomaly;
@@ -83,6 +83,10 @@ pub struct Frame {
     pub balance: f64,
     /// The nodes, in the order of their IDs.
     pub nodes: Vec<NodeFrame>,
+    /// The wall clocks of the nodes, and of the people who coordinate their own requests.
+    pub clocks: Vec<Clock>,
+    /// Whether any key is declared as a counter or a set.
+    pub has_data_types: bool,
     /// The network links that are cut, as pairs of sender and receiver.
     pub cuts: Vec<(NodeId, NodeId)>,
     /// The clogged links, as pairs of sender and receiver. A clogged link holds its messages until it is unclogged.
@@ -266,7 +270,7 @@ pub enum HintStage {
     Kept(Instant),
     /// The hint was handed off to its target at this time.
     HandedOff(Instant),
-    /// The hint was kept and then dropped, because it expired or its holder lost its disk.
+    /// The hint was kept and then dropped, because it expired, its holder lost its disk, or its target left.
     Dropped,
     /// The holder refused the hint, or the message to the holder was lost. The text is the reason, as a clause that can
     /// follow "because".

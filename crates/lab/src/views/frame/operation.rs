@@ -398,7 +398,9 @@ impl OperationFrame {
                         text!("failed: the key has another type").to_owned()
                     }
                     UnavailableReason::TooFewNodes => {
-                        text!("failed: the key has only {asked} replicas, and {needed} are needed")
+                        text!(
+                            "failed: only {asked} of the {needed} nodes that are needed could be asked"
+                        )
                     }
                 }
             }

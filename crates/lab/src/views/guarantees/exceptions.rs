@@ -21,10 +21,11 @@ pub(super) fn exceptions(lab: &Lab, quorum: Quorum, reads: &[Needed]) -> Vec<Exc
     if least < quorum.r() + quorum.w() && least <= quorum.n() {
         found.push(Exception::PerRequestQuorums);
     }
-    if rings_differ(lab) {
+    if removals_differ(lab) || rings_differ_during_fetch(lab) {
         found.push(Exception::RingsDiffer);
     }
-    let off = nodes_with_wrong_clocks(lab);
+    // Timestamps and expiry do not apply to counters and sets.
+    let off = if has_ordinary_keys(lab) { nodes_with_wrong_clocks(lab) } else { Vec::new() };
     if !off.is_empty() && values_expire(lab) {
         found.push(Exception::WrongClocksWithExpiry(off.clone()));
     }
@@ -42,11 +43,27 @@ pub(super) fn exceptions(lab: &Lab, quorum: Quorum, reads: &[Needed]) -> Vec<Exc
     {
         found.push(Exception::TombstonesDropped(grace));
     }
+    if has_lost_update(lab) {
+        found.push(Exception::UpdateLost);
+    }
     let keys = under_replicated_keys(lab, quorum, reads);
     if keys > 0 {
         found.push(Exception::UnderReplicated(keys));
     }
     found
+}
+
+/// Whether the run has ordinary keys. A run that declares counters or sets has none until a client uses one.
+pub(super) fn has_ordinary_keys(lab: &Lab) -> bool {
+    !lab.scenario().has_data_types()
+        || lab.checker.metrics.key_statuses().any(|status| status.key().data_type().is_none())
+}
+
+/// Whether a counter or a set has lost an acknowledged update.
+fn has_lost_update(lab: &Lab) -> bool {
+    let mut statuses = lab.checker.metrics.key_statuses();
+    lab.scenario().has_data_types()
+        && statuses.any(|status| status.is_lost() && status.key().data_type().is_some())
 }
 
 /// Whether a member is joining or leaving, or has still to fetch a range and does so.
@@ -84,7 +101,7 @@ fn under_replicated_keys(lab: &Lab, quorum: Quorum, reads: &[Needed]) -> u64 {
         })
     };
     let can_miss = lab.checker.metrics.key_statuses().filter(|status| {
-        if status.is_lost() {
+        if status.is_lost() && status.key().data_type().is_none() {
             return true;
         }
         let can_be_missed = |mut lacking: PreferenceList| {
@@ -105,7 +122,7 @@ fn under_replicated_keys(lab: &Lab, quorum: Quorum, reads: &[Needed]) -> u64 {
 }
 
 /// Whether some node does not know of a removal that another one knows of.
-fn rings_differ(lab: &Lab) -> bool {
+fn removals_differ(lab: &Lab) -> bool {
     let removed = |node: &Node| -> SortedSet<NodeId> {
         let members = node.members().filter(|member| member.status == Status::Removed);
         members.map(|member| member.node).collect()
@@ -113,6 +130,16 @@ fn rings_differ(lab: &Lab) -> bool {
     let mut views = member_views(lab).filter_map(|view| view.node).map(removed);
     let Some(first) = views.next() else { return false };
     views.any(|other| other != first)
+}
+
+/// Whether the nodes use different rings while some node has not fetched all its ranges. On a ring of equal ranges, a
+/// join also moves ranges between old members, and it can end before they have fetched those ranges. A coordinator
+/// with the new ring then asks a replica that lacks acknowledged writes.
+fn rings_differ_during_fetch(lab: &Lab) -> bool {
+    let running = || member_views(lab).filter_map(|view| view.node);
+    let ring = lab.run.cluster.ring();
+    running().any(|node| node.fetching() > 0)
+        && running().any(|node| node.ring().nodes() != ring.nodes())
 }
 
 /// Whether some replica holds a value that will expire.

@@ -76,7 +76,7 @@ pub enum Exception {
     /// This many keys have an acknowledged write on so few replicas that a read can miss it. Either the write was made
     /// under other settings, or it is kept only as a hint, or a disk that held it was lost.
     UnderReplicated(u64),
-    /// A node was removed, but not all nodes know that yet, so their rings differ.
+    /// The nodes' rings differ, because not all nodes know of a removal, or of a join whose ranges are still moving.
     RingsDiffer,
     /// Last write wins compares wall clocks, and the clocks of these nodes are wrong.
     WrongClocksWithTimestamps(Vec<NodeId>),
@@ -86,6 +86,8 @@ pub enum Exception {
     TombstonesDropped(Duration),
     /// Individual requests have chosen quorums that are too small to overlap.
     PerRequestQuorums,
+    /// A counter or a set has lost an acknowledged update with its disks.
+    UpdateLost,
 }
 
 impl Exception {
@@ -110,6 +112,10 @@ impl Exception {
             Self::PerRequestQuorums => {
                 text!("Some requests have chosen a smaller R or W.").to_owned()
             }
+            Self::UpdateLost => text!(
+                "A counter or a set has lost an acknowledged update, and later updates do not replace it."
+            )
+            .to_owned(),
             Self::RingsDiffer => {
                 text!("Nodes disagree about who is in the ring, so they ask different replicas.")
                     .to_owned()
@@ -154,10 +160,11 @@ impl ReadGuarantee {
     }
 
     /// Like [`Self::strength`], but says only whether reads will see future writes. It therefore ignores
-    /// [`Exception::UnderReplicated`], which concerns earlier writes.
+    /// [`Exception::UnderReplicated`] and [`Exception::UpdateLost`], which concern earlier writes.
     pub fn strength_for_new_writes(&self) -> Strength {
-        let concerns_earlier_writes =
-            |exception| matches!(exception, &Exception::UnderReplicated(_));
+        let concerns_earlier_writes = |exception| {
+            matches!(exception, &Exception::UnderReplicated(_) | &Exception::UpdateLost)
+        };
         match self.strength() {
             Strength::Broken if self.exceptions.iter().all(concerns_earlier_writes) => {
                 Strength::Kept

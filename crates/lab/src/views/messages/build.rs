@@ -8,6 +8,7 @@ use ringside_store::{Event, NodeId, Operation, Response};
 use super::{Arrow, MessageEnding, MessagesData, MissedWrite, Step, StepKind};
 use crate::analysis::OperationAnalysis;
 use crate::lab::Lab;
+use crate::observers::Anomaly;
 use crate::views::frame::operation_frame;
 
 /// Builds the view's data, without faults and anomalies, from one list of entries for each task. No list may be empty.
@@ -33,11 +34,11 @@ impl MessagesData {
         }
     }
 
-    /// Adds the write that each stale read has missed.
+    /// Adds the write that each stale read has missed. Call [`Self::add_anomalies`] first.
     pub(crate) fn add_missed_writes(&mut self, lab: &Lab) {
         for read in &self.operations {
-            if let Some(analysis) = OperationAnalysis::of(lab, read.request, read.voters())
-                && analysis.is_stale()
+            if read.anomalies.iter().any(Anomaly::is_stale)
+                && let Some(analysis) = OperationAnalysis::of(lab, read.request, read.voters())
                 && let Some(missed) = analysis.missed_write()
             {
                 let write = missed.record.request;

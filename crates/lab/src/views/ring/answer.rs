@@ -58,7 +58,7 @@ impl OperationContext<'_> {
             asked: operation.replicas.len(),
         };
         let missed = self.missed_write();
-        let parent = self.analysis.parent().and_then(|parent| parent.value.as_ref());
+        let parent = self.analysis.parent_value();
         AnswerFrame {
             request: operation.request,
             coordinator: operation.coordinator.filter(|node| node.person().is_none()),

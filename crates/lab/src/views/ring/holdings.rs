@@ -5,7 +5,7 @@ use ringside_store::settings::Order;
 use ringside_store::version::Siblings;
 use ringside_store::{Key, NodeId};
 
-use super::caption::{list_nodes, list_sibling_values};
+use super::caption::{list_nodes, list_sibling_values, shorten};
 use crate::lab::Lab;
 
 /// The versions of a key at each of its replicas.
@@ -56,7 +56,10 @@ impl ReplicaVersions {
         if stale.is_empty() && self.newest.is_live() {
             text!("Every replica has {value}.")
         } else if stale.is_empty() {
-            text!("No replica has a value for it.").to_owned()
+            text!(
+                "No replica has a value for \u{201c}{key}\u{201d}.",
+                key = shorten(self.key.name())
+            )
         } else if self.newest.state().is_some() {
             text!("The replicas hold different states, which merge to {value}.")
         } else if self.newest.values().count() > 1 {

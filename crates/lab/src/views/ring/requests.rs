@@ -240,7 +240,7 @@ impl OperationContext<'_> {
         }
         if value_count > 1 {
             // The parent is the latest acknowledged version that all the siblings replace.
-            let parent = self.analysis.distinct_parent().and_then(|parent| parent.value.as_ref());
+            let parent = self.analysis.parent_value();
             let detail = match parent.map(|parent| shorten(parent.as_str())) {
                 Some(parent) => {
                     text!("Each writer replaced {parent} without seeing the other write.")

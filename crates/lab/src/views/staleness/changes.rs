@@ -32,6 +32,21 @@ pub struct PartitionSpan {
 
 /// Lists the changes after a moment, oldest first.
 pub fn changes_since(lab: &Lab, since: Instant) -> Vec<(Instant, ClusterChange<'_>)> {
+    let mut changes = all_changes(lab);
+    changes.retain(|(at, _)| *at > since);
+    changes
+}
+
+/// Returns the N, R and W from before their latest change, or `None` if they have never changed.
+pub fn previous_quorum(lab: &Lab) -> Option<Quorum> {
+    all_changes(lab).into_iter().rev().find_map(|(_, change)| match change {
+        ClusterChange::Quorum(old, new) if old != new => Some(old),
+        _ => None,
+    })
+}
+
+/// Lists the changes of the run so far, oldest first.
+fn all_changes(lab: &Lab) -> Vec<(Instant, ClusterChange<'_>)> {
     let first = &lab.scenario().cluster;
     let mut quorum = Quorum::new(first.n, first.r, first.w).unwrap_or(lab.cluster().quorum());
     let mut settings = &lab.scenario().store;
@@ -49,9 +64,7 @@ pub fn changes_since(lab: &Lab, since: Instant) -> Vec<(Instant, ClusterChange<'
             Intervention::Join(node) => ClusterChange::Join(*node),
             _ => continue,
         };
-        if at > since {
-            changes.push((at, change));
-        }
+        changes.push((at, change));
     }
     changes
 }

@@ -8,12 +8,8 @@ pub use crate::observers::metrics::{
     AlertMetrics, Buckets, COMPRESSION, MessageReport, OperationReport, Quantiles, QuorumFigures,
     RingReport, SECOND_US, Summary, SummaryReport, Updates,
 };
-pub use changes::changes_since;
-pub use changes::partitions_since;
-pub use changes::{ClusterChange, PartitionSpan};
-pub use model::model;
-pub use model::model_parameters;
-pub use model::{ModelError, ModelParameters};
+pub use changes::{ClusterChange, PartitionSpan, changes_since, partitions_since, previous_quorum};
+pub use model::{ModelError, ModelParameters, model, model_parameters};
 pub use ringside_staleness::slo::Timescale;
 pub use ringside_staleness::{
     Ages, Backlog, ClientSessions, Conflicts, Convergence, CurvePoint, HintQueue, Lags, Measured,

@@ -214,7 +214,8 @@ fn repair_throttle(frame: &Frame, measured: &Measured) -> String {
         text!("handoff is off").to_owned()
     };
     let postponed_key_count = frame.mechanisms.anti_entropy.throttled;
-    let throttled_text = count!(postponed_key_count, "throttled # time", "throttled # times");
+    let throttled_text =
+        count!(postponed_key_count, "# key was postponed", "# keys were postponed");
     // `accrual_per_s` is the rate at which stale pairs appear, and `payoff_per_s` the rate at which they are repaired.
     let stale_pair_rates_text = text!(
         "each second, {accrual} replicas become stale and {payoff} are repaired",

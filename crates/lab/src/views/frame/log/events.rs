@@ -133,9 +133,10 @@ fn describe_extra_step(node: NodeId, event: &Event) -> Option<(Tone, String)> {
             (Tone::Step, text!("{node} has read a quorum, and writes at the higher rank {rank}"))
         }
         Event::WritingBack { asked, needed, .. } => {
-            let receivers = joined(
-                &asked.iter().map(|replica| name_or_own_vote(node, *replica)).collect::<Vec<_>>(),
-            );
+            let name = |replica: &NodeId| {
+                if *replica == node { text!("itself").to_owned() } else { replica.to_string() }
+            };
+            let receivers = joined(&asked.iter().map(name).collect::<Vec<_>>());
             let text = text!(
                 "{node} writes the value back to {to} before it replies: {needed} must hold it",
                 to = receivers

@@ -4,6 +4,7 @@ use ringside_checker::sessions::Guarantee;
 use ringside_language::text;
 use ringside_sim::ClientId;
 
+use super::table::KeyKind;
 use super::{Finding, Invariant, Violation};
 use crate::format::Person;
 use crate::lab::Lab;
@@ -22,6 +23,12 @@ pub(super) fn finding(lab: &Lab, invariant: Invariant, verdict: Option<&Verdict>
         Invariant::Agreement => agreement(lab, verdict.map(|verdict| verdict.key.as_str())),
         Invariant::ReadYourWrites => broken(measured(|anomaly| anomaly == Anomaly::MissedOwnWrite)),
         Invariant::MonotonicReads => broken(measured(|anomaly| anomaly == Anomaly::BackwardRead)),
+        // A counter or a set has no siblings.
+        Invariant::Siblings
+            if verdict.is_some_and(|verdict| KeyKind::of(lab, &verdict.key) == KeyKind::Crdt) =>
+        {
+            Finding::Holds
+        }
         of_key => verdict.map_or_else(
             || Finding::Unknown(text!("no key is selected").to_owned()),
             |verdict| finding_from_verdict(of_key, verdict),

@@ -2,10 +2,11 @@
 //!
 //! The current settings and the current state of the cluster decide whether an invariant is guaranteed. The whole run
 //! so far decides whether it has held. So a guaranteed invariant may have been broken under earlier settings, and an
-//! invariant can hold without being guaranteed.
+//! invariant can hold without being guaranteed. No invariant orders the operations on different keys.
 
 mod findings;
 mod reasons;
+mod table;
 
 use ringside_language::{count, text};
 use ringside_store::{Instant, RequestId};
@@ -17,7 +18,7 @@ use crate::format::{client_text, moment};
 use crate::lab::Lab;
 use crate::views::verdict::Verdict;
 use findings::finding;
-use reasons::why_not_guaranteed;
+use table::{KeyKind, why_not_guaranteed};
 
 /// A property of a run that a configuration can guarantee.
 #[derive(
@@ -69,6 +70,18 @@ impl Invariant {
         )
     }
 
+    /// Whether the invariant is about the order of operations. Such an invariant holds for each key separately: a client
+    /// can see a write to one key, and miss an earlier write to another key.
+    pub const fn is_about_order(self) -> bool {
+        matches!(
+            self,
+            Self::MonotonicReads
+                | Self::MonotonicWrites
+                | Self::WritesFollowReads
+                | Self::Linearizable
+        )
+    }
+
     /// Returns the invariant's identifier in JSON.
     pub fn id(self) -> &'static str {
         self.into()
@@ -99,13 +112,17 @@ impl Invariant {
             Self::Agreement => text!("Once writes stop, all replicas of a key converge."),
             Self::ReadYourWrites => text!("A client\u{2019}s reads show its own earlier writes."),
             Self::MonotonicReads => {
-                text!("A client never reads something older than it has read before.")
+                text!("A client never reads an older version of a key than it has read before.")
             }
             Self::MonotonicWrites => {
-                text!("A client\u{2019}s writes take effect in the order in which it made them.")
+                text!(
+                    "A client\u{2019}s writes to one key take effect in the order in which it made them."
+                )
             }
             Self::WritesFollowReads => {
-                text!("A client\u{2019}s writes replace the versions that it had read.")
+                text!(
+                    "A client\u{2019}s write to a key replaces the versions of that key that it had read."
+                )
             }
             Self::Siblings => {
                 text!("Of two siblings, neither writer had seen the other\u{2019}s version.")
@@ -219,7 +236,10 @@ impl InvariantStatus {
             // An invariant cannot break while it is guaranteed, so it must have broken before the guarantee applied.
             (None, Finding::Broken(_)) => text!("Guaranteed now, but not when it was broken."),
             (None, _) if self.invariant == Invariant::Agreement => {
-                text!("Guaranteed once writes stop.")
+                text!("Guaranteed once writes stop and the replicas can reach each other.")
+            }
+            (None, _) if self.invariant.is_about_order() => {
+                text!("Guaranteed for each key, but not across keys.")
             }
             (None, _) => text!("Guaranteed."),
         };
@@ -234,12 +254,19 @@ impl InvariantStatus {
 /// The call visits every key once, which takes a few tenths of a millisecond for a few thousand keys.
 pub fn invariants(lab: &Lab, verdict: Option<&Verdict>) -> Vec<InvariantStatus> {
     let read_guarantee = read_guarantee(lab);
+    let kind_of_run = KeyKind::of_run(lab);
     let listed =
         Invariant::ALL.into_iter().filter(|invariant| verdict.is_some() || !invariant.is_per_key());
-    let status_of = |invariant| InvariantStatus {
-        invariant,
-        why_not_guaranteed: why_not_guaranteed(lab, invariant, &read_guarantee),
-        finding: finding(lab, invariant, verdict),
+    let status_of = |invariant: Invariant| {
+        let kind = match verdict {
+            Some(verdict) if invariant.is_per_key() => KeyKind::of(lab, &verdict.key),
+            _ => kind_of_run,
+        };
+        InvariantStatus {
+            invariant,
+            why_not_guaranteed: why_not_guaranteed(lab, invariant, kind, &read_guarantee),
+            finding: finding(lab, invariant, verdict),
+        }
     };
     listed.map(status_of).collect()
 }
@@ -257,7 +284,7 @@ pub fn broken_invariant_count(lab: &Lab, verdict: Option<&Verdict>) -> usize {
 }
 
 /// Like [`invariants`], but checks the operations of every key. An invariant is broken if any key has broken
-/// it.
+/// it, and guaranteed only if it is guaranteed for every key.
 ///
 /// The cost grows with the total number of operations.
 pub fn invariants_of_all_keys(lab: &Lab) -> Vec<InvariantStatus> {
@@ -268,6 +295,14 @@ pub fn invariants_of_all_keys(lab: &Lab) -> Vec<InvariantStatus> {
 pub fn invariants_from_verdicts(lab: &Lab, verdicts: &[Verdict]) -> Vec<InvariantStatus> {
     let Some((first, others)) = verdicts.split_first() else { return invariants(lab, None) };
     let mut statuses = invariants(lab, Some(first));
+    let first_kind = KeyKind::of(lab, &first.key);
+    if let Some(other) = others.iter().find(|other| KeyKind::of(lab, &other.key) != first_kind) {
+        for (status, other_status) in statuses.iter_mut().zip(invariants(lab, Some(other))) {
+            if status.why_not_guaranteed.is_none() {
+                status.why_not_guaranteed = other_status.why_not_guaranteed;
+            }
+        }
+    }
     for status in &mut statuses {
         // The finding on `Agreement` already covers all keys and is expensive, so it is not computed again.
         for verdict in others.iter().filter(|_| status.invariant != Invariant::Agreement) {

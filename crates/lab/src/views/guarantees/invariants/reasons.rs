@@ -1,4 +1,4 @@
-//! The reasons why an invariant is not guaranteed.
+//! The reasons why a [`Condition`] of a guarantee is not met.
 //!
 //! Each `why_*` function returns a sentence for the user, or `None` if its problem cannot occur in this run.
 //!
@@ -9,104 +9,95 @@ use ringside_sim::{EntryKind, Intervention};
 use ringside_store::settings::{Order, ReadRepair};
 use ringside_store::{Needed, Operation, Quorum};
 
-use super::Invariant;
+use super::table::Condition;
 use crate::lab::Lab;
 use crate::views::guarantees::centres::centres_guarantee;
 use crate::views::guarantees::centres::needed_by_centre;
 use crate::views::guarantees::exceptions::nodes_with_wrong_clocks;
 use crate::views::guarantees::{Exception, ReadGuarantee, Strength};
 
-/// Returns the reason why an invariant is not guaranteed now, or `None` if it is guaranteed. `guarantee` says
-/// whether reads are currently guaranteed to see the last write.
-pub(super) fn why_not_guaranteed(
+/// Returns the reason why a condition is not met now, or `None` if it is met. `guarantee` says whether reads are
+/// currently guaranteed to see the last write.
+pub(super) fn why_unmet(
     lab: &Lab,
-    invariant: Invariant,
+    condition: Condition,
     guarantee: &ReadGuarantee,
 ) -> Option<String> {
-    match invariant {
-        Invariant::Durable => why_writes_can_be_lost(lab, guarantee),
-        Invariant::Overlap | Invariant::ReadYourWrites => why_reads_can_be_stale(lab, guarantee),
-        Invariant::Agreement => {
-            let is_anti_entropy_off = !lab.run.cluster.settings().anti_entropy.on;
-            is_anti_entropy_off.then(|| {
-                text!("Anti-entropy is off, so only reads and hints repair a replica.").to_owned()
-            })
+    let settings = lab.run.cluster.settings();
+    let quorum = lab.run.cluster.quorum();
+    let reason_if = |is_unmet: bool, reason: &str| is_unmet.then(|| reason.to_owned());
+    let dropped_tombstones =
+        || settings.deletes.grace.map(|grace| Exception::TombstonesDropped(grace).describe());
+    match condition {
+        Condition::QuorumsOverlap => why_reads_can_be_stale(lab, guarantee),
+        Condition::ReadsStayVisible => why_reads_are_not_monotonic(lab),
+        Condition::ConcurrentWritesKept => why_concurrent_writes_can_be_dropped(lab),
+        Condition::ExactSiblings => why_false_siblings_can_occur(lab),
+        Condition::NoTruncation => why_clocks_are_incomplete(lab),
+        Condition::WritersReportAllTheySaw => {
+            why_writes_are_blind(lab).or_else(|| why_own_writes_can_be_missed(lab))
         }
-        Invariant::MonotonicReads => {
+        Condition::TimestampsAreRight => why_timestamps_can_misorder(lab),
+        // A register orders a write after the versions that its coordinator read first. If that read can miss a
+        // version that a client has seen, the write can be ordered too early, and is then dropped.
+        Condition::RegisterReadsAreFresh if settings.quorum.register => {
             why_reads_can_be_stale(lab, guarantee).or_else(|| why_reads_are_not_monotonic(lab))
         }
-        Invariant::MonotonicWrites | Invariant::WritesFollowReads => {
-            // In register mode, a write is ordered after the versions that its coordinator read first. If that read
-            // can be stale, the write can be ordered too early.
-            let is_register = lab.run.cluster.settings().quorum.register;
-            let stale_reason = || why_reads_can_be_stale(lab, guarantee).filter(|_| is_register);
-            let context_reason =
-                why_contexts_are_incomplete(lab).or_else(|| why_own_writes_can_be_missed(lab));
-            context_reason.or_else(|| why_timestamps_can_misorder(lab)).or_else(stale_reason)
-        }
-        Invariant::Siblings => {
-            why_false_siblings_can_occur(lab).or_else(|| why_own_writes_can_be_missed(lab))
-        }
-        Invariant::Linearizable => {
-            let settings = lab.run.cluster.settings();
-            let describe_non_register = || {
-                text!(
-                    "The key is not a register, so clients can see concurrent operations in \
-                         different orders."
-                )
-                .to_owned()
-            };
-            let non_register_reason = (!settings.quorum.register).then(describe_non_register);
-            non_register_reason
-                .or_else(|| why_not_guaranteed(lab, Invariant::MonotonicReads, guarantee))
-        }
+        Condition::RegisterReadsAreFresh => None,
+        Condition::StrictQuorum => reason_if(
+            settings.quorum.sloppy && settings.gossip.on,
+            text!(
+                "The quorum is sloppy: a write that only fallback nodes have is lost if their hints \
+                 are lost."
+            ),
+        ),
+        Condition::DeletesReachAllReplicas if quorum.w() == quorum.n() => None,
+        Condition::DeletesReachAllReplicas | Condition::TombstonesKept => dropped_tombstones(),
+        Condition::EnoughDisks => why_all_disks_can_be_lost(lab),
+        Condition::AntiEntropy => reason_if(
+            !settings.anti_entropy.on,
+            text!("Anti-entropy is off, so only reads and hints repair a replica."),
+        ),
+        Condition::Register => reason_if(
+            !settings.quorum.register,
+            text!(
+                "The key is not a register, so clients can see concurrent operations in \
+                 different orders."
+            ),
+        ),
+        Condition::OrderedUpdates => Some(
+            text!(
+                "An update of a counter or a set builds only on one replica, which may lack what \
+                 the client has written or read."
+            )
+            .to_owned(),
+        ),
     }
 }
 
-/// Returns the reason why an acknowledged write can be lost.
-fn why_writes_can_be_lost(lab: &Lab, guarantee: &ReadGuarantee) -> Option<String> {
+/// Returns the reason why a write can replace a concurrent write.
+fn why_concurrent_writes_can_be_dropped(lab: &Lab) -> Option<String> {
     let settings = lab.run.cluster.settings();
-    let quorum = lab.run.cluster.quorum();
-    if settings.versions.order == Order::LastWriteWins && !settings.quorum.register {
-        let reason = text!(
+    // A register puts concurrent writes in an order, so neither of them counts as lost.
+    if settings.quorum.register {
+        return None;
+    }
+    let reason = match settings.versions.order {
+        Order::Dotted => return None,
+        Order::LastWriteWins => text!(
             "Last write wins drops one of two concurrent writes, although both were \
-                 acknowledged."
-        );
-        return Some(reason.to_owned());
-    }
-    // With plain version vectors, as opposed to dotted ones, all siblings of a key share one vector.
-    if settings.versions.order == Order::Plain && !settings.quorum.register {
-        let reason = text!(
+             acknowledged."
+        ),
+        Order::Plain => text!(
             "Plain vectors have one clock for all siblings, so a write can replace a version \
-                 that its writer had not seen."
-        );
-        return Some(reason.to_owned());
-    }
-    // Truncated vector clocks forget which versions a writer had seen, so the store can misorder versions.
-    if settings.versions.truncation.is_some() {
-        return why_contexts_are_incomplete(lab);
-    }
-    // In register mode, a write reads first. If that read misses the previous write, both writes build on the same
-    // version, and the register keeps only one of them. So stale reads can lose writes.
-    if settings.quorum.register
-        && let Some(reason) = why_reads_can_be_stale(lab, guarantee)
-    {
-        return Some(reason);
-    }
-    if settings.quorum.sloppy && settings.gossip.on {
-        let reason = text!(
-            "The quorum is sloppy: a write that only fallback nodes have is lost if their hints \
-                 are lost."
-        );
-        return Some(reason.to_owned());
-    }
-    // `grace` is the time after which tombstones are dropped. With W < N, a replica can miss a delete. Once the
-    // tombstones are gone, that replica can bring the deleted value back.
-    if let Some(grace) = settings.deletes.grace
-        && quorum.w() < quorum.n()
-    {
-        return Some(Exception::TombstonesDropped(grace).describe());
-    }
+             that its writer had not seen."
+        ),
+    };
+    Some(reason.to_owned())
+}
+
+/// Returns the reason why all disks that held an acknowledged write may be gone.
+fn why_all_disks_can_be_lost(lab: &Lab) -> Option<String> {
     let lost_disk_count = count_lost_disks(lab);
     let min_replicas = u64::from(min_w(lab));
     (lost_disk_count >= min_replicas).then(|| {
@@ -192,23 +183,26 @@ fn why_reads_are_not_monotonic(lab: &Lab) -> Option<String> {
             "Keys have moved to other nodes. A new replica can miss a write that was in \
                  progress during the move, even after a read has seen it."
         )
+    } else if count_lost_disks(lab) > 0 {
+        text!(
+            "A disk was lost. A read can miss an unconfirmed write that was on that disk, even \
+             after an earlier read has seen it."
+        )
     } else {
-        // Whatever W is, a failed delete can reach only some replicas, and a read can still see that delete. If
-        // tombstones are dropped after a grace period, a later read can then return the deleted value again.
-        return settings.deletes.grace.map(|grace| Exception::TombstonesDropped(grace).describe());
+        return None;
     };
     Some(reason.to_owned())
 }
 
-/// Whether keys have moved so far, because a node has joined, left or been removed.
+/// Whether nodes have joined or left so far, or N has changed.
 fn has_moved_keys(lab: &Lab) -> bool {
-    lab.observers.interventions.iter().any(|entry| {
-        matches!(
-            entry.kind,
-            EntryKind::Intervention(
-                Intervention::Join(_) | Intervention::Leave(_) | Intervention::Remove { .. }
-            )
-        )
+    let initial_n = lab.run.scenario.cluster.n;
+    lab.observers.interventions.iter().any(|entry| match &entry.kind {
+        EntryKind::Intervention(
+            Intervention::Join(_) | Intervention::Leave(_) | Intervention::Remove { .. },
+        ) => true,
+        EntryKind::Intervention(Intervention::Quorum(quorum)) => quorum.n() != initial_n,
+        _ => false,
     })
 }
 
@@ -238,16 +232,18 @@ fn why_own_writes_can_be_missed(lab: &Lab) -> Option<String> {
         })
 }
 
-/// Returns the reason why a write's context can be incomplete. The context records which versions the writer had
-/// seen.
-fn why_contexts_are_incomplete(lab: &Lab) -> Option<String> {
-    if let Some(truncation) = lab.run.cluster.settings().versions.truncation {
-        return Some(count!(
-            truncation.entries,
-            "Clocks are truncated to # entry, so the store forgets what a writer had seen.",
-            "Clocks are truncated to # entries, so the store forgets what a writer had seen."
-        ));
-    }
+/// Returns the reason why a version's vector clock can lack versions that its writer had seen.
+fn why_clocks_are_incomplete(lab: &Lab) -> Option<String> {
+    let truncation = lab.run.cluster.settings().versions.truncation?;
+    Some(count!(
+        truncation.entries,
+        "Clocks are truncated to # entry, so the store forgets what a writer had seen.",
+        "Clocks are truncated to # entries, so the store forgets what a writer had seen."
+    ))
+}
+
+/// Returns the reason why a write can lack its context, which records the versions that the writer had seen.
+fn why_writes_are_blind(lab: &Lab) -> Option<String> {
     let has_blind_writes = lab.run.workload.on && lab.run.workload.blind > 0.0;
     has_blind_writes.then(|| {
         text!("Some of the workload\u{2019}s writes do not say what their writer had seen.")
@@ -265,12 +261,11 @@ fn why_timestamps_can_misorder(lab: &Lab) -> Option<String> {
 
 /// Returns the reason why a version can become a sibling of a version that its writer had seen.
 fn why_false_siblings_can_occur(lab: &Lab) -> Option<String> {
-    if lab.run.cluster.settings().versions.order == Order::Plain {
-        let reason = text!(
+    (lab.run.cluster.settings().versions.order == Order::Plain).then(|| {
+        text!(
             "Plain vectors have one clock for all siblings, so a write can become a sibling of \
-                 a version that its writer had seen."
-        );
-        return Some(reason.to_owned());
-    }
-    why_contexts_are_incomplete(lab)
+             a version that its writer had seen."
+        )
+        .to_owned()
+    })
 }
