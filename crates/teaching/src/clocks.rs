@@ -382,6 +382,8 @@ fn parse_clock(text: &str, names: &mut Vec<String>) -> Result<VersionVector, Clo
     if inner.is_empty() {
         return if text.trim().is_empty() { Err(ClockMistake::Empty) } else { Ok(clock) };
     }
+    // The clock itself cannot tell which names have appeared, because it does not store a counter of 0.
+    let mut seen_indices = Vec::new();
     for (index, entry) in inner.split([',', ';']).map(str::trim).enumerate() {
         let (name, counter) = match entry.split_once([':', '=']) {
             Some((name, counter)) => (name.trim().trim_matches('"').to_owned(), counter.trim()),
@@ -400,11 +402,11 @@ fn parse_clock(text: &str, names: &mut Vec<String>) -> Result<VersionVector, Clo
         if node_index >= MAX_NAMES {
             return Err(ClockMistake::TooManyNames);
         }
-        let actor = actor_of(NodeId(node_index as u16));
-        if clock.get(actor) > 0 {
+        if seen_indices.contains(&node_index) {
             return Err(ClockMistake::RepeatedName { name });
         }
-        clock.raise(actor, counter);
+        seen_indices.push(node_index);
+        clock.raise(actor_of(NodeId(node_index as u16)), counter);
     }
     Ok(clock)
 }
@@ -443,6 +445,8 @@ mod tests {
                 .starts_with("the first clock: \u{201c}B\u{201d} is not a valid entry")
         );
         assert!(error("A:2", "A:1,A:3").contains("the second clock: A appears twice"));
+        assert!(error("A:0,A:2", "A:1").contains("the first clock: A appears twice"));
+        assert!(error("0,A:0", "A:1").contains("the first clock: A appears twice"));
         assert!(error("A:-1", "A:1").contains("A:-1"));
         assert!(error("", "A:1").contains("{}"));
         assert!(error("A:2", ":1").contains("no name"));

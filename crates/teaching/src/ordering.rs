@@ -1,8 +1,9 @@
 //! Describes verdicts on sequential and causal consistency, with operations in textbook notation.
 
 use ringside_lab::checker::ordering::{
-    Cause, Explanation, Model, OrderingContradiction, OrderingVerdict, Precedence, Why,
+    Cause, Explanation, Model, OrderingContradiction, OrderingVerdict, Precedence, Why, check,
 };
+use ringside_lab::checker::register::SearchLimits;
 use ringside_lab::checker::{Call, Datum, History, OperationId};
 use ringside_lab::format::{Reason, capitalised};
 use ringside_language::text;
@@ -52,6 +53,22 @@ pub fn headline(model: Model, verdict: &OrderingVerdict) -> &'static str {
             text!("The answer is unknown.")
         }
     }
+}
+
+/// Whether the history reads 0 but never `NIL`, and satisfies the model if its keys begin with 0. The author of such
+/// a history has probably left out its initial value.
+pub fn holds_from_zero(
+    history: &History<Datum, Datum>,
+    model: Model,
+    limits: SearchLimits,
+) -> bool {
+    let zero = Datum::Int(0);
+    let is_read = |value: &Datum| {
+        history.operations().iter().any(|operation| operation.call.observed() == Some(value))
+    };
+    is_read(&zero)
+        && !is_read(&Datum::Nil)
+        && matches!(check(history, &zero, model, limits), OrderingVerdict::Explained(_))
 }
 
 /// Explains a verdict in sentences. They give the orders of operations that explain the reads, the steps of the

@@ -7,6 +7,7 @@ use ringside_teaching::example::{
 };
 
 use crate::examples::{answers_in, blocks, compile};
+use crate::suggestions::assert_is_harmless;
 
 const WORDS: &str = "title format nodes ring with partition heal crash restart wipe join leave clock deliver hints sync wait \
     show clocks meanwhile Ann Ben writes reads deletes retries via only from lost late to reply on at and A B C D x y N R W = = , | ? # \" \
@@ -73,9 +74,9 @@ fn mistyped() -> impl Strategy<Value = String> {
 }
 
 #[test]
-fn a_correction_keeps_a_quoted_name_apart_from_its_neighbours() {
-    let error = compile("nodes\"Copenhagen\"Oslo").expect_err("a name that is too long");
-    assert_eq!(error.suggestion, Suggestion::Correction("nodes Copenhag Oslo".to_owned()));
+fn a_correction_keeps_a_quoted_word_apart_from_its_neighbours() {
+    let error = compile("Ann reads x, R=\"9\"via A").expect_err("a quorum that is too large");
+    assert_eq!(error.suggestion, Suggestion::Correction("Ann reads x, R=3 via A".to_owned()));
 }
 
 fn assert_is_run_or_refused(text: &str) {
@@ -93,6 +94,7 @@ fn assert_is_run_or_refused(text: &str) {
                 assert_ne!(line, lines[error.line as usize - 1], "{error}");
                 assert!(Script::parse(line).is_ok(), "{error}");
             }
+            assert_is_harmless(&normalized, &error);
         }
     }
 }

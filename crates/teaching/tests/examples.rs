@@ -35,12 +35,12 @@ fn answer_texts(text: &str) -> Vec<String> {
 }
 
 /// Returns the last answer of lines that are separated by slashes, with its reason.
-fn last(lines: &str) -> String {
+pub(crate) fn last(lines: &str) -> String {
     let answer = answers(&lines.replace(" / ", "\n")).pop().expect("an answer");
     format!("{} | {}", answer.summary, answer.reason)
 }
 
-fn verdicts(text: &str) -> String {
+pub(crate) fn verdicts(text: &str) -> String {
     let typed = TextbookHistory::parse(text).unwrap_or_else(|error| panic!("{error}"));
     let [sequential, causal] = [Model::Sequential, Model::Causal].map(|model| {
         let verdict =

@@ -6,3 +6,10 @@ mod examples;
 mod find;
 mod gallery;
 mod lessons;
+#[cfg(not(target_arch = "wasm32"))]
+mod misreads;
+#[cfg(not(target_arch = "wasm32"))]
+mod reason_laws;
+mod reasons;
+#[cfg(not(target_arch = "wasm32"))]
+mod suggestions;

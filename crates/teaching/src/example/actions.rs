@@ -237,9 +237,6 @@ impl<'script> ActionRunner<'script> {
             let clause_start = listed_nodes.len();
             for name in names {
                 let node = self.cast.node(line, name, lab.cluster().nodes().count())?;
-                let suggested_node = recipients
-                    .iter()
-                    .find(|other| **other != coordinator && !listed_nodes.contains(*other));
                 let reason = if !recipients.contains(&node) {
                     text!(
                         "The request does not go to this node, but to {nodes}.",
@@ -253,12 +250,7 @@ impl<'script> ActionRunner<'script> {
                     listed_nodes.push(node);
                     continue;
                 };
-                return Err(match suggested_node {
-                    Some(suggested_node) => {
-                        line.error_with_correction(name, reason, &suggested_node.to_string())
-                    }
-                    None => line.error(name, reason, "Ann reads x"),
-                });
+                return Err(line.error_with_sample(name, reason));
             }
             Ok(listed_nodes[clause_start..].to_vec())
         };

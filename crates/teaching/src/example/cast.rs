@@ -14,7 +14,7 @@ use ringside_lab::{MAX_NODES, Names, NodeId, Person};
 use ringside_language::text;
 
 use super::cursor::RESERVED_WORDS;
-use super::error::{ExampleError, closest_match};
+use super::error::ExampleError;
 use super::line::{Line, Token};
 use super::statement::{NewNode, ParsedLine, Statement};
 
@@ -119,40 +119,33 @@ impl Cast {
             ));
         }
         validate_name(line, name, LONGEST_NODE_NAME)?;
-        if self.ids_by_name.insert(name.text.to_lowercase(), id).is_some()
+        if self.ids_by_name.insert(name.lowercase(), id).is_some()
             || name.is_any_keyword(RESERVED_WORDS)
         {
-            return Err(line.error_with_correction(
-                name,
-                text!("This name is taken."),
-                &self.names.of(id),
-            ));
+            return Err(line.error_with_sample(name, text!("This name is taken.")));
         }
         self.names.nodes.push(name.text.clone());
         Ok(())
     }
 
     fn add_person(&mut self, line: &Line, name: &Token) -> Result<(), ExampleError> {
-        let suggested_name = self.names.of(NodeId::of_person(0));
-        match self.ids_by_name.get(&name.text.to_lowercase()) {
+        match self.ids_by_name.get(&name.lowercase()) {
             Some(id) if id.person().is_some() => return Ok(()),
             Some(_) => {
                 let reason = text!(
                     "This is a node, but only people make requests. Use \u{201c}via\u{201d} to choose the coordinator."
                 );
-                return Err(line.error_with_correction(name, reason, &suggested_name));
+                return Err(line.error(name, reason, "Ann writes x = v1 via A"));
             }
             None if self.names.people.len() == NodeId::MAX_PEOPLE => {
-                return Err(line.error_with_correction(
+                return Err(line.error_with_sample(
                     name,
                     text!("An example can have up to {most} people.", most = NodeId::MAX_PEOPLE),
-                    &suggested_name,
                 ));
             }
             None => validate_name(line, name, LONGEST_PERSON_NAME)?,
         }
-        self.ids_by_name
-            .insert(name.text.to_lowercase(), NodeId::of_person(self.names.people.len()));
+        self.ids_by_name.insert(name.lowercase(), NodeId::of_person(self.names.people.len()));
         self.names.people.push(name.text.clone());
         Ok(())
     }
@@ -165,29 +158,27 @@ impl Cast {
         value: Option<&Token>,
     ) -> Result<(), ExampleError> {
         if !(1..=MAX_KEY_BYTES).contains(&key.text.len()) {
-            return Err(line.error_with_correction(
-                key,
-                text!("A key has 1 to {LONGEST_KEY} bytes.", LONGEST_KEY = MAX_KEY_BYTES),
-                "x",
-            ));
+            return Err(line.error_with_sample(key, text!("A key has 1 to {MAX_KEY_BYTES} bytes.")));
         }
         if let Some(value) = value.filter(|value| value.text.len() > MAX_VALUE_BYTES) {
-            return Err(line.error_with_correction(
-                value,
-                text!(
-                    "A value can have up to {LONGEST_VALUE} bytes.",
-                    LONGEST_VALUE = MAX_VALUE_BYTES
-                ),
-                "v1",
-            ));
+            let reason = text!("A value can have up to {MAX_VALUE_BYTES} bytes.");
+            return Err(line.error_with_sample(value, reason));
         }
-        self.key_spellings.entry(key.text.to_lowercase()).or_insert_with(|| key.text.clone());
+        self.key_spellings.entry(key.lowercase()).or_insert_with(|| key.text.clone());
         Ok(())
+    }
+
+    pub(super) fn has_key(&self, word: &Token) -> bool {
+        self.key_spellings.contains_key(&word.lowercase())
+    }
+
+    pub(super) fn has_node_or_person(&self, word: &Token) -> bool {
+        self.ids_by_name.contains_key(&word.lowercase())
     }
 
     /// Returns a key with the spelling of its first mention.
     pub(super) fn key_spelling(&self, key: &Token) -> String {
-        self.key_spellings[&key.text.to_lowercase()].clone()
+        self.key_spellings[&key.lowercase()].clone()
     }
 
     /// Looks up a node by name. `node_count` is the number of nodes that exist when `line` runs, so a node that joins
@@ -198,22 +189,19 @@ impl Cast {
         name: &Token,
         node_count: usize,
     ) -> Result<NodeId, ExampleError> {
-        let node = self
-            .ids_by_name
-            .get(&name.text.to_lowercase())
-            .filter(|node| node.index() < node_count);
-        let names = &self.names.nodes[..node_count.min(self.names.nodes.len())];
+        let node = self.ids_by_name.get(&name.lowercase()).filter(|node| node.index() < node_count);
         node.copied().ok_or_else(|| {
-            unknown_name_error(
-                line,
+            let nodes = self.list_nodes(node_count);
+            line.error_with_sample(
                 name,
-                text!(
-                    "There is no such node here. The nodes are {nodes}.",
-                    nodes = first_few(names, 10)
-                ),
-                names,
+                text!("There is no such node here. The nodes are {nodes}."),
             )
         })
+    }
+
+    /// Lists the names of the first `node_count` nodes for a message.
+    fn list_nodes(&self, node_count: usize) -> String {
+        first_few(&self.names.nodes[..node_count.min(self.names.nodes.len())], 10)
     }
 
     /// Looks up a person or a node by name. `node_count` is the number of nodes that exist when `line` runs.
@@ -223,54 +211,30 @@ impl Cast {
         name: &Token,
         node_count: usize,
     ) -> Result<NodeId, ExampleError> {
-        self.person(line, name).map(Person::node).or_else(|person_error| {
-            // The name is not a person's, so try the nodes. If that fails too, there are two errors to choose from.
-            // Report `person_error` if the name resembles a person's name, and `node_error` otherwise.
-            let people: Vec<&str> = self.names.people.iter().map(String::as_str).collect();
-            let resembles_person =
-                name.text.chars().count() > 2 && closest_match(&name.text, &people).is_some();
-            self.node(line, name, node_count)
-                .map_err(|node_error| if resembles_person { person_error } else { node_error })
+        let person = self.person(line, name).map(Person::node);
+        person.or_else(|_| self.node(line, name, node_count)).map_err(|_| {
+            let reason = text!(
+                "There is no such node here, and nobody with this name makes a request. The nodes are {nodes}.",
+                nodes = self.list_nodes(node_count)
+            );
+            line.error_with_sample(name, reason)
         })
     }
 
     /// Looks up a person by name. A person exists if they make a request anywhere in the example.
     pub(super) fn person(&self, line: &Line, name: &Token) -> Result<Person, ExampleError> {
         let person =
-            self.ids_by_name.get(&name.text.to_lowercase()).and_then(|node| Person::of_node(*node));
+            self.ids_by_name.get(&name.lowercase()).and_then(|node| Person::of_node(*node));
         person.ok_or_else(|| {
-            unknown_name_error(
-                line,
-                name,
-                text!("Nobody with this name makes a request.").to_owned(),
-                &self.names.people,
-            )
+            line.error(name, text!("Nobody with this name makes a request."), "Ann reads x")
         })
     }
 }
 
 fn validate_name(line: &Line, name: &Token, max_length: usize) -> Result<(), ExampleError> {
     check_name(&name.text, max_length).map_err(|_| {
-        let corrected_name: String =
-            name.text.chars().filter(|letter| letter.is_alphanumeric()).take(max_length).collect();
-        line.error_with_correction(
-            name,
-            text!("A name is one word of up to {longest} characters.", longest = max_length),
-            &corrected_name,
-        )
+        let reason =
+            text!("A name is one word of up to {longest} characters.", longest = max_length);
+        line.error_with_sample(name, reason)
     })
-}
-
-/// Builds the error for an unknown name, and suggests the most similar known name.
-fn unknown_name_error(
-    line: &Line,
-    name: &Token,
-    reason: String,
-    known_names: &[String],
-) -> ExampleError {
-    let known_names: Vec<&str> = known_names.iter().map(String::as_str).collect();
-    match closest_match(&name.text, &known_names).or(known_names.last().copied()) {
-        Some(similar) => line.error_with_correction(name, reason, similar),
-        None => line.error(name, reason, "Ann reads x"),
-    }
 }

@@ -6,12 +6,17 @@ use ringside_lab::scenario::Skew;
 use ringside_language::text;
 
 use super::error::{ExampleError, closest_match, unsupported_feature};
+use super::forms::DEFAULT_SAMPLE;
 use super::line::{Line, Token, TokenKind};
+use super::suggestion::is_keyword;
 
 /// The space-separated words that end a list of nodes, and so cannot be node names.
 pub(super) const RESERVED_WORDS: &str = "and at via through only from lost late reply to hints";
 
-/// The longest time span that a line can specify, in microseconds: 30 days.
+/// The words that add nothing to a statement, as in `heal the partition`.
+const FILLER_WORDS: &str = "the partition network now again please";
+
+/// The maximum time that a line can specify, in microseconds: 30 days.
 const MAX_TIME_US: u64 = 30 * 86_400_000_000;
 
 /// A whole number and its token. An error about the number points at this token.
@@ -19,6 +24,15 @@ const MAX_TIME_US: u64 = 30 * 86_400_000_000;
 pub(super) struct Number {
     pub(super) value: u32,
     pub(super) token: Token,
+}
+
+/// Checks that a word can be a key.
+pub(super) fn check_key(line: &Line, key: &Token) -> Result<(), ExampleError> {
+    if key.is_any_keyword("n r w") {
+        let reason = text!("N, R and W are the quorum sizes, so they cannot be keys.");
+        return Err(line.error_with_sample(key, reason));
+    }
+    Ok(())
 }
 
 /// A cursor over the tokens of a line that have not been read yet.
@@ -31,7 +45,7 @@ pub(super) struct TokenCursor<'line> {
 
 impl<'line> TokenCursor<'line> {
     pub(super) const fn new(line: &'line Line, tokens: &'line [Token]) -> Self {
-        Self { line, tokens, sample_line: "Ann writes x = v1" }
+        Self { line, tokens, sample_line: DEFAULT_SAMPLE }
     }
 
     /// Looks ahead by `offset` tokens without consuming any. An argument of 0 returns the next token.
@@ -92,13 +106,7 @@ impl<'line> TokenCursor<'line> {
 
     pub(super) fn take_key(&mut self) -> Result<Token, ExampleError> {
         let key = self.take_text(text!("The key is missing."))?;
-        if key.is_any_keyword("n r w") {
-            return Err(self.line.error_with_correction(
-                &key,
-                text!("N, R and W are the quorum sizes, so they cannot be keys."),
-                "x",
-            ));
-        }
+        check_key(self.line, &key)?;
         Ok(key)
     }
 
@@ -223,13 +231,17 @@ impl<'line> TokenCursor<'line> {
         let (Some(first), Some(last)) = (self.tokens.first(), self.tokens.last()) else {
             return Ok(());
         };
-        // One token that spans the rest of the line, so that the suggested correction deletes all of it.
-        let rest_of_line = Token { end: last.end, ..first.clone() };
+        if let Some(error) = self.unsupported_feature_error() {
+            return Err(error);
+        }
         let reason =
             text!("The statement ends before this word. Each statement needs a line of its own.");
-        Err(self
-            .unsupported_feature_error()
-            .unwrap_or_else(|| self.line.error_with_correction(&rest_of_line, reason, "")))
+        if !self.tokens.iter().all(|token| token.is_any_keyword(FILLER_WORDS)) {
+            return Err(self.error(reason));
+        }
+        // One token that spans the rest of the line, so that the suggested fix deletes all of it.
+        let rest_of_line = Token { end: last.end, ..first.clone() };
+        Err(self.line.error_with_correction(&rest_of_line, reason, ""))
     }
 
     /// Builds the error for a value of several words without quotes, as in `x = hello world`. `value` is the first
@@ -243,7 +255,9 @@ impl<'line> TokenCursor<'line> {
             .filter(|token| token.is_text())
             .last()
             .map_or(value.end, |token| token.end);
-        if value.kind == TokenKind::Quoted || end == value.end {
+        let begins_clause =
+            self.peek(0).is_some_and(|token| is_keyword(token) && !token.is_any_keyword("and"));
+        if value.kind == TokenKind::Quoted || end == value.end || begins_clause {
             return self.unexpected_word_error("");
         }
         let second_word =

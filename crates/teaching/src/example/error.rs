@@ -1,4 +1,4 @@
-//! Errors of typed examples.
+//! Errors and warnings of typed examples.
 
 use std::fmt;
 
@@ -21,7 +21,7 @@ pub struct ExampleError {
 /// A valid line to suggest instead of an invalid line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Suggestion {
-    /// The same line with a correction.
+    /// The same line with a correction. The example accepts this line, and it has all the names that were typed.
     Correction(String),
     /// A sample of the kind of line that the user probably meant.
     Sample(String),
@@ -32,18 +32,41 @@ pub enum Suggestion {
 impl ExampleError {
     /// Formats the location and the reason, without the suggestion.
     pub fn message(&self) -> String {
-        let Self { line, reason, .. } = self;
-        if self.word.is_empty() {
-            return text!("line {line}: {reason}");
-        }
-        let printable: String = self
-            .word
-            .chars()
-            .map(|letter| if letter.is_control() { '\u{fffd}' } else { letter })
-            .collect();
-        let word = client_text(&shortened(&printable, 40));
-        text!("line {line}, at \u{201c}{word}\u{201d}: {reason}")
+        located(self.line, &self.word, &self.reason)
     }
+}
+
+/// A remark on a line that is accepted, but probably means something else.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Warning {
+    /// The line number, starting at 1.
+    pub line: u32,
+    word: String,
+    reason: String,
+}
+
+impl Warning {
+    pub(super) fn new(line: u32, word: &str, reason: impl Into<String>) -> Self {
+        Self { line, word: word.to_owned(), reason: reason.into() }
+    }
+
+    /// Formats the location and the reason.
+    pub fn message(&self) -> String {
+        located(self.line, &self.word, &self.reason)
+    }
+}
+
+fn located(line: u32, word: &str, reason: &str) -> String {
+    if word.is_empty() {
+        return text!("line {line}: {reason}");
+    }
+    let word = displayed_word(word);
+    text!("line {line}, at \u{201c}{word}\u{201d}: {reason}")
+}
+
+/// Shortens a user's word for a message, and replaces its control characters.
+pub(super) fn displayed_word(word: &str) -> String {
+    client_text(&shortened(&word.replace(char::is_control, "\u{fffd}"), 40))
 }
 
 impl fmt::Display for ExampleError {
@@ -64,14 +87,15 @@ impl std::error::Error for ExampleError {}
 /// Returns the candidate that `word` is most likely a misspelling of, or `None` if no candidate is similar enough.
 pub(super) fn closest_match<'word>(word: &str, candidates: &[&'word str]) -> Option<&'word str> {
     let word = word.to_lowercase();
-    let max_distance = if word.chars().count() > 4 { 2 } else { 1 };
-    let distances = candidates
-        .iter()
-        .map(|candidate| (strsim::osa_distance(&word, &candidate.to_lowercase()), *candidate));
-    distances
-        .min_by_key(|(distance, _)| *distance)
-        .filter(|(distance, _)| *distance <= max_distance)
-        .map(|(_, candidate)| candidate)
+    let distances = candidates.iter().filter_map(|candidate| {
+        let lowercase = candidate.to_lowercase();
+        let distance = strsim::osa_distance(&word, &lowercase);
+        // Two edits can make another word, such as "reads" from "sends", so the words must also begin alike.
+        let begins_alike = word.chars().take(2).eq(lowercase.chars().take(2));
+        let max_distance = if word.chars().count() > 4 && begins_alike { 2 } else { 1 };
+        (distance <= max_distance).then_some((distance, *candidate))
+    });
+    distances.min_by_key(|(distance, _)| *distance).map(|(_, candidate)| candidate)
 }
 
 /// If `word` names a feature that a Dynamo-style store lacks, returns an explanation and a sample of a valid line.

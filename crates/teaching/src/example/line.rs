@@ -4,7 +4,8 @@
 use ringside_lab::scenario::MAX_EXAMPLE_BYTES;
 use ringside_language::text;
 
-use super::error::{ExampleError, Suggestion};
+use super::error::{ExampleError, Suggestion, Warning};
+use super::forms::{DEFAULT_SAMPLE, nearest_sample};
 
 /// The maximum number of lines in an example.
 pub const MAX_LINES: usize = 2_000;
@@ -61,6 +62,17 @@ impl Token {
             && keywords.split(' ').any(|keyword| self.text.eq_ignore_ascii_case(keyword))
     }
 
+    /// Returns the text in lower case, in which names and keys are compared.
+    pub(super) fn lowercase(&self) -> String {
+        self.text.to_lowercase()
+    }
+
+    /// Whether the token is a number, such as `5`, `-1` or `2.5`.
+    pub(super) fn is_number(&self) -> bool {
+        let digits = self.text.trim_start_matches(['+', '-', '\u{2013}', '\u{2212}']);
+        digits.starts_with(|first: char| first.is_ascii_digit()) && digits.parse::<f64>().is_ok()
+    }
+
     /// Whether the token can be a name, a key or a value.
     pub(super) const fn is_text(&self) -> bool {
         matches!(self.kind, TokenKind::Word | TokenKind::Quoted)
@@ -94,14 +106,11 @@ pub(super) fn check_size_and_characters(text: &str) -> Result<(), ExampleError> 
     for (line, number) in text.lines().zip(1..) {
         total_bytes += line.len() + 1;
         let reason = if number as usize > MAX_LINES {
-            text!("An example can have up to {MOST_LINES} lines.", MOST_LINES = MAX_LINES)
+            text!("An example can have up to {MAX_LINES} lines.")
         } else if line.len() > MAX_LINE_BYTES {
-            text!("A line can have up to {LONGEST_LINE} bytes.", LONGEST_LINE = MAX_LINE_BYTES)
+            text!("A line can have up to {MAX_LINE_BYTES} bytes.")
         } else if total_bytes > MAX_EXAMPLE_BYTES {
-            text!(
-                "An example can have up to {LONGEST_EXAMPLE} bytes.",
-                LONGEST_EXAMPLE = MAX_EXAMPLE_BYTES
-            )
+            text!("An example can have up to {MAX_EXAMPLE_BYTES} bytes.")
         } else if line.contains(|character: char| character.is_control() && character != '\t') {
             text!("This line has a control character. Type it again.").to_owned()
         } else {
@@ -255,7 +264,21 @@ impl Line {
         }
     }
 
+    /// Builds an error at `token`, with a sample of the form that this line resembles.
+    pub(super) fn error_with_sample(
+        &self,
+        token: &Token,
+        reason: impl Into<String>,
+    ) -> ExampleError {
+        self.error(token, reason, nearest_sample(self).unwrap_or(DEFAULT_SAMPLE))
+    }
+
+    pub(super) fn warning(&self, token: &Token, reason: impl Into<String>) -> Warning {
+        Warning::new(self.number, &token.text, reason)
+    }
+
     /// Builds an error at `token`, with a suggested correction: this line with the token replaced by `replacement`.
+    /// A correction must not replace a name, a key or a value, because only the user knows which one was meant.
     pub(super) fn error_with_correction(
         &self,
         token: &Token,

@@ -13,12 +13,14 @@
 //! each line. `setup` builds the cluster from the first lines. `schedule` runs the remaining lines to find their
 //! commands and start times. docs/examples.md describes the format.
 //!
-//! The parser is written by hand, because most of it consists of error messages with corrections.
+//! The parser is written by hand, because most of it consists of error messages with corrections. `suggestion`
+//! tests each correction before it is offered, and `warnings` finds valid lines that probably mean something else.
 
 mod actions;
 mod cast;
 mod cursor;
 mod error;
+mod forms;
 mod history;
 mod line;
 mod request;
@@ -26,8 +28,12 @@ mod schedule;
 mod setup;
 mod starters;
 mod statement;
+mod suggestion;
+mod waits;
+mod warnings;
+mod write_order;
 
-pub use error::{ExampleError, Suggestion};
+pub use error::{ExampleError, Suggestion, Warning};
 pub use history::TextbookHistory;
 pub use line::{MAX_LINES, normalized};
 pub use starters::{STARTERS, Starter};
@@ -82,9 +88,15 @@ impl Script {
     /// Returns an error at the first word that cannot be parsed, or if the text exceeds a size limit.
     pub fn parse(text: &str) -> Result<Self, ExampleError> {
         let text = normalized(text);
-        let lines = line::tokenize_lines(&text)
-            .and_then(|lines| lines.into_iter().map(statement::parse).collect());
-        Ok(Self { lines: lines.map_err(statement::with_valid_suggestion)?, text })
+        let lines = parse_lines(&text).map_err(|error| suggestion::checked(error, &text))?;
+        Ok(Self { text, lines })
+    }
+
+    /// Lists the first few lines that are accepted, but probably mean something else.
+    pub fn warnings(&self) -> Vec<Warning> {
+        Cast::from_lines(&self.lines)
+            .map(|cast| warnings::find(&self.lines, &cast))
+            .unwrap_or_default()
     }
 
     /// Builds a scenario with the cluster and settings that the setup lines describe, but no events. `title` is used if
@@ -94,7 +106,9 @@ impl Script {
     ///
     /// Returns an error at the word that contradicts another line.
     pub fn setup(&self, title: &str) -> Result<Scenario, ExampleError> {
-        setup::scenario(&self.lines, &Cast::from_lines(&self.lines)?, title)
+        Cast::from_lines(&self.lines)
+            .and_then(|cast| setup::scenario(&self.lines, &cast, title))
+            .map_err(|error| suggestion::checked(error, &self.text))
     }
 
     /// Builds the complete scenario, with its setup and its events.
@@ -113,10 +127,20 @@ impl Script {
     ///
     /// Returns an error at the first line that cannot be run, such as a crash of a node that is already down.
     pub fn compile_on(&self, setup: Scenario) -> Result<Example, ExampleError> {
-        let cast = Cast::from_lines(&self.lines)?;
         let names = setup.names.clone();
-        names.in_texts(|| schedule::schedule(&self.lines, &cast, setup, &self.text))
+        Cast::from_lines(&self.lines)
+            .and_then(|cast| {
+                names.in_texts(|| schedule::schedule(&self.lines, &cast, setup, &self.text))
+            })
+            .map_err(|error| suggestion::checked(error, &self.text))
     }
+}
+
+fn parse_lines(text: &str) -> Result<Vec<ParsedLine>, ExampleError> {
+    let lines = line::tokenize_lines(text)?.into_iter().map(statement::parse);
+    let mut lines = lines.collect::<Result<Vec<_>, _>>()?;
+    write_order::resolve(&mut lines)?;
+    Ok(lines)
 }
 
 /// Whether `text` looks like a typed example or a textbook history, even if it has mistakes: some line is a request, a
@@ -135,6 +159,23 @@ pub fn looks_like_example(text: &str) -> bool {
     };
     TextbookHistory::looks_like_history(&beginning)
         || beginning.lines().zip(1..).any(is_example_line)
+}
+
+/// Whether `text` may be meant as a typed example: it [looks like one](looks_like_example), or its first line resembles
+/// a statement. Use this to word an error, and not to tell an example from other formats.
+pub fn resembles_example(text: &str) -> bool {
+    let beginning: String = text.chars().take(20_000).collect();
+    let beginning = normalized(&beginning);
+    let first_line = beginning.lines().find(|line| !statement_of(line).is_empty());
+    let parsed = line::Line::tokenize(1, first_line.unwrap_or_default()).and_then(|line| {
+        if forms::nearest_sample(&line).is_some() {
+            Ok(())
+        } else {
+            statement::parse(line).map(|_| ())
+        }
+    });
+    matches!(parsed, Ok(()) | Err(ExampleError { suggestion: Suggestion::Correction(_), .. }))
+        || looks_like_example(text)
 }
 
 /// Returns the statement of a line: its text without a comment, a bullet or a quote mark.

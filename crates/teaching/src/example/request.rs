@@ -9,13 +9,27 @@ use ringside_language::text;
 
 use super::cursor::{Number, TokenCursor};
 use super::error::{ExampleError, closest_match};
+use super::forms::request_sample;
 use super::line::{Token, TokenKind};
 
-const WRITE_VERBS: &str = "writes write puts put sets set";
+/// The verbs of a write whose key always comes first: `sets x to 5`.
+const SET_VERBS: &str = "sets set";
+const WRITE_VERBS: &str = "writes write puts put";
 const READ_VERBS: &str = "reads read gets get";
 const DELETE_VERBS: &str = "deletes delete";
 /// The words that begin a clause.
 const CLAUSE_KEYWORDS: &str = "via only from lost late reply";
+
+/// How a request says which word is its key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Wording {
+    /// The form of the line leaves no doubt, as in `writes x = 5`, `sets x to 5` and `reads x`.
+    Explicit,
+    /// `writes a to b`, in which either word can be the key. The module `write_order` decides.
+    To,
+    /// `writes a to b`, where the other lines fit both readings.
+    AmbiguousTo,
+}
 
 /// A parsed request. Its person, key and nodes are still words, which have not been checked against the cluster.
 #[derive(Debug)]
@@ -25,6 +39,7 @@ pub(super) struct Request {
     pub(super) key: Token,
     /// The value of a write, the amount for a counter, or the member for a set. It is `None` for a read or a delete.
     pub(super) value: Option<Token>,
+    pub(super) wording: Wording,
     /// The coordinator, if the line names one with `via C`.
     pub(super) via: Option<Token>,
     /// The replicas that answer a read first: `from A B`.
@@ -45,6 +60,7 @@ pub(super) struct Request {
 pub(super) fn operation_for_verb(verb: &Token) -> Option<Operation> {
     let verbs = [
         (WRITE_VERBS, Operation::Put),
+        (SET_VERBS, Operation::Put),
         (READ_VERBS, Operation::Get),
         (DELETE_VERBS, Operation::Delete),
         ("adds add", Operation::Add),
@@ -61,18 +77,16 @@ pub(super) fn operation_for_verb(verb: &Token) -> Option<Operation> {
 pub(super) fn parse(
     cursor: &mut TokenCursor<'_>,
     person: Token,
+    verb: &Token,
     operation: Operation,
 ) -> Result<Request, ExampleError> {
     // Error messages show `sample_line` to the user as an example of a valid line.
-    cursor.sample_line = match operation {
-        Operation::Put => "Ann writes x = v1 via A, lost to B",
-        Operation::Get => "Ann reads x from A B",
-        Operation::Delete => "Ann deletes x, lost to B",
-        Operation::Add => "Ann adds 2 to likes",
-        Operation::Subtract => "Ann subtracts 1 from likes",
-        Operation::Remove => "Ann removes milk from cart",
-    };
-    let (key, value) = if operation.is_update() {
+    cursor.sample_line = request_sample(operation);
+    let has_to = verb.is_any_keyword(WRITE_VERBS)
+        && cursor.peek(1).is_some_and(|token| token.is_any_keyword("to"));
+    let (key, value) = if has_to {
+        (cursor.take_text(text!("The key is missing."))?, Some(cursor.take_value()?))
+    } else if operation.is_update() {
         parse_update(cursor, operation)?
     } else {
         parse_key_and_value(cursor, operation)?
@@ -82,6 +96,7 @@ pub(super) fn parse(
         operation,
         key,
         value,
+        wording: if has_to { Wording::To } else { Wording::Explicit },
         via: None,
         from: Vec::new(),
         is_only_from: false,
@@ -100,8 +115,10 @@ pub(super) fn parse(
             let is_misspelt =
                 closest_match(&next_word.text, &CLAUSE_KEYWORDS.split(' ').collect::<Vec<_>>())
                     .is_some();
+            // After "to", the word may be the key.
+            let follows_value = is_first_clause && !has_to && !operation.is_update();
             return Err(match &request.value {
-                Some(value) if is_first_clause && !is_misspelt && !operation.is_update() => cursor
+                Some(value) if follows_value && !is_misspelt => cursor
                     .unsupported_feature_error()
                     .unwrap_or_else(|| cursor.missing_quotes_error(value)),
                 _ => cursor.unexpected_word_error(CLAUSE_KEYWORDS),
@@ -125,6 +142,13 @@ fn parse_key_and_value(
         let end = cursor.peek(1).map_or(sign.end, |value| value.end);
         let reason = text!("Only a write has a value. The store supplies the answer to a read.");
         return Err(cursor.line.error_with_correction(&Token { end, ..sign.clone() }, reason, ""));
+    }
+    // In `writes 5 x`, the number is probably the value, so an equals sign after it would not be a correction.
+    let has_equals_or_to = cursor
+        .peek(0)
+        .is_some_and(|token| token.kind == TokenKind::Equals || token.is_any_keyword("to"));
+    if operation == Operation::Put && key.is_number() && !has_equals_or_to {
+        return Err(cursor.error(text!("A key needs \u{201c}=\u{201d} and a value.")));
     }
     Ok((key, (operation == Operation::Put).then(|| cursor.take_value()).transpose()?))
 }
@@ -192,10 +216,10 @@ fn parse_clause(cursor: &mut TokenCursor<'_>, request: &mut Request) -> Result<b
     {
         let allowed_letter = if is_read { "R" } else { "W" };
         if !letter.is_any_keyword(allowed_letter) {
-            return Err(line.error_with_correction(
+            return Err(line.error(
                 letter,
                 text!("A read can set only its R, and a write only its W."),
-                allowed_letter,
+                if is_read { "Ann reads x, R=1" } else { "Ann writes x = v1, W=1" },
             ));
         }
         cursor.take_punctuation(TokenKind::Equals);

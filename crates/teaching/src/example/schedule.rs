@@ -6,7 +6,6 @@
 
 use ringside_lab::format::capitalised;
 use ringside_lab::scenario::{Event, ExampleText, MAX_EVENTS};
-use ringside_lab::settings::Order;
 use ringside_lab::{
     Command, Duration, Instant, Interest, Lab, MessageKind, NodeId, RequestId, Scenario,
 };
@@ -17,6 +16,7 @@ use super::cast::Cast;
 use super::error::{ExampleError, Suggestion};
 use super::setup::{QuorumSizes, first_action_index};
 use super::statement::{ParsedLine, Statement};
+use super::waits::{self, MAX_ENTRIES};
 use super::{Example, ExampleStep};
 
 /// The time between the end of a line and the start of the next.
@@ -25,9 +25,6 @@ const LINE_GAP: Duration = Duration::from_us(200);
 const POLL_INTERVAL: Duration = Duration::from_ms(100);
 /// The time after which `wait_until` gives up.
 const WAIT_TIMEOUT: Duration = Duration::from_secs(120);
-/// The maximum number of journal entries (simulated events) in an example's run. Only gossip during long waits comes
-/// near this limit.
-const MAX_ENTRIES: u64 = 3_000_000;
 
 /// Runs an example in a simulated cluster, and records each command with its time and its source line.
 pub(super) struct Scheduler<'script> {
@@ -51,6 +48,7 @@ pub(super) fn schedule(
 ) -> Result<Example, ExampleError> {
     let lab = Lab::open(base_scenario.clone())
         .map_err(|error| run_error(lines.first(), &error.to_string()))?;
+    waits::check(lines, &base_scenario)?;
     let mut scheduler = Scheduler {
         // Turn off the observers that are not about operations, which saves time.
         lab: lab.for_interest(Interest::Operations),
@@ -74,17 +72,9 @@ pub(super) fn schedule(
             })?;
         }
     }
-    // Under last write wins, a write whose coordinator's clock is behind could lose against a starting value. So wait
-    // for as long as the slowest clock is behind. Every later write then has a newer timestamp than the starting
-    // values.
-    let clock_lags_us = lines.iter().map(|parsed| match parsed.statement {
-        Statement::Clock(_, skew) if base_scenario.store.versions.order == Order::LastWriteWins => {
-            skew.0.min(0).unsigned_abs()
-        }
-        _ => 0,
-    });
     scheduler.wait(LINE_GAP)?;
-    scheduler.wait(Duration::from_us(clock_lags_us.max().unwrap_or_default()))?;
+    let initial_wait = waits::initial_wait(lines, &base_scenario);
+    scheduler.wait(initial_wait.map_or(Duration::ZERO, |(time, _)| time))?;
     let actions_begin_at = scheduler.lab.now();
 
     let mut steps: Vec<ExampleStep> = Vec::new();
@@ -131,15 +121,11 @@ pub(super) fn schedule(
 /// Builds the error for a line that the cluster cannot run. `reason` is given in lower case and without a full stop,
 /// and is turned into a sentence.
 fn run_error(parsed: Option<&ParsedLine>, reason: &str) -> ExampleError {
-    let reason = format!("{}.", capitalised(reason));
-    match parsed {
-        Some(parsed) => {
-            ExampleError { suggestion: Suggestion::Nothing, ..parsed.error(reason, "") }
-        }
-        None => {
-            ExampleError { line: 1, word: String::new(), reason, suggestion: Suggestion::Nothing }
-        }
+    if let Some(parsed) = parsed {
+        return parsed.run_error(reason);
     }
+    let reason = format!("{}.", capitalised(reason));
+    ExampleError { line: 1, word: String::new(), reason, suggestion: Suggestion::Nothing }
 }
 
 impl Scheduler<'_> {
@@ -148,10 +134,7 @@ impl Scheduler<'_> {
         if self.events.len() == MAX_EVENTS {
             return Err(run_error(
                 self.current_line,
-                &text!(
-                    "an example can have up to {MOST_EVENTS} commands",
-                    MOST_EVENTS = MAX_EVENTS
-                ),
+                &text!("an example can have up to {MAX_EVENTS} commands"),
             ));
         }
         let request = self
@@ -172,12 +155,7 @@ impl Scheduler<'_> {
         if self.lab.advance(until, MAX_ENTRIES.saturating_sub(self.lab.entries_written())) {
             return Ok(());
         }
-        Err(run_error(
-            self.current_line,
-            text!(
-                "the example is too long to run, because the nodes gossip all the time; use shorter times or fewer nodes"
-            ),
-        ))
+        Err(run_error(self.current_line, waits::too_much_gossip()))
     }
 
     /// Runs until all messages have arrived and all requests have ended. Does not wait for a request with a `late to`

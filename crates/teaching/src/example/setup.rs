@@ -4,8 +4,8 @@
 //! `x = v0`. The remaining lines are its actions, such as `Ann reads x`. The `Cast` holds the names of the example's
 //! nodes, people and keys.
 //!
-//! The type `Token` is a word of a line. To avoid confusion, a node's position on the ring is always called a *ring
-//! token* in this file.
+//! A *position* is a number on the ring, such as the 8 in `A at 8`. A node's *ring token* is its entry on the ring, and
+//! has a position. The type `Token` is unrelated: it is a word of a line.
 
 use ringside_lab::crdt::{DataType, TypeError, Update};
 use ringside_lab::format::{Reason, capitalised, shortened};
@@ -234,7 +234,7 @@ fn check_setup_lines(lines: &[ParsedLine]) -> Result<(), ExampleError> {
                 Statement::StartingValue { key: other, .. },
             )
             | (Statement::KeyType { key: one, .. }, Statement::KeyType { key: other, .. }) => {
-                one.text.to_lowercase() == other.text.to_lowercase()
+                one.lowercase() == other.lowercase()
             }
             (Statement::Ring(_), Statement::Ring(_))
             | (Statement::Nodes(_), Statement::Nodes(_)) => true,
@@ -290,10 +290,7 @@ impl RingLayout {
                 Statement::Ring(number) if !(1..=MAX_RING_SIZE).contains(&number.value) => {
                     return Err(parsed.line.error_with_correction(
                         &number.token,
-                        text!(
-                            "A ring has 1 to {MOST_POSITIONS} positions.",
-                            MOST_POSITIONS = MAX_RING_SIZE
-                        ),
+                        text!("A ring has 1 to {MAX_RING_SIZE} positions."),
                         "64",
                     ));
                 }
@@ -399,11 +396,8 @@ impl RingLayout {
         for name in replica_names {
             let node = cast.node(line, name, initial_node_count)?;
             if replicas.contains(&node) {
-                return Err(line.error_with_correction(
-                    name,
-                    text!("This node appears twice in the line."),
-                    "",
-                ));
+                let reason = text!("This node appears twice in the line.");
+                return Err(line.error_with_sample(name, reason));
             }
             replicas.push(node);
         }
@@ -431,11 +425,11 @@ impl RingLayout {
         if self.has_explicit_positions {
             let neighbours: Vec<String> =
                 clockwise[..replicas.len()].iter().map(|node| cast.names.of(*node)).collect();
-            let replica_names_token = Token {
-                end: replica_names[replica_names.len() - 1].end,
-                ..replica_names[0].clone()
-            };
-            return Err(line.error_with_correction(&replica_names_token, text!("With one token for each node, the replicas of a key are neighbours on the ring."), &neighbours.join(" ")));
+            let reason = text!(
+                "With one token for each node, the replicas of a key are neighbours on the ring."
+            );
+            let sample = format!("x on {}", neighbours.join(" "));
+            return Err(line.error(&replica_names[0], reason, sample));
         }
         // No position gives the key these replicas, so list them in the field `on`. The scenario then gives each
         // replica an extra ring token right after the key.

@@ -9,35 +9,16 @@
 
 use ringside_lab::Duration;
 use ringside_lab::crdt::DataType;
+use ringside_lab::format::capitalised;
 use ringside_lab::scenario::Skew;
 use ringside_language::text;
 
 use super::FORMAT;
 use super::cursor::{Number, TokenCursor};
 use super::error::{ExampleError, Suggestion, closest_match};
+use super::forms::{keyword_and_sample, unknown_statement_error};
 use super::line::{Line, Token, TokenKind};
 use super::request::{self, Request};
-
-/// The keywords that begin a statement, each with a sample line for error messages.
-const KEYWORDS: [(&str, &str); 17] = [
-    ("title", "title A quorum read"),
-    ("format", "format 1"),
-    ("nodes", "nodes A B C"),
-    ("ring", "ring 64"),
-    ("with", "with read repair"),
-    ("partition", "partition A B | C"),
-    ("heal", "heal"),
-    ("crash", "crash C"),
-    ("restart", "restart C"),
-    ("wipe", "wipe C"),
-    ("join", "join F"),
-    ("leave", "leave C"),
-    ("clock", "clock B -1min"),
-    ("deliver", "deliver"),
-    ("sync", "sync A B"),
-    ("wait", "wait 10s"),
-    ("show", "show x"),
-];
 
 /// The names that a `with` line accepts. Some mechanisms have several names. `Duration::ZERO` is a placeholder, which
 /// `parse_mechanisms` replaces with the time that follows the name.
@@ -158,6 +139,20 @@ pub(super) enum Fault {
 }
 
 impl Statement {
+    /// Returns the key that the statement names, if any.
+    pub(super) fn key(&self) -> Option<&Token> {
+        match self {
+            Self::Request(request) => Some(&request.key),
+            Self::StartingValue { key, .. }
+            | Self::KeyOnNodes { key, .. }
+            | Self::KeyAtPosition { key, .. }
+            | Self::KeyType { key, .. }
+            | Self::Show(key)
+            | Self::ShowClocks(key) => Some(key),
+            _ => None,
+        }
+    }
+
     /// Lists the starting values that the statement sets, as pairs of key and value.
     pub(super) fn starting_values(&self) -> Vec<(&Token, &Token)> {
         match self {
@@ -193,19 +188,13 @@ impl ParsedLine {
     ) -> ExampleError {
         self.line.error(&self.line.tokens[0], reason, sample)
     }
-}
 
-/// If `error` suggests a corrected line, checks that the corrected line parses. If it does not, the suggestion is
-/// replaced with a sample line.
-pub(super) fn with_valid_suggestion(mut error: ExampleError) -> ExampleError {
-    if let Suggestion::Correction(corrected) = &error.suggestion {
-        error.suggestion = match Line::tokenize(error.line, corrected).and_then(parse) {
-            Ok(_) => Suggestion::Correction(corrected.trim_end().to_owned()),
-            Err(ExampleError { suggestion: sample @ Suggestion::Sample(_), .. }) => sample,
-            Err(_) => Suggestion::Sample("Ann writes x = v1".to_owned()),
-        };
+    /// Builds the error for a line that the cluster cannot run. `reason` is given in lower case and without a full
+    /// stop, and is turned into a sentence.
+    pub(super) fn run_error(&self, reason: &str) -> ExampleError {
+        let reason = format!("{}.", capitalised(reason));
+        ExampleError { suggestion: Suggestion::Nothing, ..self.error(reason, "") }
     }
-    error
 }
 
 /// Parses a line.
@@ -252,10 +241,10 @@ pub(super) fn parse(line: Line) -> Result<ParsedLine, ExampleError> {
     if let Some(word) = meanwhile
         && statement.is_setup()
     {
-        return Err(line.error_with_correction(
+        return Err(line.error(
             word,
             text!("Only an action can happen meanwhile."),
-            "",
+            "meanwhile Ann writes x = v1",
         ));
     }
     let is_meanwhile = meanwhile.is_some();
@@ -274,28 +263,24 @@ fn parse_statement(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleErr
             parse_starting_value(cursor)
         };
     }
-    let spelling = first_word.text.strip_suffix(':').unwrap_or(&first_word.text);
-    let keyword = KEYWORDS.into_iter().find(|(keyword, _)| {
-        first_word.kind == TokenKind::Word && spelling.eq_ignore_ascii_case(keyword)
-    });
-    if let Some((keyword, sample)) = keyword {
+    if let Some((keyword, sample)) = keyword_and_sample(first_word) {
         cursor.sample_line = sample;
         cursor.skip();
         return parse_keyword_statement(cursor, keyword);
     }
     let second_word = cursor.peek(1);
-    if let Some(operation) = second_word.and_then(request::operation_for_verb) {
+    if let Some(verb) = second_word
+        && let Some(operation) = request::operation_for_verb(verb)
+    {
         // Skip the person and the verb.
         cursor.skip();
         cursor.skip();
-        return Ok(Statement::Request(Box::new(request::parse(
-            cursor,
-            first_word.clone(),
-            operation,
-        )?)));
+        let request = request::parse(cursor, first_word.clone(), verb, operation)?;
+        return Ok(Statement::Request(Box::new(request)));
     }
     if second_word.is_some_and(|token| token.is_any_keyword("is"))
-        && cursor.line.tokens.iter().skip(2).any(|token| token.is_any_keyword("a counter set"))
+        && (cursor.peek(2).is_some_and(|token| token.is_any_keyword("a"))
+            || cursor.line.tokens.iter().skip(2).any(|token| token.is_any_keyword("counter set")))
     {
         return parse_key_type(cursor);
     }
@@ -320,63 +305,6 @@ fn parse_statement(cursor: &mut TokenCursor<'_>) -> Result<Statement, ExampleErr
         });
     }
     Err(unknown_statement_error(cursor, first_word))
-}
-
-/// Builds the error for a line whose first two words match no statement.
-fn unknown_statement_error(cursor: &mut TokenCursor<'_>, first_word: &Token) -> ExampleError {
-    let line = cursor.line;
-    let reason = text!("This word is not known here.");
-    let mut keywords: Vec<&str> = KEYWORDS.iter().map(|(keyword, _)| *keyword).collect();
-    if request::operation_for_verb(first_word).is_some() {
-        // Suggest a person and the verb's third-person form: "write" becomes "Ann writes".
-        let correction = format!("Ann {}s", first_word.text.to_lowercase().trim_end_matches('s'));
-        return line.error_with_correction(
-            first_word,
-            text!("A request begins with the person who makes it."),
-            &correction,
-        );
-    }
-    if let Some(second_word) = cursor.peek(1) {
-        if let Some(verb) = closest_match(
-            &second_word.text,
-            &["writes", "reads", "deletes", "retries", "adds", "subtracts", "removes"],
-        ) {
-            return line.error_with_correction(second_word, reason, verb);
-        }
-        // The user may have written "C crashes" for "crash C".
-        if let Some(keyword) =
-            closest_match(&second_word.text, &["crash", "restart", "join", "leave"])
-        {
-            let both_words = Token { start: first_word.start, ..second_word.clone() };
-            return line.error_with_correction(
-                &both_words,
-                text!("The keyword comes first."),
-                &format!("{keyword} {}", first_word.text),
-            );
-        }
-    }
-    if let Some(error) = cursor.unsupported_feature_error() {
-        return error;
-    }
-    if cursor.line.tokens.iter().any(|token| token.is_any_keyword("tombstone tombstones")) {
-        let reason = text!("Tombstones are kept forever, unless the setup gives them a time.");
-        return line.error(first_word, reason, "with tombstones kept for 10 days");
-    }
-    keywords.push("meanwhile");
-    if let Some(keyword) = closest_match(&first_word.text, &keywords) {
-        return line.error_with_correction(first_word, reason, keyword);
-    }
-    if first_word.is_any_keyword("replicas servers node") {
-        return line.error_with_correction(first_word, reason, "nodes");
-    }
-    if first_word.is_any_keyword("recover recovers revive") {
-        return line.error_with_correction(first_word, reason, "restart");
-    }
-    // Point the error at the second word, if there is one, because that is where a verb was expected.
-    if cursor.peek(1).is_some() {
-        cursor.skip();
-    }
-    cursor.error(text!("A person writes, reads, deletes or retries. Any other line begins with a keyword, such as partition or show."))
 }
 
 fn parse_keyword_statement(

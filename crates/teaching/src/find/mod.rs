@@ -17,12 +17,12 @@ use serde::{Deserialize, Serialize};
 
 pub use condition::{ConditionError, condition_names, parse, suggested_conditions, to_json};
 
-use ringside_lab::Lab;
 use ringside_lab::Scenario;
 use ringside_lab::ScenarioError;
 use ringside_lab::format::capitalised;
-use ringside_lab::frame::LogLine;
+use ringside_lab::frame::{LogLine, Tone};
 use ringside_lab::story::{Look, Step, StepSearch, Story, TimedStep, Trigger};
+use ringside_lab::{EntryKind, Lab};
 
 /// The default number of seeds to try.
 pub const DEFAULT_SEED_COUNT: u32 = 1_000;
@@ -158,17 +158,42 @@ impl Query {
         };
         let mut lab = Lab::open(scenario)?;
         lab.advance_to(at);
-        let lines = log(&lab, usize::MAX);
-        // The caption is the latest log line about the event's request. If the event has no request, the caption is the
-        // latest log line at the event's time.
-        let is_about_event = |line: &&LogLine| match request {
-            Some(request) => line.request == Some(request),
-            None => line.at == at,
-        };
-        let logged_text = lines.iter().rev().find(is_about_event).map(|line| line.text.clone());
-        let caption = logged_text.unwrap_or_else(|| capitalised(&self.condition.describe()));
+        let caption = self.caption(&lab, step);
         let link = lab.link();
         Ok(Found { seed, at, request, key, caption, link })
+    }
+
+    /// Describes the event at `step`, which `lab` has just reached, with the lines of the event log.
+    fn caption(&self, lab: &Lab, step: &TimedStep) -> String {
+        let mut lines = log(lab, usize::MAX);
+        lines.retain(|line| match step.request {
+            Some(request) => line.request == Some(request),
+            None => line.at == step.at,
+        });
+        let text_or_condition = |line: Option<&LogLine>| {
+            line.map_or_else(|| capitalised(&self.condition.describe()), |line| line.text.clone())
+        };
+        // The line for an operation's end names its anomalies. Later lines are about slower replicas.
+        let anomaly_line = lines.iter().rfind(|line| line.tone == Tone::Anomaly);
+        match self.condition {
+            Trigger::LostWrite(_) | Trigger::Overwritten(_) => {
+                let loss = text_or_condition(anomaly_line);
+                // Only the line for the write's beginning has its key and its value.
+                let is_invocation = |line: &&LogLine| {
+                    let mut entries = lab.journal(line.number..line.number + 1);
+                    entries.any(|entry| matches!(entry.kind, EntryKind::Invoked { .. }))
+                };
+                match lines.first().filter(is_invocation) {
+                    Some(write) => format!("{}. {loss}", write.text),
+                    None => loss,
+                }
+            }
+            Trigger::StaleRead(_)
+            | Trigger::BackwardRead(_)
+            | Trigger::MissedOwnWrite(_)
+            | Trigger::Conflict(_) => text_or_condition(anomaly_line),
+            _ => text_or_condition(lines.last()),
+        }
     }
 }
 

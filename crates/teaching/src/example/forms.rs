@@ -1,0 +1,150 @@
+//! The forms of a typed example's lines: a sample of each, and the form that an invalid line most resembles.
+
+use ringside_lab::Operation;
+use ringside_language::text;
+
+use super::cursor::TokenCursor;
+use super::error::{ExampleError, closest_match};
+use super::line::{Line, Token, TokenKind};
+use super::request::operation_for_verb;
+
+/// The sample to show if a line resembles no form.
+pub(super) const DEFAULT_SAMPLE: &str = "Ann writes x = v1";
+
+/// The keywords that begin a statement, each with a sample line for error messages.
+const KEYWORDS: [(&str, &str); 17] = [
+    ("title", "title A quorum read"),
+    ("format", "format 1"),
+    ("nodes", "nodes A B C"),
+    ("ring", "ring 64"),
+    ("with", "with read repair"),
+    ("partition", "partition A B | C"),
+    ("heal", "heal"),
+    ("crash", "crash C"),
+    ("restart", "restart C"),
+    ("wipe", "wipe C"),
+    ("join", "join F"),
+    ("leave", "leave C"),
+    ("clock", "clock B -1min"),
+    ("deliver", "deliver"),
+    ("sync", "sync A B"),
+    ("wait", "wait 10s"),
+    ("show", "show x"),
+];
+
+/// Everyday words that are not part of the format, and a sample of the form that expresses them.
+const EVERYDAY_WORDS: [(&str, &str); 8] = [
+    ("back recover recovers revive restarts", "restart C"),
+    ("crashes crashed down fails dies kill", "crash C"),
+    ("partition partitioned", "partition A B | C"),
+    ("sync syncs", "sync A B"),
+    ("repair", "with read repair"),
+    ("replicas replication", "N=3 R=2 W=2"),
+    ("lost", "Ann writes x = v1, lost to B"),
+    ("node", "join F"),
+];
+
+/// If `word` begins a statement, returns its keyword and a sample line. The word may end in a colon.
+pub(super) fn keyword_and_sample(word: &Token) -> Option<(&'static str, &'static str)> {
+    let spelling = word.text.strip_suffix(':').unwrap_or(&word.text);
+    KEYWORDS
+        .into_iter()
+        .find(|(keyword, _)| word.kind == TokenKind::Word && spelling.eq_ignore_ascii_case(keyword))
+}
+
+/// Returns a sample of a request.
+pub(super) const fn request_sample(operation: Operation) -> &'static str {
+    match operation {
+        Operation::Put => "Ann writes x = v1 via A, lost to B",
+        Operation::Get => "Ann reads x from A B",
+        Operation::Delete => "Ann deletes x, lost to B",
+        Operation::Add => "Ann adds 2 to likes",
+        Operation::Subtract => "Ann subtracts 1 from likes",
+        Operation::Remove => "Ann removes milk from cart",
+    }
+}
+
+/// Returns a sample of the form that a line resembles, or `None` if it resembles no form.
+pub(super) fn nearest_sample(line: &Line) -> Option<&'static str> {
+    let mut tokens = line.tokens.iter().skip_while(|token| token.is_any_keyword("meanwhile"));
+    let first = tokens.next()?;
+    let second = tokens.next();
+    if second.is_some_and(|token| token.kind == TokenKind::Equals) {
+        return Some(if first.is_any_keyword("n r w") { "N=3 R=2 W=2" } else { "x = v0" });
+    }
+    if let Some((_, sample)) = keyword_and_sample(first) {
+        return Some(sample);
+    }
+    if let Some(operation) = second.and_then(operation_for_verb) {
+        return Some(request_sample(operation));
+    }
+    let by_second_word =
+        [("on", "x on A B C"), ("at", "x at 14"), ("retries retry", "Ann retries")]
+            .into_iter()
+            .find(|(words, _)| second.is_some_and(|token| token.is_any_keyword(words)));
+    let by_any_word = EVERYDAY_WORDS
+        .into_iter()
+        .find(|(words, _)| line.tokens.iter().any(|token| token.is_any_keyword(words)));
+    by_second_word.or(by_any_word).map(|(_, sample)| sample)
+}
+
+/// Builds the error for a line whose first two words match no statement.
+pub(super) fn unknown_statement_error(
+    cursor: &mut TokenCursor<'_>,
+    first_word: &Token,
+) -> ExampleError {
+    let line = cursor.line;
+    let reason = text!("This word is not known here.");
+    let mut keywords: Vec<&str> = KEYWORDS.iter().map(|(keyword, _)| *keyword).collect();
+    if operation_for_verb(first_word).is_some() {
+        // Suggest a person and the verb's third-person form: "write" becomes "Ann writes".
+        let correction = format!("Ann {}s", first_word.text.to_lowercase().trim_end_matches('s'));
+        return line.error_with_correction(
+            first_word,
+            text!("A request begins with the person who makes it."),
+            &correction,
+        );
+    }
+    if let Some(second_word) = cursor.peek(1) {
+        if let Some(verb) = closest_match(
+            &second_word.text,
+            &["writes", "reads", "deletes", "retries", "adds", "subtracts", "removes"],
+        ) {
+            return line.error_with_correction(second_word, reason, verb);
+        }
+        // The user may have written "C crashes" for "crash C".
+        if let Some(keyword) =
+            closest_match(&second_word.text, &["crash", "restart", "join", "leave"])
+        {
+            let both_words = Token { start: first_word.start, ..second_word.clone() };
+            return line.error_with_correction(
+                &both_words,
+                text!("The keyword comes first."),
+                &format!("{keyword} {}", first_word.text),
+            );
+        }
+    }
+    if let Some(error) = cursor.unsupported_feature_error() {
+        return error;
+    }
+    if cursor.line.tokens.iter().any(|token| token.is_any_keyword("tombstone tombstones")) {
+        let reason = text!("Tombstones are kept forever, unless the setup gives them a time.");
+        return line.error(first_word, reason, "with tombstones kept for 10 days");
+    }
+    keywords.push("meanwhile");
+    if let Some(keyword) = closest_match(&first_word.text, &keywords) {
+        return line.error_with_correction(first_word, reason, keyword);
+    }
+    if first_word.is_any_keyword("servers") {
+        return line.error_with_correction(first_word, reason, "nodes");
+    }
+    if first_word.is_any_keyword("recover recovers revive") {
+        return line.error_with_correction(first_word, reason, "restart");
+    }
+    // Point the error at the second word, if there is one, because that is where a verb was expected.
+    if cursor.peek(1).is_some() {
+        cursor.skip();
+    }
+    cursor.sample_line = nearest_sample(line).unwrap_or(DEFAULT_SAMPLE);
+    cursor.error(text!("A person writes, reads, deletes or retries. Any other line begins with a keyword, such as partition or show."))
+}

@@ -1,0 +1,108 @@
+//! Parses one operation of a textbook history, such as `W(x)a`.
+//!
+//! Slides draw a time line through the operations, as in `---W(x)1--->`, and exercises put a `?` after a value. Such
+//! *marks* separate operations like spaces, and are not part of a value.
+
+use ringside_lab::checker::Datum;
+
+/// The hyphen, the en dash, the em dash and the minus sign.
+const DASHES: [char; 4] = ['-', '\u{2013}', '\u{2014}', '\u{2212}'];
+const ARROWHEADS: [char; 5] = ['>', '\u{2192}', '\u{21d2}', '\u{27f6}', '\u{25b6}'];
+/// The marks besides dashes and arrowheads: question marks, dots and box-drawing lines.
+const OTHER_MARKS: [char; 7] = ['?', '.', '\u{b7}', '\u{2026}', '\u{2500}', '\u{2501}', '\u{2015}'];
+/// The signs, besides arrows to the right, that may stand between an operation's key and its value.
+const VALUE_PREFIXES: [&str; 6] = ["=>", "=", ":=", ":", "<-", "\u{2190}"];
+
+/// An operation parsed from the start of a string.
+pub(super) struct Operation<'text> {
+    pub(super) is_write: bool,
+    pub(super) key: &'text str,
+    pub(super) value: Datum,
+    /// The unparsed text after the operation.
+    pub(super) rest: &'text str,
+}
+
+impl<'text> Operation<'text> {
+    /// Parses `W(x)a`, `W(x)=a`, `R(x)->a`, `W(x,a)` or `W(x=a)`.
+    pub(super) fn parse(text: &'text str) -> Option<Self> {
+        let (is_write, inside) = parse_start(text)?;
+        let (inside, after) = inside.split_once(')')?;
+        let (key, value, rest) = if let Some((key, value)) = inside.split_once([',', '=']) {
+            (key.trim().trim_end_matches(':').trim_end(), parse_whole_value(value)?, after)
+        } else {
+            let (value, rest) = parse_value(strip_value_prefix(after.trim_start()).trim_start())?;
+            (inside.trim(), value, rest)
+        };
+        is_word(key).then_some(Self { is_write, key, value, rest })
+    }
+}
+
+/// Parses an operation up to its opening bracket, such as `W(`, `read(` or `r1(`. A digit after the verb is ignored.
+/// Returns whether the operation is a write, and the text after the bracket.
+pub(super) fn parse_start(text: &str) -> Option<(bool, &str)> {
+    let (verb, rest) = text.split_at(text.find(|letter: char| !letter.is_alphanumeric())?);
+    let rest = rest.trim_start().strip_prefix('(')?;
+    match verb.trim_end_matches(char::is_numeric).to_lowercase().as_str() {
+        "w" | "write" => Some((true, rest)),
+        "r" | "read" => Some((false, rest)),
+        _ => None,
+    }
+}
+
+/// Skips the spaces, commas, semicolons and marks at the start of `text`.
+pub(super) fn skip_gap(text: &str) -> &str {
+    text.trim_start_matches(|character| is_separator(character) || is_mark(character))
+}
+
+/// Parses a text that has one value and nothing else.
+pub(super) fn parse_whole_value(text: &str) -> Option<Datum> {
+    let (value, rest) = parse_value(text.trim_start())?;
+    skip_gap(rest).is_empty().then_some(value)
+}
+
+fn strip_value_prefix(text: &str) -> &str {
+    let after_arrow = text.trim_start_matches(DASHES).strip_prefix(ARROWHEADS);
+    after_arrow
+        .or_else(|| VALUE_PREFIXES.iter().find_map(|prefix| text.strip_prefix(prefix)))
+        .unwrap_or(text)
+}
+
+/// Parses the value at the start of `text`, and returns it with the text after it. A value is `NIL` (also written as
+/// `null` or the bottom symbol), an integer or any other word.
+fn parse_value(text: &str) -> Option<(Datum, &str)> {
+    let ends_value = |(offset, character): &(usize, char)| {
+        let after = &text[offset + character.len_utf8()..];
+        // A single dash or point joins the parts of a value, as in `-1`, `a-b` and `1.5`.
+        let joins_parts = (DASHES.contains(character) || *character == '.')
+            && after.starts_with(|next| !is_separator(next) && !is_mark(next))
+            && parse_start(after).is_none();
+        is_separator(*character) || (is_mark(*character) && !joins_parts)
+    };
+    let length = text.char_indices().find(ends_value).map_or(text.len(), |(offset, _)| offset);
+    let (word, rest) = text.split_at(length);
+    // Word processors turn a hyphen into other dashes.
+    let word = word.replace(DASHES, "-");
+    if !is_word(&word) {
+        return None;
+    }
+    let value = match word.to_lowercase().as_str() {
+        "nil" | "null" | "\u{22a5}" => Datum::Nil,
+        _ => word.parse().map_or(Datum::Text(word), Datum::Int),
+    };
+    Some((value, rest))
+}
+
+fn is_word(word: &str) -> bool {
+    !word.is_empty()
+        && !word.contains(|character: char| character.is_whitespace() || "(),=".contains(character))
+}
+
+fn is_separator(character: char) -> bool {
+    character.is_whitespace() || matches!(character, ',' | ';')
+}
+
+fn is_mark(character: char) -> bool {
+    DASHES.contains(&character)
+        || ARROWHEADS.contains(&character)
+        || OTHER_MARKS.contains(&character)
+}

@@ -1,0 +1,70 @@
+//! Finds the lines of a textbook history that are accepted, but probably mean something else.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ringside_lab::checker::{Datum, OperationId};
+use ringside_language::text;
+
+use super::TextbookHistory;
+use crate::example::error::{Warning, displayed_word};
+use crate::example::line::strip_bullets;
+use crate::example::warnings::{MAX_WARNINGS, attached_comment_reason, misspelt_key_reason};
+
+/// Lists the warnings for a history that was parsed from `text`.
+pub(super) fn find(typed: &TextbookHistory, text: &str) -> Vec<Warning> {
+    let about_comments = text.lines().zip(1..).filter_map(|(line, number)| {
+        let (before, _) = strip_bullets(line).split_once('#')?;
+        let word = before.rsplit(char::is_whitespace).next()?;
+        let is_attached = word.ends_with(char::is_alphanumeric);
+        is_attached.then(|| Warning::new(number, word, attached_comment_reason()))
+    });
+    about_comments.chain(about_unwritten_values(typed)).take(MAX_WARNINGS).collect()
+}
+
+/// Warns about each read of a value that nobody writes to its key, if a misspelt key or value would explain the read.
+fn about_unwritten_values(typed: &TextbookHistory) -> impl Iterator<Item = Warning> {
+    let operations = typed.record.history.operations();
+    let mut written: BTreeMap<&Datum, BTreeSet<&Datum>> = BTreeMap::new();
+    let mut read_keys = BTreeSet::new();
+    for operation in operations {
+        if let Some(value) = operation.call.written() {
+            written.entry(&operation.key).or_default().insert(value);
+        } else {
+            read_keys.insert(&operation.key);
+        }
+    }
+    // Both maps let a read find its likely write at once, however long the history is.
+    let mut by_letters = BTreeMap::new();
+    let mut unread_key_by_value = BTreeMap::new();
+    for (key, values) in &written {
+        for value in values {
+            by_letters.insert((*key, letters_and_digits(value)), *value);
+            if !read_keys.contains(key) {
+                unread_key_by_value.insert(*value, *key);
+            }
+        }
+    }
+    let (initial, _) = typed.initial_value();
+    operations.iter().zip(0..).filter_map(move |(operation, id)| {
+        let value = operation.call.observed().filter(|value| **value != initial)?;
+        let line = typed.record.line(OperationId(id));
+        let Some(values) = written.get(&operation.key) else {
+            let reason = misspelt_key_reason(&unread_key_by_value.get(value)?.to_string());
+            return Some(Warning::new(line, &operation.key.to_string(), reason));
+        };
+        if values.contains(value) {
+            return None;
+        }
+        let similar = by_letters.get(&(&operation.key, letters_and_digits(value)))?;
+        let reason = text!(
+            "Nobody writes this value. It counts as different from \u{201c}{similar}\u{201d}.",
+            similar = displayed_word(&similar.to_string())
+        );
+        Some(Warning::new(line, &value.to_string(), reason))
+    })
+}
+
+/// Returns the letters and digits of a value, in lower case.
+fn letters_and_digits(value: &Datum) -> String {
+    value.to_string().to_lowercase().replace(|letter: char| !letter.is_alphanumeric(), "")
+}

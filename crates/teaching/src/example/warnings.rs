@@ -1,0 +1,131 @@
+//! Finds the lines of a typed example that are accepted, but probably mean something else.
+
+use std::collections::BTreeMap;
+
+use ringside_lab::Operation;
+use ringside_language::text;
+
+use super::cast::Cast;
+use super::error::{Warning, closest_match, displayed_word};
+use super::line::{Line, Token, TokenKind};
+use super::request::{Request, Wording};
+use super::statement::{ParsedLine, Statement};
+
+/// The maximum number of warnings for one text.
+pub(super) const MAX_WARNINGS: usize = 10;
+
+/// How the lines of an example use one key.
+struct KeyUse<'script> {
+    /// The line that first reads or writes the key, and the key as that line spells it.
+    line: &'script Line,
+    key: &'script Token,
+    write_count: usize,
+    is_read: bool,
+}
+
+/// The uses of all keys, indexed by the lowercase key.
+type KeyUses<'script> = BTreeMap<String, KeyUse<'script>>;
+
+/// Lists the warnings for an example.
+pub(super) fn find(lines: &[ParsedLine], cast: &Cast) -> Vec<Warning> {
+    let uses = key_uses(lines);
+    let about_lines = lines.iter().flat_map(|parsed| {
+        let about_statement = match &parsed.statement {
+            Statement::Request(request) => about_write(&parsed.line, request, cast, &uses),
+            Statement::Nodes(nodes)
+                if nodes[0].name.is_number() && !nodes.iter().all(|node| node.name.is_number()) =>
+            {
+                let reason = text!(
+                    "This number is read as the name of a node. Give either the number of nodes or their names."
+                );
+                Some(parsed.line.warning(&nodes[0].name, reason))
+            }
+            _ => None,
+        };
+        about_statement.into_iter().chain(about_comment(&parsed.line))
+    });
+    about_lines.chain(about_unwritten_keys(&uses)).take(MAX_WARNINGS).collect()
+}
+
+/// Returns the reason for a warning about a `#` directly after a word.
+pub(super) fn attached_comment_reason() -> &'static str {
+    text!("The # after this word begins a comment, so the rest of the line is ignored.")
+}
+
+fn about_comment(line: &Line) -> Option<Warning> {
+    let last = line.tokens.last()?;
+    let advice = text!("A value with a # needs quotes.");
+    (last.kind == TokenKind::Word && line.text[last.end..].starts_with('#'))
+        .then(|| line.warning(last, format!("{} {advice}", attached_comment_reason())))
+}
+
+fn about_write(line: &Line, request: &Request, cast: &Cast, uses: &KeyUses<'_>) -> Option<Warning> {
+    let value = request.value.as_ref().filter(|_| request.operation == Operation::Put)?;
+    let key = &request.key;
+    let word_after_to = if key.start > value.start { key } else { value };
+    let names_node = request.wording != Wording::Explicit
+        && word_after_to.kind == TokenKind::Word
+        && cast.names.nodes.contains(&word_after_to.text)
+        && !uses.get(&word_after_to.lowercase()).is_some_and(|key_use| key_use.is_read);
+    if names_node {
+        let reason = text!(
+            "This word is not read as a node here. Use \u{201c}via\u{201d} to choose the coordinator."
+        );
+        return Some(line.warning(word_after_to, reason));
+    }
+    if request.wording == Wording::AmbiguousTo {
+        let reason = text!(
+            "This word is read as the key, and \u{201c}{value}\u{201d} as the value. To leave no doubt, write the key, \u{201c}=\u{201d} and the value.",
+            value = displayed_word(&value.text)
+        );
+        return Some(line.warning(key, reason));
+    }
+    let is_formula = value.kind == TokenKind::Word
+        && value.text.split_once(['+', '-', '*']).is_some_and(|(left, right)| {
+            left.to_lowercase() == key.lowercase() && right.parse::<u64>().is_ok()
+        });
+    let reason = text!("This value is stored as text. Only a counter can add or subtract.");
+    is_formula.then(|| line.warning(value, reason))
+}
+
+fn key_uses(lines: &[ParsedLine]) -> KeyUses<'_> {
+    let mut uses = KeyUses::new();
+    for ParsedLine { line, statement, .. } in lines {
+        let is_read = match statement {
+            Statement::Request(request) => request.operation == Operation::Get,
+            Statement::Show(_) | Statement::ShowClocks(_) => true,
+            Statement::StartingValue { .. } | Statement::KeyType { .. } => false,
+            _ => continue,
+        };
+        if let Some(key) = statement.key() {
+            let unused = KeyUse { line, key, write_count: 0, is_read: false };
+            let key_use = uses.entry(key.lowercase()).or_insert(unused);
+            key_use.is_read |= is_read;
+            key_use.write_count += usize::from(!is_read);
+        }
+    }
+    uses
+}
+
+/// Warns about each key that is read but never written, if another key is written once but never read. One of the
+/// two keys is then probably misspelt.
+fn about_unwritten_keys(uses: &KeyUses<'_>) -> impl Iterator<Item = Warning> {
+    let unread_keys: Vec<&str> = uses
+        .values()
+        .filter(|key_use| key_use.write_count == 1 && !key_use.is_read)
+        .map(|key_use| key_use.key.text.as_str())
+        .collect();
+    uses.values().filter(|key_use| key_use.write_count == 0).filter_map(move |unwritten| {
+        let other = closest_match(&unwritten.key.text, &unread_keys);
+        let reason = misspelt_key_reason(other.or(unread_keys.first().copied())?);
+        Some(unwritten.line.warning(unwritten.key, reason))
+    })
+}
+
+/// Returns the reason for a warning about a key that nobody writes. `unread_key` is a key that nobody reads.
+pub(super) fn misspelt_key_reason(unread_key: &str) -> String {
+    text!(
+        "Nobody writes this key, and nobody reads \u{201c}{other}\u{201d}. Check whether they are meant to be the same key.",
+        other = displayed_word(unread_key)
+    )
+}

@@ -1,0 +1,178 @@
+//! A typed text means what its author meant, or gets a warning or an error.
+
+use proptest::prelude::*;
+use proptest::sample::select;
+use ringside_teaching::example::{STARTERS, Script, TextbookHistory, Warning};
+
+use crate::examples::{blocks, compile, last, verdicts};
+
+/// Returns the warnings for lines that are separated by slashes.
+fn warnings(lines: &str) -> Vec<String> {
+    let text = lines.replace(" / ", "\n");
+    let warnings = if TextbookHistory::looks_like_history(&text) {
+        TextbookHistory::parse(&text).expect(lines).warnings
+    } else {
+        Script::parse(&text).expect(lines).warnings()
+    };
+    warnings.iter().map(Warning::message).collect()
+}
+
+/// Returns a history's operations, without their line numbers.
+fn operations(text: &str) -> impl PartialEq + std::fmt::Debug + use<> {
+    assert!(TextbookHistory::looks_like_history(text), "{text}");
+    TextbookHistory::parse(text).unwrap_or_else(|error| panic!("{error}\n{text}")).record.history
+}
+
+#[test]
+fn the_other_lines_show_which_word_of_a_write_is_the_key() {
+    for (lines, value) in [
+        ("x = 0 / Alice writes 5 to x / Bob reads x", "5"),
+        ("Alice puts blue to X via A / Bob reads x", "blue"),
+        ("Alice writes w to x / Bob reads x", "w"),
+        ("Alice writes x to v1 / Bob reads x", "v1"),
+        ("Alice writes 5 to x / Bob reads 5", "x"),
+        ("Alice sets 5 to x / Bob reads x / Bob reads 5", "x"),
+        ("y = 0 / Alice writes x to y / Bob reads x", "y"),
+    ] {
+        assert_eq!(last(lines), format!("{value} | "), "{lines}");
+    }
+    let events = |text: &str| compile(text).expect(text).events;
+    assert_eq!(
+        events("Ann writes -5 to x\nAnn writes five to x"),
+        events("Ann writes x = -5\nAnn writes x = five")
+    );
+    let error = compile("Ann writes 5 to n").expect_err("N is not a key");
+    assert_eq!(error.word, "n");
+}
+
+#[test]
+fn a_line_that_probably_means_something_else_gets_a_warning() {
+    for (lines, expected) in [
+        ("Ann writes blue to colour", "line 1, at “blue”: This word is read as the key"),
+        ("x = 0 / y = 0 / Ann writes x to y", "line 3, at “x”: This word is read as the key"),
+        ("x = 0 / Ann writes x to B", "line 2, at “B”: This word is not read as a node"),
+        ("Ann writes colour = red / Ben reads color", "line 2, at “color”: Nobody writes this key"),
+        ("Ann writes lang = C#", "line 1, at “C”: The # after this word"),
+        ("x = 1 / Ann writes x = x+1", "line 2, at “x+1”: This value is stored as text"),
+        ("nodes 3 servers", "line 1, at “3”: This number is read as the name"),
+        ("P1: W(flag)1 / P2: R(falg)1", "line 2, at “falg”: Nobody writes this key"),
+        ("P1: W(x)a / P2: R(x)A", "line 2, at “A”: Nobody writes this value"),
+        ("P1: W(x)a#1 R(x)b", "line 1, at “W(x)a”: The # after this word"),
+    ] {
+        let found = warnings(lines);
+        assert!(found.len() == 1 && found[0].starts_with(expected), "{lines}: {found:?}");
+    }
+}
+
+#[test]
+fn clear_texts_get_no_warning() {
+    let others = [
+        "Alice writes 5 to x",
+        "Alice sets x to 5",
+        "Ann writes 5 to A / Ben reads A",
+        "Ann writes lang = \"C#\"# a comment",
+        "Ann reads x",
+        "nodes 1 2 3",
+        "P1: W(x)0 R(y)0",
+    ];
+    for text in STARTERS.iter().map(|starter| starter.text).chain(blocks("text")).chain(others) {
+        assert_eq!(warnings(text), Vec::<String>::new(), "{text}");
+    }
+}
+
+#[test]
+fn the_initial_value_of_a_history_has_several_spellings() {
+    for first in ["Initially: x=0, y=0", "Initial values: X = Y = 0", "initially, x=0 y=0"] {
+        let text = format!("{first}\nP1: W(x)1 R(Y)0\nP2: W(y)1 R(X)0");
+        assert!(TextbookHistory::looks_like_history(&text), "{first}");
+        assert_eq!(verdicts(&text), "sequential no, causal yes", "{first}");
+    }
+    assert_eq!(verdicts("Init: W(x)1\nP1: R(x)1"), "sequential yes, causal yes");
+}
+
+#[test]
+fn a_dash_or_a_point_inside_a_value_is_part_of_it() {
+    for (written, read) in [("-1", "1"), ("a-b", "a"), ("1.5", "1")] {
+        let text = format!("P1: W(x){written}\nP2: R(x){read}");
+        assert_eq!(verdicts(&text), "sequential no, causal no", "{text}");
+    }
+    assert_eq!(operations("P1: W(x)\u{2212}1 R(x)->-1"), operations("P1: W(x,-1) R(x:=-1)"));
+}
+
+#[test]
+fn a_history_that_cannot_be_read_with_certainty_is_refused_at_its_line() {
+    for (text, line) in [
+        ("P1: W(x)1\nP2: R(x)?", 2),
+        ("P1: W(x)---- R(x)1", 1),
+        ("P1: W(x)a->b", 1),
+        ("initially x=1 y=0\nP1: R(x)0", 1),
+        ("Exercise 3\nP1: W(x)1", 1),
+    ] {
+        assert!(TextbookHistory::looks_like_history(text), "{text}");
+        assert_eq!(TextbookHistory::parse(text).expect_err(text).line, line, "{text}");
+    }
+}
+
+#[test]
+fn waits_that_are_too_long_are_refused_before_anything_runs() {
+    // If the example were run, `restart A` would be refused first.
+    let error = compile("nodes 100\nwith hinted handoff\nrestart A\nwait 20min\nwait 20min")
+        .expect_err("too much gossip");
+    assert!(error.line == 5 && error.reason.contains("gossip"), "{error}");
+    let error = compile(&format!("restart A\n{}", "wait 30 days\n".repeat(40))).expect_err("days");
+    assert!(error.line == 35 && error.reason.contains("1,000 days"), "{error}");
+    compile(&"wait 30 days\n".repeat(33)).expect("990 days");
+    compile("with hinted handoff\ncrash A B C\nwait 30 days").expect("nobody gossips");
+}
+
+/// An operation of a history: its verb, key and value, whether its key is capitalised, and the marks after it.
+type MarkedOperation = (&'static str, &'static str, &'static str, bool, &'static str);
+
+fn marked_operation() -> impl Strategy<Value = MarkedOperation> {
+    let marks = [
+        " ", "? ", "-", "-----", " -- ", "->", " --> ", "\u{2192}", "\u{2500}", " \u{b7} ", "... ",
+    ];
+    (
+        select(vec!["W", "R"]),
+        select(vec!["x", "flag"]),
+        select(vec!["0", "1", "-1", "a", "a-b", "1.5", "NIL"]),
+        any::<bool>(),
+        select(marks.to_vec()),
+    )
+}
+
+proptest! {
+    #[test]
+    fn marks_and_the_letter_case_of_keys_do_not_change_a_history(
+        processes in prop::collection::vec(prop::collection::vec(marked_operation(), 1..4), 1..4),
+    ) {
+        // The first line fixes the spelling of both keys.
+        let mut plain = vec!["P0: W(x)7 W(flag)7".to_owned()];
+        let mut marked = plain.clone();
+        for (process, number) in processes.iter().zip(1..) {
+            let mut plain_line = vec![format!("P{number}:")];
+            let mut marked_line = vec![format!("P{number}: --")];
+            for (verb, key, value, is_capitalised, marks) in process {
+                plain_line.push(format!("{verb}({key}){value}"));
+                let key = if *is_capitalised { key.to_uppercase() } else { (*key).to_owned() };
+                marked_line.push(format!("{verb}({key}){value}{marks}"));
+            }
+            plain.push(plain_line.join(" "));
+            marked.push(marked_line.concat());
+        }
+        prop_assert_eq!(operations(&marked.join("\n")), operations(&plain.join("\n")));
+    }
+
+    #[test]
+    fn a_write_with_to_is_the_write_with_an_equals_sign_if_its_key_is_read(
+        key in select(vec!["x", "cart", "7"]),
+        value in select(vec!["5", "-1", "v1", "\"a b\"", "[a, b]"]),
+        is_value_first in any::<bool>(),
+    ) {
+        let events = |write: String| {
+            compile(&format!("Ann writes {write}, lost to A\nBen reads {key}")).expect(&write).events
+        };
+        let write = if is_value_first { format!("{value} to {key}") } else { format!("{key} to {value}") };
+        prop_assert_eq!(events(write), events(format!("{key} = {value}")));
+    }
+}

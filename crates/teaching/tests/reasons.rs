@@ -1,0 +1,115 @@
+//! The reasons of typed examples in which a simpler explanation would be wrong.
+
+use crate::examples::last;
+
+#[track_caller]
+fn assert_last(cases: &[(&str, &str)]) {
+    for (lines, expected) in cases {
+        assert_eq!(last(lines), *expected, "{lines}");
+    }
+}
+
+#[test]
+fn only_the_repeat_of_an_unconfirmed_update_is_a_retry() {
+    let retry = "ok | An earlier attempt without a confirmation was applied too, and the store cannot recognise a retry.";
+    for (later_lines, expected) in [
+        ("Ann retries", retry),
+        ("Ann reads c / Ann adds 1 to c", retry),
+        ("Ann adds 1 to c, lost to A B C / Ann retries", retry),
+        ("Ann retries / Ann adds 1 to c", "ok | "),
+        ("Ann adds 5 to c / Ann adds 1 to c", "ok | "),
+        ("Ben adds 1 to c", "ok | "),
+    ] {
+        let lines = format!("c is a counter / Ann adds 1 to c, reply lost / {later_lines}");
+        assert_eq!(last(&lines), expected, "{lines}");
+    }
+}
+
+#[test]
+fn a_person_is_not_described_as_a_node() {
+    let expected = "unknown | The update reached no replica, but Ann cannot know that.";
+    assert_last(&[
+        ("c is a counter / Ann adds 1 to c, lost to A B C", expected),
+        ("c is a counter / crash A B C / Ann adds 1 to c", expected),
+        (
+            "with sloppy quorum, hints at the coordinator / R=1 W=1 / crash B / Ann writes x = 1",
+            "ok | Sloppy quorum: the hint that Ann keeps counts as a vote.",
+        ),
+    ]);
+}
+
+#[test]
+fn a_dropped_tombstone_is_not_a_missed_delete() {
+    for (later_lines, expected) in [
+        ("Ann deletes x / Ben reads x / wait 2 days / Ben reads x", "nothing | "),
+        ("Ben reads x / Ann deletes x / wait 2 days / Ben reads x", "nothing | "),
+        ("Ben reads x / Ann deletes x, reply lost / wait 2 days / Cy reads x", "nothing | "),
+        ("Ann deletes x / Ben reads x / wait 2 days / Cy writes x = v1 / Ben reads x", "v1 | "),
+        (
+            "Ann deletes x, lost to C / wait 2 days / Ben reads x from B C",
+            "v0 | The read is stale: the answer came from B and C, which did not have Ann’s delete. \
+             A and B had stored the delete, but then dropped their tombstones.",
+        ),
+    ] {
+        let lines = format!("with tombstones kept for 1 day / x = v0 / {later_lines}");
+        assert_eq!(last(&lines), expected, "{lines}");
+    }
+}
+
+#[test]
+fn a_stale_read_names_the_wipe_behind_it() {
+    assert_last(&[
+        (
+            "R=1 W=1 / s is a set / Ann adds x to s via A, lost to B C / wipe A / Ben reads s from B",
+            "nothing | The read is stale: the answer came from B, which did not have the update “add x to s” by Ann. \
+             A had stored the update, but then lost its disk.",
+        ),
+        (
+            "R=1 W=1 / Ann writes x = 1 / wipe C / Ben reads x from C",
+            "nothing | The read is stale: the answer came from C, which did not have Ann’s write of 1. \
+             C had stored 1, but then lost its disk.",
+        ),
+        // B still has the write, so the wipe of A is not the cause.
+        (
+            "R=1 W=1 / Ann writes x = 1, lost to C / wipe A / Ben reads x from C",
+            "nothing | The read is stale: the answer came from C, which did not have Ann’s write of 1.",
+        ),
+    ]);
+}
+
+#[test]
+fn concurrent_deletes_are_explained_by_the_values_that_stay() {
+    assert_last(&[
+        ("x = v0 / Ann deletes x / Ben deletes x / Cy reads x", "nothing | "),
+        (
+            "Cy writes x = 1 / Ben deletes x / Ann deletes x / Ben reads x",
+            "1 | The delete replaces only what Ann had seen, so Cy’s write of 1 stays.",
+        ),
+    ]);
+}
+
+#[test]
+fn show_names_the_clocks_of_members_and_tells_equal_values_apart() {
+    let after_leaves = last(
+        "nodes A B C D E / x on A B C / x = v0 / leave C / leave D / Ann writes x = v1 / show x with clocks",
+    );
+    assert!(after_leaves.contains("clock of v1") && !after_leaves.contains("v0"), "{after_leaves}");
+    assert_last(&[
+        (
+            "s on A B C / s is a set with x / Ann adds x to s via A, lost to C / show s with clocks",
+            "A: x; B: x; C: x | The clock of {x} on A and B is [(A,2)]. The clock of {x} on C is [(A,1)].",
+        ),
+        (
+            "c is a counter / Ann adds 5 to c via A / Ben subtracts 2 from c via B, lost to C / show c with clocks",
+            "A: 3; B: 3; C: 5 | The totals on A and B are [(A,+5),(B,−2)]. The totals on C are [(A,+5)].",
+        ),
+    ]);
+}
+
+#[test]
+fn an_add_replaces_the_earlier_adds_of_its_member() {
+    assert_last(&[(
+        "s is a set / Ann adds milk to s / Ben adds milk to s / Ben removes milk from s / Cy reads s",
+        "nothing | ",
+    )]);
+}
