@@ -181,7 +181,7 @@ const LEGEND: [&str; 3] = [
     "msgs: the messages of one read and one write. down 2/1: reads tolerate 2 replicas down, writes 1.",
 ];
 
-/// Formats the advice as a text table, followed by details on the best choice. `latency_labels` has the name of the
+/// Formats the advice as the recommendation, followed by a table of the choices. `latency_labels` has the name of the
 /// latency preset or files, followed by the assumption of each latency model.
 fn format_advice(advice: &Advice, latency_labels: &[String], arguments: &Advise) -> String {
     let passing_count = advice.passing_count();
@@ -197,7 +197,8 @@ fn format_advice(advice: &Advice, latency_labels: &[String], arguments: &Advise)
         .cluster
         .nodes
         .map_or("", |_| "; a coordinator that is a replica answers itself at once");
-    let mut lines = vec![
+    let mut lines = recommendation_lines(advice, arguments.cluster.nodes);
+    lines.extend([
         format!("{}; reads ask {read_recipients}{coordinator_note}", latency_labels.join("; ")),
         format!("{}{down_note}", advice.slo),
         format!(
@@ -208,7 +209,7 @@ fn format_advice(advice: &Advice, latency_labels: &[String], arguments: &Advise)
         ),
         Advice::describe_model_limits().to_owned(),
         String::new(),
-    ];
+    ]);
     lines.extend(table_lines(advice));
     lines.extend(LEGEND.map(str::to_owned));
     let omitted_rows = advice.rows.len().saturating_sub(MAX_TABLE_ROWS);
@@ -232,13 +233,24 @@ fn format_advice(advice: &Advice, latency_labels: &[String], arguments: &Advise)
     if !failure_lines.is_empty() {
         lines.push(format!("\nN R W  why it fails\n{}", failure_lines.join("\n")));
     }
-    if let Some(row) = advice.rows.first() {
-        lines.push(format!("\nN = {}, R = {}, W = {}", row.facts.n, row.facts.r, row.facts.w));
-        // Add sentences on the choice's consistency, availability, durability and data per node.
-        lines.extend(row.summary_sentences(advice, arguments.cluster.nodes));
-        lines.extend(describe_missed_slo(row));
-    }
     lines.join("\n")
+}
+
+/// Names the best choice, and describes its consistency, availability, durability and data per node. A choice that may
+/// miss the SLO is not called a recommendation. The last line is empty.
+fn recommendation_lines(advice: &Advice, nodes: Option<u16>) -> Vec<String> {
+    let Some(best) = advice.rows.first() else { return Vec::new() };
+    let label = match (best.meets_slo(), best.is_undecided()) {
+        (true, _) => "Recommended",
+        (false, true) => "No choice is known to meet the SLO. Closest",
+        (false, false) => "No choice meets the SLO. Closest",
+    };
+    let facts = best.facts;
+    let mut lines = vec![format!("{label}: N = {}, R = {}, W = {}", facts.n, facts.r, facts.w)];
+    lines.extend(describe_missed_slo(best));
+    lines.extend(best.summary_sentences(advice, nodes));
+    lines.push(String::new());
+    lines
 }
 
 /// Explains why a choice misses the SLO, or returns `None` if the choice meets the SLO.

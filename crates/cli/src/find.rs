@@ -120,6 +120,7 @@ struct FoundRun {
 pub(crate) fn find(arguments: &Find) -> Result<ExitCode> {
     let source = Source::read(&arguments.scenario, &arguments.changes)?;
     let condition = parse(&arguments.condition)?;
+    warn_about_lost_update(&arguments.condition);
     let scenario = read_scenario(&source)?;
     if arguments.model_check {
         return find_by_model_checking(arguments, scenario, &condition);
@@ -147,7 +148,7 @@ pub(crate) fn find(arguments: &Find) -> Result<ExitCode> {
         }
         SearchResult::NotFound => (None, seed_count),
         SearchResult::Stopped(searched_count) => {
-            let progress = format!("{searched_count} of {seed_count} seeds were searched");
+            let progress = format!("{searched_count} of {} searched", seeds_with_verb(seed_count));
             note(&format!("interrupted: {progress}, and none had a run in which {condition_text}"));
             return Ok(ExitCode::from(STOPPED));
         }
@@ -166,10 +167,31 @@ pub(crate) fn find(arguments: &Find) -> Result<ExitCode> {
         explain_link();
     } else {
         note(&format!(
-            "found no run in which {condition_text}: {searched_count} seeds were searched"
+            "found no run in which {condition_text}: {} searched",
+            seeds_with_verb(searched_count)
         ));
     }
     Ok(if is_found { ExitCode::SUCCESS } else { ExitCode::from(EXIT_NOT_FOUND) })
+}
+
+/// Returns `1 seed was` or `3 seeds were`.
+fn seeds_with_verb(seed_count: u64) -> String {
+    match seed_count {
+        1 => "1 seed was".to_owned(),
+        _ => format!("{seed_count} seeds were"),
+    }
+}
+
+/// Warns if the condition is spelt `lost-update`, which searches for a lost write.
+fn warn_about_lost_update(condition: &[String]) {
+    let text = condition.join(" ").to_lowercase().replace('_', "-");
+    if text.trim_start_matches(|first: char| !first.is_alphabetic()).starts_with("lost-update") {
+        warn(
+            "lost-update is another name for lost-write: a write that is acknowledged and then \
+             gone. To find a lost update, which a writer overwrote without having seen it, use \
+             the condition `overwritten`",
+        );
+    }
 }
 
 /// Uses model checking to search every message interleaving of the scenario's scheduled requests for `condition`, and

@@ -5,13 +5,18 @@ use clap::Args;
 use ringside_lab::Duration;
 use ringside_lab::guarantees::invariants;
 use ringside_lab::guarantees::invariants_of_all_keys;
-use ringside_lab::guarantees::{Finding, InvariantStatus, Outcome};
+use ringside_lab::guarantees::{Finding, Invariant, InvariantStatus, Outcome};
 use serde::Serialize;
 
 use crate::arguments::ChosenRun;
 use crate::output::print_json;
 use crate::terminal::{coloured, print_wrapped};
 use crate::values;
+
+/// The width of the column that says whether an invariant has held.
+const FINDING_WIDTH: usize = 9;
+/// The width of the column that says whether an invariant is guaranteed.
+const GUARANTEE_WIDTH: usize = 14;
 
 #[derive(Args, Debug)]
 pub(crate) struct Invariants {
@@ -65,8 +70,17 @@ pub(crate) fn list(arguments: &Invariants) -> Result<()> {
         return print_json(&rows);
     }
     let title = format!("{}, at {}", lab.scenario().title, lab.now());
-    let lines = list.iter().map(text);
-    print_wrapped(&[title, String::new()].into_iter().chain(lines).collect::<Vec<_>>().join("\n"))
+    let mut lines = vec![title, String::new()];
+    lines.push(format!("{:<FINDING_WIDTH$}guaranteed", "so far"));
+    lines.extend(list.iter().map(table_line));
+    lines.extend(notes("What happened:", &list, |status| {
+        (status.finding != Finding::Holds).then(|| status.describe_finding())
+    }));
+    lines.extend(notes("Why not guaranteed:", &list, |status| status.why_not_guaranteed.clone()));
+    lines.extend(notes("Limits:", &list, |status| {
+        limit_of_guarantee(status).map(|_| status.describe_guarantee())
+    }));
+    print_wrapped(&lines.join("\n"))
 }
 
 fn row(status: &InvariantStatus) -> InvariantRow<'_> {
@@ -85,15 +99,50 @@ fn row(status: &InvariantStatus) -> InvariantRow<'_> {
     InvariantRow { id, name, guaranteed, exception, holds, broken_at_ms, why }
 }
 
-/// Returns the lines of an invariant.
-fn text(status: &InvariantStatus) -> String {
-    let sign = match status.outcome() {
-        Outcome::Kept => coloured("held  ", true),
-        Outcome::Broken => coloured("BROKEN", false),
-        Outcome::HeldWithoutGuarantee => "-     ".to_owned(),
-        Outcome::Undecided => "?     ".to_owned(),
+/// Returns the line of an invariant: whether it has held, whether it is guaranteed, and its name. Scripts rely on the
+/// name being last.
+fn table_line(status: &InvariantStatus) -> String {
+    let padded = |word: &str| format!("{word:<FINDING_WIDTH$}");
+    let finding = match status.finding {
+        Finding::Holds => coloured(&padded("held"), true),
+        Finding::Broken(_) => coloured(&padded("BROKEN"), false),
+        Finding::Differs { .. } => padded("not now"),
+        Finding::Unknown(_) => padded("unknown"),
     };
-    let lines = [Some(status.describe_finding()), Some(status.describe_guarantee())];
-    let lines = lines.into_iter().flatten().map(|line| format!("\n          {line}"));
-    format!("  {sign}  {}{}", status.invariant.name(), lines.collect::<String>())
+    let yes_or_no = if status.why_not_guaranteed.is_none() { "yes" } else { "no" };
+    let guarantee = limit_of_guarantee(status).unwrap_or(yes_or_no);
+    format!("{finding}{guarantee:<GUARANTEE_WIDTH$}{}", status.invariant.name())
+}
+
+/// Returns the limit of a guarantee in a few words, or `None` if the invariant is guaranteed fully or not at all.
+fn limit_of_guarantee(status: &InvariantStatus) -> Option<&'static str> {
+    match status.outcome() {
+        _ if status.why_not_guaranteed.is_some() => None,
+        Outcome::Broken => Some("only now"),
+        _ if status.invariant == Invariant::Agreement => Some("eventually"),
+        _ => status.invariant.is_about_order().then_some("for each key"),
+    }
+}
+
+/// Returns a section with the note that `note_of` gives for each invariant, or no lines if there is no note.
+/// Invariants with the same note share a line.
+fn notes(
+    heading: &str,
+    list: &[InvariantStatus],
+    note_of: impl Fn(&InvariantStatus) -> Option<String>,
+) -> Vec<String> {
+    let mut groups: Vec<(String, Vec<&str>)> = Vec::new();
+    for status in list {
+        let Some(note) = note_of(status) else { continue };
+        let name = status.invariant.name();
+        match groups.iter_mut().find(|(other, _)| *other == note) {
+            Some((_, names)) => names.push(name),
+            None => groups.push((note, vec![name])),
+        }
+    }
+    if groups.is_empty() {
+        return Vec::new();
+    }
+    let lines = groups.iter().map(|(note, names)| format!("  {}: {note}", names.join(", ")));
+    [String::new(), heading.to_owned()].into_iter().chain(lines).collect()
 }

@@ -150,8 +150,8 @@ pub(crate) fn summaries(
     answers.iter().map(|(question, answer)| (question.id(), answer.into())).collect()
 }
 
-/// Formats the answers as text, with one line for each question. A "never" is followed by the clauses of its scope.
-/// Clauses that appear in the scope of every "never" are printed only once, at the end.
+/// Formats the answers as text, with one line for each question. The scopes follow: first the clauses that every
+/// "never" shares, and then the clauses of each single "never".
 pub(crate) fn answer_lines(answers: &[(Question, ModelCheckResult)]) -> Vec<String> {
     let scopes = || answers.iter().filter_map(|(_, answer)| answer.scope());
     let is_shared = |clause: &String| {
@@ -165,14 +165,19 @@ pub(crate) fn answer_lines(answers: &[(Question, ModelCheckResult)]) -> Vec<Stri
             None => "",
         };
         lines.push(format!("{:<48}{verdict}{}", question.describe(), answer.describe()));
-        if let Some(scope) = answer.scope() {
-            lines.extend(scope_lines(scope, |clause| !is_shared(clause)));
-        }
     }
     if let Some(scope) = scopes().next() {
         lines.push(String::new());
         lines.push("Each \"never\" holds only within this scope:".to_owned());
         lines.extend(scope_lines(scope, is_shared));
+    }
+    for (question, answer) in answers {
+        let Some(scope) = answer.scope() else { continue };
+        let own_lines = scope_lines(scope, |clause| !is_shared(clause));
+        if !own_lines.is_empty() {
+            lines.push(format!("For \"{}\":", question.describe()));
+            lines.extend(own_lines);
+        }
     }
     lines
 }

@@ -7,7 +7,7 @@ use std::path::Path;
 use anyhow::{Context as _, Result, anyhow, bail};
 use ringside_lab::scenario::{duplicate_field_warnings, is_json_object, read_json};
 use ringside_lab::{BUILT_IN, BuiltIn, Duration, Instant, Lab, Scenario, ScenarioError, has_link};
-use ringside_teaching::example::{Script, TextbookHistory, looks_like_example};
+use ringside_teaching::example::{Script, TextbookHistory, looks_like_example, resembles_example};
 use serde_json::Value;
 
 use crate::arguments::ChosenRun;
@@ -101,7 +101,7 @@ impl Source<'_> {
             bail!("{name}: this is a history, not a run; use `ringside check`");
         }
         let script = Script::parse(&self.text).with_context(|| {
-            if looks_like_example(&self.text) {
+            if resembles_example(&self.text) {
                 name.clone()
             } else {
                 format!(
@@ -129,7 +129,11 @@ impl Source<'_> {
             apply_settings(&mut json, &setup_overrides)?;
             setup = Scenario::from_value(json).map_err(|error| self.locate_error(&error))?;
         }
-        to_json_value(&script.compile_on(setup).with_context(|| name.clone())?.scenario)
+        let example = script.compile_on(setup).with_context(|| name.clone())?;
+        for warning in script.warnings() {
+            warn(&format!("{name}: {}", warning.message()));
+        }
+        to_json_value(&example.scenario)
     }
 
     /// Returns the validated scenario with all changes applied, and prints any warnings. As a side effect, all later
@@ -169,10 +173,9 @@ impl Source<'_> {
         // Find the last `--set` that changed the invalid field, or one of its parents or children. If there is such a
         // `--set`, the invalid value is not in the file, so the error gets no line number.
         let mut set_paths =
-            self.overrides.iter().filter_map(|change| Some(change.split_once('=')?.0.trim()));
-        let overridden_path = set_paths.rfind(|set_path| {
-            field_path.starts_with(set_path) || set_path.starts_with(&field_path)
-        });
+            self.overrides.iter().filter_map(|setting| Some(setting.split_once('=')?.0.trim()));
+        let overridden_path = set_paths
+            .rfind(|set_path| is_within(&field_path, set_path) || is_within(set_path, &field_path));
         if let Some(suggested_change) =
             overridden_path.and_then(|set_path| changes::suggest_setting(set_path, &self.overrides))
         {
@@ -214,6 +217,12 @@ impl ChosenRun {
         let lab = Lab::open(scenario).map_err(|error| source.locate_error(&error))?;
         Ok((lab, until.unwrap_or(end)))
     }
+}
+
+/// Whether `path` names the field `outer`, or a field inside it. `cluster.nodes` is not within `cluster.n`, and no field
+/// is within the empty path.
+fn is_within(path: &str, outer: &str) -> bool {
+    path.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
 }
 
 /// Whether a text contains a URL fragment, which is where a link stores its run. `%23` is a percent-encoded `#`.

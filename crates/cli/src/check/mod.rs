@@ -54,6 +54,16 @@ struct CheckResult {
     lines: Vec<String>,
 }
 
+/// A history with what is needed to check it.
+struct Input {
+    record: RecordedHistory,
+    /// The value that the keys began with.
+    initial: Datum,
+    /// Whether a line of the file gives the initial value.
+    is_initial_in_file: bool,
+    model: Model,
+}
+
 /// Checks a history and prints the result.
 #[expect(clippy::disallowed_types, reason = "it measures how long the check took")]
 pub(crate) fn check(arguments: &Check) -> Result<ExitCode> {
@@ -61,11 +71,15 @@ pub(crate) fn check(arguments: &Check) -> Result<ExitCode> {
     let file = input::name(&path);
     let text = input::read(&path)?;
     let start = std::time::Instant::now();
-    let (record, initial, model) = read(&text, arguments).with_context(|| file.clone())?;
+    let Input { record, initial, is_initial_in_file, model } =
+        read(&text, arguments).with_context(|| file.clone())?;
     let size = HistorySize::of(&record.history);
     if size.succeeded == 0 {
         bail!("{file}: {size}: there is nothing to check");
     }
+    let check_ordering = |model: OrderingModel| {
+        ordering::check(&record, &initial, is_initial_in_file, model, arguments.limits())
+    };
     let (model, mut result) = match model {
         Model::Register => {
             let mut result = register::check(&record, &initial, arguments.limits());
@@ -73,21 +87,15 @@ pub(crate) fn check(arguments: &Check) -> Result<ExitCode> {
             ("register", result)
         }
         Model::Session => ("session", session::check(&record, &initial)),
-        Model::Sequential => (
-            "sequential",
-            ordering::check(&record, &initial, OrderingModel::Sequential, arguments.limits())?,
-        ),
-        Model::Causal => (
-            "causal",
-            ordering::check(&record, &initial, OrderingModel::Causal, arguments.limits())?,
-        ),
+        Model::Sequential => ("sequential", check_ordering(OrderingModel::Sequential)?),
+        Model::Causal => ("causal", check_ordering(OrderingModel::Causal)?),
     };
     let time_ms = start.elapsed().as_secs_f64() * 1_000.0;
     if let Some(remark) = size.remark(result.holds) {
         result.lines.push(format!("  {remark}"));
         result.json["remark"] = remark.into();
     }
-    if result.holds != Some(true) && !record.ignored_fields.is_empty() {
+    if !record.ignored_fields.is_empty() {
         let names = shortened_message(&first_few(&record.ignored_fields, 6));
         warn(&format!(
             "all operations are assumed to use one key; if one of these fields names the key, rename it to key: {names}"
@@ -109,11 +117,13 @@ pub(crate) fn check(arguments: &Check) -> Result<ExitCode> {
     })
 }
 
-/// Reads a history in any format. Returns it with the value that its keys began with, and the model to check.
-fn read(text: &str, arguments: &Check) -> Result<(RecordedHistory, Datum, Model)> {
+/// Reads a history in any format.
+fn read(text: &str, arguments: &Check) -> Result<Input> {
     if !TextbookHistory::looks_like_history(text) {
         let record = read_in_order(text.as_bytes(), arguments.order())?;
-        return Ok((record, arguments.initial.clone(), arguments.model.unwrap_or(Model::Register)));
+        let initial = arguments.initial.clone();
+        let model = arguments.model.unwrap_or(Model::Register);
+        return Ok(Input { record, initial, is_initial_in_file: false, model });
     }
     let typed = TextbookHistory::parse(text)?;
     let model = arguments.model.unwrap_or(Model::Sequential);
@@ -122,15 +132,20 @@ fn read(text: &str, arguments: &Check) -> Result<(RecordedHistory, Datum, Model)
             "this model needs real time, which the history does not have; use --model sequential or --model causal"
         );
     }
+    for warning in &typed.warnings {
+        warn(&warning.message());
+    }
+    let is_initial_in_file = typed.initial.is_some();
     let (own, remark) = typed.initial_value();
-    if arguments.initial == Datum::Nil {
+    let initial = if arguments.initial == Datum::Nil {
         remark.inspect(|remark| warn(remark));
-        return Ok((typed.record, own, model));
-    }
-    if typed.initial.is_some() && own != arguments.initial {
+        own
+    } else if is_initial_in_file && own != arguments.initial {
         bail!("the history begins with {own}, but --initial says {}", arguments.initial);
-    }
-    Ok((typed.record, arguments.initial.clone(), model))
+    } else {
+        arguments.initial.clone()
+    };
+    Ok(Input { record: typed.record, initial, is_initial_in_file, model })
 }
 
 /// Returns a verdict as JSON: true, false or "unknown".

@@ -4,16 +4,18 @@ use anyhow::{Result, bail};
 use ringside_lab::checker::ordering::{self, Cause, Explanation, Model, OrderingVerdict};
 use ringside_lab::checker::register::SearchLimits;
 use ringside_lab::checker::{Datum, OperationId, RecordedHistory};
-use ringside_teaching::ordering::{notation_with_process, sentences};
+use ringside_teaching::ordering::{holds_from_zero, notation_with_process, sentences};
 use serde_json::{Value, json};
 
 use super::register::more;
 use super::{CheckResult, initial, verdict};
 
-/// Checks a history against a model without real time.
+/// Checks a history against a model without real time. `is_initial_in_file` says that the file gives the initial
+/// value, which `--initial` then cannot change.
 pub(super) fn check(
     record: &RecordedHistory,
     initial: &Datum,
+    is_initial_in_file: bool,
     model: Model,
     limits: SearchLimits,
 ) -> Result<CheckResult> {
@@ -35,10 +37,14 @@ pub(super) fn check(
         }
         OrderingVerdict::Contradicted(contradiction) => {
             json["witness"] = json!({ "why": why.join(" "), "operations": listed(&contradiction.operations), "minimal": contradiction.is_minimal });
-            if let Cause::Unwritten(_) = contradiction.cause
-                && let Some((_, question)) = initial::question(record, initial)
-            {
-                why.push(format!("{question}, the answer may differ."));
+            if !is_initial_in_file {
+                why.extend(question_about_initial(
+                    record,
+                    initial,
+                    &contradiction.cause,
+                    model,
+                    limits,
+                ));
             }
             operations.extend(contradiction.operations.iter().map(|id| {
                 format!("line {:>6}  {}", record.line(*id), notation_with_process(history, *id))
@@ -63,4 +69,21 @@ pub(super) fn check(
         json,
         lines: std::iter::once(format!("{name}: {word}")).chain(details).collect(),
     })
+}
+
+/// Returns a question about the initial value, if another initial value might remove a contradiction.
+fn question_about_initial(
+    record: &RecordedHistory,
+    initial: &Datum,
+    cause: &Cause,
+    model: Model,
+    limits: SearchLimits,
+) -> Option<String> {
+    if let Cause::Unwritten(_) = cause
+        && let Some((_, question)) = initial::question(record, initial)
+    {
+        return Some(format!("{question}, the answer may differ."));
+    }
+    (*initial == Datum::Nil && holds_from_zero(&record.history, model, limits))
+        .then(|| "Did the registers begin with 0? With --initial 0, the answer is yes.".to_owned())
 }

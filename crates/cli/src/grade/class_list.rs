@@ -7,6 +7,28 @@ const NAME_HEADERS: [&str; 8] =
     ["name", "surname", "firstname", "lastname", "fullname", "student", "vorname", "nachname"];
 /// Words that mark a column header as the link, in English and German.
 const LINK_HEADERS: [&str; 5] = ["link", "links", "url", "submission", "abgabe"];
+/// Words that mark a row above the students as a title, in English and German.
+const TITLE_WORDS: [&str; 14] = [
+    "homework",
+    "assignment",
+    "exercise",
+    "lesson",
+    "class",
+    "course",
+    "list",
+    "submissions",
+    "points",
+    "deadline",
+    "hausaufgabe",
+    "aufgabe",
+    "blatt",
+    "kurs",
+];
+/// Lower-case words that can follow a first name.
+const NAME_PARTICLES: [&str; 14] =
+    ["al", "bin", "da", "de", "del", "della", "di", "dos", "du", "el", "la", "le", "van", "von"];
+/// The beginnings of code fences, and of the line in which Excel declares the separator.
+const MARKUP_PREFIXES: [&str; 5] = ["```", "~~~", "{code", "{noformat}", "sep="];
 /// The minimum length of a bare link, which is an encoded run without a URL in front.
 const MIN_BARE_LINK_LENGTH: usize = 40;
 /// The maximum number of extra lines over which a mail program may have wrapped a link.
@@ -20,9 +42,16 @@ pub(super) struct StudentEntry {
     pub(super) link: Option<String>,
 }
 
-/// Reads the entries of a class list. Cells may be separated by tabs, semicolons or commas, and the first row may be a
-/// header.
-pub(super) fn read(text: &str) -> Vec<StudentEntry> {
+/// The students of a class list, and what else the list contains.
+pub(super) struct ClassList {
+    pub(super) entries: Vec<StudentEntry>,
+    /// The text of each title and remark. The caller shows them, because one could be a student without a link.
+    pub(super) remarks: Vec<String>,
+}
+
+/// Reads a class list. Cells may be separated by tabs, semicolons, commas or bars. The list may have a header, with
+/// titles above it.
+pub(super) fn read(text: &str) -> ClassList {
     let text = join_wrapped_links(text);
     let separator = detect_separator(&text);
     let mut reader = csv::ReaderBuilder::new();
@@ -30,14 +59,87 @@ pub(super) fn read(text: &str) -> Vec<StudentEntry> {
     // Reading cannot fail, because the text is in memory and rows may differ in length.
     let records = reader.from_reader(text.as_bytes()).into_records().flatten();
     let rows = records.map(|record| record.iter().map(str::to_owned).collect::<Vec<_>>());
-    let is_filled = |row: &Vec<String>| row.iter().any(|cell| !cell.trim().is_empty());
-    let mut rows = rows.filter(is_filled).skip_while(|row| row[0].starts_with("sep=")).peekable();
-    let header = rows.next_if(|row| is_header(row)).unwrap_or_default();
+    let rows: Vec<Vec<String>> = rows.filter(|row| !is_decoration(row)).collect();
+    let first_run = rows.iter().position(|row| best_link_score(row) == 2).unwrap_or(rows.len());
+    let header_index = find_header(&rows[..first_run]);
+    let header = header_index.map(|index| rows[index].clone()).unwrap_or_default();
     let is_name_column = |column: &usize| {
         has_word(&header[*column], &NAME_HEADERS) && !has_word(&header[*column], &LINK_HEADERS)
     };
     let name_columns: Vec<usize> = (0..header.len()).filter(is_name_column).collect();
-    rows.map(|row| parse_row(row, &name_columns, separator)).collect()
+    let mut list = ClassList { entries: Vec::new(), remarks: Vec::new() };
+    for (index, row) in rows.into_iter().enumerate().filter(|(_, row)| *row != header) {
+        let is_above_students = index < first_run && list.entries.is_empty();
+        let is_above_header = header_index.is_some_and(|header_index| index < header_index);
+        let is_other_text =
+            is_clear_header(&row) || is_remark(&row) || (is_above_students && is_title(&row));
+        if is_above_header || (best_link_score(&row) == 0 && is_other_text) {
+            list.remarks.push(filled_cells(&row).collect::<Vec<_>>().join(", "));
+        } else {
+            list.entries.push(parse_row(row, &name_columns, separator));
+        }
+    }
+    list
+}
+
+fn filled_cells(row: &[String]) -> impl Iterator<Item = &str> {
+    row.iter().map(|cell| cell.trim()).filter(|cell| !cell.is_empty())
+}
+
+fn best_link_score(row: &[String]) -> u8 {
+    row.iter().flat_map(|cell| cell.split_whitespace()).map(link_score).max().unwrap_or(0)
+}
+
+/// Whether a row is empty, a horizontal rule, a code fence, or Excel's declaration of the separator.
+fn is_decoration(row: &[String]) -> bool {
+    let has_text = row.iter().any(|cell| cell.contains(char::is_alphanumeric));
+    let is_markup = || MARKUP_PREFIXES.iter().any(|prefix| row[0].trim_start().starts_with(prefix));
+    !has_text || (is_markup() && best_link_score(row) == 0)
+}
+
+/// Finds the header among the rows above the first link. A title such as "Student list" can look like a header too, so
+/// the row with the most column names wins.
+fn find_header(rows: &[Vec<String>]) -> Option<usize> {
+    let is_candidate = |index: &usize| match index {
+        0 => is_header(&rows[0]),
+        _ => is_clear_header(&rows[*index]),
+    };
+    let score = |index: &usize| (column_name_count(&rows[*index]), is_clear_header(&rows[*index]));
+    // Of equal rows, `max_by_key` returns the last one that it sees.
+    (0..rows.len()).rev().filter(is_candidate).max_by_key(score)
+}
+
+fn column_name_count(row: &[String]) -> usize {
+    let is_column_name =
+        |cell: &&str| has_word(cell, &NAME_HEADERS) || has_word(cell, &LINK_HEADERS);
+    filled_cells(row).filter(is_column_name).count()
+}
+
+/// Whether a row is a header wherever it stands. `Ben Student,no link` is not, because no cell is just a column's name.
+fn is_clear_header(row: &[String]) -> bool {
+    let is_column_name = |cell: &str| {
+        let name = cell.to_lowercase().replace(' ', "");
+        let name = name.trim_start_matches("your").trim_end_matches(':');
+        NAME_HEADERS.contains(&name) || LINK_HEADERS.contains(&name) || name == "studentname"
+    };
+    is_header(row) && filled_cells(row).any(is_column_name)
+}
+
+/// Whether a row above the students is a title, such as "Homework 2".
+fn is_title(row: &[String]) -> bool {
+    filled_cells(row).next().is_some_and(|cell| has_word(cell, &TITLE_WORDS))
+}
+
+/// Whether a row begins like a comment or a sentence, and not like a name.
+fn is_remark(row: &[String]) -> bool {
+    let Some(first_cell) = filled_cells(row).next() else { return false };
+    let is_lower_case = |word: &str| word.starts_with(char::is_lowercase);
+    let words: Vec<&str> = first_cell.split_whitespace().collect();
+    let begins_like_sentence = matches!(words[..], [first, second, ..]
+        if !is_lower_case(first) && is_lower_case(second) && !NAME_PARTICLES.contains(&second));
+    let has_more_than_a_name = words.len() > 3 || first_cell.ends_with(['.', ':', '!']);
+    ["# ", "## ", "//", "("].iter().any(|prefix| first_cell.starts_with(prefix))
+        || (begins_like_sentence && has_more_than_a_name)
 }
 
 /// Scores how much a word looks like a link: 2 for an encoded run, 1 for any other URL, and 0 for anything else.
@@ -75,7 +177,7 @@ fn parse_row(mut row: Vec<String>, name_columns: &[usize], separator: char) -> S
     }
     let trim_punctuation = |text: &str| {
         text.trim_matches(|character: char| {
-            character.is_whitespace() || ",;:\"".contains(character)
+            character.is_whitespace() || ",;:|\"".contains(character)
         })
         .to_owned()
     };
@@ -96,8 +198,7 @@ fn parse_row(mut row: Vec<String>, name_columns: &[usize], separator: char) -> S
 
 /// Whether a row holds column headers. A cell such as "Student 1" counts as a name, not as a header.
 fn is_header(row: &[String]) -> bool {
-    let has_links =
-        row.iter().flat_map(|cell| cell.split_whitespace()).any(|word| link_score(word) > 0);
+    let has_links = best_link_score(row) > 0;
     let is_link_header = |cell: &String| LINK_HEADERS.contains(&&*cell.trim().to_lowercase());
     let has_name = row.iter().any(|cell| has_word(cell, &NAME_HEADERS));
     let has_numbered_student =
@@ -116,7 +217,7 @@ fn detect_separator(text: &str) -> char {
         // Proofpoint's mail filter adds `__;` to links, and that semicolon is not a separator.
         text.lines().filter(|line| line.replace("__;", "").contains(*separator)).count()
     };
-    let most_frequent = [',', ';', '\t']
+    let most_frequent = ['|', ',', ';', '\t']
         .into_iter()
         .filter(|separator| count_lines(separator) > 0)
         .max_by_key(count_lines);
@@ -168,7 +269,7 @@ mod tests {
         let text = text.replace("LINK", &format!("http://localhost/#{link}")).replace("RUN", &link);
         let is_whole =
             |found: Option<String>| found.is_some_and(|found| clean_link(&found) == link);
-        read(&text).into_iter().map(|entry| (entry.name, is_whole(entry.link))).collect()
+        read(&text).entries.into_iter().map(|entry| (entry.name, is_whole(entry.link))).collect()
     }
 
     #[test]
@@ -190,6 +291,46 @@ mod tests {
                 [("Ann Example".into(), true), ("Ben Sample".into(), false)],
                 "{text}"
             );
+        }
+    }
+
+    #[test]
+    fn titles_and_remarks_are_not_students() {
+        let lists = [
+            (
+                "Name,Email,Link\n",
+                "Ann Example,ann@example.org,LINK\nBen Sample,ben@example.org,\n",
+            ),
+            ("| Name | Link |\n|---|---|\n", "| Ann Example | LINK |\n| Ben Sample | |\n"),
+            ("", "Ann Example,LINK\nBen Sample,\n"),
+        ];
+        for (header, students) in lists {
+            for (above, between, below) in [
+                ("Homework 2\n\n", "", ""),
+                ("Student list\n", "", ""),
+                ("# Exported on Monday\n", "", "Late work is not accepted.\n"),
+                ("```csv\n", "", "```\n"),
+                ("", "(required)\n", header),
+                ("", header, ""),
+            ] {
+                let text = [above, header, between, students, below].concat();
+                let expected = [("Ann Example".into(), true), ("Ben Sample".into(), false)];
+                assert_eq!(entries(&text), expected, "{text}");
+            }
+        }
+        let list = read("Spring 2027,,\n,,\nName,Email,Link\nVorname,E-Mail,Abgabe\nAnn,,");
+        assert_eq!(list.remarks, ["Spring 2027", "Vorname, E-Mail, Abgabe"]);
+        assert_eq!(list.entries, [StudentEntry { name: "Ann".into(), link: None }]);
+    }
+
+    #[test]
+    fn a_student_without_a_link_stays_in_every_position() {
+        for name in ["Ben Sample", "Ana de la Cruz", "ben sample", "Ben Sample Jr.", "Student 7"] {
+            for header in ["", "Name,Link\n"] {
+                let text = format!("{header}{name},\nAnn,LINK\n{name},\n");
+                let expected = [(name.into(), false), ("Ann".into(), true), (name.into(), false)];
+                assert_eq!(entries(&text), expected, "{text}");
+            }
         }
     }
 

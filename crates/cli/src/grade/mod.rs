@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use anyhow::{Result, bail};
 use clap::Args;
-use ringside_lab::format::moment;
+use ringside_lab::format::{moment, shortened};
 use ringside_teaching::lesson;
 use ringside_teaching::lesson::{Grading, Lesson};
 use serde_json::json;
@@ -18,10 +18,12 @@ use serde_json::json;
 use crate::input;
 use crate::lesson::open_lesson;
 use crate::output::{print_json, spreadsheet_text};
-use crate::terminal::{coloured, print, print_wrapped};
+use crate::terminal::{coloured, note, print, print_wrapped};
 
 /// The exit status if a link does not meet all criteria.
 const EXIT_FAILED: u8 = 1;
+/// The number of characters that a note quotes from a line of a class list.
+const MAX_REMARK_CHARACTERS: usize = 60;
 
 #[derive(Args, Debug)]
 pub(crate) struct Grade {
@@ -128,7 +130,11 @@ fn collect_submissions(argument: &str, submissions: &mut Vec<Submission>) -> Res
         });
         return Ok(());
     }
-    let entries = class_list::read(&input::read_whole(path)?);
+    let class_list::ClassList { entries, remarks } = class_list::read(&input::read_whole(path)?);
+    for remark in remarks {
+        let remark = shortened(&remark, MAX_REMARK_CHARACTERS);
+        note(&format!("{}: `{remark}` is not read as a student", input::name(path)));
+    }
     // A file with a single entry is probably named after its student. If that entry has no name, use the file's name.
     let is_single_entry_file = entries.len() == 1 && !input::is_standard_stream(path);
     let file_stem = path

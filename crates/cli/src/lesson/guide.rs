@@ -147,7 +147,7 @@ fn question_lines(lesson: &Lesson, answered: &AnsweredQuestion) -> Vec<String> {
         // A wrong choice may name a built-in scenario that disproves it.
         let refuting_title = choice.refuted_by.as_deref().and_then(built_in_title);
         let refutation = refuting_title
-            .map(|title| format!(" The run \u{201c}{title}\u{201d} disproves it."))
+            .map(|title| format!(" Compare with the run \u{201c}{title}\u{201d}."))
             .unwrap_or_default();
         lines.push(if index == answered.correct_index {
             format!(

@@ -13,8 +13,8 @@ const STYLES: &str = "body{font:12pt/1.45 Georgia,serif;max-width:42em;margin:2e
 h1{font-size:1.5em}li{margin:.3em 0}.choices{list-style:'\\2610  '}.room{height:3.5em;border-bottom:1px solid #888}\
 section{break-inside:avoid;margin-top:1.6em}.key{break-before:page}";
 
-/// Returns the handout as a web page in one file.
-pub(super) fn handout(lesson: &Lesson) -> Result<String> {
+/// Returns the handout as a web page in one file. The key includes the rules to remember, which give answers away.
+pub(super) fn handout(lesson: &Lesson, has_key: bool) -> Result<String> {
     let text = |key: &str| escaped(lesson.text.get(key));
     let mut questions = String::new();
     let mut key = String::new();
@@ -55,14 +55,21 @@ pub(super) fn handout(lesson: &Lesson) -> Result<String> {
             goals.collect::<String>()
         )
     });
+    let title = text("title");
+    let key_page = if has_key {
+        format!(
+            "<section class=\"key\"><h1>{title}: the key</h1><ol>{key}</ol><h2>To remember</h2><ul>{}</ul></section>\n",
+            rules.collect::<String>()
+        )
+    } else {
+        String::new()
+    };
     Ok(format!(
         "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"><title>{title}</title><style>{STYLES}</style></head>\n\
          <body><h1>{title}</h1><p>{}</p>\n{questions}\
          {challenge}\n\
-         <section class=\"key\"><h1>{title}: the key</h1><ol>{key}</ol><h2>To remember</h2><ul>{}</ul></section>\n</body></html>\n",
+         {key_page}</body></html>\n",
         text("goal"),
-        rules.collect::<String>(),
-        title = text("title"),
     ))
 }
 

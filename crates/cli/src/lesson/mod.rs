@@ -48,7 +48,17 @@ enum LessonCommand {
     /// Print how this store differs from a production store, as Markdown
     Simplified,
     /// Print a handout with an answer key, as a printable web page
-    Handout(LessonName),
+    Handout(Handout),
+}
+
+#[derive(Args, Debug)]
+struct Handout {
+    #[command(flatten)]
+    name: LessonName,
+
+    /// Leave out the answer key, so that students can get the file
+    #[arg(long)]
+    no_key: bool,
 }
 
 #[derive(Args, Debug)]
@@ -137,8 +147,9 @@ pub(crate) fn run_lesson_command(arguments: &LessonArguments) -> Result<ExitCode
         LessonCommand::Guide(name) => print(guide::guide(&open_lesson(&name.lesson)?)?.trim_end())?,
         LessonCommand::List(arguments) => list(arguments)?,
         LessonCommand::Simplified => print(guide::simplifications_page()?.trim_end())?,
-        LessonCommand::Handout(name) => {
-            print(handout::handout(&open_lesson(&name.lesson)?)?.trim_end())?;
+        LessonCommand::Handout(arguments) => {
+            let lesson = open_lesson(&arguments.name.lesson)?;
+            print(handout::handout(&lesson, !arguments.no_key)?.trim_end())?;
         }
     }
     Ok(ExitCode::SUCCESS)

@@ -9,6 +9,13 @@ use ringside_planning::latencies;
 
 use super::{AssumptionResults, PredictionSummary};
 
+/// Explains the abbreviations that every prediction has.
+const LEGEND: &str = "\
+    PBS: probabilistically bounded staleness, the model behind this prediction.\n\
+    w, a, r, s: the one-way delays of a write, its acknowledgement, a read and its answer.\n\
+    p99: the 99th percentile, which is the time that is enough in 99% of all cases.";
+const K_STALENESS_LEGEND: &str = "k-staleness: the chance to read one of the last k versions, if a write reaches only W replicas.";
+
 /// Formats a whole prediction: its settings, the chance of a fresh read, the percentiles of times, and k-staleness.
 pub(super) fn format_table(summary: &PredictionSummary<'_>) -> String {
     let PredictionSummary { latency_name, reads_to, coordinator, seed, results, .. } = summary;
@@ -82,6 +89,8 @@ pub(super) fn format_table(summary: &PredictionSummary<'_>) -> String {
         lines.push(format!("\n{:<30}{:>10}", "k-staleness, ignoring latency", "chance"));
     }
     lines.extend(k_staleness.iter().map(k_staleness_row));
+    lines.push(format!("\n{LEGEND}"));
+    lines.extend((!k_staleness.is_empty()).then(|| K_STALENESS_LEGEND.to_owned()));
     lines.join("\n")
 }
 

@@ -62,7 +62,11 @@ pub(crate) fn merge(arguments: &Merge) -> Result<ExitCode> {
         write_atomically(out.path(), &output::csv(&table)?)?;
     }
     summary.rows = Some(&table);
-    print(&if arguments.json { summary.json()? } else { output::text_table(&table) })?;
+    if arguments.json {
+        print(&summary.json()?)?;
+    } else {
+        output::print_table(&table)?;
+    }
     Ok(ExitCode::SUCCESS)
 }
 

@@ -186,5 +186,5 @@ fn output_results(
         ));
     }
     summary.rows = Some(&table);
-    print(&if arguments.json { summary.json()? } else { output::text_table(&table) })
+    if arguments.json { print(&summary.json()?) } else { output::print_table(&table) }
 }

@@ -9,7 +9,7 @@ use ringside_planning::sweep::{Field, FinishedRuns, ImpossibleCombination, Sweep
 use serde::Serialize;
 
 use crate::output::spreadsheet_text;
-use crate::terminal::warn;
+use crate::terminal::{print, print_wrapped, warn};
 
 /// The JSON object of a sweep. Some fields are serialised under other names, to keep the JSON format stable.
 #[derive(Serialize)]
@@ -120,8 +120,28 @@ const MAIN_COLUMNS: [(&str, &str, ColumnFormat); 12] = [
     ("PBS\nt-vis.", "predicted_t_visibility_p99.9_ms", ColumnFormat::OneDecimal),
 ];
 
+/// Explains the headings of [`MAIN_COLUMNS`].
+const LEGEND: [&str; 8] = [
+    "Times are in ms. p99 is the 99th percentile, and p99.9 the 99.9th.",
+    "reads: the successful reads. stale: the share of them that missed an acknowledged write.",
+    "95% from, 95% to: the 95% confidence interval of stale.",
+    "age: the time since the oldest write that a read missed; 0 for a fresh read.",
+    "conv.: the convergence time, until all replicas have a write.",
+    "read, write: the latencies. reads ok, writes ok: the shares that succeeded.",
+    "PBS: predicted by probabilistically bounded staleness. fresh: the fresh reads right after a write.",
+    "t-vis.: t-visibility, the time after a write until 99.9% of reads are fresh.",
+];
+
+/// Prints the results as a text table with its legend. Only the legend is wrapped, so that the columns stay aligned.
+pub(super) fn print_table(table: &SweepTable) -> Result<()> {
+    print(&text_table(table))?;
+    let notes: Vec<String> =
+        LEGEND.map(str::to_owned).into_iter().chain(caveat_lines(table)).collect();
+    print_wrapped(&format!("\n{}", notes.join("\n")))
+}
+
 /// Formats the results as a text table, with the settings that the sweep varies, followed by [`MAIN_COLUMNS`].
-pub(super) fn text_table(table: &SweepTable) -> String {
+fn text_table(table: &SweepTable) -> String {
     // The first columns identify a row: one column for each varied setting, and then the seed if each seed has its own
     // row.
     let has_seed_column = table.columns.get(table.varied_count).is_some_and(|name| name == "seed");
@@ -154,11 +174,7 @@ pub(super) fn text_table(table: &SweepTable) -> String {
         let padded = entries.iter().zip(&widths).map(|(entry, width)| format!("{entry:>width$}"));
         padded.collect::<Vec<_>>().join(" ")
     };
-    let mut lines: Vec<String> = grid.iter().map(format_line).collect();
-    lines.push("\nTimes are in ms. from, to: the confidence interval of stale. conv.: the convergence time.".to_owned());
-    lines.push("PBS predicts the fresh reads right after a write, and the time until 99.9% are fresh (t-vis.).".to_owned());
-    lines.extend(caveat_lines(table));
-    lines.join("\n")
+    grid.iter().map(format_line).collect::<Vec<_>>().join("\n")
 }
 
 impl ColumnFormat {

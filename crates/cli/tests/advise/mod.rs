@@ -23,6 +23,8 @@ fn the_choices_are_printed_best_first() {
     assert_eq!(first["n"], 2);
     let (status, table) = text(&slo);
     assert_eq!(status, Some(0));
+    let recommendation = format!("Recommended: N = 2, R = {}, W = {}\n", first["r"], first["w"]);
+    assert!(table.starts_with(&recommendation), "{table}");
     assert!(table.lines().all(|line| !line.starts_with(' ') || line.len() <= 80), "{table}");
     for expected in [
         "can lose an acknowledged write",
@@ -44,6 +46,8 @@ fn it_fails_if_no_choice_meets_the_slo() {
     let (status, table) = text(&impossible);
     assert_eq!(status, Some(1));
     assert!(table.contains("It misses the SLO: "), "{table}");
+    assert!(table.starts_with("No choice meets the SLO. Closest: N = "), "{table}");
+    assert!(table.contains("read p99 ") && table.contains("write p50 "), "{table}");
     let error = refused(&[&FEW[..], &impossible, &["--link"]].concat());
     assert!(error.contains("no choice meets the SLO"), "{error}");
 }

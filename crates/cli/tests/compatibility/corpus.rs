@@ -26,13 +26,8 @@ pub(crate) fn entries(inner: &str) -> Vec<String> {
 
 /// Returns the scenarios that people have stored, sorted.
 pub(crate) fn scenarios() -> Vec<String> {
-    let folders = entries("scenarios").into_iter().filter(|name| !is_json(name));
+    let folders = entries("scenarios").into_iter().filter(|name| folder().join(name).is_dir());
     folders.flat_map(|name| entries(&name)).collect()
-}
-
-/// Whether a file has the extension of a scenario or a lesson.
-pub(crate) fn is_json(file: &str) -> bool {
-    Path::new(file).extension().is_some_and(|extension| extension == "json")
 }
 
 /// Reads the rows of a file with a name, a tab and a link in each.

@@ -48,7 +48,9 @@ fn a_file_that_holds_a_link_is_a_link() {
 fn the_other_commands_take_an_example() {
     let file = example("others.txt");
     assert!(printed(&["tell", file.name()]).contains("Tom reads x: <i>."));
-    assert!(printed(&["invariants", file.name()]).contains("It has held so far."));
+    assert!(
+        printed(&["invariants", file.name()]).contains("held     yes           No acknowledged")
+    );
     assert!(printed(&["export", "prometheus", file.name()]).contains("groups:"));
     let report = printed(&["report", file.name()]);
     assert!(report.contains("| reads | 1, and 0 failed |"), "{report}");
@@ -71,6 +73,37 @@ fn check_decides_a_textbook_history() {
     assert!(
         refused(&["check", file.name(), "--model", "register"]).contains("model needs real time")
     );
+}
+
+#[test]
+fn check_asks_for_the_initial_value_only_if_the_option_can_set_it() {
+    let asks = |name: &str, text: &str| {
+        let output = ringside(&["check", Scratch::new(name, text).name()]);
+        assert_eq!(output.status.code(), Some(1), "{text}");
+        String::from_utf8_lossy(&output.stdout).contains("--initial")
+    };
+    assert!(asks("zero-later.txt", "P1: R(x)0 W(x)1 W(x)0"));
+    assert!(!asks("stated.txt", "initially 0\nP1: R(x)5"));
+}
+
+#[test]
+fn a_doubtful_line_gets_a_warning() {
+    for (command, name, text) in [
+        ("run", "doubtful-run.txt", "Ann writes colour = red\nBen reads color"),
+        ("check", "doubtful-history.txt", "P1: W(colour)red\nP2: R(color)red"),
+    ] {
+        let output = ringside(&[command, Scratch::new(name, text).name()]);
+        let warnings = String::from_utf8_lossy(&output.stderr);
+        assert!(warnings.contains("line 2, at \u{201c}color\u{201d}"), "{warnings}");
+    }
+}
+
+#[test]
+fn a_mistake_in_the_only_request_is_reported_as_a_mistake_in_an_example() {
+    for text in ["Ann wirtes x = 1", "x = 0\nAnn writes x = two words", "crash", "B comes back"] {
+        let error = refused(&["run", Scratch::new("only-request.txt", text).name()]);
+        assert!(!error.contains("not a scenario"), "{error}");
+    }
 }
 
 #[test]

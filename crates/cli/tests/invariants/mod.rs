@@ -1,5 +1,7 @@
 //! `ringside invariants`.
 
+mod table;
+
 use serde_json::Value;
 
 use super::{json, refused, ringside};
@@ -36,7 +38,13 @@ fn a_key_limits_the_list_to_its_own_history() {
         String::from_utf8(output.stdout).expect("text")
     };
     let all = text(&[]);
-    assert!(all.contains("BROKEN  Linearizable\n") && all.contains("held    "), "{all}");
+    let table: Vec<&str> = all.lines().skip(3).take_while(|line| !line.is_empty()).collect();
+    assert_eq!(table.len(), 9, "{all}");
+    assert_eq!(table[0], "held     yes           No acknowledged write is lost");
+    assert_eq!(table[5], "held     for each key  Monotonic writes");
+    assert!(all.contains("Guaranteed for each key, but not across keys."), "{all}");
+    assert_eq!(table[8], "BROKEN   no            Linearizable");
+    assert!(all.contains("Linearizable: The key is not a register"), "{all}");
     assert_eq!(text(&["--key", "cart"]), all, "it is the only key");
     let error = refused(&["invariants", "not-linearizable", "--key", "nothing"]);
     assert!(error.contains("no client used this key"), "{error}");

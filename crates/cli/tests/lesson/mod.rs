@@ -47,6 +47,14 @@ fn a_handout_has_its_key_on_a_page_of_its_own() {
 }
 
 #[test]
+fn a_handout_for_students_has_the_same_questions_and_no_key() {
+    let with_key = text(&["lesson", "handout", "stale"]);
+    let (questions, _) = with_key.split_once("<section class=\"key\"").expect("a key");
+    let without_key = text(&["lesson", "handout", "stale", "--no-key"]);
+    assert_eq!(without_key.trim_end(), format!("{questions}</body></html>"));
+}
+
+#[test]
 fn a_lesson_file_is_checked_and_its_errors_name_the_line() {
     let structure = include_str!("../../../teaching/lessons/durability.json");
     let texts = include_str!("../../../teaching/lessons/en/durability.json");

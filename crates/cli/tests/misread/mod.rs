@@ -165,6 +165,45 @@ fn a_history_gets_no_verdict_that_contradicts_its_times_and_keys() {
 }
 
 #[test]
+fn a_yes_says_if_a_field_that_could_be_the_key_was_ignored() {
+    let history = r#"{"process": 0, "type": "invoke", "f": "write", "KEY": "x", "value": 1}
+        {"process": 0, "type": "ok", "f": "write", "KEY": "x", "value": 1}
+        {"process": 1, "type": "invoke", "f": "read", "KEY": "y", "value": null}
+        {"process": 1, "type": "ok", "f": "read", "KEY": "y", "value": 1}"#;
+    let capitals = Scratch::new("capital-key.jsonl", history);
+    assert_eq!(ringside(&["check", capitals.name()]).status.code(), Some(1));
+    let other = Scratch::new("row-key.jsonl", &history.replace("KEY", "row"));
+    assert!(said(&["check", other.name()]).1.contains("rename it to key: row"));
+}
+
+#[test]
+fn an_error_in_a_file_is_not_blamed_on_another_setting() {
+    for (text, setting, expected) in [
+        ("{\n\"cluster\": {\"nodes\": 0}}", "cluster.n=1", "line 2"),
+        ("{\n\"cluster\": {\"request_timeout\": \"0s\"}}", "cluster.r=1", "line 2"),
+        ("{\n\"cluster\" 3}", "store.hints.on=true", "line 2"),
+    ] {
+        let file = Scratch::new("other-setting.json", text);
+        let error = refused(&["run", file.name(), "--set", setting]);
+        assert!(error.contains(expected) && !error.contains("For example"), "{error}");
+    }
+}
+
+#[test]
+fn predictions_and_sweeps_explain_their_abbreviations() {
+    let (prediction, _) = said(&["predict", "--latency", "LNKD-SSD", "--trials", "100"]);
+    for explanation in ["\nPBS: ", "\nw, a, r, s: ", "\np99: ", "\nk-staleness: "] {
+        assert!(prediction.contains(explanation), "{prediction}");
+    }
+    let (sweep, _) =
+        said(&["sweep", "healthy", "--seeds", "1", "--until", "1s", "--trials", "100"]);
+    let (table, legend) = sweep.split_once("\n\n").expect("a legend");
+    for heading in table.lines().take(2).flat_map(str::split_whitespace) {
+        assert!(legend.contains(heading), "{heading} is not explained: {sweep}");
+    }
+}
+
+#[test]
 fn the_texts_of_users_stay_text() {
     let lesson = case("lesson.json");
     let (link, _) = said(&["run", "healthy", "--until", "2s", "--link"]);

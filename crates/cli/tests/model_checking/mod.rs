@@ -125,6 +125,23 @@ fn quorum_covers_every_starting_state() {
 }
 
 #[test]
+fn one_slow_clock_makes_a_client_miss_its_own_write() {
+    let slow =
+        answers(["2", "2"], &[LAST_WRITE_WINS, r#"cluster.clocks=[{"node":"A","skew":"-50ms"}]"#]);
+    assert_eq!(slow["own_write_missed"]["possible"], true);
+    assert!(!slow.to_string().contains("the clocks agree"), "{slow}");
+}
+
+#[test]
+fn the_verdicts_stand_together_above_their_scopes() {
+    let (_, text) = said(&["quorum", "--n", "2", "--r", "1"]);
+    let after_heading = text.lines().skip_while(|line| !line.starts_with("Model checking")).skip(1);
+    let verdicts: Vec<&str> = after_heading.take_while(|line| !line.is_empty()).collect();
+    assert_eq!(verdicts.len(), 5, "{text}");
+    assert!(text.contains("For \"A client misses its own write\":\n  Operations"), "{text}");
+}
+
+#[test]
 fn every_never_has_its_scope() {
     let (_, text) = said(&["quorum", "--n", "2", "--r", "1", "--crashes", "1"]);
     for expected in [

@@ -14,7 +14,8 @@ pub(super) struct Field {
     pub(super) path: &'static str,
     /// Its type, such as `integer`, `choice`, or `object` if it has fields that are listed too.
     pub(super) kind: &'static str,
-    /// The lowest and the highest valid value. Either is empty if it is not stated.
+    /// The lowest and the highest valid value. Either is empty if it is not stated. A bound that is not valid itself
+    /// begins with `>` or `<`.
     pub(super) bounds: [&'static str; 2],
     pub(super) meaning: &'static str,
 }
@@ -52,7 +53,7 @@ fn with(path: &str, value: &str) -> Result<Scenario> {
 }
 
 /// Lists the names that the reader proposes in place of an unknown name.
-fn proposed_names(path: &str, value: &str) -> Vec<String> {
+pub(super) fn proposed_names(path: &str, value: &str) -> Vec<String> {
     let error = with(path, value).expect_err("the name is unknown");
     let message = format!("{error:#}");
     let (_, names) = message.split_once("expected").unwrap_or_else(|| panic!("{path}: {message}"));
@@ -86,7 +87,28 @@ impl Field {
             ("model", _) => "[latency model](#latency-models)".to_owned(),
             (kind, ["", ""]) => kind.to_owned(),
             (kind, [low, ""]) => format!("{kind}, at least {low}"),
-            (kind, [low, high]) => format!("{kind}, {low} to {high}"),
+            (kind, [low, high]) => {
+                assert!(!low.is_empty(), "{} needs a lower bound", self.path);
+                format!("{kind}, {} to {}", low.replace('>', "above "), high.replace('<', "below "))
+            }
+        }
+    }
+
+    /// Whether a value is valid for this field in a cluster of the default, the smallest or the largest size.
+    pub(super) fn accepts(&self, value: &str) -> bool {
+        [json!({}), json!({ "nodes": 1 }), json!({ "n": 100 })].into_iter().any(|cluster| {
+            // The default SLOs need a long window.
+            let mut file = json!({ "cluster": cluster, "slo": { "objectives": [] } });
+            set(&mut file, self.path, value).expect("a valid path");
+            Scenario::from_value(file).is_ok()
+        })
+    }
+
+    /// Whether a bound is the program's. `direction` is -1 for the lower bound, and 1 for the upper bound.
+    fn has_bound(&self, bound: &str, direction: i32) -> bool {
+        match bound.strip_prefix(['<', '>']) {
+            Some(bound) => !self.accepts(bound) && self.accepts(&self.beyond(bound, -direction)),
+            None => self.accepts(bound) && !self.accepts(&self.beyond(bound, direction)),
         }
     }
 
@@ -118,8 +140,7 @@ fn every_field_is_described_and_its_bounds_are_true() {
     let mut wrong = Vec::new();
     for field in &fields {
         for (bound, direction) in field.bounds.into_iter().zip([-1, 1]) {
-            let accepts = |value: &str| with(field.path, value).is_ok();
-            if !bound.is_empty() && (!accepts(bound) || accepts(&field.beyond(bound, direction))) {
+            if !bound.is_empty() && !field.has_bound(bound, direction) {
                 wrong.push((field.path, bound));
             }
         }

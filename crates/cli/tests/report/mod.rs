@@ -71,7 +71,7 @@ fn a_report_has_the_numbers_of_the_other_commands() {
             row(&report, invariant["name"].as_str().expect("a name"))[0].replace('\\', "");
         let why = invariant["why"].as_str().unwrap_or_default();
         assert!(verdict.contains(why), "{why} in {verdict}");
-        assert_eq!(verdict.contains("Guaranteed."), invariant["promised"] == true, "{verdict}");
+        assert_eq!(verdict.contains("Guaranteed"), invariant["promised"] == true, "{verdict}");
     }
 }
 
