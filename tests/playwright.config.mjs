@@ -37,6 +37,8 @@ export default defineConfig({
   forbidOnly: true,
   // Twice what the slowest test takes on two cores.
   timeout: 120_000,
+  // On a busy machine, loading a part of the app or waiting for a worker can take many seconds.
+  expect: { timeout: 30_000 },
   use: {
     // A button that is missing after ten seconds will not appear.
     actionTimeout: 10_000,

@@ -1,12 +1,9 @@
 // The advisor: from measured latencies to a choice of N, R and W, and to a run that shows it.
 import { readFileSync } from 'node:fs';
 import { violationsInBothThemes } from './axe.mjs';
-import { expect as baseExpect, test } from './clock.mjs';
+import { expect, test } from './clock.mjs';
 import { dropFile } from './files.mjs';
 import { Ringside } from './ringside.mjs';
-
-/** Nearly every assertion here waits for the advisor's worker, which runs its trials in real time. */
-const expect = baseExpect.configure({ timeout: 30_000 });
 
 const LOG = readFileSync(new URL('latencies.hlog', import.meta.url), 'utf8');
 

@@ -182,7 +182,7 @@ test.describe('on a phone', () => {
 
   test('the first screen and every view fit above the timeline, and the tabs stay in one place', async ({ page }) => {
     await page.goto('./');
-    await expect(page.getByRole('main')).toBeVisible({ timeout: 30_000 });
+    await expect(page.getByRole('main')).toBeVisible();
     const places = await tabPlaces(page);
     expect(await coveredParts(page)).toEqual([]);
     const ringside = new Ringside(page);

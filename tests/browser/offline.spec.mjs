@@ -3,14 +3,11 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, wri
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { Chromium } from '../engines/chromium.mjs';
 import { play } from '../engines/story.mjs';
 import { expect, test } from './clock.mjs';
 import { Ringside } from './ringside.mjs';
-import { SUB_PATH, answerFrom } from './server.mjs';
-
-const DIST = fileURLToPath(new URL('../../dist', import.meta.url));
+import { DIST, SUB_PATH, answerFrom } from './server.mjs';
 
 test.use({ serviceWorkers: 'allow', storageState: { cookies: [], origins: [] } });
 
@@ -37,7 +34,7 @@ async function serveCopy() {
 async function visit(page, site, path = '') {
   await page.goto(site.address + path);
   await new Ringside(page).click('Keep for offline use');
-  await expect(page.getByText('The app is saved')).toBeVisible({ timeout: 30_000 });
+  await expect(page.getByText('The app is saved')).toBeVisible();
   await page.evaluate(async () => {
     await navigator.serviceWorker.ready;
   });
@@ -131,7 +128,7 @@ test('two installations of the app on one host keep their own files', async ({ p
     await visit(page, site, second);
     // Until then, the worker of the first installation is the only one, also for the folders in it.
     const ownOf = async (path) => (await kept()).filter((file) => file.startsWith(`${site.address}${path} `));
-    await expect.poll(async () => (await ownOf(second)).length, { timeout: 20_000 }).toBeGreaterThan(10);
+    await expect.poll(async () => (await ownOf(second)).length).toBeGreaterThan(10);
     const inner = ['b/', 'b/old.js'].map((path) => `${old} ${site.address}${path}`);
     await expect.poll(async () => (await kept()).filter((file) => file.startsWith('ringside-'))).toEqual(inner);
     // Only the first installation finds a new build, which replaces the old one when the user leaves the app.

@@ -109,7 +109,7 @@ test('letters are as large in the views to which stories lead', async ({ page })
       await page.goto('about:blank');
       await page.goto(`./#?scenario=${scenario}&speed=auto`);
       const said = page.getByRole('status', { name: 'What happens' });
-      await expect(page.getByRole('main')).toBeVisible({ timeout: 20_000 });
+      await expect(page.getByRole('main')).toBeVisible();
       await runUntilText(said, 'Step 1 of', { timeout: 20_000 });
       await page.keyboard.press('l');
       for (let next = 2; next <= step; next += 1) {
@@ -144,7 +144,7 @@ for (const viewport of [{ width: 1366, height: 768 }, { width: 1280, height: 720
     for (const language of ['en', 'de']) {
       test(`the tabs form one row that stays in its place, and nothing is covered (${language})`, async ({ page }) => {
         await page.goto(`./#?scenario=partition&lang=${language}`);
-        await expect(page.getByRole('main')).toBeVisible({ timeout: 30_000 });
+        await expect(page.getByRole('main')).toBeVisible();
         await page.keyboard.press('l');
         const places = await tabPlaces(page);
         for (const key of VIEW_KEYS) {

@@ -14,9 +14,6 @@ const CHARTS = [
   'Latency',
 ];
 
-/** The real time in which the worker completes a prediction of a million trials. */
-const PREDICTION = { timeout: 30_000 };
-
 const figure = (page, name) => page.getByRole('figure', { name, exact: true });
 const curveDetails = (page) => page.getByRole('region', { name: 'How fresh is a read?', exact: true }).first();
 
@@ -64,7 +61,7 @@ test('traffic starts at a click, and a partition shows in the live chart', async
   await expect(chart.getByRole('term')).toHaveText(['Stale reads', 'Failed requests', 'Read latency, p99', 'Stale replicas']);
   await ringside.setSpeed('3×');
   await runUntilText(ringside.sentence, 'gives up availability', { timeout: 20_000 });
-  await runUntilText(chart.getByRole('definition').nth(1), /^[1-9]\d%$/);
+  await runUntilText(chart.getByRole('definition').nth(1), /^[1-9]\d%\s*last \d\ss$/);
   await expect(chart.getByRole('img')).toHaveAccessibleName(/Failed requests: at most [1-9].*A partition from/);
   await expectNoViolations(page);
 });
@@ -151,7 +148,7 @@ test('the prediction follows R, and the curve is read out in a sentence', async 
   const says = curve.locator('.curve-sentence');
   await expect(says).toContainText(/PBS predicts|according to PBS/);
   // The worker first answers with a rough estimate, which is shown only until the full prediction replaces it.
-  await expect(curve).toContainText(/trials\s*1\s000\s000/, PREDICTION);
+  await expect(curve).toContainText(/trials\s*1\s000\s000/);
   const before = await says.innerText();
   expect(before).toMatch(/\d%/);
   await ringside.click('Increase R');
@@ -161,7 +158,7 @@ test('the prediction follows R, and the curve is read out in a sentence', async 
 
   await ringside.click('Decrease R');
   await ringside.click('Decrease R');
-  await expect(says).toHaveText(before, PREDICTION);
+  await expect(says).toHaveText(before);
   const readOut = page.getByRole('slider', { name: 'Show the values at' });
   await readOut.focus();
   await readOut.press('Home');
@@ -202,7 +199,7 @@ test('Compare predicts the time that a client waits, and a click on a row applie
   const row = page.getByRole('row', { name: /^Apply R 1, W 1/ });
   // With R = 1 the coordinator may answer from its own disk, but the client is 3 ms away from it.
   const readLatency = row.getByRole('cell').nth(3);
-  await expect(readLatency).toHaveText(/\d\sms$/, { timeout: 30_000 });
+  await expect(readLatency).toHaveText(/\d\sms$/);
   expect(Number.parseFloat(await readLatency.innerText())).toBeGreaterThanOrEqual(6);
   await readLatency.click();
   await expect(row).toHaveAttribute('aria-current', 'true');

@@ -22,7 +22,7 @@ const KEYS = { Messages: 'd', Versions: 'v', 'Merkle trees': 'h', Staleness: 's'
 async function openStory(page, scenario, step) {
   const ringside = new Ringside(page);
   await page.goto(`./#?scenario=${scenario}&speed=auto`);
-  await expect(page.getByRole('main')).toBeVisible({ timeout: 30_000 });
+  await expect(page.getByRole('main')).toBeVisible();
   for (let shown = 1; shown <= step; shown += 1) {
     await runUntilText(ringside.sentence, `Step ${shown} of`, { timeout: 30_000 });
     if (shown < step) await page.keyboard.press('PageDown');
@@ -77,7 +77,7 @@ test('the measure of legibility notices small letters, many words and covered te
 test('on a first visit no view pauses the run, and each has a text equivalent', async ({ page }) => {
   const ringside = new Ringside(page);
   await page.goto('./');
-  await expect(page.getByRole('main')).toBeVisible({ timeout: 30_000 });
+  await expect(page.getByRole('main')).toBeVisible();
   await runUntilText(ringside.sentence, 'A client writes', { timeout: 30_000 });
   for (const view of OTHER_VIEWS) {
     const picture = await openView(page, view);

@@ -4,6 +4,7 @@ use ringside_lab::axis::{Axis, Scale, Tick, Unit};
 use ringside_lab::format::configured_duration_ms;
 use ringside_lab::slo::Standing;
 use ringside_lab::{Duration, Instant};
+use ringside_language::text;
 
 /// The span of virtual time that the chart shows.
 pub const SPAN: Duration = Duration::from_secs(60);
@@ -31,11 +32,13 @@ pub struct Strip {
     pub axis: Axis,
     /// The end of each second in milliseconds, with its value or `None` if nothing was measured in it.
     pub values: Vec<(f64, Option<f64>)>,
-    /// The present value, or `None` if nothing was measured.
+    /// The figure beside the strip, or `None` if nothing was measured.
     pub current_value: Option<String>,
+    /// The length of the latest period that the figure covers, in milliseconds.
+    pub period_ms: f64,
     /// Whether any value above zero is bad, and so drawn in red.
     pub is_harm: bool,
-    /// Whether the present value is bad.
+    /// Whether the figure is bad.
     pub is_alarming: bool,
     /// The threshold of the SLO, if the quantity has one.
     pub threshold: Option<f64>,
@@ -95,24 +98,38 @@ pub(crate) fn value_axis(name: impl Into<String>, unit: Unit, scale: Scale, to: 
 }
 
 impl Strip {
-    /// Creates a strip without an SLO, whose present value is that of the last second.
+    /// Creates a strip without an SLO, whose figure is the value of the last second.
     pub(crate) fn new(axis: Axis, values: Vec<(f64, Option<f64>)>, is_harm: bool) -> Self {
         let last = values.last().and_then(|(_, value)| *value);
-        let write = |value: f64| match axis.unit {
-            // Below one percent, rounding would hide that anything is wrong.
-            Unit::Share if value < 0.01 => axis.format_value((value * 1e3).ceil() / 1e3),
-            Unit::Share => axis.format_value((value * 100.0).round() / 100.0),
-            _ => axis.format_value(value),
-        };
-        Self {
-            current_value: last.map(write),
-            is_alarming: is_harm && last > Some(0.0),
+        let strip = Self {
+            current_value: None,
+            period_ms: 0.0,
+            is_alarming: false,
             axis,
             values,
             is_harm,
             threshold: None,
             standing: None,
             alerts: Vec::new(),
-        }
+        };
+        strip.with_figure(last, 1_000.0)
+    }
+
+    /// Sets the figure to `value`, which was measured over the last `period_ms`.
+    pub(crate) fn with_figure(self, value: Option<f64>, period_ms: f64) -> Self {
+        let axis = &self.axis;
+        let write = |value: f64| match axis.unit {
+            // Below one percent, rounding would hide that anything is wrong.
+            Unit::Share if value < 0.01 => axis.format_value((value * 1e3).ceil() / 1e3),
+            Unit::Share => axis.format_value((value * 100.0).round() / 100.0),
+            _ => axis.format_value(value),
+        };
+        let current_value = value.map(write);
+        Self { current_value, period_ms, is_alarming: self.is_harm && value > Some(0.0), ..self }
+    }
+
+    /// Names the period that the figure covers: `last 5 s`.
+    pub fn period_label(&self) -> String {
+        text!("last {period}", period = configured_duration_ms(self.period_ms))
     }
 }

@@ -315,7 +315,7 @@ fn reading_hint() -> &'static str {
 fn caption(operation: Option<&OperationFrame>) -> Caption {
     let detail = reading_hint();
     let Some(operation) = operation else {
-        return Caption::new(text!("No request has been made yet."), detail);
+        return Caption::new(text!("No request has been answered yet."), detail);
     };
     let key = format::short_key(&operation.key);
     let at = format::moment(operation.invoked);

@@ -12,7 +12,7 @@
 
 use ringside_lab::format::list;
 use ringside_lab::settings::Order;
-use ringside_lab::versions::{ClockEntry, Lineage};
+use ringside_lab::versions::{ClockEntry, Lineage, LineageVersion};
 use ringside_language::text;
 
 use super::Point;
@@ -249,7 +249,10 @@ impl<'frame> Cards<'frame> {
         };
         let left = Point::new(6.0 - self.width() / 2.0, y);
         scene.try_text(Text::note(left, &location).aligned(Align::Start).bad_if(is_lost));
-        let state = match is_newest && !is_lost {
+        let state = match is_newest {
+            // The location already says "lost".
+            _ if is_lost && holders.is_empty() => "",
+            _ if is_lost => text!("will be lost"),
             true if lineage.current.len() > 1 => text!("sibling"),
             true => text!("current"),
             false => text!("replaced"),
@@ -366,8 +369,27 @@ impl<'frame> Cards<'frame> {
         scene.describe(&format!("{names}: {}.", comparisons.join(", ")));
         if !lineage.descends(upper, lower) && !lineage.descends(lower, upper) {
             let left = middle.moved(self.entry_offset(0) - ENTRY_WIDTH / 2.0 - 8.0, 0.0);
-            scene.try_text(Text::word(left, text!("concurrent")).aligned(Align::End).bad_if(true));
+            draw_concurrency(scene, left, [upper, lower].map(|version| &lineage.versions[version]));
         }
+    }
+}
+
+/// Says that two writes are concurrent, in a label that ends at `end`. A plain version vector can order the clocks of
+/// such writes, and the label must not contradict the signs beside it.
+fn draw_concurrency(scene: &mut Scene, end: Point, [one, other]: [&LineageVersion; 2]) {
+    let has_sign = |wanted: &str| {
+        let mut pairs = one.clock_entries.iter().zip(&other.clock_entries);
+        pairs.any(|(one, other)| [wanted, "\u{2260}"].contains(&comparison_sign(one, other)))
+    };
+    if has_sign("<") && has_sign(">") {
+        scene.try_text(Text::word(end, text!("concurrent")).aligned(Align::End).bad_if(true));
+        return;
+    }
+    scene.describe(text!("The writes are concurrent, but their clocks are ordered."));
+    let writes = Text::word(end.moved(0.0, -13.0), text!("concurrent writes"));
+    if scene.try_text(writes.aligned(Align::End).bad_if(true)) {
+        let clocks = Text::note(end.moved(0.0, 13.0), text!("but ordered clocks"));
+        scene.try_text(clocks.aligned(Align::End));
     }
 }
 

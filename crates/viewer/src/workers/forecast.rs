@@ -37,6 +37,8 @@ pub(crate) struct Job {
 pub(crate) enum Purpose {
     /// The line of the staleness curve.
     Curve,
+    /// The grey line of the staleness curve, for the previous N, R and W.
+    PreviousCurve,
     /// A row of Compare, as the index of its job in the request.
     Row(u32),
 }
@@ -47,6 +49,9 @@ pub(crate) enum PredictorRequest {
     /// The job for the staleness curve, with the number of the request, which the answer repeats. It replaces any
     /// unfinished job for the curve.
     Curve(u32, Box<Job>),
+    /// The job for the curve of the previous N, R and W, with the number of the request for the curve. It waits while
+    /// the curve is being computed.
+    PreviousCurve(u32, Box<Job>),
     /// The jobs for the rows of Compare, with the number of the request, which the answers repeat. They replace any
     /// unfinished jobs for rows, and wait while a curve is being computed.
     Rows(u32, Vec<Job>),

@@ -5,11 +5,12 @@ use std::collections::VecDeque;
 use super::forecast::{Answer, PredictorRequest, Purpose, RunningJob};
 use super::{Worker, decode, encode};
 
-/// The predictor. It runs the job of the curve before the jobs of the rows.
+/// The predictor. It computes the curve first, then the previous curve, and then the rows.
 #[derive(Debug, Default)]
 pub struct Predictor {
     /// The curve's job, and whether an answer of it was already posted.
     curve: Option<(RunningJob, bool)>,
+    previous_curve: Option<RunningJob>,
     /// The unfinished jobs of the rows of Compare, in their order.
     rows: VecDeque<RunningJob>,
 }
@@ -20,7 +21,7 @@ impl Worker for Predictor {
     }
 
     fn is_busy(&self) -> bool {
-        self.curve.is_some() || !self.rows.is_empty()
+        self.curve.is_some() || self.previous_curve.is_some() || !self.rows.is_empty()
     }
 
     fn work(&mut self) -> Option<Vec<u8>> {
@@ -34,6 +35,9 @@ impl Predictor {
         match request {
             PredictorRequest::Curve(number, job) => {
                 self.curve = Some((RunningJob::new(number, Purpose::Curve, *job), false));
+            }
+            PredictorRequest::PreviousCurve(number, job) => {
+                self.previous_curve = Some(RunningJob::new(number, Purpose::PreviousCurve, *job));
             }
             PredictorRequest::Rows(number, jobs) => {
                 let rows = (0..).map(Purpose::Row).zip(jobs);
@@ -56,10 +60,10 @@ impl Predictor {
             }
             return answer;
         }
-        let work = self.rows.front_mut()?;
+        let work = self.previous_curve.as_mut().or(self.rows.front_mut())?;
         if !work.run_slice() {
             return None;
         }
-        self.rows.pop_front()?.answer()
+        self.previous_curve.take().or_else(|| self.rows.pop_front())?.answer()
     }
 }

@@ -1,9 +1,10 @@
 //! SLO alerts on the timeline: they appear only where a workload runs, or where the SLOs are the subject.
 
+use ringside_lab::slo::Standing;
 use ringside_lab::timeline::MarkKind;
 use ringside_viewer::state::layout::{SidePanel, StalenessChart};
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{LayoutMessage, Shortcut};
+use ringside_viewer::{LayoutMessage, Shortcut, ViewFrame};
 
 use crate::harness::{Browser, C, Tab, at_ms};
 
@@ -77,5 +78,24 @@ fn only_the_lesson_about_slos_shows_alerts() {
             has_shown_alert = shows_alert(&tab);
         }
         assert_eq!(has_shown_alert, is_about_slos, "{lesson}");
+    }
+}
+
+#[test]
+fn the_captions_of_the_lesson_about_slos_agree_with_its_figure_and_its_alert() {
+    let mut tab = Browser::default().open("?lesson=slo");
+    for (caption, is_above_target) in
+        [("so a warning fires", false), ("urgent alert has ended", true)]
+    {
+        while !tab.caption().contains(caption) {
+            assert!(tab.model().is_lesson_shown(), "no step says {caption:?}");
+            tab.send(Shortcut::RemoteKey { forward: true });
+            tab.wait_ms(100);
+            tab.wait_until(|model| model.seeking.is_none());
+        }
+        let ViewFrame::Strips(chart) = &tab.model().snapshot.view_frame else { panic!("no chart") };
+        let strip = &chart.strips[0];
+        assert_eq!(strip.standing, Some(Standing::Warning), "{caption}");
+        assert_eq!(strip.is_alarming, is_above_target, "{caption}: {:?}", strip.current_value);
     }
 }

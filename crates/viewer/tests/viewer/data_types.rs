@@ -92,7 +92,10 @@ fn checkers_for_ordinary_values_say_that_they_do_not_apply() {
     lab.advance_to(Instant::from_us(16_000_000));
     for status in invariants_of_all_keys(&lab) {
         let is_unknown = matches!(&status.finding, Finding::Unknown(why) if why.contains("likes is a counter or a set"));
-        assert_eq!(is_unknown, status.invariant.is_per_key(), "{status:?}");
+        let needs_history =
+            status.invariant.is_per_key() && status.invariant != Invariant::Siblings;
+        assert_eq!(is_unknown, needs_history, "{status:?}");
+        assert!(!is_unknown || status.why_not_guaranteed.is_some(), "{status:?}");
         assert!(status.invariant != Invariant::Agreement || status.finding == Finding::Holds);
     }
     let refusal = lab

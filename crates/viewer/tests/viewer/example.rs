@@ -81,6 +81,22 @@ fn the_last_good_run_stays_while_a_line_is_broken_and_after_a_reload() {
 }
 
 #[test]
+fn a_doubtful_line_gets_a_warning_that_the_class_does_not_see() {
+    let mut tab = typed("Ann writes colour = red\nBen reads color");
+    assert_says(editor(&tab).notes.join(" "), "Line 2, at \u{201c}color\u{201d}: Nobody writes");
+    tab.send(ExampleMessage::Present(true));
+    assert!(editor(&tab).notes.is_empty());
+}
+
+#[test]
+fn a_history_that_needs_an_initial_zero_says_so() {
+    let mut tab = typed("P1: R(x)0 W(x)1 W(x)0");
+    assert_says(editor(&tab).notes.join(" "), "Did the keys begin with 0?");
+    type_in(&mut tab, "initially 0\nP1: R(x)0 W(x)1 W(x)0");
+    assert_says(editor(&tab).notes.join(" "), "An order that explains all reads");
+}
+
+#[test]
 fn a_starter_does_not_replace_the_draft() {
     let mut tab = typed(TEXT);
     tab.send(ExampleMessage::LoadStarter(Some(1)));
@@ -98,6 +114,17 @@ fn a_link_and_a_dropped_file_carry_the_text() {
         assert_eq!(*editor(tab).text, *TEXT);
         assert_eq!(answers(tab), ["ok", "hidden"]);
     }
+}
+
+#[test]
+fn a_link_whose_run_has_a_swapped_write_opens_its_text_with_the_right_answers() {
+    // In this link's run, the key 5 gets the value x.
+    let mut tab = Browser::default().open(include_str!("swapped-write-link.txt").trim());
+    assert_says(&*editor(&tab).text, "Alice writes 5 to x");
+    assert_eq!(answers(&tab), ["ok", "5"]);
+    assert_says(tab.notice(), "had swapped the key and the value");
+    tab.reload();
+    assert_eq!(answers(&tab), ["ok", "5"]);
 }
 
 #[test]

@@ -8,6 +8,7 @@ use ringside_viewer::pictures::scene_of;
 use ringside_viewer::state::view::ViewKind;
 
 use crate::harness::{Browser, Tab};
+use crate::random_user::every_view_caption_agrees_with_its_picture;
 
 /// The sizes of the pane at 1366x768, on Stage at 1280x720, and at 390x844.
 const SIZES: [Size; 3] = [
@@ -67,6 +68,7 @@ fn every_view_can_be_read_at_every_step_of_every_story() {
             for view in VIEWS {
                 tab.look(view);
                 assert_readable(&tab, &format!("{} {step}", built_in.name));
+                every_view_caption_agrees_with_its_picture(&tab.model());
                 assert_eq!(
                     tab.model().playing,
                     was_playing,

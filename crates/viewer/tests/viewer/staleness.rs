@@ -10,6 +10,7 @@ use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, Mechanism, Message, ViewFrame};
 
 use crate::harness::{Tab, assert_says};
+use crate::random_user::every_view_caption_agrees_with_its_picture;
 
 const STALE: usize = 0;
 const FAILED: usize = 1;
@@ -66,7 +67,7 @@ fn two_partitions_explain_cap() {
     tab.set_quorum(3, 2, 1);
     tab.set_quorum(3, 2, 2);
     tab.wait_ms(5_000);
-    assert_says(tab.caption(), "No read is stale, and no request fails.");
+    assert_says(tab.caption(), "no read was stale, and no request failed.");
     assert!(last(&tab, LATENCY) > latency);
     take(&mut tab, Offer::Partition);
     tab.wait_ms(2_000);
@@ -125,4 +126,48 @@ fn a_partition_raises_alerts_in_the_chart_of_the_slos() {
         assert!(!strip.alerts.is_empty(), "{}", strip.axis.name);
     }
     assert_says(tab.caption(), "Alerts are firing for 3 SLOs.");
+}
+
+#[test]
+fn the_figures_agree_with_the_caption_before_during_and_after_a_partition() {
+    let mut tab = with_traffic();
+    let watch = |tab: &mut Tab, seconds: u32| {
+        for _ in 0..seconds {
+            tab.wait_ms(1_000);
+            for chart in [StalenessChart::Slos, StalenessChart::OverTime] {
+                tab.send(LayoutMessage::ShowChart(chart));
+                every_view_caption_agrees_with_its_picture(&tab.model());
+            }
+        }
+    };
+    watch(&mut tab, 8);
+    tab.set_quorum(3, 2, 2);
+    watch(&mut tab, 3);
+    take(&mut tab, Offer::Partition);
+    watch(&mut tab, 6);
+    take(&mut tab, Offer::Heal);
+    watch(&mut tab, 8);
+}
+
+#[test]
+fn the_caption_and_each_figure_name_their_periods() {
+    let labels =
+        |tab: &Tab| -> Vec<String> { chart(tab).strips.iter().map(Strip::period_label).collect() };
+    let mut tab = with_traffic();
+    tab.wait_ms(8_000);
+    assert_says(tab.caption(), "In the last 5 s, ");
+    assert_eq!(labels(&tab), ["last 5 s", "last 5 s", "last 1 s", "last 1 s"]);
+    tab.send(LayoutMessage::ShowChart(StalenessChart::Slos));
+    assert_eq!(labels(&tab), ["last 1 min"; 3]);
+}
+
+#[test]
+fn the_axis_of_stale_replicas_has_room_for_all_replicas() {
+    let mut tab = with_traffic();
+    tab.set_quorum(5, 1, 1);
+    take(&mut tab, Offer::Partition);
+    tab.wait_ms(6_000);
+    let stale_replicas = last(&tab, BEHIND);
+    assert!(stale_replicas > 2.0 * tab.cluster().workload.keys as f64, "{stale_replicas}");
+    assert!(stale_replicas <= axes(&tab)[BEHIND].to);
 }

@@ -81,6 +81,27 @@ fn following_a_playing_run_does_not_rewrite_the_url() {
 }
 
 #[test]
+fn following_a_run_that_is_too_fast_to_watch_takes_no_extra_snapshots() {
+    let mut tab = Tab::scenario("healthy");
+    tab.set_speed("1");
+    tab.play();
+    tab.wait_ms(4_000);
+    let followed = tab.operation().request;
+    let end_ms = tab.real_time_ms() + 7_000.0;
+    let mut snapshot_times_ms = Vec::new();
+    while tab.real_time_ms() < end_ms {
+        let before = tab.model();
+        tab.frame();
+        if !Rc::ptr_eq(&before.snapshot, &tab.model().snapshot) {
+            snapshot_times_ms.push(tab.real_time_ms());
+        }
+    }
+    assert_ne!(tab.operation().request, followed);
+    let is_regular = snapshot_times_ms.windows(2).all(|pair| pair[1] - pair[0] >= 500.0);
+    assert!(is_regular, "snapshots at {snapshot_times_ms:?}");
+}
+
+#[test]
 fn a_long_link_is_replayed_over_several_frames() {
     let mut tab = Tab::scenario("healthy");
     tab.set_speed("100");

@@ -135,3 +135,26 @@ fn a_history_of_500_versions_is_three_cards_and_a_count() {
     assert_says(&scene.description, "or more earlier");
     assert_readable(&tab, "500 versions");
 }
+
+#[test]
+fn a_write_that_a_plain_vector_loses_is_called_neither_replaced_nor_concurrent_by_its_clock() {
+    let mut tab = Tab::scenario("plain-vectors");
+    tab.type_key("cart");
+    tab.look(ViewKind::Versions);
+    tab.play_until(|model| model.snapshot.caption.detail.contains("is lost"));
+    let scene = tab.scene();
+    assert_says(&scene.description, "; lost.");
+    assert!(!scene.description.contains("replaced"), "{}", scene.description);
+    let texts = scene_texts(&scene);
+    assert!(texts.iter().any(|text| text == "but ordered clocks"), "{texts:?}");
+    assert!(texts.iter().all(|text| text != "concurrent"), "{texts:?}");
+}
+
+#[test]
+fn the_two_writes_of_the_story_about_last_write_wins_have_the_same_timestamp() {
+    let mut tab = Tab::scenario("last-write-wins");
+    tab.type_key("cart");
+    tab.look(ViewKind::Versions);
+    tab.play_until(|model| model.snapshot.caption.headline.starts_with("Last write wins"));
+    assert_says(&tab.model().snapshot.caption.headline, "bread and milk have the same timestamp");
+}

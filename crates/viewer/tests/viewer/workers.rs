@@ -93,6 +93,26 @@ fn the_prediction_follows_r() {
 }
 
 #[test]
+fn the_previous_curve_is_predicted_even_if_it_was_never_shown() {
+    let mut tab = Tab::scenario("latency-alone");
+    tab.play_for_ms(100);
+    tab.set_quorum(3, 2, 1);
+    tab.look(ViewKind::Staleness);
+    tab.send(LayoutMessage::ShowChart(StalenessChart::AfterWrite));
+    tab.run_worker_until(WorkerKind::Predictor, |model| {
+        model.snapshot.predictions.previous_curve.is_some()
+    });
+    let predictions = tab.model().snapshot.predictions.clone();
+    let (quorum, previous) = predictions.previous_curve.as_ref().expect("the previous curve");
+    let current = predictions.curve().expect("the curve");
+    assert_eq!(quorum.r(), 1);
+    assert!(previous.fresh[0].1.value < current.fresh[0].1.value);
+
+    tab.scrub_to(Instant::ZERO);
+    assert_eq!(tab.model().snapshot.predictions.previous_curve, None, "R has not changed yet");
+}
+
+#[test]
 fn a_search_opens_the_run_that_it_finds_at_its_moment() {
     let mut tab = Tab::scenario("latency-alone");
     find(&mut tab, "a read finds nothing");

@@ -88,7 +88,7 @@ fn why(text: &Text, choice: &Choice) -> String {
     translated(text.get(&format!("{}.why", choice.id))).to_owned()
 }
 
-/// Renders a wrong idea, with the scenario that refutes it if that is another one.
+/// Renders a wrong idea, with a link to another scenario that shows why the idea is wrong.
 fn idea(text: &Text, choice: &Choice) -> Html {
     let other = choice.refuted_by.as_deref().and_then(BuiltIn::find);
     let other = other.and_then(|built_in| Some((built_in.name, built_in.scenario().ok()?.title)));
@@ -98,7 +98,7 @@ fn idea(text: &Text, choice: &Choice) -> Html {
             <p>{ why(text, choice) }</p>
             if let Some((name, title)) = other {
                 <p>
-                    { text!("A run that disproves it: ") }
+                    { text!("Compare with this run: ") }
                     <a href={story_url(name)} target="_blank" rel="noopener">{ translated(&title) }</a>
                 </p>
             }

@@ -77,6 +77,9 @@ fn present_value(strip: &Strip) -> Html {
             <dt data-term={strip.standing.map(|_| Term::Slo.english_name())}>{ &strip.axis.name }</dt>
             <dd class={classes!(strip.is_alarming.then_some("is-alarming"))}>
                 <b>{ strip.current_value.as_deref().unwrap_or("\u{2013}") }</b>
+                if strip.current_value.is_some() {
+                    <small>{ strip.period_label() }</small>
+                }
                 { strip.standing.map(badge) }
             </dd>
         </div>

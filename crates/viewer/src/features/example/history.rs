@@ -11,7 +11,7 @@ use ringside_lab::checker::{OperationId, RecordedHistory};
 use ringside_lab::ring::Caption;
 use ringside_language::text;
 use ringside_teaching::example::TextbookHistory;
-use ringside_teaching::ordering::{headline, notation, sentences};
+use ringside_teaching::ordering::{headline, holds_from_zero, notation, sentences};
 
 use super::ExampleFrame;
 use crate::features::{Snapshot, ViewFrame};
@@ -60,6 +60,8 @@ pub(super) struct HistorySlides {
     remark: Option<&'static str>,
     /// The verdicts, in the order of [`MODELS`].
     verdicts: [OrderingVerdict; 2],
+    /// For each model, whether the history fails only for want of the line `initially 0`.
+    needs_initial_zero: [bool; 2],
     /// The slide that is shown. Slide 0 asks the audience whether the history is sequentially consistent, and slide 1
     /// gives the answer. Slides 2 and 3 do the same for causal consistency. The editor opens at slide 1, but a
     /// presentation begins at slide 0.
@@ -71,7 +73,13 @@ impl HistorySlides {
         let (initial, remark) = typed_history.initial_value();
         let recorded = typed_history.record;
         let verdicts = MODELS.map(|model| check(&recorded.history, &initial, model, LIMITS));
-        Self { recorded, remark, verdicts, slide: 1 }
+        let is_initial_unknown = typed_history.initial.is_none() && remark.is_none();
+        let needs_initial_zero = [0, 1].map(|index| {
+            is_initial_unknown
+                && matches!(verdicts[index], OrderingVerdict::Contradicted(_))
+                && holds_from_zero(&recorded.history, MODELS[index], LIMITS)
+        });
+        Self { recorded, remark, verdicts, needs_initial_zero, slide: 1 }
     }
 
     /// Goes to the slide with the verdict for `model`.
@@ -113,6 +121,12 @@ impl HistorySlides {
             verdict.map(|verdict| sentences(&self.recorded.history, verdict)).unwrap_or_default();
         frame.notes.truncate(MAX_NOTES);
         frame.notes.extend(self.remark.map(str::to_owned));
+        if verdict.is_some() && self.needs_initial_zero[model_index] {
+            let question = text!(
+                "Did the keys begin with 0? With the line \u{201c}initially 0\u{201d}, the answer is yes."
+            );
+            frame.notes.push(question.to_owned());
+        }
         if session.layout.view == ViewKind::Messages {
             snapshot.view_frame = ViewFrame::History(Rc::new(self.picture(verdict, frame.line)));
         }

@@ -23,10 +23,12 @@ pub use crate::message::ExampleMessage;
 use std::rc::Rc;
 
 use ringside_lab::checker::ordering::Model;
-use ringside_lab::{Lab, Scenario};
+use ringside_lab::format::capitalised;
+use ringside_lab::{Command, Lab, Scenario};
 use ringside_language::text;
 use ringside_teaching::example::{
-    ExampleError, STARTERS, Script, Suggestion, TextbookHistory, normalized, text_only_scenario,
+    ExampleError, STARTERS, Script, Suggestion, TextbookHistory, Warning, normalized,
+    text_only_scenario,
 };
 
 use crate::environment::Deadline;
@@ -34,6 +36,7 @@ use crate::features::{Feature, Snapshot};
 use crate::guide::ExamplePosition;
 use crate::session::{Change, Run, Session};
 use crate::state::history::Origin;
+use crate::state::notice::Notice;
 use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
 use history::HistorySlides;
@@ -51,7 +54,8 @@ pub struct ExampleFrame {
     pub line: u32,
     /// The answers, each with its line.
     pub answers: Vec<LineAnswer>,
-    /// The sentences that explain the verdict on a textbook history.
+    /// The warnings about lines that probably mean something else, and the sentences that explain the verdict on a
+    /// textbook history.
     pub notes: Vec<String>,
     /// The consistency model that is shown for a textbook history, or `None` if the text is an example.
     pub model: Option<Model>,
@@ -109,6 +113,7 @@ pub struct Editor {
 struct ParsedText {
     text: Rc<str>,
     content: Content,
+    warnings: Vec<Warning>,
 }
 
 enum Content {
@@ -128,17 +133,21 @@ struct Draft {
 /// Separates the two texts in a stored draft. A valid text never contains this character.
 const SEPARATOR: char = '\0';
 
-/// Parses a text, and returns its content with the scenario that runs it.
-fn parse_text(text: &str, title: &str) -> Result<(Content, Scenario), ExampleError> {
-    if TextbookHistory::looks_like_history(text) {
-        let history = TextbookHistory::parse(text)?;
+/// Parses a text, and returns it with the scenario that runs it.
+fn parse_text(text: Rc<str>, title: &str) -> Result<(ParsedText, Scenario), ExampleError> {
+    if TextbookHistory::looks_like_history(&text) {
+        let history = TextbookHistory::parse(&text)?;
         // A textbook history is not simulated. Its scenario has no events, and only lets a link carry the text.
-        let scenario = text_only_scenario(text, history.title.as_deref().unwrap_or(title));
-        return Ok((Content::TextbookHistory(Box::new(HistorySlides::new(history))), scenario));
+        let scenario = text_only_scenario(&text, history.title.as_deref().unwrap_or(title));
+        let warnings = history.warnings.clone();
+        let content = Content::TextbookHistory(Box::new(HistorySlides::new(history)));
+        return Ok((ParsedText { text, content, warnings }, scenario));
     }
-    let example = Script::parse(text)?.compile(title)?;
+    let script = Script::parse(&text)?;
+    let example = script.compile(title)?;
     let scenario = example.scenario.clone();
-    Ok((Content::Example(Box::new(LinePlayer::new(example))), scenario))
+    let content = Content::Example(Box::new(LinePlayer::new(example)));
+    Ok((ParsedText { text, content, warnings: script.warnings() }, scenario))
 }
 
 impl Editor {
@@ -207,13 +216,13 @@ impl Editor {
         self.revision += u32::from(text != typed);
         self.text = text.into();
         self.error = None;
-        match parse_text(&self.text, &self.default_title) {
-            Ok((content, scenario)) => {
+        match parse_text(self.text.clone(), &self.default_title) {
+            Ok((parsed, scenario)) => {
                 let is_presenting =
                     session.guide.example().is_some_and(ExamplePosition::is_presenting);
                 replace_run(session, scenario);
                 session.guide.begin_example(is_presenting);
-                self.last_valid_text = Some(ParsedText { text: self.text.clone(), content });
+                self.last_valid_text = Some(parsed);
             }
             Err(error) => self.error = Some(error),
         }
@@ -221,7 +230,7 @@ impl Editor {
 
     /// Opens the editor on the example that the current run was compiled from, or with the draft if the run has no
     /// example. Does nothing if the run no longer matches its example, for instance because the user has given
-    /// commands.
+    /// commands. But a run with a swapped write is replaced by the run of its text.
     fn open_on_current_run(&mut self, session: &mut Session, line: u32) {
         let scenario = session.run.scenario.clone();
         let Some(example) = &scenario.example else {
@@ -230,17 +239,30 @@ impl Editor {
             session.set_view(ViewKind::Messages);
             return self.load_starter_or_draft(session, None);
         };
-        let Ok((content, compiled_scenario)) = parse_text(&example.text, &scenario.title) else {
+        let Ok((parsed, compiled_scenario)) =
+            parse_text(example.text.as_str().into(), &scenario.title)
+        else {
             return;
         };
-        if !compiled_scenario.has_same_run(&scenario) || !session.lab().commands().is_empty() {
+        if !session.lab().commands().is_empty() {
+            return;
+        }
+        if !compiled_scenario.has_same_run(&scenario) {
+            if has_swapped_write(&scenario, &compiled_scenario) {
+                self.default_title.clone_from(&scenario.title);
+                session.set_view(ViewKind::Messages);
+                self.load_text(session, &example.text);
+                session.notify(Notice::info(text!(
+                    "This link\u{2019}s run had swapped the key and the value of a write, so the example was run again."
+                )));
+            }
             return;
         }
         self.default_title.clone_from(&scenario.title);
-        self.text = example.text.as_str().into();
+        self.text = parsed.text.clone();
         self.revision += 1;
         self.error = None;
-        self.last_valid_text = Some(ParsedText { text: self.text.clone(), content });
+        self.last_valid_text = Some(parsed);
         // The user may have begun a story while the editor's code was loading.
         if session.guide.story().is_some() {
             session.close_story();
@@ -331,6 +353,25 @@ impl Editor {
             None => {}
         }
     }
+}
+
+/// Whether a stored run has a write whose key and value are swapped. A link from an earlier version can have such a run
+/// for the line `Ann writes 5 to x`.
+fn has_swapped_write(stored: &Scenario, compiled: &Scenario) -> bool {
+    let stored_writes = writes(stored);
+    let compiled_writes = writes(compiled);
+    stored_writes.iter().any(|&(key, value)| {
+        !compiled_writes.contains(&(key, value)) && compiled_writes.contains(&(value, key))
+    })
+}
+
+/// Lists the key and the value of each write of an example's run.
+fn writes(scenario: &Scenario) -> Vec<(&str, &str)> {
+    let writes = scenario.events.iter().filter_map(|event| match &event.command {
+        Command::Request(request) => Some((request.key.as_str(), request.value.as_deref()?)),
+        _ => None,
+    });
+    writes.collect()
 }
 
 /// Replaces the run without adding an entry to the browser's history.
@@ -464,6 +505,9 @@ impl Feature for Editor {
                 .take_while(|(new, old)| new == old)
                 .count();
             frame.answers.retain(|answer| answer.line as usize <= unchanged_line_count);
+        } else if !frame.is_presenting {
+            let warnings = parsed.warnings.iter().map(|warning| capitalised(&warning.message()));
+            frame.notes = warnings.chain(frame.notes).collect();
         }
         snapshot.example = Some(Rc::new(frame));
     }

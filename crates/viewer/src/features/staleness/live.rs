@@ -9,7 +9,9 @@
 use ringside_lab::axis::{Scale, Unit};
 use ringside_lab::format::{indicator_name, indicator_value};
 use ringside_lab::ring::Caption;
-use ringside_lab::slo::{Indicator, Severity, SloStatus, Standing, TargetStatus};
+use ringside_lab::slo::{
+    AlertRule, Indicator, Lasting, Severity, SloStatus, Standing, TargetStatus,
+};
 use ringside_lab::staleness::changes_since;
 use ringside_lab::staleness::partitions_since;
 use ringside_lab::staleness::{ClusterChange, Window};
@@ -36,24 +38,56 @@ const SHARED_MARK_MS: f64 = 4_000.0;
 /// The maximum number of SLOs that get a strip in the chart.
 const MAX_SLO_STRIPS: usize = 4;
 
-/// Builds the chart "Over time".
-pub(super) fn over_time_chart(lab: &Lab, slo_status: &SloStatus) -> Strips {
+/// The counts of the latest seconds since the last change to the cluster. The caption of "Over time" and the figures
+/// for stale reads and failed requests all come from these counts, so they cannot disagree.
+#[derive(Clone, Copy, Default)]
+struct RecentRequests {
+    period_ms: f64,
+    reads: u64,
+    stale_reads: u64,
+    /// All requests that have ended, including the failed requests.
+    requests: u64,
+    failed: u64,
+}
+
+impl RecentRequests {
+    fn new(lab: &Lab, chart: &Strips, seconds: &[Window]) -> Self {
+        let is_partitioned = !lab.cluster().cuts().is_empty();
+        let last_mark_ms = chart.marks.last().map(|mark| mark.at_ms);
+        let partition_edge_ms = (chart.partitions.last())
+            .map(|span| if is_partitioned { span.from_ms } else { span.to_ms });
+        let last_change_ms = last_mark_ms.into_iter().chain(partition_edge_ms).fold(0.0, f64::max);
+        let latest = seconds.iter().rev().take(CAPTION_SECONDS);
+        let mut recent = Self::default();
+        for second in latest.filter(|second| second.from_ms >= last_change_ms + SETTLING_MS) {
+            recent.period_ms += second.to_ms - second.from_ms;
+            recent.reads += second.reads;
+            recent.stale_reads += second.stale;
+            recent.requests += second.reads + second.writes + second.failed;
+            recent.failed += second.failed;
+        }
+        recent
+    }
+}
+
+/// Builds the chart "Over time", and its caption.
+pub(super) fn over_time_chart(lab: &Lab, slo_status: &SloStatus) -> (Strips, Caption) {
     let seconds = lab.recent_seconds();
-    let share_axis = |name| value_axis(name, Unit::Share, Scale::Linear, 1.0);
-    // The last argument of `Strip::new` says whether any value above zero is bad, and so is drawn in red.
-    let mut stale_reads = Strip::new(
-        share_axis(text!("Stale reads")),
-        per_second_values(&seconds, stale_share),
-        true,
-    );
+    let chart = build_chart(lab, Vec::new());
+    let recent = RecentRequests::new(lab, &chart, &seconds);
+    let share_strip = |name: &str, value: fn(&Window) -> Option<f64>, figure: Option<f64>| {
+        let axis = value_axis(name, Unit::Share, Scale::Linear, 1.0);
+        // The last argument of `Strip::new` says whether any value above zero is bad, and so is drawn in red.
+        let strip = Strip::new(axis, per_second_values(&seconds, value), true);
+        strip.with_figure(figure, recent.period_ms)
+    };
+    let mut stale_reads =
+        share_strip(text!("Stale reads"), stale_share, share(recent.stale_reads, recent.reads));
     let slos = slo_status.objectives.iter().map(|status| &status.objective);
     stale_reads.threshold =
         slos.filter(|slo| slo.indicator == Indicator::StaleReadRate).map(|slo| slo.target).next();
-    let failed = Strip::new(
-        share_axis(text!("Failed requests")),
-        per_second_values(&seconds, failed_share),
-        true,
-    );
+    let failed =
+        share_strip(text!("Failed requests"), failed_share, share(recent.failed, recent.requests));
 
     let timeout_ms = lab.scenario().cluster.request_timeout.as_ms();
     // This scale is nearly linear up to the given value, and logarithmic above it.
@@ -62,14 +96,15 @@ pub(super) fn over_time_chart(lab: &Lab, slo_status: &SloStatus) -> Strips {
     // `read_ms` holds the median, p99 and p99.9.
     let latency = Strip::new(axis, per_second_values(&seconds, |second| second.read_ms[1]), false);
 
-    // Size the axis for N = 3, where at most two replicas of each key can be stale.
-    let max_stale_replicas = 2.0 * lab.workload().keys as f64;
+    // After writes on both sides of a partition, all N replicas of a key can lack a write.
+    let max_stale_replicas = f64::from(lab.cluster().quorum().n()) * lab.workload().keys as f64;
     let scale = Scale::LinearThenLog(max_stale_replicas.min(100.0));
     let axis = value_axis(text!("Stale replicas"), Unit::Count, scale, max_stale_replicas);
     // `debt` is the repair backlog: the number of pairs of a key and a replica that is stale for that key.
     let stale_replicas =
         Strip::new(axis, per_second_values(&seconds, |second| Some(second.debt as f64)), false);
-    build_chart(lab, vec![stale_reads, failed, latency, stale_replicas])
+    let strips = vec![stale_reads, failed, latency, stale_replicas];
+    (Strips { strips, ..chart }, over_time_caption(lab, recent))
 }
 
 /// Builds the chart "SLOs", with one strip for each SLO. The line shows the indicator second by second. The large
@@ -83,7 +118,8 @@ pub(super) fn slos_chart(lab: &Lab, slo_status: &SloStatus) -> Strips {
             from_ms: alert.since_ms,
             to_ms: alert.until_ms.unwrap_or(now_ms),
         });
-        Some(Strip { alerts: alert_spans.collect(), ..slo_strip(status, &seconds)? })
+        let strip = slo_strip(status, &seconds)?;
+        Some(Strip { alerts: alert_spans.collect(), period_ms: slo_status.window_ms, ..strip })
     });
     build_chart(lab, strips.take(MAX_SLO_STRIPS).collect())
 }
@@ -111,7 +147,8 @@ fn slo_strip(status: &TargetStatus, seconds: &[Window]) -> Option<Strip> {
     let standing = status.standing();
     Some(Strip {
         current_value: status.value.map(|value| indicator_value(indicator, value)),
-        is_alarming: !matches!(standing, Standing::NoData | Standing::Measuring | Standing::Fine),
+        // An alert can fire while the figure meets its target. Only the alert's badge is red then.
+        is_alarming: standing != Standing::Measuring && status.value > Some(target),
         threshold: Some(target),
         standing: Some(standing),
         ..Strip::new(
@@ -122,13 +159,16 @@ fn slo_strip(status: &TargetStatus, seconds: &[Window]) -> Option<Strip> {
     })
 }
 
+fn share(part: u64, whole: u64) -> Option<f64> {
+    (whole > 0).then(|| part as f64 / whole as f64)
+}
+
 fn stale_share(second: &Window) -> Option<f64> {
-    (second.reads > 0).then(|| second.stale as f64 / second.reads as f64)
+    share(second.stale, second.reads)
 }
 
 fn failed_share(second: &Window) -> Option<f64> {
-    let requests = second.reads + second.writes + second.failed;
-    (requests > 0).then(|| second.failed as f64 / requests as f64)
+    share(second.failed, second.reads + second.writes + second.failed)
 }
 
 /// Returns a quantile of how stale the reads of one second were, in milliseconds. Only some quantiles are recorded, so
@@ -234,19 +274,9 @@ fn marks(lab: &Lab, chart_start: Instant) -> Vec<Mark> {
     marks
 }
 
-/// Returns the caption of the chart "Over time", which summarises the latest seconds since the last change to the
-/// cluster. The caption has no numbers, because they would change every second.
-pub(super) fn over_time_caption(lab: &Lab, chart: &Strips) -> Caption {
-    let is_partitioned = !lab.cluster().cuts().is_empty();
-    let last_mark_ms = chart.marks.last().map(|mark| mark.at_ms);
-    let partition_edge_ms =
-        chart.partitions.last().map(|span| if is_partitioned { span.from_ms } else { span.to_ms });
-    let last_change_ms = last_mark_ms.into_iter().chain(partition_edge_ms).fold(0.0, f64::max);
-    let mut seconds = lab.recent_seconds();
-    seconds.retain(|second| second.from_ms >= last_change_ms + SETTLING_MS);
-    let latest_seconds = &seconds[seconds.len().saturating_sub(CAPTION_SECONDS)..];
-    let has_any = |count: fn(&Window) -> u64| latest_seconds.iter().any(|second| count(second) > 0);
-    if !has_any(|second| second.reads + second.writes + second.failed) {
+/// Returns the caption of the chart "Over time". It gives no shares, because they would change every second.
+fn over_time_caption(lab: &Lab, recent: RecentRequests) -> Caption {
+    if recent.requests == 0 {
         return if lab.workload().on {
             Caption::new(
                 text!("Measuring \u{2026}"),
@@ -259,14 +289,22 @@ pub(super) fn over_time_caption(lab: &Lab, chart: &Strips) -> Caption {
             )
         };
     }
-    let has_stale_reads = has_any(|second| second.stale);
-    let has_failures = has_any(|second| second.failed);
+    let has_stale_reads = recent.stale_reads > 0;
+    let has_failures = recent.failed > 0;
+    let period = format::configured_duration_ms(recent.period_ms);
     let headline = match (has_stale_reads, has_failures) {
-        (true, true) => text!("Some reads are stale, and some requests fail."),
-        (true, false) => text!("Some reads are stale, and no request fails."),
-        (false, true) => text!("No read is stale, but some requests fail."),
-        (false, false) => text!("No read is stale, and no request fails."),
+        (true, true) => {
+            text!("In the last {period}, some reads were stale, and some requests failed.")
+        }
+        (true, false) => {
+            text!("In the last {period}, some reads were stale, and no request failed.")
+        }
+        (false, true) => {
+            text!("In the last {period}, no read was stale, but some requests failed.")
+        }
+        (false, false) => text!("In the last {period}, no read was stale, and no request failed."),
     };
+    let is_partitioned = !lab.cluster().cuts().is_empty();
     let detail = match (is_partitioned, has_stale_reads, has_failures) {
         (true, true, true) => text!("This partition costs both consistency and availability."),
         (true, true, false) => {
@@ -283,10 +321,6 @@ pub(super) fn over_time_caption(lab: &Lab, chart: &Strips) -> Caption {
 
 /// Returns the caption of the chart "SLOs", which says which alerts are firing.
 pub(super) fn slos_caption(slo_status: &SloStatus) -> Caption {
-    let detail = text!(
-        "Dashed lines are the targets. The large figures cover the last {window}.",
-        window = format::configured_duration_ms(slo_status.window_ms)
-    );
     let alerting_slos: Vec<&TargetStatus> =
         slo_status.objectives.iter().filter(|status| status.state != Severity::Fine).collect();
     let headline = match alerting_slos[..] {
@@ -296,5 +330,22 @@ pub(super) fn slos_caption(slo_status: &SloStatus) -> Caption {
         [] => text!("No alert is firing.").to_owned(),
         _ => text!("Alerts are firing for {number} SLOs.", number = alerting_slos.len()),
     };
+    let window = format::configured_duration_ms(slo_status.window_ms);
+    let within_target =
+        alerting_slos.iter().find(|status| status.value <= Some(status.objective.target));
+    let detail = match within_target.map(|status| firing_rule(status).lasting) {
+        None => text!("Dashed lines are the targets. The large figures cover the last {window}."),
+        Some(Lasting::AtOnce) => {
+            text!("An alert can fire before its target is missed over the last {window}.")
+        }
+        Some(Lasting::Within { .. } | Lasting::Running { .. }) => text!(
+            "An alert can count short periods above its limit, while the large figure covers the last {window}."
+        ),
+    };
     Caption::new(headline, detail)
+}
+
+/// Returns the rule of the most severe alert that is firing for an SLO.
+fn firing_rule(status: &TargetStatus) -> AlertRule {
+    if status.state == Severity::Page { status.objective.page } else { status.objective.warning }
 }

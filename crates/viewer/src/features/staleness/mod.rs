@@ -155,9 +155,7 @@ impl Staleness {
             let (strips, caption) = if session.layout.staleness_chart == StalenessChart::Slos {
                 (live::slos_chart(lab, &slo_status), live::slos_caption(&slo_status))
             } else {
-                let strips = live::over_time_chart(lab, &slo_status);
-                let caption = live::over_time_caption(lab, &strips);
-                (strips, caption)
+                live::over_time_chart(lab, &slo_status)
             };
             LiveChart {
                 strips: Rc::new(strips),
@@ -177,12 +175,9 @@ impl Feature for Staleness {
         self.worker_requests.store_answer(decode(answer), Rc::make_mut(&mut self.predictions));
     }
 
-    fn on_change(&mut self, _session: &mut Session, change: Change) {
+    fn on_change(&mut self, _session: &mut Session, _change: Change) {
         self.readings_inputs = None;
         self.live_chart = None;
-        if change == Change::Run {
-            Rc::make_mut(&mut self.predictions).previous_curve = None;
-        }
     }
 
     fn update(&mut self, session: &mut Session) {
@@ -259,7 +254,9 @@ fn compare_caption(frame: &Frame) -> Caption {
             frame.quorum.w(),
             frame.read_guarantee.describe_simply()
         ),
-        text!("Shares and times are predicted. Click a row to apply it."),
+        text!(
+            "Shares and times are predicted for one write, without faults. Click a row to apply it."
+        ),
     )
 }
 

@@ -10,7 +10,7 @@ use std::rc::Rc;
 use ringside_lab::Quorum;
 use ringside_lab::pbs::{Coordinator, Legs, Levels, ReadsTo, Wars};
 use ringside_lab::sorted::sort_by;
-use ringside_lab::staleness::{ModelError, ModelParameters};
+use ringside_lab::staleness::{ModelError, ModelParameters, previous_quorum};
 
 use crate::effect::Effect;
 use crate::session::Session;
@@ -56,9 +56,7 @@ pub struct Predictions {
     pub curve: Option<ForecastResult>,
     /// The N, R and W of the curve, once the curve has arrived.
     curve_quorum: Option<Quorum>,
-    /// The number of the worker request that the curve answers.
-    curve_request_number: u32,
-    /// The curve from before the last change of N, R or W, for comparison. Any other change of the model clears it.
+    /// The curve for the N, R and W from before their latest change in the run, for comparison.
     pub previous_curve: Option<(Quorum, Rc<Forecast>)>,
     /// The forecast for each row of the Compare table.
     rows: Vec<(Quorum, ForecastResult)>,
@@ -101,6 +99,7 @@ impl Predictions {
 pub(super) struct WorkerRequests {
     curve_request_number: u32,
     curve_inputs: Option<Wars>,
+    previous_quorum: Option<Quorum>,
     rows_request_number: u32,
     rows_inputs: Option<RowsInputs>,
 }
@@ -131,16 +130,20 @@ impl WorkerRequests {
                 self.curve_inputs = None;
                 let predictions = Rc::make_mut(predictions);
                 predictions.curve_quorum = None;
+                predictions.previous_curve = None;
                 predictions.curve = Some(Err(WordedError::new(error)));
                 return;
             }
         };
         let model_quorum = [wars.n(), wars.r(), wars.w()];
-        if self.curve_inputs.as_ref() != Some(wars) {
+        let previous_quorum = previous_quorum(session.lab());
+        if self.curve_inputs.as_ref() != Some(wars) || self.previous_quorum != previous_quorum {
             self.curve_request_number += 1;
             self.curve_inputs = Some(wars.clone());
+            self.previous_quorum = previous_quorum;
             let job = prediction_job(wars, model_quorum, curve_times_ms(), CURVE_TRIALS);
             send(session, &PredictorRequest::Curve(self.curve_request_number, Box::new(job)));
+            self.request_previous_curve(session, wars, Rc::make_mut(predictions));
         }
         let rows_inputs = RowsInputs {
             quorums: compare::quorums_to_compare(session.lab().cluster().quorum()),
@@ -160,6 +163,26 @@ impl WorkerRequests {
         }
     }
 
+    /// Requests the curve for the previous N, R and W. If that curve is on the screen, it is shown until the answer
+    /// arrives.
+    fn request_previous_curve(
+        &self,
+        session: &mut Session,
+        wars: &Wars,
+        predictions: &mut Predictions,
+    ) {
+        predictions.previous_curve = None;
+        let Some(quorum) = self.previous_quorum else { return };
+        if predictions.curve_quorum == Some(quorum)
+            && let Some(Ok(forecast)) = &predictions.curve
+        {
+            predictions.previous_curve = Some((quorum, forecast.clone()));
+        }
+        let sizes = [quorum.n(), quorum.r(), quorum.w()];
+        let job = prediction_job(wars, sizes, curve_times_ms(), CURVE_TRIALS);
+        send(session, &PredictorRequest::PreviousCurve(self.curve_request_number, Box::new(job)));
+    }
+
     /// Stores an answer to one of the latest requests, and drops any other answer.
     pub(super) fn store_answer(&self, answer: Answer, predictions: &mut Predictions) {
         let forecast = answer.outcome.map(Rc::new);
@@ -167,18 +190,13 @@ impl WorkerRequests {
             (Purpose::Curve, Some(wars), _)
                 if answer.request_number == self.curve_request_number =>
             {
-                let quorum = Quorum::new(wars.n(), wars.r(), wars.w()).ok();
-                // The worker answers one request several times, with more trials each time. Only the first answer moves
-                // the old curve to `previous_curve`.
-                if predictions.curve_request_number != answer.request_number {
-                    let curve = predictions.curve.take().and_then(Result::ok);
-                    let previous_quorum =
-                        predictions.curve_quorum.filter(|old_quorum| Some(*old_quorum) != quorum);
-                    predictions.previous_curve = previous_quorum.zip(curve);
-                    predictions.curve_request_number = answer.request_number;
-                }
-                predictions.curve_quorum = quorum;
+                predictions.curve_quorum = Quorum::new(wars.n(), wars.r(), wars.w()).ok();
                 predictions.curve = Some(forecast);
+            }
+            (Purpose::PreviousCurve, Some(_), _)
+                if answer.request_number == self.curve_request_number =>
+            {
+                predictions.previous_curve = self.previous_quorum.zip(forecast.ok());
             }
             (Purpose::Row(index), _, Some(rows_inputs))
                 if answer.request_number == self.rows_request_number =>

@@ -92,13 +92,20 @@ fn two_siblings(lineage: &Lineage, one: usize, other: usize) -> Caption {
 
 fn lost_write(lineage: &Lineage, winner: usize, loser: usize) -> Caption {
     let is_held = lineage.holders.iter().any(|holder| holder.versions.contains(&loser));
+    let is_tie = lineage.versions[winner].wall_time == lineage.versions[loser].wall_time;
     let [winner, loser] = [winner, loser].map(|version| name(lineage, version));
-    let point = if lineage.order == Order::LastWriteWins {
-        text!("Last write wins: {winner} has a later timestamp than {loser}.")
-    } else {
-        text!("A plain version vector treats {winner} as newer than {loser}.")
+    let point = match lineage.order {
+        Order::LastWriteWins if is_tie => {
+            text!("Last write wins: {winner} and {loser} have the same timestamp.")
+        }
+        Order::LastWriteWins => {
+            text!("Last write wins: {winner} has a later timestamp than {loser}.")
+        }
+        _ => text!("A plain version vector treats {winner} as newer than {loser}."),
     };
-    let detail = if is_held {
+    let detail = if is_tie && lineage.order == Order::LastWriteWins {
+        text!("A tie-break chooses {winner}, although its writer had not seen {loser}.")
+    } else if is_held {
         text!("So {loser} is dropped when the replicas exchange their versions.")
     } else {
         text!("So {loser} is lost, although no later writer had seen it.")

@@ -9,6 +9,7 @@
 use std::rc::Rc;
 
 use ringside_lab::crdt::{DataType, State};
+use ringside_lab::format::counter_totals;
 use ringside_lab::ring::Caption;
 use ringside_lab::sorted::SortedSet;
 use ringside_lab::versions::{HeldState, Merge, Relation};
@@ -181,17 +182,8 @@ impl StatesFrame {
 /// Returns the totals of an actor in a counter.
 fn counter_cell(held: &HeldState, actor: Actor) -> Cell {
     let State::Counter(counter) = &held.state else { return Cell::Unknown };
-    match counter
-        .entries()
-        .iter()
-        .find(|(other, _)| *other == actor)
-        .map(|(_, totals)| (totals.added, totals.subtracted))
-    {
-        None => Cell::Unknown,
-        Some((added, 0)) => Cell::Present(format!("+{added}")),
-        Some((0, subtracted)) => Cell::Present(format!("\u{2212}{subtracted}")),
-        Some((added, subtracted)) => Cell::Present(format!("+{added} \u{2212}{subtracted}")),
-    }
+    let entry = counter.entries().iter().find(|(other, _)| *other == actor);
+    entry.map_or(Cell::Unknown, |(_, count)| Cell::Present(counter_totals(*count)))
 }
 
 /// Returns the cell of one member in the state `held`. `adds` lists the adds of that member in all states, and is never

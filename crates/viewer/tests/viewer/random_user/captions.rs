@@ -17,7 +17,7 @@ pub(super) fn every_caption_agrees_with_the_run(model: &ViewModel) {
 }
 
 /// Returns the parts of a text that stand where a pattern has `*`, or `None` if the text has another form.
-fn parts<'text, const COUNT: usize>(
+pub(super) fn parts<'text, const COUNT: usize>(
     mut text: &'text str,
     pattern: &str,
 ) -> Option<[&'text str; COUNT]> {
@@ -35,7 +35,7 @@ fn parts<'text, const COUNT: usize>(
 }
 
 /// Splits `A, B and C` into its items, in alphabetical order.
-fn items(list: &str) -> Vec<String> {
+pub(super) fn items(list: &str) -> Vec<String> {
     let mut items: Vec<String> =
         list.replace(" and ", ", ").split(", ").map(str::to_owned).collect();
     items.sort();
@@ -138,6 +138,9 @@ impl Claims<'_> {
                 number(count) == key.replicas.len() && name == key.key
             } else if let Some([value]) = parts(text, "Every replica has *.") {
                 key.replicas.iter().all(|replica| names_values(value, &replica.versions))
+            } else if text.starts_with("No replica has a value for") {
+                text.contains(&key.key)
+                    && key.replicas.iter().all(|replica| names_values("nothing", &replica.versions))
             } else if let Some([node]) = parts(text, "* is stale: it lacks the newest version.") {
                 !key.agreed && self.held(node).is_some()
             } else if let Some(sizes) =

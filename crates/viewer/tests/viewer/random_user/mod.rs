@@ -3,12 +3,17 @@
 mod actions;
 mod captions;
 mod laws;
+mod view_captions;
 
 use proptest::prelude::*;
+use ringside_viewer::state::layout::StalenessChart;
+use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::{LayoutMessage, TimeMessage};
 
 use crate::harness::Browser;
 use actions::{Action, action};
 use laws::Laws;
+pub(crate) use view_captions::every_view_caption_agrees_with_its_picture;
 
 /// The number of visits of each test in the inner loop.
 const VISITS: u32 = 60;
@@ -24,6 +29,14 @@ fn visit(fragment: &str, is_fixed_speed: bool, reduced_motion: bool, actions: &[
         action.perform(&mut tab);
         laws.check(&before, action, &tab);
     }
+}
+
+/// Lists the messages that open each view, and each chart of Staleness.
+fn every_picture() -> impl Iterator<Item = Action> {
+    let views = ViewKind::ALL.map(LayoutMessage::ShowView).into_iter();
+    let charts = StalenessChart::ALL.map(LayoutMessage::ShowChart);
+    let messages = views.chain([LayoutMessage::ShowView(ViewKind::Staleness)]).chain(charts);
+    messages.map(|message| Action::Send(message.into()))
 }
 
 /// `cargo xtask test` runs optimised code, and sets `RINGSIDE_THOROUGH` for a thousand visits of each test.
@@ -51,6 +64,14 @@ proptest! {
         actions in actions(),
     ) {
         visit(&format!("?scenario={name}"), is_fixed_speed, false, &actions);
+    }
+
+    #[test]
+    fn in_every_view(name in prop::sample::select(&actions::SCENARIOS[..]), mut actions in actions()) {
+        // The charts need some seconds of requests, which a slow playback would not reach.
+        actions.extend([Action::Send(TimeMessage::RunToMeasure.into()), Action::Settle]);
+        actions.extend(every_picture());
+        visit(&format!("?scenario={name}"), true, false, &actions);
     }
 
     #[test]

@@ -1,0 +1,354 @@
+//! The law about the captions of the views other than the ring. It looks each claim up in the picture and the figures
+//! beside the caption, or in the cluster.
+
+use ringside_lab::format::{moment, percent};
+use ringside_lab::merkle::ExchangeFrame;
+use ringside_lab::slo::Standing;
+use ringside_lab::versions::{ClockEntry, Lineage, LineageVersion};
+use ringside_viewer::features::gossip::{GossipFrame, Opinion};
+use ringside_viewer::features::hash_ring::HashRingFrame;
+use ringside_viewer::features::merkle::MerkleFrame;
+use ringside_viewer::features::messages::MessagesFrame;
+use ringside_viewer::features::twins::TwinsFrame;
+use ringside_viewer::features::versions::{StatesFrame, VersionsFrame};
+use ringside_viewer::pictures::strips::{Strip, Strips};
+use ringside_viewer::state::layout::StalenessChart;
+use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::{Snapshot, ViewFrame, ViewModel};
+
+use super::captions::{items, parts};
+
+/// Asserts that the law knows the headline, and that neither line is untrue.
+#[track_caller]
+pub(crate) fn every_view_caption_agrees_with_its_picture(model: &ViewModel) {
+    let snapshot = &*model.snapshot;
+    let caption = &snapshot.caption;
+    // The ring's caption has its own law. During a seek, the snapshot may be of another view than the open one.
+    if *caption == snapshot.ring.caption || model.seeking.is_some() {
+        return;
+    }
+    let check = |text: &str| match &snapshot.view_frame {
+        ViewFrame::Strips(chart) if model.layout.staleness_chart == StalenessChart::Slos => {
+            of_slos(text, chart)
+        }
+        ViewFrame::Strips(chart) => of_over_time(text, chart),
+        ViewFrame::Versions(frame) => of_versions(text, frame),
+        ViewFrame::States(frame) => of_states(text, frame),
+        ViewFrame::Gossip(frame) => of_gossip(text, frame),
+        ViewFrame::HashRing(frame) => of_hash_ring(text, frame, snapshot),
+        ViewFrame::Merkle(frame) => of_merkle(text, frame, snapshot),
+        ViewFrame::Twins(frame) => of_twins(text, frame),
+        ViewFrame::Messages(frame) => of_messages(text, frame, snapshot),
+        ViewFrame::History(_) => panic!("a history has the caption of its editor"),
+        ViewFrame::Nothing => of_predictions(text, model),
+    };
+    assert_eq!(check(&caption.headline), Some(true), "{caption:?} is unknown or untrue");
+    assert_ne!(check(&caption.detail), Some(false), "{caption:?} is untrue");
+}
+
+/// Whether a text names these items in any order, or names some and counts the others: `A, B and 2 more`.
+fn names<T: ToString>(named: &str, all: impl IntoIterator<Item = T>) -> bool {
+    let mut all: Vec<String> = all.into_iter().map(|item| item.to_string()).collect();
+    all.sort();
+    let Some([first, more]) = parts(named, "* and * more") else { return items(named) == all };
+    let first = items(first);
+    first.iter().all(|item| all.contains(item)) && more.parse() == Ok(all.len() - first.len())
+}
+
+/// Whether a text is a value, or its shortened form.
+fn is_named(named: &str, value: &str) -> bool {
+    named == value || named.strip_suffix('\u{2026}').is_some_and(|start| value.starts_with(start))
+}
+
+fn of_over_time(text: &str, chart: &Strips) -> Option<bool> {
+    let is_above_zero = |strip: &Strip| {
+        let is_above_zero =
+            strip.current_value.as_ref().is_some_and(|shown| *shown != percent(0.0));
+        assert_eq!(strip.is_alarming, is_above_zero, "the colour of {:?}", strip.current_value);
+        is_above_zero
+    };
+    let has_stale_reads = is_above_zero(&chart.strips[0]);
+    let has_failures = is_above_zero(&chart.strips[1]);
+    let text = text.to_lowercase();
+    Some(if text.contains("stale, ") {
+        text.contains("some reads") == has_stale_reads
+            && text.contains("some requests") == has_failures
+    } else if text.contains("partition costs both") {
+        has_stale_reads && has_failures
+    } else if text.contains("gives up consistency") {
+        has_stale_reads && !has_failures
+    } else if text.contains("gives up availability") {
+        !has_stale_reads && has_failures
+    } else if text.starts_with("every request reaches") {
+        !has_failures
+    } else if text == "there is no traffic." || text.starts_with("measuring") {
+        !has_stale_reads && !has_failures
+    } else {
+        return None;
+    })
+}
+
+fn of_slos(text: &str, chart: &Strips) -> Option<bool> {
+    for strip in &chart.strips {
+        let is_zero = strip.current_value.as_ref().is_some_and(|shown| {
+            shown.chars().filter(char::is_ascii_digit).all(|digit| digit == '0')
+        });
+        assert!(!(is_zero && strip.is_alarming), "{} is zero and red", strip.axis.name);
+    }
+    let firing: Vec<&Strip> = (chart.strips.iter())
+        .filter(|strip| matches!(strip.standing, Some(Standing::Warning | Standing::Page)))
+        .collect();
+    // The SLO on lost writes has no strip.
+    Some(if text == "No alert is firing." {
+        firing.is_empty()
+    } else if let Some([name]) = parts(text, "An alert is firing: *.") {
+        match firing[..] {
+            [strip] => strip.axis.name.eq_ignore_ascii_case(name),
+            _ => firing.is_empty() && name.contains("lost"),
+        }
+    } else if let Some([number]) = parts(text, "Alerts are firing for * SLOs.") {
+        [firing.len(), firing.len() + 1].contains(&number.parse().ok()?)
+    } else {
+        return None;
+    })
+}
+
+/// Checks the captions of Compare and of the chart "After a write".
+fn of_predictions(text: &str, model: &ViewModel) -> Option<bool> {
+    let frame = &model.snapshot.frame;
+    let guarantee = frame.read_guarantee.describe_simply();
+    Some(if model.layout.view == ViewKind::Compare {
+        let [r, w, rest] = parts(text, "R *, W *: *")?;
+        [r, w] == [frame.quorum.r(), frame.quorum.w()].map(|size| size.to_string())
+            && rest == guarantee
+    } else if let Some([share]) =
+        parts(text, "Right after a write, *% of the reads are predicted to miss it.")
+    {
+        let (_, fresh) = model.snapshot.predictions.row(frame.quorum)?.fresh.first()?;
+        (share.parse::<f64>().ok()? / 100.0 + fresh.value - 1.0).abs() < 0.006
+    } else if text == guarantee {
+        true
+    } else {
+        return None;
+    })
+}
+
+fn is_version(named: &str, version: &LineageVersion) -> bool {
+    is_named(named, version.value.as_deref().unwrap_or("the delete"))
+}
+
+/// Whether `one` includes a write that `other` does not include.
+fn is_ahead(one: &LineageVersion, other: &LineageVersion) -> bool {
+    let writes = |entry: &ClockEntry| -> Vec<u64> {
+        (1..=entry.upto).chain(entry.beyond.iter().copied()).collect()
+    };
+    one.clock_entries.iter().zip(&other.clock_entries).any(|(own, theirs)| {
+        let theirs = writes(theirs);
+        writes(own).iter().any(|write| !theirs.contains(write))
+    })
+}
+
+fn of_versions(text: &str, frame: &VersionsFrame) -> Option<bool> {
+    let Lineage { versions, current, edges, key, .. } = &frame.lineage;
+    let current_versions: Vec<&LineageVersion> =
+        current.iter().map(|index| &versions[*index]).collect();
+    let winner_and_loser = |[winner, loser]: [&str; 2]| {
+        let winner = current_versions.iter().find(|version| is_version(winner, version))?;
+        let mut lost = frame.lost.iter().rev().map(|index| &versions[*index]);
+        Some((*winner, lost.find(|version| is_version(loser, version))?))
+    };
+    Some(if text == "No key is selected." {
+        key.is_empty()
+    } else if text.starts_with("No replica has a version of") {
+        frame.lineage.holders.iter().all(|holder| holder.version_count == 0)
+    } else if let Some([_, value]) = parts(text, "* has one version: *.") {
+        matches!(current_versions[..], [only] if is_version(value, only))
+    } else if let Some([value, replaced]) = parts(text, "The write of * replaces *.") {
+        let parents = edges.iter().filter(|(_, child)| current[..] == [*child]);
+        let parents: Vec<&LineageVersion> = parents.map(|(parent, _)| &versions[*parent]).collect();
+        let are_named = match parents[..] {
+            [only] => is_version(replaced, only),
+            // A value can contain "and", so each place of that word is tried.
+            [one, other] => replaced.match_indices(" and ").any(|(index, word)| {
+                is_version(&replaced[..index], one)
+                    && is_version(&replaced[index + word.len()..], other)
+            }),
+            _ => replaced == format!("{} siblings", parents.len()),
+        };
+        is_version(value, current_versions[0]) && are_named
+    } else if let Some([_, number]) = parts(text, "* has * siblings.") {
+        number.parse() == Ok(current.len())
+    } else if text.ends_with("the writes are concurrent.") {
+        matches!(current_versions[..], [one, other] if is_ahead(one, other) && is_ahead(other, one))
+    } else if text.starts_with("A false conflict") {
+        matches!(current[..], [one, other] if frame.lineage.descends(one, other) || frame.lineage.descends(other, one))
+    } else if let Some(named) = parts(text, "Last write wins: * has a later timestamp than *.") {
+        winner_and_loser(named).is_some_and(|(winner, loser)| winner.wall_time > loser.wall_time)
+    } else if let Some(named) = parts(text, "Last write wins: * and * have the same timestamp.") {
+        winner_and_loser(named).is_some_and(|(winner, loser)| winner.wall_time == loser.wall_time)
+    } else if let Some(named) = parts(text, "A plain version vector treats * as newer than *.") {
+        winner_and_loser(named).is_some()
+    } else if text.contains("merge") || text.contains("has seen the siblings") {
+        // These captions are about the requests of a merge, and only while a key is selected.
+        !key.is_empty()
+    } else {
+        return None;
+    })
+}
+
+fn of_states(text: &str, table: &StatesFrame) -> Option<bool> {
+    // A story or a question may hide the result.
+    let is_result = |value| table.result.as_ref().is_none_or(|row| is_named(value, &row.value));
+    Some(
+        if let Some([value]) = parts(text, "The replicas hold different states, which merge to *.")
+        {
+            is_result(value) && !table.are_inputs_historical && table.inputs.len() > 1
+        } else if let Some([value]) = parts(text, "The states have merged to *, without siblings.")
+        {
+            is_result(value) && table.are_inputs_historical
+        } else {
+            let [_, value] = parts(text, "\u{201c}*\u{201d} is *.")?;
+            is_result(value)
+        },
+    )
+}
+
+fn of_gossip(text: &str, frame: &GossipFrame) -> Option<bool> {
+    let suspecting = frame.opinions.iter().filter(|(_, opinion)| *opinion == Opinion::Down);
+    let suspecting: Vec<_> = suspecting.map(|(node, _)| *node).collect();
+    let is_responsive = frame.peer_views.true_states[frame.subject.index()].is_responsive();
+    let is_subject = |name: &str| name == frame.subject.to_string();
+    Some(if text.starts_with("Gossip is off") {
+        !frame.peer_views.is_gossip_on
+    } else if text == "No node suspects any other node." {
+        suspecting.is_empty()
+    } else if let Some([subject]) = parts(text, "No node suspects *.") {
+        is_subject(subject) && suspecting.is_empty()
+    } else if let Some([subject]) = parts(text, "* is silent, and no node suspects it yet.") {
+        is_subject(subject) && suspecting.is_empty() && !is_responsive
+    } else if let Some([_, subject]) = parts(text, "All *running nodes suspect *.") {
+        is_subject(subject) && suspecting.len() == frame.opinions.len()
+    } else if let Some([subject, _]) = parts(text, "* is running, *") {
+        is_subject(subject) && is_responsive
+    } else {
+        let [nodes, subject] = parts(text, "* suspects *.").or(parts(text, "* suspect *."))?;
+        is_subject(subject) && names(nodes, suspecting)
+    })
+}
+
+fn of_hash_ring(text: &str, frame: &HashRingFrame, snapshot: &Snapshot) -> Option<bool> {
+    Some(
+        if let Some([key]) = parts(text, "The key \u{201c}*\u{201d} hashes to a point on the ring.")
+        {
+            is_named(key, &snapshot.frame.key.as_ref()?.key) && frame.handover.is_none()
+        } else if let Some([nodes]) = parts(text, "Clockwise from there, * is its replica.")
+            .or(parts(text, "Clockwise from there, * are its replicas."))
+        {
+            let taken = frame.walk.iter().filter(|(_, is_taken)| *is_taken);
+            names(nodes, taken.map(|(range, _)| range.owner))
+        } else {
+            let [node, verb, _, share] =
+                parts(text, "* * and *: *% of the ring gets a new owner.")?;
+            let handover = frame.handover.as_ref()?;
+            let moved: f64 = handover.transfers.iter().map(|range| range.end - range.start).sum();
+            node == handover.change.node.to_string()
+                && (verb == "joins") == handover.change.joins
+                && (share.parse::<f64>().ok()? - 100.0 * moved).abs() <= 0.51
+        },
+    )
+}
+
+fn of_merkle(text: &str, frame: &MerkleFrame, snapshot: &Snapshot) -> Option<bool> {
+    let Some(shown @ ExchangeFrame { trees: Some(_), .. }) = &frame.exchange_frame else {
+        return text.starts_with("No two nodes").then_some(true);
+    };
+    let are_ends = |named: [&str; 2]| named == shown.ends.map(|node| node.to_string());
+    Some(
+        if let Some(ends) = parts(text, "* and * each hash the keys of a range into a Merkle tree.")
+        {
+            are_ends(ends)
+        } else if let Some(ends) = parts(text, "The Merkle trees of * and * have different roots.")
+            .or(parts(text, "* and * compare the roots: different."))
+        {
+            are_ends(ends) && frame.do_roots_differ()
+        } else if let Some(ends) = parts(text, "* and * compare the roots of this range: equal.") {
+            are_ends(ends) && !frame.do_roots_differ()
+        } else if text.starts_with("The roots are equal") || text.ends_with("have the same root.") {
+            !frame.do_roots_differ()
+        } else if text.starts_with("The roots still differ") {
+            frame.do_roots_differ()
+        } else if text.starts_with("Anti-entropy is off") {
+            !snapshot.frame.settings.anti_entropy.on
+        } else if let Some(ends) =
+            parts(text, "Anti-entropy: * sends * the root of each Merkle tree.")
+        {
+            are_ends(ends) && !frame.is_compared
+        } else {
+            return of_exchange(text, shown);
+        },
+    )
+}
+
+fn of_exchange(text: &str, shown: &ExchangeFrame) -> Option<bool> {
+    let summary = shown.summary.as_ref()?;
+    let is_count = |number: &str| number.parse() == Ok(summary.differing_key_count);
+    let deepest = shown.trees.as_ref()?.nodes.iter().map(|node| node.level).max()?;
+    Some(if text.ends_with("found no key that differs.") {
+        shown.differing_keys.is_empty() && summary.ended.is_some()
+    } else if text.ends_with("was interrupted.") {
+        summary.ended.is_some() && !summary.has_repaired
+    } else if let Some([key]) =
+        parts(text, "Only the key * is different.").or(parts(text, "Only the key * was sent."))
+    {
+        matches!(&shown.differing_keys[..], [only] if is_named(key, &only.key))
+    } else if let Some([number]) = parts(text, "Only the * keys that differ were sent.") {
+        is_count(number) && shown.differing_keys.iter().all(|key| !key.deliveries.is_empty())
+    } else if let Some([number]) = parts(text, "* keys are different.")
+        .or(parts(text, "* keys differed, and only keys that differ are sent."))
+    {
+        is_count(number)
+    } else if text.starts_with("They have reached the leaves") {
+        deepest == shown.depth
+    } else {
+        let [level] = parts(text, "They follow the difference down, to level *.")?;
+        level.parse() == Ok(deepest)
+    })
+}
+
+fn of_twins(text: &str, frame: &TwinsFrame) -> Option<bool> {
+    let [shown_name, other_name] = frame.names();
+    Some(if text.starts_with("There is nothing to compare with") {
+        frame.runs.is_none()
+    } else if text.starts_with("Both runs now have the same") {
+        shown_name == other_name
+    } else if text.starts_with("Two runs") {
+        shown_name != other_name
+    } else if text.ends_with("and so does this answer.") {
+        let [one, other] = frame.runs.as_ref()?.each_ref().map(|run| run.ring.answer.as_ref());
+        one?.values != other?.values
+    } else {
+        let [different, compared, _] = parts(text, "So far, * of * answer*")?;
+        let number = |digits: &str| digits.replace('\u{202f}', "").parse().ok();
+        (number(compared)?, number(different)?) == frame.comparison_counts
+    })
+}
+
+fn of_messages(text: &str, frame: &MessagesFrame, snapshot: &Snapshot) -> Option<bool> {
+    let has_arrows = frame.sequence.arrows().next().is_some();
+    Some(if text.starts_with("No request has") {
+        frame.selected_request.is_none() && !has_arrows
+    } else if text.starts_with("No message of these kinds") {
+        !has_arrows
+    } else if text.starts_with("Messages from") {
+        has_arrows && frame.paging.is_some()
+    } else {
+        let [_, key, at] = parts(text, "The * of \u{201c}*\u{201d} at *.")?;
+        // Without a selected operation, the picture shows the latest answered one.
+        frame.selected_request.is_some()
+            && snapshot.frame.operation.as_ref().is_none_or(|operation| {
+                frame.selected_request == Some(operation.request)
+                    && is_named(key, &operation.key)
+                    && at == moment(operation.invoked)
+            })
+    })
+}
