@@ -60,7 +60,12 @@ impl Checkers {
         let invariants = invariants_of_all_keys(lab);
         self.check_agreement(lab, &invariants)?;
         self.check_front_ends(lab)?;
-        check_guaranteed_invariants(lab, &invariants)
+        let violations = invariants.iter().filter_map(|status| {
+            let Finding::Broken(evidence) = &status.finding else { return None };
+            let why = evidence.why.clone();
+            Some(BrokenInvariant { invariant: status.invariant, at: evidence.at, why })
+        });
+        check_none_was_guaranteed(lab, violations.collect())
     }
 
     /// Replays the run from its link as the command line does, without the app's observers. The replay must list as
@@ -175,42 +180,54 @@ const fn invariant_holds(finding: &Finding) -> Option<bool> {
     }
 }
 
+/// A violation of an invariant.
+#[derive(Clone, Debug)]
+pub(super) struct BrokenInvariant {
+    pub(super) invariant: Invariant,
+    pub(super) at: Instant,
+    pub(super) why: String,
+}
+
+/// Lists the invariants that are not guaranteed now.
+pub(super) fn unguaranteed_invariants(lab: &Lab) -> Vec<Invariant> {
+    let statuses = invariants_of_all_keys(lab).into_iter();
+    let unguaranteed = statuses.filter(|status| status.why_not_guaranteed.is_some());
+    unguaranteed.map(|status| status.invariant).collect()
+}
+
 /// Checks that no invariant broke while it was guaranteed.
 ///
 /// An invariant has an `exception` while the settings or the faults suspend its guarantee. An exception at any time
 /// during the offending operation excuses a violation, and that operation began at most one client timeout before the
 /// violation. So this function replays the run and samples a few moments in that interval. It fails if the invariant
 /// has no exception at any of these moments.
-fn check_guaranteed_invariants(lab: &mut Lab, invariants: &[InvariantStatus]) -> Result<()> {
+pub(super) fn check_none_was_guaranteed(
+    lab: &mut Lab,
+    mut unexcused: Vec<BrokenInvariant>,
+) -> Result<()> {
     let client_timeout_us = lab.scenario().network.client_timeout.as_us();
-    let mut unexcused = Vec::new();
-    let mut moments = Vec::new();
-    for status in invariants {
-        let Finding::Broken(evidence) = &status.finding else { continue };
-        unexcused.push((status.invariant, evidence));
-        for us_before in [client_timeout_us, client_timeout_us / 2, client_timeout_us / 4, 1, 0] {
-            moments.push((evidence.at.as_us().saturating_sub(us_before).max(1), status.invariant));
-        }
-    }
-    moments.sort_by_key(|(moment, _)| *moment);
+    let moments_of = |broken: &BrokenInvariant| {
+        [client_timeout_us, client_timeout_us / 2, client_timeout_us / 4, 1, 0]
+            .map(|us_before| broken.at.as_us().saturating_sub(us_before).max(1))
+    };
+    let mut moments: Vec<u64> = unexcused.iter().flat_map(moments_of).collect();
+    moments.sort_unstable();
     let mut replay = lab.at_start();
-    for (moment, invariant) in moments {
-        if unexcused.iter().any(|(broken, _)| *broken == invariant) {
+    for moment in moments {
+        if unexcused.iter().any(|broken| moments_of(broken).contains(&moment)) {
             replay.advance_to(Instant::from_us(moment));
-            let statuses_at_moment = invariants_of_all_keys(&replay);
-            if statuses_at_moment
-                .iter()
-                .any(|status| status.invariant == invariant && status.why_not_guaranteed.is_some())
-            {
-                unexcused.retain(|(broken, _)| *broken != invariant);
-            }
+            let unguaranteed = unguaranteed_invariants(&replay);
+            unexcused.retain(|broken| {
+                !(moments_of(broken).contains(&moment) && unguaranteed.contains(&broken.invariant))
+            });
         }
     }
-    if let Some((invariant, evidence)) = unexcused.first() {
-        let name = invariant.name();
-        let at = evidence.at;
-        let why = &evidence.why;
-        bail!("{name}: it was guaranteed until it broke at {at}: {why}");
+    if let Some(BrokenInvariant { invariant, at, why }) = unexcused.first() {
+        bail!(
+            "{}: it was guaranteed until it broke at {at}: {why} #{}",
+            invariant.name(),
+            lab.link()
+        );
     }
     Ok(())
 }

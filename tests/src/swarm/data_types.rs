@@ -3,7 +3,8 @@
 //!
 //! A naive model records every update. After all faults are healed, the replicas of a key must agree on a value and a
 //! vector clock. The value must equal what the model computes from the updates that the clock includes. The clock must
-//! include every acknowledged update, unless all disks that stored the update were lost.
+//! include every acknowledged update, unless all disks that stored the update were lost. No read may
+//! break an invariant that is guaranteed for counters and sets.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,13 +14,15 @@ use ringside_lab::guarantees::invariants;
 use ringside_lab::guarantees::{Finding, Invariant};
 use ringside_lab::scenario::DeclaredKey;
 use ringside_lab::{
-    ClientId, Command, Dot, Entry, EntryKind, Lab, NodeId, Operation, Outcome, RequestId, Response,
-    VersionVector,
+    ClientId, Command, Dot, Entry, EntryKind, Instant, Lab, NodeId, Operation, Outcome, RequestId,
+    Response, VersionVector,
 };
 use ringside_sim::Intervention;
 use ringside_store::version::Siblings;
 use ringside_store::{Event, Key, UnavailableReason};
 
+use super::checkers::{BrokenInvariant, check_none_was_guaranteed, unguaranteed_invariants};
+use super::data_type_reads::ReadRules;
 use super::plan::Plan;
 use super::{CHECK_PERIOD, QUIESCENCE_TIMEOUT, quiescence};
 
@@ -56,6 +59,9 @@ struct Model {
     /// - `Some(member)`: from the acknowledgement that the client got when it added `member` to the set.
     seen: BTreeMap<(ClientId, Key, Option<String>), VersionVector>,
     stale_read_count: u64,
+    read_rules: ReadRules,
+    /// The violations that may have happened while their invariants were guaranteed.
+    unexcused: Vec<BrokenInvariant>,
 }
 
 /// Runs the plan of a seed on counters and sets.
@@ -80,22 +86,41 @@ pub fn check(seed: u64) -> Result<()> {
     let mut lab = Lab::open(plan.scenario.clone()).expect("every plan has a valid scenario");
     let mut model = Model::default();
     for (at, command) in &plan.commands {
-        lab.advance_with(*at, u64::MAX, &mut |entry| model.observe(entry));
+        model.advance(&mut lab, *at);
         model.execute(&mut lab, command.clone());
     }
-    lab.advance_with(plan.end, u64::MAX, &mut |entry| model.observe(entry));
+    model.advance(&mut lab, plan.end);
     for command in plan.healing_commands(lab.cluster().nodes().count() as u16) {
         model.execute(&mut lab, command);
     }
     let mut result = Err(anyhow!("the cluster was never checked"));
     while result.is_err() && lab.now() < plan.end + QUIESCENCE_TIMEOUT {
-        lab.advance_with(lab.now() + CHECK_PERIOD, u64::MAX, &mut |entry| model.observe(entry));
+        let next_check = lab.now() + CHECK_PERIOD;
+        model.advance(&mut lab, next_check);
         result = quiescence::check(lab.cluster()).and_then(|()| model.check(&lab, &plan));
     }
-    result.context("with counters and sets")
+    result
+        .and_then(|()| check_none_was_guaranteed(&mut lab, model.unexcused))
+        .context("with counters and sets")
 }
 
 impl Model {
+    /// Runs until `until`. Most violations are of invariants that were not guaranteed a moment earlier. They are
+    /// excused here, which saves a replay of the run.
+    fn advance(&mut self, lab: &mut Lab, until: Instant) {
+        loop {
+            let unguaranteed = unguaranteed_invariants(lab);
+            let step_end = until.min(lab.now() + lab.scenario().network.client_timeout);
+            lab.advance_with(step_end, u64::MAX, &mut |entry| self.observe(entry));
+            let violations = self.read_rules.take_violations().into_iter();
+            self.unexcused
+                .extend(violations.filter(|broken| !unguaranteed.contains(&broken.invariant)));
+            if step_end == until {
+                return;
+            }
+        }
+    }
+
     /// Executes a command, and passes the resulting journal entries to the model.
     fn execute(&mut self, lab: &mut Lab, command: Command) {
         let first_entry = lab.entries_written();
@@ -105,6 +130,7 @@ impl Model {
     }
 
     fn observe(&mut self, entry: &Entry) {
+        self.read_rules.observe(entry);
         match &entry.kind {
             // An operation without a value is a read.
             EntryKind::Invoked { request, key, value: None, .. } => {
@@ -212,6 +238,7 @@ impl Model {
             "the oracle counts {counted} stale reads, and the model {}",
             self.stale_read_count
         );
+        let is_durable = !unguaranteed_invariants(lab).contains(&Invariant::Durable);
         for declared in &plan.scenario.keys {
             let key = lab.key(&declared.key);
             let mut replica_siblings = lab.cluster().nodes().filter_map(|node| node.disk.get(&key));
@@ -221,7 +248,7 @@ impl Model {
                 "the replicas of {key} differ"
             );
             self.check_value(&key, &agreed_siblings)?;
-            self.check_durability(&key, &agreed_siblings, plan)?;
+            self.check_durability(&key, &agreed_siblings, plan, is_durable)?;
         }
         let agreement = invariants(lab, None)
             .into_iter()
@@ -277,7 +304,14 @@ impl Model {
     }
 
     /// Checks that the replicas lack an acknowledged update only if every disk that held the update may have been lost.
-    fn check_durability(&self, key: &Key, agreed_siblings: &Siblings, plan: &Plan) -> Result<()> {
+    /// If durability is guaranteed, the replicas must have every acknowledged update.
+    fn check_durability(
+        &self,
+        key: &Key,
+        agreed_siblings: &Siblings,
+        plan: &Plan,
+        is_guaranteed: bool,
+    ) -> Result<()> {
         // A change of membership or of N moves keys to other nodes, and the journal does not say which disks hold an
         // update afterwards. So if keys can move, the loss of any disk excuses a missing update.
         let can_keys_move = plan.commands.iter().any(|(_, command)| {
@@ -296,6 +330,10 @@ impl Model {
         for update in self.updates_of(key).filter(|update| update.acknowledged_entry.is_some()) {
             let is_included = update.dot.is_some_and(|dot| clock.contains(dot));
             ensure!(is_included || may_be_lost(update), "{key} lacks {update:?}");
+            ensure!(
+                is_included || !is_guaranteed,
+                "durability is guaranteed, but {key} lacks {update:?}"
+            );
         }
         Ok(())
     }

@@ -6,13 +6,15 @@
 //! - *Always*: no journal entry may break a rule in [`rules`], and the checks in [`accounts`] (an audit of the
 //!   metrics), [`checkers`], [`proofs`] (the tests of the model checker) and [`data_types`] must pass.
 //! - *Eventually*: after the faults, the cluster must reach [`quiescence`], which means that all replicas agree and no
-//!   repair is pending.
+//!   repair is pending. Each hint must have come to one of the ends that [`hints`] allows.
 //! - *Sometimes*: each rare situation (*case*) in [`sometimes`] must occur for at least one of many seeds. Otherwise
 //!   the swarm covers less than it should.
 
 pub mod accounts;
 pub mod checkers;
+mod data_type_reads;
 pub mod data_types;
+pub mod hints;
 pub mod plan;
 pub mod proofs;
 pub mod quiescence;
@@ -24,6 +26,7 @@ use ringside_lab::{Command, Digest, Duration, Entry, Instant, Lab};
 
 use accounts::MetricsAudit;
 use checkers::Checkers;
+use hints::HintAudit;
 use plan::Plan;
 use rules::Rules;
 use sometimes::CaseCounts;
@@ -97,6 +100,7 @@ fn run_once(
         lab: Lab::open(plan.scenario.clone()).expect("every plan has a valid scenario"),
         rules: Rules::new(&plan),
         metrics_audit: MetricsAudit::default(),
+        hint_audit: HintAudit::default(),
         checkers: None,
         case_counts: CaseCounts::default(),
         sink,
@@ -114,6 +118,7 @@ struct SwarmRun<'a> {
     lab: Lab,
     rules: Rules,
     metrics_audit: MetricsAudit,
+    hint_audit: HintAudit,
     checkers: Option<Checkers>,
     case_counts: CaseCounts,
     sink: &'a mut dyn FnMut(&Entry),
@@ -146,6 +151,7 @@ impl SwarmRun<'_> {
         quiescence_result
             .with_context(|| format!("not quiescent {QUIESCENCE_TIMEOUT} after healing"))?;
         self.rules.check_quiescent(self.lab.cluster())?;
+        self.case_counts.count_redirected(self.hint_audit.check_quiescent(self.lab.cluster())?);
         self.metrics_audit.check(&mut self.lab)
     }
 
@@ -176,6 +182,7 @@ impl SwarmRun<'_> {
     fn observe(&mut self, entry: &Entry) -> Result<()> {
         self.case_counts.observe(entry);
         self.metrics_audit.observe(entry);
+        self.hint_audit.observe(entry);
         if let Some(checkers) = &mut self.checkers {
             checkers.observe(entry);
         }

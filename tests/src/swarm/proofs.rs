@@ -8,7 +8,7 @@
 //! A `Question` names one kind of anomaly, such as a stale read. An `Inquiry` is the model checker's search for a run
 //! with that anomaly.
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result, bail, ensure};
 use ringside_lab::model_checking::{
     Faults, Inquiry, Limits, ModelCheckResult, ModelSetup, Question,
 };
@@ -85,7 +85,13 @@ pub fn check(seed: u64) -> Result<u64> {
                 Lab::open(lab.to_scenario()).context("cannot open the run as a scenario")?;
             Inquiry::of_scenario(&scheduled_lab, question, Faults::default(), LIMITS)?
         } else {
-            let setup = ModelSetup::of_run(&lab)?;
+            // `ringside quorum` takes the setup from a run that has not begun, and the app from a run in progress.
+            let setup = ModelSetup::of_run(&lab.at_start())?;
+            ensure!(
+                setup == ModelSetup::of_run(&lab)?,
+                "the setup for model checking changes during the run #{}",
+                lab.link()
+            );
             Inquiry::new(&setup, question, LIMITS)
         };
         match inquiry.finish() {

@@ -4,7 +4,7 @@ use ringside_sim::{Entry, EntryKind, Intervention, Loss};
 use ringside_store::{Event, Status};
 
 /// The names of the cases.
-pub const CASES: [&str; 21] = [
+pub const CASES: [&str; 22] = [
     "a hint replayed",
     "a Merkle exchange that found and fixed a difference",
     "a sibling set of three",
@@ -26,6 +26,7 @@ pub const CASES: [&str; 21] = [
     "a clock truncated",
     "a coordinator at its cap",
     "an anomaly that a run showed and model checking found",
+    "a hint that went to the replicas after its target had left",
 ];
 
 /// The number of times that each case was reached, in the order of [`CASES`].
@@ -40,6 +41,11 @@ impl CaseCounts {
     /// Counts anomalies that a random run has shown and model checking has found too.
     pub const fn count_confirmed(&mut self, anomalies: u64) {
         self.counts[20] += anomalies;
+    }
+
+    /// Counts hints that went to their key's replicas, because their target had left.
+    pub const fn count_redirected(&mut self, hints: u64) {
+        self.counts[21] += hints;
     }
 
     /// Counts the case of one journal entry, if it is one.
