@@ -78,7 +78,7 @@ pub(crate) struct ModelCheckSummary {
 impl ModelCheckOptions {
     pub(crate) const fn faults(&self) -> Faults {
         let Self { losses, duplicates, crashes, timeouts, .. } = *self;
-        Faults { losses, duplicates, crashes, timeouts }
+        Faults { losses, duplicates, crashes, wipes: 0, timeouts }
     }
 
     /// Whether `--states` differs from its default.

@@ -60,9 +60,11 @@ pub use ringside_store::version::{Actor, Dot, VersionVector};
 pub use ringside_store::{
     Detection, Duration, HeartbeatStats, Instant, Level, Levels, Names, NodeId, Operation,
     ParseDurationError, PayloadSize, Placement, Quorum, RequestId, Response, Settings, Status,
-    Token, crdt, settings,
+    Token, Value, crdt, settings,
 };
-pub use run::{CommandError, LinkError, Refusal, clean_link, formats, has_link, url_fragment};
+pub use run::{
+    CommandError, LinkError, Refusal, checksum, clean_link, formats, has_link, url_fragment,
+};
 pub use scenario::{
     BUILT_IN, BuiltIn, Command, DirectedLink, Planned, Scenario, ScenarioError, UserRequest,
 };

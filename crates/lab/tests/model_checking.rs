@@ -11,7 +11,7 @@ use ringside_lab::model_checking::{
 };
 use ringside_lab::{BuiltIn, Lab, Scenario};
 
-const NONE: Faults = Faults { losses: 0, duplicates: 0, crashes: 0, timeouts: 0 };
+const NONE: Faults = Faults { losses: 0, duplicates: 0, crashes: 0, wipes: 0, timeouts: 0 };
 
 /// Opens the healthy cluster without its load, with these sizes and other fields.
 fn run([n, r, w]: [u16; 3], fields: &[&str]) -> Lab {
@@ -115,7 +115,7 @@ fn other_settings_and_faults_have_other_answers() {
     let skewed = [latest, r#"cluster.clocks=[{"node": "D", "skew": "-50ms"}]"#];
     let sloppy = ["store.quorum.sloppy=true", "store.gossip.on=true", "store.hints.on=true"];
     let crash = Faults { crashes: 1, ..NONE };
-    let all = Faults { losses: 1, duplicates: 1, crashes: 1, timeouts: 1 };
+    let all = Faults { losses: 1, duplicates: 1, crashes: 1, wipes: 0, timeouts: 1 };
     let cases: [(_, &[&str], _, _, _); 13] = [
         ([3, 2, 2], &[], NONE, Siblings, true),
         ([3, 2, 2], &[], NONE, LostWrite, false),

@@ -12,10 +12,9 @@ use std::collections::VecDeque;
 use ringside_store::{HashTable, NodeId};
 use smallvec::SmallVec;
 
-use crate::interner::Envelope;
-use crate::plan::operation_of;
+use crate::message_names::MessageNames;
 use crate::state::{CompactStep, State, StateSpace};
-use crate::{MAX_OPERATIONS, MessageRef, Plan, Run, RunStep};
+use crate::{Plan, Run, RunStep, Standing};
 
 /// The estimated bytes per state in the table of states, including the table's spare capacity.
 const STATE_BYTES: u64 = 200;
@@ -75,6 +74,8 @@ struct Outcome {
 pub struct Explorer {
     space: StateSpace,
     limits: Limits,
+    /// The messages that were sent before the initial state.
+    earlier_messages: MessageNames,
     /// The states in order of discovery, which is also the order of their depths.
     known_states: HashTable<State, Origin>,
     /// The index of the first state that has not been expanded.
@@ -96,10 +97,38 @@ impl Explorer {
     ///
     /// # Panics
     ///
-    /// Panics if the plan has more than [`MAX_OPERATIONS`] operations, no nodes, or more than 32 nodes.
+    /// Panics if the plan has more than [`MAX_OPERATIONS`](crate::MAX_OPERATIONS) operations, no nodes, or more than 32 nodes.
     pub fn new(plan: Plan, limits: Limits) -> Self {
-        assert!(plan.operations.len() <= MAX_OPERATIONS && (1..=32).contains(&plan.nodes.len()));
         let (space, initial_state) = StateSpace::new(plan);
+        Self::from_state(space, initial_state, MessageNames::default(), limits)
+    }
+
+    /// Begins a search in the state after `steps`, which the plan must allow. The runs that it returns continue these
+    /// steps. Returns `None` if a step names a message that is not in flight.
+    ///
+    /// # Panics
+    ///
+    /// Panics in the same cases as [`Explorer::new`].
+    pub fn after(mut plan: Plan, steps: &[RunStep], limits: Limits) -> Option<Self> {
+        if !steps.is_empty() {
+            // The steps have made symmetric nodes differ.
+            plan.classes = (0..plan.nodes.len()).collect();
+        }
+        let (mut space, mut state) = StateSpace::new(plan);
+        let mut messages = MessageNames::default();
+        for step in steps {
+            state = space.state_after(&state, messages.take(*step)?);
+            messages.add_sent(&space);
+        }
+        Some(Self::from_state(space, state, messages, limits))
+    }
+
+    fn from_state(
+        space: StateSpace,
+        initial_state: State,
+        earlier_messages: MessageNames,
+        limits: Limits,
+    ) -> Self {
         // The initial state has no origin, so its `parent` and `step` are placeholders that are never used.
         let known_states =
             [(initial_state, Origin { parent: 0, step: CompactStep::Timeout, sleep_set: 0 })]
@@ -110,6 +139,7 @@ impl Explorer {
         Self {
             space,
             limits,
+            earlier_messages,
             known_states,
             next_state: 0,
             depth: 0,
@@ -215,11 +245,17 @@ impl Explorer {
 
     /// Adds the state that a step has led to, and records its outcome if that is new.
     fn add_successor(&mut self, parent_state: &State, state: State, origin: Origin) {
+        let clients = self.space.histories.clients(state.history_id);
+        match clients.standing {
+            Standing::Open => {}
+            Standing::Won => return self.record_outcome(&state, &origin, true),
+            Standing::Lost => return,
+        }
         // The bit mask has one bit for each operation that has ended.
-        let ended_mask = self.space.histories.clients(state.history_id).ended;
+        let ended_mask = clients.ended;
         let ends_operation =
             ended_mask != self.space.histories.clients(parent_state.history_id).ended;
-        if ends_operation {
+        if ends_operation && !self.space.plan.has_goal() {
             self.record_outcome(&state, &origin, true);
         }
         if let Some((index, _, known_origin)) = self.known_states.get_full_mut(&state) {
@@ -269,49 +305,14 @@ impl Explorer {
         }
         let mut steps = Vec::new();
         let mut history_id = 0;
-        // One pair for every message sent so far. The `Option` holds the message's interned ID while the message is in
-        // flight, and `None` after that.
-        let mut messages: Vec<(Option<u32>, MessageRef)> = Vec::new();
+        let mut messages = self.earlier_messages.clone();
         for (parent, step) in path.into_iter().rev() {
-            let mut resolve_message = |message: u32, stays_in_flight: bool| {
-                let (in_flight_id, message_ref) =
-                    messages.iter_mut().find(|entry| entry.0 == Some(message))?;
-                *in_flight_id = in_flight_id.filter(|_| stays_in_flight);
-                Some(*message_ref)
-            };
-            steps.extend(match step {
-                CompactStep::Begin(operation, coordinator) => {
-                    Some(RunStep::Begin { operation: operation.into(), through: coordinator })
-                }
-                CompactStep::Deliver(message) => {
-                    resolve_message(message, false).map(RunStep::Deliver)
-                }
-                CompactStep::Duplicate(message) => {
-                    resolve_message(message, true).map(RunStep::Duplicate)
-                }
-                CompactStep::Lose(message) => resolve_message(message, false).map(RunStep::Lose),
-                CompactStep::Crash(node, is_wiped) => Some(RunStep::Crash { node, is_wiped }),
-                CompactStep::Timeout => Some(RunStep::Timeout),
-            });
-            // Repeat the step, to get the new history and to fill `self.space.sent` with the messages that the step
-            // sends.
+            steps.extend(messages.take_compact(step));
+            // Repeat the step, to get the new history and the messages that the step sends.
             if let Some((state, _)) = self.known_states.get_index(parent) {
                 history_id = self.space.state_after(state, step).history_id;
             }
-            for &message_id in &self.space.sent {
-                let Envelope { from, to, message } = self.space.interner.envelope(message_id);
-                let kind = message.kind();
-                let operation = operation_of(message.cause()).into();
-                let message_ref =
-                    MessageRef { from: *from, to: *to, kind, operation, earlier_match_count: 0 };
-                // Count the earlier messages with the same sender, receiver, kind and operation.
-                let earlier_match_count = messages
-                    .iter()
-                    .filter(|entry| MessageRef { earlier_match_count: 0, ..entry.1 } == message_ref)
-                    .count();
-                messages
-                    .push((Some(message_id), MessageRef { earlier_match_count, ..message_ref }));
-            }
+            messages.add_sent(&self.space);
         }
         Run { steps, answers: self.space.histories.clients(history_id).answers.clone() }
     }

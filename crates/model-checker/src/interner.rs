@@ -207,11 +207,11 @@ impl Interner {
                 Output::Send { to, message } => {
                     stores_or_sends_version |=
                         matches!(message, Message::Write { .. } | Message::Hint { .. });
-                    effect.sent_message_ids.extend(self.intern_message(Envelope {
-                        from: node.id(),
-                        to,
-                        message,
-                    }));
+                    let from = node.id();
+                    if !plan.cuts.contains(&(from, to)) {
+                        let envelope = Envelope { from, to, message };
+                        effect.sent_message_ids.extend(self.intern_message(envelope));
+                    }
                 }
                 Output::Reply { id, response } => {
                     effect.answers.push((operation_of(id), Answer::from(&response)));

@@ -7,6 +7,9 @@
 //! The crate does not classify outcomes. Its caller replays each run as an ordinary run, and applies the usual
 //! checkers. If no outcome shows an anomaly, no interleaving does.
 //!
+//! If the operations have [`Wanted`] answers, the only outcomes are runs that give these answers. A search can also
+//! begin [after some steps](Explorer::after).
+//!
 //! # What is left out, and why nothing is lost
 //!
 //! - Differences that [`Node::fingerprint`](ringside_store::Node::fingerprint) ignores do not make states distinct.
@@ -14,6 +17,8 @@
 //!   Godefroid, 1996).
 //! - An answer to an operation that its coordinator has already ended has no effect, and is dropped.
 //! - Among symmetric nodes, an operation uses a node that has already coordinated, or the first of the others.
+//! - With wanted answers, a run ends at its first wrong answer, and the order of past answers does not make states
+//!   distinct.
 //!
 //! # What is not modelled
 //!
@@ -25,10 +30,11 @@
 mod explorer;
 mod history;
 mod interner;
+mod message_names;
 mod plan;
 mod run;
 mod state;
 
 pub use explorer::{Explorer, Limits, Progress};
-pub use plan::{Faults, MAX_OPERATIONS, Plan, PlannedOperation, Through};
+pub use plan::{Faults, MAX_OPERATIONS, Plan, PlannedOperation, Standing, Through, Wanted};
 pub use run::{Answer, MessageRef, Run, RunStep};

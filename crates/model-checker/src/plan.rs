@@ -4,6 +4,8 @@ use ringside_store::version::Context;
 use ringside_store::{Duration, Instant, Key, Node, NodeId, Operation, Request, RequestId, Value};
 use serde::{Deserialize, Serialize};
 
+use crate::Answer;
+
 /// The maximum number of operations in a plan.
 pub const MAX_OPERATIONS: usize = 8;
 
@@ -28,6 +30,8 @@ pub struct Plan {
     pub timeout: Duration,
     /// The symmetry class of each node. Nodes of the same class differ only in their names.
     pub classes: Vec<usize>,
+    /// The links on which every message is lost, each as its sender and its receiver.
+    pub cuts: Vec<(NodeId, NodeId)>,
     /// Whether the contents of the disks are part of an outcome. If so, a crash may also lose a disk.
     pub watches_disks: bool,
 }
@@ -43,8 +47,60 @@ pub struct PlannedOperation {
     pub value: Option<Value>,
     /// The nodes that may coordinate it.
     pub through: Through,
-    /// Whether it begins only when all operations before it have ended, those of other clients too.
-    pub waits: bool,
+    /// The operations that must end before it begins, as a bit mask. It also waits for its client's earlier operations.
+    pub waits_for: u8,
+    /// The answer that it should get. If any operation has one, the search looks only for a run with these answers.
+    pub wanted: Option<Wanted>,
+}
+
+/// The answer that an operation should get.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Wanted {
+    /// Any answer except a failure.
+    Success,
+    /// A failure, or a timeout of the client.
+    Failure,
+    /// Exactly these values, in any order.
+    Values(Vec<Value>),
+}
+
+impl Wanted {
+    /// Whether `answer` is the wanted answer.
+    pub fn accepts(&self, answer: &Answer) -> bool {
+        match (self, answer) {
+            (Self::Success, Answer::Versions(_)) | (Self::Failure, Answer::Failed) => true,
+            (Self::Values(wanted), Answer::Versions(versions)) => {
+                versions.values().all(|value| wanted.contains(value))
+                    && wanted.iter().all(|value| versions.values().any(|found| found == value))
+            }
+            _ => false,
+        }
+    }
+}
+
+/// How the answers so far compare with the wanted answers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Standing {
+    /// No answer is wrong, but some are still missing. A plan without wanted answers always stands like this.
+    Open,
+    /// Every wanted answer has been given.
+    Won,
+    /// An operation has ended with another answer.
+    Lost,
+}
+
+impl Standing {
+    /// Compares each wanted answer with the answer of its operation, which is `None` until the operation ends.
+    pub fn of<'a>(pairs: impl Iterator<Item = (&'a Wanted, Option<&'a Answer>)>) -> Self {
+        let mut is_won = None;
+        for (wanted, answer) in pairs {
+            if answer.is_some_and(|answer| !wanted.accepts(answer)) {
+                return Self::Lost;
+            }
+            is_won = Some(is_won.unwrap_or(true) && answer.is_some());
+        }
+        if is_won == Some(true) { Self::Won } else { Self::Open }
+    }
 }
 
 /// The nodes that may coordinate an operation.
@@ -56,6 +112,8 @@ pub enum Through {
     Another,
     /// This node.
     Node(NodeId),
+    /// The nodes in this bit mask.
+    Among(u32),
 }
 
 /// The maximum number of faults of each kind in one run.
@@ -67,6 +125,8 @@ pub struct Faults {
     pub duplicates: u8,
     /// Crashes of a node, each with a restart.
     pub crashes: u8,
+    /// Crashes in which the node loses its disk, each with a restart.
+    pub wipes: u8,
     /// Pauses that are long enough for every operation in progress to time out.
     pub timeouts: u8,
 }
@@ -87,9 +147,13 @@ impl Plan {
     /// Returns the operations that must end before `operation` begins, as a bit mask.
     pub(crate) fn prerequisites(&self, operation: usize) -> u8 {
         let planned = &self.operations[operation];
-        let must_wait_for =
-            |earlier: &usize| planned.waits || self.operations[*earlier].client == planned.client;
-        (0..operation).filter(must_wait_for).fold(0, |set, earlier| set | 1 << earlier)
+        let is_own = |earlier: &usize| self.operations[*earlier].client == planned.client;
+        (0..operation).filter(is_own).fold(planned.waits_for, |set, earlier| set | 1 << earlier)
+    }
+
+    /// Whether the search looks for wanted answers, and not for all outcomes.
+    pub(crate) fn has_goal(&self) -> bool {
+        self.operations.iter().any(|planned| planned.wanted.is_some())
     }
 
     /// Lists the nodes that may coordinate an operation. `used` is the bit mask of the nodes that have already
@@ -105,6 +169,7 @@ impl Plan {
             Through::Another if representatives != 0 => representatives,
             Through::Another | Through::Any => used | representatives,
             Through::Node(node) => 1 << node.0,
+            Through::Among(nodes) => nodes,
         };
         (0..self.nodes.len() as u16).filter(move |node| candidates >> node & 1 == 1).map(NodeId)
     }

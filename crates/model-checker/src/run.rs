@@ -56,6 +56,13 @@ pub struct MessageRef {
     pub earlier_match_count: usize,
 }
 
+impl MessageRef {
+    /// Whether two messages have the same sender, receiver, kind and operation.
+    pub fn matches(self, other: Self) -> bool {
+        Self { earlier_match_count: other.earlier_match_count, ..self } == other
+    }
+}
+
 /// The result of an operation, as its client sees it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Answer {

@@ -11,7 +11,7 @@ use smallvec::SmallVec;
 
 use crate::history::Histories;
 use crate::interner::{Input, Interner};
-use crate::{Answer, Faults, Plan};
+use crate::{Answer, Faults, MAX_OPERATIONS, Plan};
 
 /// A state of the cluster and its clients. The history, the nodes and the messages are stored as interned IDs.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -75,6 +75,7 @@ pub(crate) struct StateSpace {
 impl StateSpace {
     /// Returns the state space of a plan, and its initial state.
     pub(crate) fn new(plan: Plan) -> (Self, State) {
+        assert!(plan.operations.len() <= MAX_OPERATIONS && (1..=32).contains(&plan.nodes.len()));
         let mut interner = Interner::default();
         let node_state_ids =
             plan.nodes.iter().map(|node| interner.intern_node(&plan, node.clone())).collect();
@@ -112,13 +113,14 @@ impl StateSpace {
         // `in_flight` is sorted, so equal messages are adjacent.
         let distinct_messages =
             || state.in_flight.chunk_by(u32::eq).map(|equal_messages| equal_messages[0]);
-        let Faults { losses, duplicates, crashes, timeouts } = state.remaining_faults;
+        let Faults { losses, duplicates, crashes, wipes, timeouts } = state.remaining_faults;
         steps.extend(distinct_messages().map(CompactStep::Deliver));
         steps.extend(distinct_messages().filter(|_| duplicates > 0).map(CompactStep::Duplicate));
         steps.extend(distinct_messages().filter(|_| losses > 0).map(CompactStep::Lose));
-        for node in (0..state.node_state_ids.len() as u16).map(NodeId).filter(|_| crashes > 0) {
-            steps.push(CompactStep::Crash(node, false));
-            steps.extend(plan.watches_disks.then_some(CompactStep::Crash(node, true)));
+        let may_wipe = wipes > 0 || (crashes > 0 && plan.watches_disks);
+        for node in (0..state.node_state_ids.len() as u16).map(NodeId) {
+            steps.extend((crashes > 0).then_some(CompactStep::Crash(node, false)));
+            steps.extend(may_wipe.then_some(CompactStep::Crash(node, true)));
         }
         let has_open_operation = || {
             clients.begun != clients.ended
@@ -159,7 +161,11 @@ impl StateSpace {
             }
             CompactStep::Lose(_) => next.remaining_faults.losses -= 1,
             CompactStep::Crash(node, loses_disk) => {
-                next.remaining_faults.crashes -= 1;
+                if loses_disk && next.remaining_faults.wipes > 0 {
+                    next.remaining_faults.wipes -= 1;
+                } else {
+                    next.remaining_faults.crashes -= 1;
+                }
                 self.apply_input(&mut next, node, Input::Crash(loses_disk));
             }
             CompactStep::Timeout => self.time_out(&mut next),

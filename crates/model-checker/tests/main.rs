@@ -1,6 +1,7 @@
 //! Compares the explorer with a naive explorer, which runs every step on real nodes and prunes nothing.
 
 mod naive;
+mod wanted;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -30,14 +31,15 @@ fn plan(quorum: Quorum, settings: &Settings, operations: &[&str], faults: Faults
     };
     let ids = (0..quorum.n()).map(NodeId);
     let node = |id| Node::new(config.clone(), Disk::new(id, 0, ids.clone()), Instant::ZERO);
-    let planned = |text: &&str| {
+    let planned = |(text, index): (&&str, u8)| {
         let (client, value) = text.trim_end_matches('!').split_at(1);
         PlannedOperation {
             client: client.parse().unwrap(),
             operation: if value.is_empty() { Operation::Get } else { Operation::Put },
             value: (!value.is_empty()).then(|| Value::new(value)),
             through: Through::Any,
-            waits: text.ends_with('!'),
+            waits_for: if text.ends_with('!') { (1 << index) - 1 } else { 0 },
+            wanted: None,
         }
     };
     Plan {
@@ -46,12 +48,13 @@ fn plan(quorum: Quorum, settings: &Settings, operations: &[&str], faults: Faults
         key: Key::new("colour"),
         replicas: ids.clone().collect(),
         contexts: vec![Context::new(); 2],
-        operations: operations.iter().map(planned).collect(),
+        operations: operations.iter().zip(0..).map(planned).collect(),
         faults,
         timeout: Duration::from_secs(2),
         classes: ids
             .map(|id| if settings.quorum.ask == Ask::All { 0 } else { id.index() })
             .collect(),
+        cuts: Vec::new(),
         watches_disks: false,
     }
 }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::rc::Rc;
 
-use ringside_model_checker::{Answer, MessageRef, Plan, RunStep};
+use ringside_model_checker::{Answer, MessageRef, Plan, RunStep, Wanted};
 use ringside_store::version::{Context, Siblings};
 use ringside_store::{Duration, Event, Instant, Message, Node, NodeId, Output, RequestId};
 
@@ -22,8 +22,8 @@ pub(crate) struct Naive {
     /// The operations as they begin and end.
     events: Vec<usize>,
     pub(crate) answers: Vec<Option<Answer>>,
-    /// The losses, duplicates, crashes and timeouts so far.
-    faults: [u8; 4],
+    /// The losses, duplicates, crashes, timeouts and wipes so far.
+    faults: [u8; 5],
 }
 
 impl Naive {
@@ -35,31 +35,36 @@ impl Naive {
             contexts: plan.contexts.clone(),
             events: Vec::new(),
             answers: vec![None; plan.operations.len()],
-            faults: [0; 4],
+            faults: [0; 5],
         }
     }
 
-    fn moves(&self, plan: &Plan) -> Vec<RunStep> {
+    pub(crate) fn moves(&self, plan: &Plan) -> Vec<RunStep> {
         let mut moves = Vec::new();
         let nodes = (0..self.nodes.len() as u16).map(NodeId);
         for (operation, own) in plan.operations.iter().enumerate() {
-            let mut earlier = plan.operations[..operation].iter().zip(&self.answers);
-            let waits = earlier.any(|(other, answer)| {
-                answer.is_none() && (own.waits || other.client == own.client)
+            let mut earlier = plan.operations[..operation].iter().zip(&self.answers).zip(0..);
+            let waits = earlier.any(|((other, answer), index)| {
+                answer.is_none() && (own.waits_for >> index & 1 == 1 || other.client == own.client)
             });
             if !waits && !self.events.contains(&operation) {
                 moves.extend(nodes.clone().map(|through| RunStep::Begin { operation, through }));
             }
         }
-        let [losses, duplicates, crashes, timeouts] = self.faults;
+        let [losses, duplicates, crashes, timeouts, wipes] = self.faults;
         for (sent, _) in self.messages.iter().filter(|message| message.1.is_some()) {
             moves.push(RunStep::Deliver(*sent));
             moves.extend((losses < plan.faults.losses).then_some(RunStep::Lose(*sent)));
             moves
                 .extend((duplicates < plan.faults.duplicates).then_some(RunStep::Duplicate(*sent)));
         }
-        let crashing = nodes.filter(|_| crashes < plan.faults.crashes);
-        moves.extend(crashing.map(|node| RunStep::Crash { node, is_wiped: false }));
+        for (is_wiped, is_left) in
+            [(false, crashes < plan.faults.crashes), (true, wipes < plan.faults.wipes)]
+        {
+            if is_left {
+                moves.extend(nodes.clone().map(|node| RunStep::Crash { node, is_wiped }));
+            }
+        }
         moves.extend((timeouts < plan.faults.timeouts).then_some(RunStep::Timeout));
         moves
     }
@@ -89,7 +94,7 @@ impl Naive {
                 }
             }
             RunStep::Crash { node, is_wiped } => {
-                next.faults[2] += 1;
+                next.faults[if is_wiped { 4 } else { 2 }] += 1;
                 next.drive(plan, node, |node, now| *node = node.restarted(now, is_wiped));
             }
             RunStep::Timeout => {
@@ -118,6 +123,7 @@ impl Naive {
         input(node, self.now);
         while let Some(output) = node.poll_output() {
             match output {
+                Output::Send { to, .. } if plan.cuts.contains(&(from, to)) => {}
                 Output::Send { to, message } => {
                     let kind = message.kind();
                     let operation = message.cause().0 as usize;
@@ -169,6 +175,14 @@ impl Naive {
         format!("{:?} {answers:?} {disk_contents:?}", self.events)
     }
 
+    pub(crate) fn is_won(&self, plan: &Plan) -> bool {
+        plan.operations.iter().zip(&self.answers).all(|(planned, answer)| {
+            let is_given =
+                |wanted: &Wanted| answer.as_ref().is_some_and(|given| wanted.accepts(given));
+            planned.wanted.as_ref().is_none_or(is_given)
+        })
+    }
+
     fn identity(&self, plan: &Plan) -> u64 {
         let mut all = DefaultHasher::new();
         (self.now, &self.events, &self.answers, self.faults).hash(&mut all);
@@ -205,4 +219,24 @@ pub(crate) fn outcomes(plan: &Plan) -> Outcomes {
         }
     }
     outcomes
+}
+
+/// Returns the least number of steps from `start` to all wanted answers, or `None` if no run gives them.
+pub(crate) fn shortest_win(plan: &Plan, start: &Naive) -> Option<usize> {
+    let mut seen = BTreeSet::new();
+    let mut layer = vec![start.clone()];
+    let mut depth = 0;
+    while !layer.is_empty() {
+        if layer.iter().any(|state| state.is_won(plan)) {
+            return Some(depth);
+        }
+        depth += 1;
+        for state in std::mem::take(&mut layer) {
+            if state.answers.contains(&None) {
+                let successors = state.moves(plan).into_iter().map(|step| state.after(plan, step));
+                layer.extend(successors.filter(|next| seen.insert(next.identity(plan))));
+            }
+        }
+    }
+    None
 }

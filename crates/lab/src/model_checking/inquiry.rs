@@ -4,21 +4,15 @@
 //! goes through the outcomes of all interleavings, until it finds an outcome with the anomaly. An interleaving consists
 //! of *steps*. In each step, an operation begins, a message is delivered, or a fault occurs.
 
-use std::sync::Arc;
-
 use ringside_language::{count, text};
 use ringside_model_checker::{Faults, Limits};
-use ringside_store::{Duration, Instant, RequestId};
 use serde::{Deserialize, Serialize};
 
 use super::{
     ModelCheckError, ModelSetup, OutcomeSearch, Question, Replay, Scope, Script, SearchProgress,
+    ShortestRun,
 };
-use crate::format::Person;
 use crate::lab::Lab;
-use crate::run::{LinkError, url_fragment};
-use crate::scenario::Scenario;
-use crate::story::{Look, Step, Story, Trigger};
 
 /// The result of model checking: whether an anomaly can happen.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -50,34 +44,14 @@ pub enum ModelCheckResult {
     Unsupported(String),
 }
 
-/// The shortest run that shows an anomaly.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ShortestRun {
-    /// The run, encoded as the text of a link. The link opens the run just after the anomaly.
-    pub link: String,
-    /// The time at which the link opens the run.
-    pub at: Instant,
-    /// The key that the operations use.
-    pub key: String,
-    /// The operation that shows the anomaly, or `None` if that operation is not known.
-    pub request: Option<RequestId>,
-    /// The value that the client Ann writes and the client Ben reads before the first step, or `None` for a new key.
-    pub initial_value: Option<String>,
-    /// Sentences that describe the run's starting state. Empty for the default starting state.
-    pub start_description: Vec<String>,
-    /// The time of each step, with a sentence that describes the step.
-    pub steps: Vec<(Instant, String)>,
-    /// Whether it is certain that no run from any starting state shows the anomaly in fewer steps. This is `false` if
-    /// the search reached a limit before it could tell.
-    pub is_shortest: bool,
-}
-
 /// An incremental search that answers whether an anomaly can happen.
 #[derive(Debug)]
 pub struct Inquiry {
     question: Question,
     scope: Scope,
     search: OutcomeSearch,
+    /// The replay of the shortest run, once the search has found it.
+    found: Option<Box<Replay>>,
 }
 
 impl Inquiry {
@@ -122,7 +96,7 @@ impl Inquiry {
         let script =
             if question == Question::LostWrite { script.looking_for_lost_writes() } else { script };
         let scope = Scope::new(setup, &script, question);
-        Self { question, scope, search: OutcomeSearch::new(setup, script, limits) }
+        Self { question, scope, search: OutcomeSearch::new(setup, script, limits), found: None }
     }
 
     /// Returns the operations whose interleavings are checked.
@@ -133,6 +107,16 @@ impl Inquiry {
     /// Returns a description of what the search covers.
     pub const fn scope(&self) -> &Scope {
         &self.scope
+    }
+
+    /// Returns the number of states that were explored so far.
+    pub fn state_count(&self) -> u32 {
+        self.search.states()
+    }
+
+    /// Returns the replay of the shortest run, once the result is [`ModelCheckResult::Possible`].
+    pub fn shortest_replay(&self) -> Option<&Replay> {
+        self.found.as_deref()
     }
 
     /// Continues the search by up to `max_states` states. If this reaches a new outcome, checks the outcome for the
@@ -147,7 +131,10 @@ impl Inquiry {
                 // call.
                 let request = self.question.first_anomaly_in(&replay.lab)?.request;
                 let step_count = replay.steps.len() as u32;
-                Some(match self.build_shortest_run(*replay, request) {
+                let [n, r, w] = self.search.setup().n_r_w();
+                let title = format!("{}: N {n}, R {r}, W {w}", self.question.describe());
+                self.found = Some(replay.clone());
+                Some(match replay.into_run(title, request, self.search.is_shortest(step_count)) {
                     Ok(run) => {
                         ModelCheckResult::Possible { state_count, step_count, run: Box::new(run) }
                     }
@@ -171,44 +158,6 @@ impl Inquiry {
                 return result;
             }
         }
-    }
-
-    /// Turns a replay that shows the anomaly into a shareable run. The replay's commands become scheduled events of the
-    /// run's scenario.
-    fn build_shortest_run(
-        &self,
-        mut replay: Replay,
-        request: Option<RequestId>,
-    ) -> Result<ShortestRun, ModelCheckError> {
-        let at = replay.lab.now();
-        // The replay holds back messages to control their order. Release them, so that the shared run can continue.
-        replay.release_all();
-        let [n, r, w] = self.search.setup().n_r_w();
-        let anomaly = self.question.describe();
-        let step_descriptions = replay.steps.iter().map(|(_, description)| description);
-        let sentences: Vec<&str> =
-            replay.start_description.iter().chain(step_descriptions).map(String::as_str).collect();
-        let scenario = Scenario {
-            title: format!("{anomaly}: N {n}, R {r}, W {w}"),
-            description: crate::format::shortened(&sentences.join(" "), 600),
-            duration: (at + Duration::from_secs(1)).since(Instant::ZERO),
-            ..replay.lab.to_scenario()
-        };
-        let mut lab = Lab::open(scenario)?;
-        lab.advance_to(at);
-        let Replay { start_description, steps, .. } = replay;
-        let is_shortest = self.search.is_shortest(steps.len() as u32);
-        let key = self.script().key.clone();
-        Ok(ShortestRun {
-            link: lab.link(),
-            at,
-            key,
-            request,
-            initial_value: self.script().initial_value.map(str::to_owned),
-            start_description,
-            steps,
-            is_shortest,
-        })
     }
 }
 
@@ -261,66 +210,5 @@ impl ModelCheckResult {
             ),
             Self::Unsupported(reason) => text!("Not decided. {reason}"),
         }
-    }
-}
-
-impl ShortestRun {
-    /// Returns the URL fragment that opens the run just after the anomaly, and selects the operation that shows the
-    /// anomaly.
-    pub fn url_fragment(&self) -> String {
-        url_fragment(&self.link, Some(&self.key), self.request)
-    }
-
-    /// Returns the story's first caption: what has happened before the first step, and then `first_step`.
-    fn first_caption(&self, first_step: &str) -> String {
-        let [writer, reader] = Person::ANN_AND_BEN.map(Person::name);
-        let mut sentences = Vec::new();
-        if let Some(value) = &self.initial_value {
-            sentences.push(text!("{writer} has written {value}, and {reader} has read it."));
-        }
-        sentences.extend_from_slice(&self.start_description);
-        sentences.push(first_step.to_owned());
-        sentences.join(" ")
-    }
-
-    /// Returns the run's scenario with a story, which is a sequence of captions that the app shows as the run plays.
-    /// There is one caption for each step, and a last one for the anomaly.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the link is damaged.
-    pub fn scenario(&self, question: Question) -> Result<Scenario, LinkError> {
-        let scenario = Lab::open_link(&self.link)?.0.scenario().clone();
-        // A `Step` is a step of the story, and not of the interleaving.
-        let story_step = |at: Instant, caption: String| Step {
-            when: Trigger::At(at.since(Instant::ZERO)),
-            caption,
-            look: Look { key: Some(self.key.clone()), ..Look::default() },
-            playback_time: None,
-            stop: false,
-        };
-        let mut story_steps: Vec<Step> = self
-            .steps
-            .iter()
-            .map(|(at, description)| story_step(*at, description.clone()))
-            .collect();
-        story_steps
-            .push(Step { stop: true, ..story_step(self.at, format!("{}.", question.describe())) });
-        story_steps[0].caption = self.first_caption(&story_steps[0].caption);
-        // The second caption explains held messages, because the app first shows them when that step begins.
-        let held_note = text!("Messages between nodes are held until a step delivers them.");
-        story_steps[1].caption = format!("{} {held_note}", story_steps[1].caption);
-        // A story's `rules` are its conclusions: a sentence or two for the reader to remember.
-        let conclusion = if self.is_shortest {
-            text!("No run of these operations shows this in fewer steps.")
-        } else {
-            text!("The search reached its limit, so there may be a run with fewer steps.")
-        };
-        let rules = vec![conclusion.to_owned()];
-        let suggestion = text!("Change R or W, and see whether it can still happen.").to_owned();
-        Ok(Scenario {
-            story: Some(Arc::new(Story { steps: story_steps, rules, suggestion })),
-            ..scenario
-        })
     }
 }

@@ -6,6 +6,9 @@
 //! asks the checkers one [`Question`]. The search begins in each of several starting states, and "never" holds only
 //! within a [`Scope`].
 //!
+//! A [`Puzzle`] is a script in one starting state, usually with wanted answers. A player makes its steps in a
+//! [`Replay`], and a [`Solver`] finds the shortest way from there to the wanted answers.
+//!
 //! ```
 //! use ringside_lab::model_checking::{Inquiry, Limits, ModelCheckResult, ModelSetup, Question};
 //!
@@ -19,21 +22,31 @@
 
 mod error;
 mod inquiry;
+mod position;
+mod puzzle;
 mod question;
 mod replay;
 mod scope;
 mod script;
 mod search;
 mod setup;
+mod shortest_run;
+mod solver;
 mod start;
 mod text;
 
 pub use error::ModelCheckError;
-pub use inquiry::{Inquiry, ModelCheckResult, ShortestRun};
+pub use inquiry::{Inquiry, ModelCheckResult};
+pub use position::RequestState;
+pub use puzzle::Puzzle;
 pub use question::Question;
-pub use replay::Replay;
-pub use ringside_model_checker::{Faults, Limits};
+pub use replay::{Replay, SentMessage};
+pub use ringside_model_checker::{
+    Faults, Limits, MAX_OPERATIONS, MessageRef, RunStep, Standing, Through, Wanted,
+};
 pub use scope::Scope;
-pub use script::Script;
+pub use script::{Script, ScriptedOperation};
 pub use search::{OutcomeSearch, SearchProgress};
-pub use setup::ModelSetup;
+pub use setup::{MAX_NODES, MAX_REPLICAS, ModelSetup};
+pub use shortest_run::ShortestRun;
+pub use solver::{Solver, Verdict};

@@ -1,75 +1,111 @@
-//! Replays an interleaving that the model checker has found, as an ordinary simulated run.
+//! Replays an interleaving as an ordinary simulated run. The steps come from the model checker, or from a player.
 //!
 //! The model checker has no clock, and delivers messages in any order. To get the same order in the simulator, the
 //! replay holds each message between nodes halfway to its receiver, and releases it at the step that delivers it.
 
+use std::sync::Arc;
+
 use ringside_model_checker::{Answer, MessageRef, Run, RunStep};
 use ringside_sim::{
-    ClientId, Endpoint, Entry, EntryKind, InFlight, MessageId, MessageKind, Outcome,
+    ClientId, Contents, Endpoint, Entry, EntryKind, InFlight, MessageId, MessageKind, Outcome,
 };
 use ringside_store::version::Dot;
 use ringside_store::{Duration, Instant, NodeId, RequestId};
 
 use super::setup::MAX_CLIENT_WAIT;
-use super::start::StartState;
-use super::{ModelCheckError, Script, text};
+use super::{ModelCheckError, Puzzle, text};
 use crate::lab::Lab;
-use crate::scenario::Command;
+use crate::scenario::{Command, LatencyModel};
 
-/// An ordinary run that has replayed an interleaving, and is paused after the last step.
-#[derive(Debug)]
+/// An ordinary run that has replayed some steps of a puzzle, and is paused after the last step.
+#[derive(Clone, Debug)]
 pub struct Replay {
     /// The run, paused after the last step.
     pub lab: Lab,
-    /// Sentences that describe the starting state. Empty for the default starting state.
-    pub(super) start_description: Vec<String>,
     /// The time and the description of each step.
     pub steps: Vec<(Instant, String)>,
-    /// The time that a message takes to arrive, unless it is held.
-    message_delay: Duration,
-    /// The progress of each operation of the script:
-    ///
-    /// - `None` if it has not begun.
-    /// - `Some((request, None))` while it is in progress.
-    /// - `Some((request, Some(dots)))` once it has ended. `dots` identifies the versions in its answer, and is empty if
-    ///   the operation failed.
-    operations: Vec<Option<(RequestId, Option<Vec<Dot>>)>>,
+    pub(super) puzzle: Arc<Puzzle>,
+    pub(super) moves: Vec<RunStep>,
+    /// The progress of each operation of the script, or `None` if the operation has not begun.
+    pub(super) operations: Vec<Option<BegunOperation>>,
     /// The messages that the operations have sent between nodes, in the order of sending.
-    messages: Vec<InFlight>,
+    pub(super) messages: Vec<SentMessage>,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct BegunOperation {
+    pub(super) request: RequestId,
+    pub(super) coordinator: NodeId,
+    /// The answer, once the operation has ended.
+    pub(super) answer: Option<Answer>,
+}
+
+/// A message that an operation has sent between two nodes.
+#[derive(Clone, Debug, PartialEq)]
+pub struct SentMessage {
+    id: MessageId,
+    /// The name by which a step refers to the message.
+    pub name: MessageRef,
+    /// What the message carries.
+    pub contents: Contents,
+    /// The number of the step that sent it, from 1.
+    pub sent_in: usize,
+    /// The number of the step that delivered or lost it, or `None` while it waits.
+    pub ended_in: Option<usize>,
 }
 
 impl Replay {
-    /// Replays an interleaving that the model checker found. `lab` must be in the starting state.
+    /// Begins a puzzle.
+    pub fn new(puzzle: &Arc<Puzzle>) -> Self {
+        Self {
+            lab: puzzle.start.clone(),
+            steps: Vec::new(),
+            puzzle: puzzle.clone(),
+            moves: Vec::new(),
+            operations: vec![None; puzzle.requests().len()],
+            messages: Vec::new(),
+        }
+    }
+
+    /// Begins a puzzle and makes these moves. Returns `None` if one of them is not allowed.
+    pub fn of_moves(puzzle: &Arc<Puzzle>, moves: &[RunStep]) -> Option<Self> {
+        let mut replay = Self::new(puzzle);
+        moves.iter().all(|step| replay.play(*step)).then_some(replay)
+    }
+
+    /// Returns the position after the first `count` moves, or `None` if there are fewer.
+    pub fn until_move(&self, count: usize) -> Option<Self> {
+        let mut replay = Self::new(&self.puzzle);
+        self.moves.get(..count)?.iter().try_for_each(|step| replay.apply_step(*step))?;
+        Some(replay)
+    }
+
+    /// Makes a player's move. Returns `false`, and changes nothing, if the move is not among the
+    /// [allowed moves](Replay::allowed_moves).
+    pub fn play(&mut self, step: RunStep) -> bool {
+        self.allowed_moves().contains(&step) && self.apply_step(step).is_some()
+    }
+
+    /// Continues with an interleaving that the model checker found.
     ///
     /// # Errors
     ///
     /// Fails if the cluster's answers differ from the answers that the model checker found.
-    pub(super) fn new(
-        start: &StartState,
-        lab: &Lab,
-        script: &Script,
-        interleaving: &Run,
-    ) -> Result<Self, ModelCheckError> {
-        let mut replay = Self {
-            lab: lab.clone(),
-            start_description: start.description.clone(),
-            steps: Vec::new(),
-            message_delay: start.message_delay(),
-            operations: vec![None; script.operations.len()],
-            messages: Vec::new(),
-        };
+    pub(super) fn continued(mut self, interleaving: &Run) -> Result<Self, ModelCheckError> {
         let all_steps_applied =
-            interleaving.steps.iter().all(|step| replay.apply_step(script, *step).is_some());
+            interleaving.steps.iter().all(|step| self.apply_step(*step).is_some());
         let expected_dots = interleaving.answers.iter().map(|answer| answer.as_ref().map(dots_of));
-        let actual_dots = replay
-            .operations
-            .iter()
-            .map(|operation| operation.as_ref().and_then(|(_, dots)| dots.clone()));
+        let actual_dots = (0..self.operations.len()).map(|index| self.answer(index).map(dots_of));
         // The model checker ignores time, so any difference means that the result depends on timing.
         if !all_steps_applied || !expected_dots.eq(actual_dots) {
             return Err(ModelCheckError::DependsOnTime);
         }
-        Ok(replay)
+        Ok(self)
+    }
+
+    /// Returns the answer of an operation, or `None` if the operation has not ended.
+    pub(super) fn answer(&self, index: usize) -> Option<&Answer> {
+        self.operations[index].as_ref()?.answer.as_ref()
     }
 
     /// Releases the messages that are still held, so that the operations can finish.
@@ -82,17 +118,14 @@ impl Replay {
 
     /// Carries out one step of the interleaving, and records its description. Returns `None` if the simulated cluster
     /// does not allow the step.
-    fn apply_step(&mut self, script: &Script, step: RunStep) -> Option<()> {
-        let has_held_write = |node: NodeId| {
-            self.held_messages().any(|message| {
-                message.kind == MessageKind::Write && message.to == Endpoint::Node(node)
-            })
-        };
-        self.steps.push((self.lab.now(), text::describe_step(script, step, has_held_write)));
+    fn apply_step(&mut self, step: RunStep) -> Option<()> {
+        self.steps.push((self.lab.now(), text::describe_step(self, step)));
+        self.moves.push(step);
         // Each arm gives the time until the step has had its effect, in units of half a message delay. Messages are
         // held halfway, so a released message needs one unit to arrive. A new request or a duplicate needs two.
         let half_delays = match step {
             RunStep::Begin { operation, through } => {
+                let script = &self.puzzle.script;
                 let scripted = &script.operations[operation];
                 let command = script.command(
                     scripted.client,
@@ -101,17 +134,21 @@ impl Replay {
                     through,
                 );
                 // The first `?` is for a refused command, and the second for a command that made no request.
-                self.operations[operation] = Some((self.lab.command(command).ok()??, None));
+                let request = self.lab.command(command).ok()??;
+                self.operations[operation] =
+                    Some(BegunOperation { request, coordinator: through, answer: None });
                 2
             }
             RunStep::Deliver(message) => {
-                self.execute(Command::Release(self.find_message(message)?)).map(|()| 1)?
+                let id = self.end_message(message)?;
+                self.execute(Command::Release(id)).map(|()| 1)?
             }
             RunStep::Duplicate(message) => {
-                self.execute(Command::Duplicate(self.find_message(message)?)).map(|()| 2)?
+                self.execute(Command::Duplicate(self.message(message)?.id)).map(|()| 2)?
             }
             RunStep::Lose(message) => {
-                self.execute(Command::Drop(self.find_message(message)?)).map(|()| 0)?
+                let id = self.end_message(message)?;
+                self.execute(Command::Drop(id)).map(|()| 0)?
             }
             RunStep::Crash { node, is_wiped } => {
                 self.execute(if is_wiped { Command::Wipe(node) } else { Command::Crash(node) })?;
@@ -150,21 +187,37 @@ impl Replay {
 
     /// Records the operations' messages that are newly in flight between nodes, and returns their IDs.
     fn record_new_messages(&mut self) -> Vec<MessageId> {
-        let is_between_nodes =
-            |message: &InFlight| !matches!(message.kind, MessageKind::Request | MessageKind::Reply);
-        let mut new_messages: Vec<InFlight> =
-            self.lab.in_flight().filter(|message| message.held.is_none()).collect();
-        new_messages.retain(|message| {
-            is_between_nodes(message) && !ClientId::of(message.request).is_background()
-        });
-        ringside_sorted::sort_few_by_key(&mut new_messages, |message| message.id);
-        self.messages.extend(&new_messages);
-        new_messages.iter().map(|message| message.id).collect()
+        let in_flight = self.lab.cluster().in_flight_with_contents(None);
+        let mut moving: Vec<(InFlight, Contents)> = in_flight
+            .filter(|(message, ..)| message.held.is_none())
+            .map(|(message, contents, _)| (message, contents))
+            .collect();
+        ringside_sorted::sort_by_key(&mut moving, |(message, _)| message.id);
+        let old_count = self.messages.len();
+        for (InFlight { id, kind, request, from, to, .. }, contents) in moving {
+            let is_own = |begun: &Option<BegunOperation>| {
+                begun.as_ref().is_some_and(|begun| begun.request == request)
+            };
+            let (Endpoint::Node(from), Endpoint::Node(to), Some(operation)) =
+                (from, to, self.operations.iter().position(is_own))
+            else {
+                continue;
+            };
+            let mut name = MessageRef { from, to, kind, operation, earlier_match_count: 0 };
+            name.earlier_match_count =
+                self.messages.iter().filter(|sent| sent.name.matches(name)).count();
+            let sent_in = self.moves.len();
+            self.messages.push(SentMessage { id, name, contents, sent_in, ended_in: None });
+        }
+        self.messages[old_count..].iter().map(|message| message.id).collect()
     }
 
     /// Advances the run by `half_delays` times half a message delay. Background messages, such as gossip, are dropped,
     /// because the model checker does not model them.
     fn wait_half_delays(&mut self, half_delays: u8) {
+        let LatencyModel::Constant(message_delay) = *self.lab.latency() else {
+            unreachable!("every message of a puzzle takes the same time");
+        };
         for _ in 0..half_delays {
             let background = self
                 .lab
@@ -173,7 +226,7 @@ impl Replay {
             for id in background.map(|message| message.id).collect::<Vec<_>>() {
                 self.execute(Command::Drop(id));
             }
-            self.advance_to(self.lab.now() + Duration::from_us(self.message_delay.as_us() / 2));
+            self.advance_to(self.lab.now() + Duration::from_us(message_delay.as_us() / 2));
         }
     }
 
@@ -182,12 +235,12 @@ impl Replay {
         let operations = &mut self.operations;
         let mut record_answer = |entry: &Entry| {
             if let EntryKind::Returned { request, outcome } = &entry.kind
-                && let Some((_, answer_dots)) =
-                    operations.iter_mut().flatten().find(|(id, _)| *id == *request)
+                && let Some(begun) =
+                    operations.iter_mut().flatten().find(|begun| begun.request == *request)
             {
                 let response =
                     if let Outcome::Answered(response) = outcome { Some(response) } else { None };
-                *answer_dots = Some(dots_of(&response.map_or(Answer::Failed, Answer::from)));
+                begun.answer = Some(response.map_or(Answer::Failed, Answer::from));
             }
         };
         // `advance_with` returns `true` once the run has reached `until`.
@@ -203,15 +256,15 @@ impl Replay {
         self.lab.in_flight().filter(|message| message.held.is_some())
     }
 
-    /// Returns the simulator's ID of a message that the model checker refers to.
-    fn find_message(&self, wanted: MessageRef) -> Option<MessageId> {
-        let request = self.operations[wanted.operation].as_ref()?.0;
-        let wanted_fields =
-            (Endpoint::Node(wanted.from), Endpoint::Node(wanted.to), wanted.kind, request);
-        let mut matching = self.messages.iter().filter(|message| {
-            (message.from, message.to, message.kind, message.request) == wanted_fields
-        });
-        matching.nth(wanted.earlier_match_count).map(|message| message.id)
+    pub(super) fn message(&self, name: MessageRef) -> Option<&SentMessage> {
+        self.messages.iter().find(|message| message.name == name)
+    }
+
+    /// Records that the present step ends a message, and returns the simulator's ID of that message.
+    fn end_message(&mut self, name: MessageRef) -> Option<MessageId> {
+        let message = self.messages.iter_mut().find(|message| message.name == name)?;
+        message.ended_in = Some(self.moves.len());
+        Some(message.id)
     }
 }
 

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::script::ScriptedOperation;
 use super::setup::uses_timestamp_order;
-use super::{ModelSetup, Question, Script};
+use super::{ModelSetup, Puzzle, Question, Script};
 use crate::format::{Person, client_text};
 use crate::scenario::{Command, Scenario};
 
@@ -36,22 +36,37 @@ impl Scope {
     pub(super) fn new(setup: &ModelSetup, script: &Script, question: Question) -> Self {
         let nodes = setup.node_count(script);
         let [n, ..] = setup.n_r_w();
-        let cluster = if nodes == n {
-            count!(nodes, "# node, which is the replica", "# nodes, all of them replicas")
-        } else {
-            count!(
-                n,
-                "{nodes} nodes, # of which is a replica",
-                "{nodes} nodes, # of which are replicas"
-            )
-        };
         Self {
             operations: describe_operations(script),
-            cluster,
+            cluster: describe_cluster(nodes, n),
             // A crash may wipe a disk only in a search that looks for lost writes.
             faults: describe_faults(setup.faults, script.looks_for_lost_writes),
             starting_states: describe_starting_states(setup, script),
             omissions: describe_omissions(setup, script, question),
+        }
+    }
+
+    /// Returns the scope of the verdict that a puzzle is impossible.
+    pub fn of_puzzle(puzzle: &Puzzle) -> Self {
+        let store = &puzzle.start.scenario().store;
+        let cluster = &puzzle.start.scenario().cluster;
+        let omissions = [
+            (true, text!("delays between a client and its coordinator")),
+            (true, text!("everything that waits for a timer, such as the delivery of hints")),
+            (store.hints.on, text!("new suspicions between the nodes")),
+            (uses_timestamp_order(store), text!("clock drift, and writes with equal timestamps")),
+        ];
+        let omissions = omissions.into_iter().filter(|(applies, _)| *applies);
+        Self {
+            operations: count!(
+                puzzle.requests().len() as u64,
+                "the puzzle\u{2019}s # request, in every order of its messages",
+                "the puzzle\u{2019}s # requests, in every order of their messages"
+            ),
+            cluster: describe_cluster(cluster.nodes, cluster.n),
+            faults: describe_faults(puzzle.faults, false),
+            starting_states: vec![text!("the puzzle\u{2019}s setup").to_owned()],
+            omissions: omissions.map(|(_, clause)| clause.to_owned()).collect(),
         }
     }
 
@@ -105,6 +120,18 @@ impl Scope {
     }
 }
 
+fn describe_cluster(nodes: u16, n: u16) -> String {
+    if nodes == n {
+        count!(nodes, "# node, which is the replica", "# nodes, all of them replicas")
+    } else {
+        count!(
+            n,
+            "{nodes} nodes, # of which is a replica",
+            "{nodes} nodes, # of which are replicas"
+        )
+    }
+}
+
 fn describe_operations(script: &Script) -> String {
     let clauses: Vec<String> = script.operations.iter().map(describe_operation).collect();
     text!("on the key {key}, {steps}", key = client_text(&script.key), steps = clauses.join(", "))
@@ -118,13 +145,13 @@ fn describe_operation(scripted: &ScriptedOperation) -> String {
     };
     let clause = match scripted.operation {
         Operation::Delete => text!("{who} deletes"),
-        Operation::Get if scripted.waits_for_others => text!("afterwards {who} reads"),
+        Operation::Get if scripted.waits_for != 0 => text!("afterwards {who} reads"),
         Operation::Get => text!("{who} reads"),
         _ => text!("{who} writes"),
     };
     // `through` says which nodes may coordinate the operation.
     match scripted.through {
-        Through::Any => clause,
+        Through::Any | Through::Among(_) => clause,
         Through::Another => text!("{words} through another node", words = clause),
         Through::Node(node) if scripted.client.node() == Some(node) => clause,
         Through::Node(node) => text!("{words} through {node}", words = clause),
@@ -132,7 +159,7 @@ fn describe_operation(scripted: &ScriptedOperation) -> String {
 }
 
 fn describe_faults(faults: Faults, may_lose_disks: bool) -> Vec<String> {
-    let Faults { losses, duplicates, crashes, timeouts } = faults;
+    let Faults { losses, duplicates, crashes, wipes, timeouts } = faults;
     let mut clauses = Vec::new();
     if losses > 0 {
         clauses.push(count!(losses, "up to # lost message", "up to # lost messages"));
@@ -151,6 +178,9 @@ fn describe_faults(faults: Faults, may_lose_disks: bool) -> Vec<String> {
         } else {
             text!("{crashes} with a restart, in which no disk is lost")
         });
+    }
+    if wipes > 0 {
+        clauses.push(count!(wipes, "up to # lost disk", "up to # lost disks"));
     }
     if timeouts > 0 {
         clauses.push(count!(

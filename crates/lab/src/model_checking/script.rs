@@ -1,7 +1,7 @@
 //! Scripts for model checking: a few operations on one key. The model checker tries all their interleavings, to answer
 //! a [`Question`] such as "can a read be stale?".
 
-use ringside_model_checker::Through;
+use ringside_model_checker::{Through, Wanted};
 use ringside_sim::ClientId;
 use ringside_sorted::SortedMap;
 use ringside_store::{NodeId, Operation};
@@ -21,15 +21,20 @@ const MAX_CANDIDATES: usize = 24;
 
 /// An operation of a script.
 #[derive(Clone, Debug)]
-pub(super) struct ScriptedOperation {
-    pub(super) client: ClientId,
-    pub(super) operation: Operation,
-    pub(super) value: Option<String>,
+pub struct ScriptedOperation {
+    /// The client.
+    pub client: ClientId,
+    /// A put, a get or a delete.
+    pub operation: Operation,
+    /// The value of a put.
+    pub value: Option<String>,
     /// The nodes that may coordinate the operation.
-    pub(super) through: Through,
-    /// Whether the operation waits for the earlier operations of all clients. Otherwise it waits only for the earlier
+    pub through: Through,
+    /// The operations that must end before this one begins, as a bit mask. The operation also waits for the earlier
     /// operations of its own client.
-    pub(super) waits_for_others: bool,
+    pub waits_for: u8,
+    /// The answer that a puzzle wants.
+    pub wanted: Option<Wanted>,
 }
 
 /// A few operations on one key. Each client performs its own operations one after the other.
@@ -76,7 +81,8 @@ impl Script {
                     operation: request.operation,
                     value: request.value.map(str::to_owned),
                     through: request.through.map_or(Through::Any, Through::Node),
-                    waits_for_others: false,
+                    waits_for: 0,
+                    wanted: None,
                 });
             }
         }
@@ -156,7 +162,8 @@ impl Script {
             operation,
             value,
             through: Through::Any,
-            waits_for_others,
+            waits_for: if waits_for_others { (1 << self.operations.len()) - 1 } else { 0 },
+            wanted: None,
         });
         self
     }

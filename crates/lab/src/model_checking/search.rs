@@ -4,14 +4,12 @@
 //! A *step* of a run begins an operation, delivers a message, or causes a fault. The *depth* of a search is the number
 //! of steps in the runs that it is exploring.
 
-use ringside_model_checker::{Explorer, Limits, Plan, PlannedOperation, Progress};
-use ringside_sim::ClientId;
-use ringside_store::{Key, Value};
+use std::sync::Arc;
 
-use super::setup::MAX_CLIENT_WAIT;
+use ringside_model_checker::{Explorer, Limits, Progress};
+
 use super::start::StartState;
-use super::{ModelCheckError, ModelSetup, Replay, Script};
-use crate::lab::Lab;
+use super::{ModelCheckError, ModelSetup, Puzzle, Replay, Script};
 
 /// The maximum number of states that one call of [`OutcomeSearch::advance`] explores. This cap is needed because the
 /// explorers' total states and memory are compared with the [`Limits`] only once per call.
@@ -57,9 +55,7 @@ pub struct OutcomeSearch {
 /// The part of the search that begins in one starting state.
 #[derive(Debug)]
 struct Subsearch {
-    start: StartState,
-    /// A simulated cluster in the starting state.
-    lab: Lab,
+    puzzle: Arc<Puzzle>,
     explorer: Explorer,
 }
 
@@ -118,9 +114,9 @@ impl OutcomeSearch {
             return Ok(SearchProgress::Searching);
         };
         if let Some(start) = pending_starts.pop() {
-            let lab = start.open(&self.script)?;
-            let explorer = Explorer::new(self.build_plan(&start, &lab), self.limits);
-            self.subsearches.push(Subsearch { start, lab, explorer });
+            let puzzle = Arc::new(start.open(&self.script, self.setup.faults)?);
+            let explorer = Explorer::new(puzzle.plan(), self.limits);
+            self.subsearches.push(Subsearch { puzzle, explorer });
             return Ok(SearchProgress::Searching);
         }
         let depths = self.explorers().map(Explorer::depth).enumerate();
@@ -140,11 +136,11 @@ impl OutcomeSearch {
             }
             return Ok(SearchProgress::Searching);
         }
-        let Subsearch { start, lab, explorer } = &mut self.subsearches[index];
+        let Subsearch { puzzle, explorer } = &mut self.subsearches[index];
         Ok(match explorer.advance(max_states.min(MAX_STATES_PER_CALL)) {
             Progress::Searching => SearchProgress::Searching,
             Progress::Outcome(run) => {
-                SearchProgress::Outcome(Box::new(Replay::new(start, lab, &self.script, &run)?))
+                SearchProgress::Outcome(Box::new(Replay::new(puzzle).continued(&run)?))
             }
             Progress::Exhausted => {
                 self.end_subsearch(index);
@@ -164,42 +160,5 @@ impl OutcomeSearch {
 
     fn explorers(&self) -> impl Iterator<Item = &Explorer> {
         self.subsearches.iter().map(|subsearch| &subsearch.explorer)
-    }
-
-    /// Builds the input of an explorer: the nodes of `lab`, which is in the starting state, and the script's
-    /// operations.
-    fn build_plan(&self, start: &StartState, lab: &Lab) -> Plan {
-        let cluster = lab.cluster();
-        let operations = &self.script.operations;
-        let key = Key::new(&self.script.key);
-        // The explorer identifies a client by the index of the client's first operation.
-        let client_index = |client: ClientId| {
-            operations.iter().position(|scripted| scripted.client == client).unwrap_or(0)
-        };
-        let planned_operations = operations.iter().map(|scripted| PlannedOperation {
-            client: client_index(scripted.client),
-            operation: scripted.operation,
-            value: scripted.value.as_deref().map(Value::new),
-            // `through` says which nodes may coordinate the operation.
-            through: scripted.through,
-            waits: scripted.waits_for_others,
-        });
-        Plan {
-            nodes: cluster.nodes().filter_map(|view| view.node.cloned()).collect(),
-            now: lab.now(),
-            replicas: cluster.preference_list(&key).to_vec(),
-            contexts: operations
-                .iter()
-                .map(|scripted| cluster.client_context(&key, scripted.client))
-                .collect(),
-            key,
-            operations: planned_operations.collect(),
-            faults: self.setup.faults,
-            timeout: MAX_CLIENT_WAIT,
-            // Nodes of one class are interchangeable, so the explorer skips states that differ only by swapping them.
-            classes: start.symmetry_classes(),
-            // To find lost writes, the contents of the disks must be part of each outcome.
-            watches_disks: self.script.looks_for_lost_writes,
-        }
     }
 }

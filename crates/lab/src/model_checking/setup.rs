@@ -13,9 +13,9 @@ use crate::scenario::{Clock, Cluster, Command, Event, Service, Skew, Tokens};
 use crate::views::frame::{Focus, Frame};
 
 /// The maximum number of replicas that model checking supports.
-pub(super) const MAX_REPLICAS: u16 = 5;
-/// The maximum number of nodes in a scenario whose scheduled requests are model-checked.
-pub(super) const MAX_NODES: u16 = 12;
+pub const MAX_REPLICAS: u16 = 5;
+/// The maximum number of nodes in a puzzle, and in a scenario whose scheduled requests are model-checked.
+pub const MAX_NODES: u16 = 12;
 /// The time after which a coordinator gives up.
 pub(super) const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
 /// A time after which the client has certainly given up too. It is longer than [`REQUEST_TIMEOUT`].
@@ -93,7 +93,11 @@ impl ModelSetup {
 
     /// Like [`ModelSetup::of_run`], but keeps the scenario's own nodes and ring. This is needed to check the scenario's
     /// scheduled requests, which may name their coordinators.
-    pub(super) fn of_scenario_nodes(lab: &Lab) -> Result<Self, ModelCheckError> {
+    ///
+    /// # Errors
+    ///
+    /// Returns the reason if model checking does not support the scenario.
+    pub fn of_scenario_nodes(lab: &Lab) -> Result<Self, ModelCheckError> {
         let setup = Self::of_run(lab)?;
         let scenario_cluster = &lab.scenario().cluster;
         if scenario_cluster.nodes > MAX_NODES {

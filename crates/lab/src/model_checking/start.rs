@@ -9,14 +9,14 @@
 //! - which nodes suspect each other.
 
 use ringside_language::text;
-use ringside_model_checker::Through;
+use ringside_model_checker::{Faults, Through};
 use ringside_sim::ClientId;
 use ringside_staleness::slo::Slo;
 use ringside_store::settings::{AntiEntropy, Ask, Deletes, Gossip, Order, Truncation};
 use ringside_store::{Duration, Key, NodeId, Operation, Settings};
 
 use super::setup::{MAX_CLIENT_WAIT, REQUEST_TIMEOUT};
-use super::{ModelCheckError, ModelSetup, Script};
+use super::{ModelCheckError, ModelSetup, Puzzle, Script};
 use crate::format::joined;
 use crate::lab::Lab;
 use crate::scenario::{
@@ -24,7 +24,7 @@ use crate::scenario::{
 };
 
 /// The time that a message takes when an interleaving is replayed, unless clock skew or gossip requires a shorter
-/// replay. See [`StartState::message_delay`].
+/// replay. See [`message_delay`].
 const DEFAULT_MESSAGE_DELAY: Duration = Duration::from_ms(10);
 /// A generous upper bound on the time that the replay of an interleaving takes, as a multiple of the message delay.
 const MAX_DELAYS_PER_REPLAY: u64 = 200;
@@ -46,7 +46,7 @@ pub(super) struct StartState {
     /// The nodes on one side of a partition. Empty if there is no partition.
     partition_side: Vec<NodeId>,
     /// Sentences that describe how this state differs from the baseline, a healthy cluster with the setup's clocks.
-    pub(super) description: Vec<String>,
+    description: Vec<String>,
 }
 
 /// The properties that distinguish a node from others on its side of a partition. Nodes of one class are
@@ -114,11 +114,11 @@ impl StartState {
         let named_coordinators =
             script.operations.iter().filter_map(|scripted| match scripted.through {
                 Through::Node(node) => Some(node),
-                Through::Any | Through::Another => None,
+                Through::Any | Through::Another | Through::Among(_) => None,
             });
         let mut start = Self {
             cluster,
-            settings: without_timers(setup),
+            settings: without_timers(&setup.store, setup.is_sloppy()),
             ring_order: Vec::new(),
             named_coordinators: named_coordinators.collect(),
             is_initial_writer_fastest: false,
@@ -224,7 +224,7 @@ impl StartState {
     /// Returns a number for each node, such that interchangeable nodes get the same number. Nodes are interchangeable
     /// if they are on the same side of the partition and have the same `NodeClass`. The number is the index of the
     /// first such node.
-    pub(super) fn symmetry_classes(&self) -> Vec<usize> {
+    fn symmetry_classes(&self) -> Vec<usize> {
         let nodes = (0..self.cluster.nodes).map(NodeId);
         let classes: Vec<_> = nodes
             .map(|node| {
@@ -258,29 +258,13 @@ impl StartState {
             .unwrap_or(NodeId(0))
     }
 
-    /// Returns the time that each message takes when an interleaving is replayed as an ordinary run.
-    ///
-    /// The search assumes that no time passes, so the delay must be short. A whole replay must take less time than the
-    /// smallest skew between two clocks, and must end before gossip clears any suspicion.
-    pub(super) fn message_delay(&self) -> Duration {
-        let skews = || self.cluster.clocks.iter().map(|clock| clock.skew.0).chain([0]);
-        let skew_differences =
-            skews().flat_map(|one| skews().map(move |other| one.abs_diff(other)));
-        let two_gossip_rounds_us =
-            self.settings.gossip.on.then(|| 2 * self.settings.gossip.period.as_us());
-        let max_replay_us = skew_differences
-            .filter(|difference| *difference > 0)
-            .chain(two_gossip_rounds_us)
-            .min()
-            .unwrap_or(u64::MAX);
-        // `& !1` makes the number even, because a replay advances time in steps of half a message delay.
-        Duration::from_us(
-            (max_replay_us / MAX_DELAYS_PER_REPLAY).clamp(2, DEFAULT_MESSAGE_DELAY.as_us()) & !1,
-        )
+    fn message_delay(&self) -> Duration {
+        let skews_us: Vec<i64> = self.cluster.clocks.iter().map(|clock| clock.skew.0).collect();
+        message_delay(&skews_us, &self.settings, DEFAULT_MESSAGE_DELAY)
     }
 
-    /// Opens a run in this state, with the script's initial value on all replicas.
-    pub(super) fn open(&self, script: &Script) -> Result<Lab, ModelCheckError> {
+    /// Returns the script in this state, with its initial value on all replicas.
+    pub(super) fn open(&self, script: &Script, faults: Faults) -> Result<Puzzle, ModelCheckError> {
         let mut lab = Lab::open(self.scenario())?;
         let wait = |lab: &mut Lab, us: u64| lab.advance_to(lab.now() + Duration::from_us(us));
         // A slow clock shows zero until its lag has passed. Wait for that, so that its timestamps have the full skew.
@@ -309,7 +293,13 @@ impl StartState {
             }
             lab.command(Command::Heal)?;
         }
-        Ok(lab)
+        Ok(Puzzle {
+            start: lab,
+            start_description: self.description.clone(),
+            script: script.clone(),
+            faults,
+            classes: self.symmetry_classes(),
+        })
     }
 
     /// Returns a scenario with this state's cluster and settings, constant delays, and no faults or scheduled events.
@@ -323,21 +313,6 @@ impl StartState {
                 |node| Clock { node, skew: Skew(self.skew_us(node) + shift_us), drift_ppm: 0 };
             cluster.clocks = (0..cluster.nodes).map(NodeId).map(clock).collect();
         }
-        let latency = LatencyModel::Constant(self.message_delay());
-        let network = Network {
-            latency: latency.clone(),
-            legs: None,
-            regions: None,
-            client_latency: latency,
-            client_timeout: Duration::from_us(u64::midpoint(
-                REQUEST_TIMEOUT.as_us(),
-                MAX_CLIENT_WAIT.as_us(),
-            )),
-            loss: 0.0,
-            duplication: 0.0,
-            reordering: 0.0,
-            links: Vec::new(),
-        };
         Scenario {
             format: FORMAT,
             title: String::new(),
@@ -346,7 +321,7 @@ impl StartState {
             duration: MAX_CLIENT_WAIT,
             cluster,
             store: self.settings.clone(),
-            network,
+            network: replay_network(self.message_delay()),
             workload: Workload::default(),
             slo: Slo::default(),
             events: Vec::new(),
@@ -364,13 +339,50 @@ fn is_partition_detected(lab: &Lab, side: &[NodeId]) -> bool {
     })
 }
 
+/// Returns the time that each message takes when an interleaving is replayed as an ordinary run. `skews_us` has the
+/// skews of the clocks that are wrong.
+///
+/// The search assumes that no time passes, so the delay must be short. A whole replay must take less time than the
+/// smallest skew between two clocks, and must end before gossip clears any suspicion.
+pub(super) fn message_delay(skews_us: &[i64], settings: &Settings, longest: Duration) -> Duration {
+    let skews = || skews_us.iter().copied().chain([0]);
+    let skew_differences = skews().flat_map(|one| skews().map(move |other| one.abs_diff(other)));
+    let two_gossip_rounds_us = settings.gossip.on.then(|| 2 * settings.gossip.period.as_us());
+    let max_replay_us = skew_differences
+        .filter(|difference| *difference > 0)
+        .chain(two_gossip_rounds_us)
+        .min()
+        .unwrap_or(u64::MAX);
+    // `& !1` makes the number even, because a replay advances time in steps of half a message delay.
+    Duration::from_us((max_replay_us / MAX_DELAYS_PER_REPLAY).clamp(2, longest.as_us()) & !1)
+}
+
+/// Returns the network of a replay, in which no message is lost and each takes `delay`.
+pub(super) fn replay_network(delay: Duration) -> Network {
+    let latency = LatencyModel::Constant(delay);
+    Network {
+        latency: latency.clone(),
+        legs: None,
+        regions: None,
+        client_latency: latency,
+        client_timeout: Duration::from_us(u64::midpoint(
+            REQUEST_TIMEOUT.as_us(),
+            MAX_CLIENT_WAIT.as_us(),
+        )),
+        loss: 0.0,
+        duplication: 0.0,
+        reordering: 0.0,
+        links: Vec::new(),
+    }
+}
+
 /// Returns the store's settings without the mechanisms that run on timers. Hint delivery is put off for an hour, which
-/// is longer than any replay. Gossip stays on for a sloppy quorum, which needs it to suspect nodes.
-fn without_timers(setup: &ModelSetup) -> Settings {
-    let mut settings = setup.store.clone();
-    settings.quorum.sloppy = setup.is_sloppy();
+/// is longer than any replay. Gossip stays on only if the nodes need it to suspect each other.
+pub(super) fn without_timers(store: &Settings, needs_suspicions: bool) -> Settings {
+    let mut settings = store.clone();
+    settings.quorum.sloppy &= needs_suspicions;
     settings.quorum.speculation = None;
-    settings.gossip = Gossip { on: settings.quorum.sloppy, ..Gossip::default() };
+    settings.gossip = Gossip { on: needs_suspicions, ..Gossip::default() };
     settings.hints.period = Duration::from_secs(3_600);
     settings.hints.window = settings.hints.period;
     Settings { anti_entropy: AntiEntropy::default(), deletes: Deletes::default(), ..settings }

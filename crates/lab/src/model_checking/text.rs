@@ -2,24 +2,56 @@
 
 use ringside_language::text;
 use ringside_model_checker::{MessageRef, RunStep};
-use ringside_sim::MessageKind;
+use ringside_sim::{Contents, MessageKind};
 use ringside_store::{NodeId, Operation};
 
-use super::Script;
-use crate::format::{Person, client_text, kind_name};
+use super::{Replay, SentMessage};
+use crate::format::{client_text, kind_name};
 
-/// Describes a move in a sentence. `is_behind` tells whether a write is on its way to a node.
-pub(super) fn describe_step(
-    script: &Script,
-    chosen: RunStep,
-    is_behind: impl Fn(NodeId) -> bool,
-) -> String {
+impl SentMessage {
+    /// Describes what the message carries, as the object of a sentence.
+    pub fn describe_contents(&self) -> String {
+        let contents = match &self.contents {
+            Contents::Value(value) => client_text(value.as_str()),
+            Contents::Siblings(..) => text!("siblings").to_owned(),
+            Contents::Question => text!("a question").to_owned(),
+            Contents::Acknowledgement => text!("a confirmation").to_owned(),
+            _ => text!("no value").to_owned(),
+        };
+        match self.name.kind {
+            MessageKind::Repair => text!("{contents} as a repair"),
+            MessageKind::Hint => text!("{contents} as a hint"),
+            MessageKind::ReadAnswer => text!("the answer {contents}"),
+            _ => contents,
+        }
+    }
+}
+
+/// Describes the step that a replay is about to make, in a sentence.
+pub(super) fn describe_step(replay: &Replay, chosen: RunStep) -> String {
+    let puzzle = &replay.puzzle;
+    let is_behind = |node: NodeId| {
+        let mut waiting = replay.messages.iter().filter(|message| message.ended_in.is_none());
+        waiting.any(|message| message.name.kind == MessageKind::Write && message.name.to == node)
+    };
+    // A puzzle can have many requests, so a delivery names its request.
+    if let RunStep::Deliver(name) = chosen
+        && let Some(message) = replay.message(name)
+        && puzzle.requests().iter().any(|request| request.wanted.is_some())
+    {
+        return text!(
+            "{to} gets {contents} from {from}, for {request}.",
+            to = name.to,
+            contents = message.describe_contents(),
+            from = name.from,
+            request = puzzle.request_name(name.operation)
+        );
+    }
     match chosen {
         RunStep::Begin { operation, through: node } => {
-            let line = &script.operations[operation];
+            let line = &puzzle.requests()[operation];
             let value = client_text(line.value.as_deref().unwrap_or_default());
-            let who =
-                Person::of(line.client).map_or_else(|| text!("Somebody").to_owned(), Person::name);
+            let who = puzzle.person(operation);
             match line.operation {
                 Operation::Delete => text!("A delete goes through {node}."),
                 Operation::Get if is_behind(node) => {

@@ -233,7 +233,8 @@ fn is_invisible(character: char) -> bool {
         || matches!(character, '\u{ad}' | '\u{200b}'..='\u{200f}' | '\u{2060}' | '\u{feff}')
 }
 
-fn checksum(body: &[u8]) -> [u8; 4] {
+/// Returns the checksum that shows whether a link has arrived whole.
+pub fn checksum(body: &[u8]) -> [u8; 4] {
     (XxHash3_64::oneshot(body) as u32).to_le_bytes()
 }
 
