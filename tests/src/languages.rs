@@ -9,6 +9,8 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, Result};
 use proc_macro2::{TokenStream, TokenTree};
 use ringside_lab::{BUILT_IN, Scenario};
+use ringside_teaching::example::PuzzleTexts;
+use ringside_teaching::puzzle::{LEVELS, Level};
 use ringside_teaching::{gallery, lesson};
 use syn::LitStr;
 
@@ -113,7 +115,7 @@ fn placeholders(text: &str) -> Vec<&str> {
     text.split('{').skip(1).map(placeholder_name).collect()
 }
 
-/// Returns the texts in the built-in scenarios, gallery and lessons.
+/// Returns the texts in the built-in scenarios, gallery, lessons and puzzles.
 fn built_in_texts() -> BTreeSet<String> {
     let mut texts = BTreeSet::new();
     for built_in in BUILT_IN {
@@ -137,6 +139,11 @@ fn built_in_texts() -> BTreeSet<String> {
         if let Some(challenge) = &lesson.challenge {
             texts.extend(scenario_texts(&challenge.scenario().expect("a scenario")));
         }
+    }
+    for typed in LEVELS.iter().filter_map(Level::puzzle) {
+        let PuzzleTexts { goal, hint, idea, reasons } = typed.texts;
+        texts.extend([goal, hint, idea].into_iter().flatten());
+        texts.extend(reasons.into_iter().map(|reason| reason.text));
     }
     for difference in lesson::simplified().expect("differences") {
         texts.extend([difference.subject, difference.in_ringside, difference.in_production]);

@@ -1,4 +1,4 @@
-//! Material for lectures and for students: typed examples, lessons, graded challenges, the gallery, the search for a
+//! Material for lectures and for students: typed examples, puzzles, lessons, graded challenges, the gallery, the search for a
 //! seed, and the clock calculator.
 
 pub mod clocks;
@@ -7,3 +7,4 @@ pub mod find;
 pub mod gallery;
 pub mod lesson;
 pub mod ordering;
+pub mod puzzle;

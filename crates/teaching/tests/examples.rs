@@ -4,7 +4,9 @@ use ringside_lab::answers::{Answer, answers_of};
 use ringside_lab::checker::ordering::{Model, OrderingVerdict, check};
 use ringside_lab::checker::register::SearchLimits;
 use ringside_lab::{Instant, Lab, Scenario};
-use ringside_teaching::example::{ExampleError, MAX_LINES, STARTERS, Script, TextbookHistory};
+use ringside_teaching::example::{
+    ExampleError, MAX_LINES, STARTERS, Script, TextbookHistory, TypedPuzzle,
+};
 
 const MANUAL: &str = include_str!("../../../docs/examples.md");
 
@@ -79,8 +81,9 @@ fn the_examples_of_the_manual_give_the_answers_that_it_prints() {
 #[test]
 fn an_example_is_the_same_run_as_a_file_and_as_a_link() {
     let starters = STARTERS.iter().map(|starter| starter.text);
-    for text in
-        starters.chain(blocks("text")).filter(|text| !TextbookHistory::looks_like_history(text))
+    for text in starters
+        .chain(blocks("text"))
+        .filter(|text| !TextbookHistory::looks_like_history(text) && !TypedPuzzle::is_puzzle(text))
     {
         let scenario = compile(text).expect("it is valid");
         assert_eq!(Scenario::parse(&scenario.to_json()).as_ref(), Ok(&scenario), "{text}");

@@ -9,6 +9,7 @@ mod lessons;
 #[cfg(not(target_arch = "wasm32"))]
 mod misreads;
 #[cfg(not(target_arch = "wasm32"))]
+mod puzzles;
 mod reason_laws;
 mod reasons;
 #[cfg(not(target_arch = "wasm32"))]

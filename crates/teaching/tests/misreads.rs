@@ -2,14 +2,16 @@
 
 use proptest::prelude::*;
 use proptest::sample::select;
-use ringside_teaching::example::{STARTERS, Script, TextbookHistory, Warning};
+use ringside_teaching::example::{STARTERS, Script, TextbookHistory, TypedPuzzle, Warning};
 
 use crate::examples::{blocks, compile, last, verdicts};
 
 /// Returns the warnings for lines that are separated by slashes.
 fn warnings(lines: &str) -> Vec<String> {
     let text = lines.replace(" / ", "\n");
-    let warnings = if TextbookHistory::looks_like_history(&text) {
+    let warnings = if TypedPuzzle::is_puzzle(&text) {
+        TypedPuzzle::parse(&text).expect(lines).warnings
+    } else if TextbookHistory::looks_like_history(&text) {
         TextbookHistory::parse(&text).expect(lines).warnings
     } else {
         Script::parse(&text).expect(lines).warnings()

@@ -23,6 +23,8 @@ mod error;
 mod forms;
 mod history;
 mod line;
+mod puzzle;
+mod puzzle_lines;
 mod request;
 mod schedule;
 mod setup;
@@ -36,6 +38,8 @@ mod write_order;
 pub use error::{ExampleError, Suggestion, Warning};
 pub use history::TextbookHistory;
 pub use line::{MAX_LINES, normalized};
+pub use puzzle::TypedPuzzle;
+pub use puzzle_lines::{PuzzleTexts, Reason};
 pub use starters::{STARTERS, Starter};
 
 use ringside_lab::scenario::ExampleText;
@@ -144,7 +148,7 @@ fn parse_lines(text: &str) -> Result<Vec<ParsedLine>, ExampleError> {
 }
 
 /// Whether `text` looks like a typed example or a textbook history, even if it has mistakes: some line is a request, a
-/// `show` or a list of nodes, or the text starts like a history.
+/// `show` or a list of nodes, or the text starts like a history or a puzzle.
 pub fn looks_like_example(text: &str) -> bool {
     let beginning: String = text.chars().take(20_000).collect();
     let beginning = normalized(&beginning);
@@ -158,6 +162,7 @@ pub fn looks_like_example(text: &str) -> bool {
         })
     };
     TextbookHistory::looks_like_history(&beginning)
+        || TypedPuzzle::is_puzzle(&beginning)
         || beginning.lines().zip(1..).any(is_example_line)
 }
 

@@ -12,7 +12,7 @@ pub struct Starter {
 }
 
 /// The starter examples. The editor opens with the first example by default.
-pub const STARTERS: [Starter; 5] = [
+pub const STARTERS: [Starter; 6] = [
     Starter { name: label!("A quorum read"), text: include_str!("../../starters/quorum-read.txt") },
     Starter {
         name: label!("Concurrent writes"),
@@ -27,4 +27,5 @@ pub const STARTERS: [Starter; 5] = [
         name: label!("A textbook history"),
         text: include_str!("../../starters/history.txt"),
     },
+    Starter { name: label!("A puzzle"), text: include_str!("../../starters/puzzle.txt") },
 ];

@@ -1,0 +1,17 @@
+//! The built-in puzzles, help for their player, and the record of her solutions.
+//!
+//! In most levels the player is the network: she decides when each message arrives. Such a level is a
+//! [`TypedPuzzle`](crate::example::TypedPuzzle). In the last levels she is the engineer: she chooses a [`Design`], and
+//! the model checker makes an [`Attack`] on it.
+
+mod attack;
+mod design;
+mod hint;
+mod levels;
+mod progress;
+
+pub use attack::{Attack, Finding, Requirement};
+pub use design::{Brief, Design, DesignSwitch};
+pub use hint::{Hint, HintSearch};
+pub use levels::{CHAPTERS, LEVELS, Level, Task};
+pub use progress::{Progress, ProgressError, SOLVED_PREFIX, Score, Solution};
