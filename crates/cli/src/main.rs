@@ -25,6 +25,7 @@ mod man;
 mod model_checking;
 mod output;
 mod predict;
+mod puzzle;
 mod quorum;
 mod report;
 mod run;

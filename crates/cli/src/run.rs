@@ -14,6 +14,7 @@ use crate::arguments::RunArguments;
 use crate::identity::check_no_overwrite;
 use crate::input;
 use crate::output;
+use crate::puzzle::run_puzzle;
 use crate::sink::Sink;
 use crate::stop::{STOPPED, Stop};
 use crate::terminal::{note, warn};
@@ -21,9 +22,13 @@ use crate::terminal::{note, warn};
 /// The number of journal entries between two updates of the progress bar.
 const SLICE: u64 = 200_000;
 
-/// Runs a scenario or a link and prints a summary.
+/// Runs a scenario or a link and prints a summary, or solves a puzzle.
 pub(crate) fn run(arguments: &RunArguments) -> Result<ExitCode> {
-    let (lab, until) = arguments.chosen.open(arguments.until)?;
+    let source = arguments.chosen.source()?;
+    if let Some(text) = source.puzzle_text() {
+        return run_puzzle(source.name(), &text, arguments);
+    }
+    let (lab, until) = arguments.chosen.open_source(&source, arguments.until)?;
     let wants_messages = arguments.journal.is_some() || arguments.shiviz.is_some();
     let interest = if wants_messages { Interest::Journal } else { Interest::Operations };
     let mut lab = lab.for_interest(interest);

@@ -7,7 +7,9 @@ use std::path::Path;
 use anyhow::{Context as _, Result, anyhow, bail};
 use ringside_lab::scenario::{duplicate_field_warnings, is_json_object, read_json};
 use ringside_lab::{BUILT_IN, BuiltIn, Duration, Instant, Lab, Scenario, ScenarioError, has_link};
-use ringside_teaching::example::{Script, TextbookHistory, looks_like_example, resembles_example};
+use ringside_teaching::example::{
+    Script, TextbookHistory, TypedPuzzle, looks_like_example, resembles_example,
+};
 use serde_json::Value;
 
 use crate::arguments::ChosenRun;
@@ -70,6 +72,20 @@ impl Source<'_> {
         is_link.then_some(&self.text)
     }
 
+    /// Returns the name of the input, for messages.
+    pub(crate) fn name(&self) -> &str {
+        &self.name
+    }
+
+    /// Returns the text of a puzzle, if the input is one or is a link to one.
+    pub(crate) fn puzzle_text(&self) -> Option<String> {
+        let text = match self.link() {
+            Some(link) => Lab::open_link(link).ok()?.0.scenario().example.clone()?.text,
+            None => self.text.clone(),
+        };
+        TypedPuzzle::is_puzzle(&text).then_some(text)
+    }
+
     /// Returns the scenario as JSON, with `--workload` and `--set` applied. The scenario is not validated yet.
     pub(crate) fn scenario_json(&self) -> Result<Value> {
         // If the text looks like JSON or is empty, report its JSON error. Otherwise try the text as a typed example.
@@ -96,6 +112,9 @@ impl Source<'_> {
     /// line of the example runs.
     fn compile_typed_example(&self) -> Result<Value> {
         let name = &self.name;
+        if TypedPuzzle::is_puzzle(&self.text) {
+            bail!("{name}: this is a puzzle, not a run; use `ringside run` to solve it");
+        }
         // A textbook history lists operations in a notation such as `P1: W(x)a R(x)a`.
         if TextbookHistory::looks_like_history(&self.text) {
             bail!("{name}: this is a history, not a run; use `ringside check`");
@@ -197,7 +216,15 @@ impl ChosenRun {
 
     /// Opens the run, and returns it with the time at which it should stop.
     pub(crate) fn open(&self, until: Option<Duration>) -> Result<(Lab, Instant)> {
-        let source = self.source()?;
+        self.open_source(&self.source()?, until)
+    }
+
+    /// Like [`ChosenRun::open`], for a text that has already been read.
+    pub(crate) fn open_source(
+        &self,
+        source: &Source<'_>,
+        until: Option<Duration>,
+    ) -> Result<(Lab, Instant)> {
         let until = until.map(|until| Instant::ZERO + until);
         if let Some((lab, link_time)) = source.open_link()? {
             if self.seed.is_some() {

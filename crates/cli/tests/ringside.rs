@@ -14,6 +14,7 @@ mod lesson;
 mod misread;
 mod model_checking;
 mod predict;
+mod puzzles;
 mod records;
 #[cfg(unix)]
 mod references;

@@ -1,6 +1,7 @@
 //! Reads class lists, which have one line or row for each student, with a link somewhere in it.
 
 use ringside_lab::{Lab, has_link};
+use ringside_teaching::puzzle::Progress;
 
 /// Words that mark a column header as a student's name, in English and German.
 const NAME_HEADERS: [&str; 8] =
@@ -142,12 +143,12 @@ fn is_remark(row: &[String]) -> bool {
         || (begins_like_sentence && has_more_than_a_name)
 }
 
-/// Scores how much a word looks like a link: 2 for an encoded run, 1 for any other URL, and 0 for anything else.
+/// Scores how much a word looks like a link: 2 for an encoded run or solutions of puzzles, 1 for any other URL, and 0 for anything else.
 pub(super) fn link_score(word: &str) -> u8 {
     let encoded_run = word.split('?').next().unwrap_or_default();
     let is_bare = encoded_run.len() >= MIN_BARE_LINK_LENGTH
         && encoded_run.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
-    if is_bare || has_link(word) {
+    if is_bare || has_link(word) || Progress::find_in_link(word).is_some() {
         2
     } else {
         u8::from(
@@ -239,7 +240,8 @@ fn join_wrapped_links(text: &str) -> String {
         let link_start =
             line.split_whitespace().last().filter(|word| word.contains('#') && !pieces.is_empty());
         let is_valid_link = |start: &str, count: usize| {
-            Lab::open_link(&format!("{start}{}", pieces[..count].concat())).is_ok()
+            let link = format!("{start}{}", pieces[..count].concat());
+            Lab::open_link(&link).is_ok() || Progress::from_link(&link).is_ok()
         };
         let piece_count = link_start
             .and_then(|start| (0..=pieces.len()).find(|count| is_valid_link(start, *count)))

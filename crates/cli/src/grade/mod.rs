@@ -1,24 +1,21 @@
-//! `ringside grade`: grades the links that students hand in for a lesson's challenge. A challenge is an exercise in
-//! which a student must produce a run that meets a list of criteria. The student's link records that run.
+//! `ringside grade`: grades the links that students hand in for a lesson's challenge, or for the puzzles. A challenge is
+//! an exercise in which a student must produce a run that meets a list of criteria. The student's link records that run.
 
 mod class_list;
+mod grading;
 
-use std::fmt;
 use std::path::Path;
 use std::process::ExitCode;
-use std::sync::Arc;
 
-use anyhow::{Result, bail};
+use anyhow::{Context as _, Result, bail};
 use clap::Args;
-use ringside_lab::format::{moment, shortened};
-use ringside_teaching::lesson;
-use ringside_teaching::lesson::{Grading, Lesson};
+use ringside_lab::format::shortened;
 use serde_json::json;
 
 use crate::input;
-use crate::lesson::open_lesson;
 use crate::output::{print_json, spreadsheet_text};
 use crate::terminal::{coloured, note, print, print_wrapped};
+use grading::{Assignment, Criterion, Grading};
 
 /// The exit status if a link does not meet all criteria.
 const EXIT_FAILED: u8 = 1;
@@ -27,12 +24,16 @@ const MAX_REMARK_CHARACTERS: usize = 60;
 
 #[derive(Args, Debug)]
 pub(crate) struct Grade {
-    /// The name of a built-in lesson, or a lesson file
+    /// The name of a built-in lesson, a lesson file, or "puzzles"
     lesson: String,
 
     /// Links in quotes, or class lists with a line or a CSV row for each student; - for stdin
     #[arg(required = true, num_args = 1.., value_name = "LINK")]
     links: Vec<String>,
+
+    /// The puzzles that must be solved, such as 1-9,amnesia [default: all]
+    #[arg(long, value_delimiter = ',')]
+    levels: Vec<String>,
 
     /// Print a table for a spreadsheet
     #[arg(long)]
@@ -56,30 +57,12 @@ struct Submission {
     link: Option<String>,
 }
 
-/// The reason why a submission cannot be graded.
-enum UngradableReason {
-    NoLink,
-    BadLink(lesson::GradeError),
-}
-
-impl fmt::Display for UngradableReason {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::NoLink => f.write_str("there is no link"),
-            Self::BadLink(error) => error.fmt(f),
-        }
-    }
-}
-
 /// The grading of a link, or the reason why the link could not be graded.
-type GradeResult = Result<Grading, UngradableReason>;
+type GradeResult = Result<Grading>;
 
-/// Replays the run of each link, and grades it by the criteria of the lesson's challenge.
+/// Replays each link, and grades it.
 pub(crate) fn grade(arguments: &Grade) -> Result<ExitCode> {
-    let lesson = Arc::new(open_lesson(&arguments.lesson)?);
-    if lesson.challenge.is_none() {
-        bail!("{}: {}", arguments.lesson, lesson::GradeError::NoChallenge);
-    }
+    let assignment = Assignment::open(&arguments.lesson, &arguments.levels)?;
     let mut submissions = Vec::new();
     for link_or_file in &arguments.links {
         collect_submissions(link_or_file, &mut submissions)?;
@@ -90,14 +73,11 @@ pub(crate) fn grade(arguments: &Grade) -> Result<ExitCode> {
     let results: Vec<(Submission, GradeResult)> = submissions
         .into_iter()
         .map(|submission| {
-            let result = match &submission.link {
-                Some(link) => lesson::grade(&lesson, link).map_err(UngradableReason::BadLink),
-                None => Err(UngradableReason::NoLink),
-            };
+            let link = submission.link.as_deref().context("there is no link");
+            let result = link.and_then(|link| assignment.grade(link));
             (submission, result)
         })
         .collect();
-    let has_passed = |result: &GradeResult| result.as_ref().is_ok_and(Grading::passed);
     if arguments.csv {
         print(csv_table(&results)?.trim_end())?;
     } else if arguments.json {
@@ -106,11 +86,11 @@ pub(crate) fn grade(arguments: &Grade) -> Result<ExitCode> {
         let [(_, result)] = &results[..] else {
             bail!("--gradescope grades one submission, so it takes one link");
         };
-        print(&gradescope_json(&lesson, result)?)?;
+        print(&gradescope_json(assignment.title(), result)?)?;
     } else {
         print_wrapped(&results.iter().map(format_result).collect::<Vec<_>>().join("\n"))?;
     }
-    let all_passed = results.iter().all(|(_, result)| has_passed(result));
+    let all_passed = results.iter().all(|(_, result)| failure_reason(result).is_none());
     Ok(if all_passed { ExitCode::SUCCESS } else { ExitCode::from(EXIT_FAILED) })
 }
 
@@ -154,16 +134,14 @@ fn collect_submissions(argument: &str, submissions: &mut Vec<Submission>) -> Res
 /// Returns the reason why a link does not pass, or `None` if the link passes.
 fn failure_reason(result: &GradeResult) -> Option<String> {
     match result {
-        Ok(grading) => grading.first_failure().map(|criterion| {
-            format!("{}: not met at {}", criterion.description, moment(criterion.at))
-        }),
+        Ok(grading) => grading.failure.clone(),
         Err(reason) => Some(reason.to_string()),
     }
 }
 
 fn result_word(result: &GradeResult) -> &'static str {
     match result {
-        Ok(grading) if grading.passed() => "pass",
+        Ok(grading) if grading.failure.is_none() => "pass",
         Ok(_) => "fail",
         Err(_) => "refused",
     }
@@ -177,9 +155,9 @@ fn format_result((submission, result): &(Submission, GradeResult)) -> String {
     )];
     match result {
         Ok(grading) => {
-            lines.extend(grading.verdicts.iter().map(|criterion| {
-                let status = if criterion.met { "met    " } else { "NOT MET" };
-                format!("  {status}  {} ({})", criterion.description, moment(criterion.at))
+            lines.extend(grading.criteria.iter().map(|criterion| {
+                let status = if criterion.is_met { "met    " } else { "NOT MET" };
+                format!("  {status}  {} ({})", criterion.description, criterion.detail)
             }));
             // Some challenges also have a score, which rates a solution independently of whether it passes.
             lines.extend(grading.score.iter().map(|score| format!("           {score}")));
@@ -215,30 +193,26 @@ fn csv_table(results: &[(Submission, GradeResult)]) -> Result<String> {
 
 /// Returns the `results.json` that Gradescope, a grading service, expects from an autograder. It has one test for each
 /// criterion.
-fn gradescope_json(lesson: &Lesson, result: &GradeResult) -> Result<String> {
+fn gradescope_json(title: &str, result: &GradeResult) -> Result<String> {
     let tests = match result {
         Ok(grading) => {
-            let test_json = |criterion: &lesson::CriterionVerdict| {
+            let test_json = |criterion: &Criterion| {
                 json!({
                     "name": criterion.description,
-                    "score": u8::from(criterion.met),
+                    "score": u8::from(criterion.is_met),
                     "max_score": 1,
-                    "status": if criterion.met { "passed" } else { "failed" },
-                    "output": format!("{} at {}", if criterion.met { "met" } else { "not met" }, moment(criterion.at)),
+                    "status": if criterion.is_met { "passed" } else { "failed" },
+                    "output": criterion.verdict,
                 })
             };
-            grading.verdicts.iter().map(test_json).collect()
+            grading.criteria.iter().map(test_json).collect()
         }
         Err(reason) => vec![json!({
             "name": "The link", "score": 0, "max_score": 1, "status": "failed", "output": reason.to_string(),
         })],
     };
     let score = result.as_ref().ok().and_then(|grading| grading.score.as_deref());
-    let output = [Some(lesson.text.get("title")), score]
-        .into_iter()
-        .flatten()
-        .collect::<Vec<_>>()
-        .join("\n");
+    let output = [Some(title), score].into_iter().flatten().collect::<Vec<_>>().join("\n");
     let results = json!({ "output": output, "tests": tests });
     Ok(serde_json::to_string_pretty(&results)?)
 }
