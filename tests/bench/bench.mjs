@@ -1,6 +1,6 @@
 // Benchmark of the app in Chromium: work per frame, long tasks, seeks, memory, and the first paint.
 //
-//   node bench/bench.mjs --ringside PATH [--minutes 60] [--beside SITE] [--only first|frames|views|ten|memory]
+//   node bench/bench.mjs --ringside PATH [--minutes 60] [--beside SITE] [--only first|frames|views|puzzles|ten|memory]
 //
 // prints one JSON object; `cargo xtask bench --browser` runs it and makes the table. With `--beside`, the views are
 // also measured in the site of that folder, in turns.
@@ -153,6 +153,87 @@ async function views(browser, base) {
   return measured;
 }
 
+/** The levels that are won by moves, and the levels in which a search has to try every state. */
+const WINNABLE = ['old-news', 'where-is-my-write', 'ask-two', 'failed-yet-there', 'back-in-time', 'through-the-wall', 'two-carts',
+  'the-slow-clock', 'acknowledged-and-gone', 'the-fallback', 'amnesia'];
+const EXHAUSTIVE = {
+  'the-wall': ['It cannot be done', /shares a replica/],
+  'repair-first': ['It cannot be done', /before it answers/],
+  'no-way-back': ['Increase R', 'Increase W', 'Blocking read repair', 'Attack my design'],
+  'five-nodes': ['Increase R', 'Increase W', 'Attack my design'],
+  'trust-no-clock': [/Vector clocks/, 'Attack my design'],
+};
+
+async function openPuzzle(browser, base, name, throttle) {
+  const page = await (await browser.newContext({ viewport: VIEWPORT })).newPage();
+  await page.goto(`${base}#?puzzle=${name}`);
+  await page.locator('.board-node').first().waitFor();
+  await page.mouse.move(9, 99);
+  // The first input makes the app load more of its code.
+  await page.waitForTimeout(1_000);
+  await (await page.context().newCDPSession(page)).send('Emulation.setCPUThrottlingRate', { rate: throttle });
+  return page;
+}
+
+/** Clicks, and returns the frames until the screen has changed, and the milliseconds until no search is under way. */
+function timeClick(target) {
+  return target.evaluate(async (element) => {
+    const screen = document.querySelector('.puzzle');
+    const frame = () => new Promise(requestAnimationFrame);
+    await frame();
+    const before = screen.innerHTML;
+    const began = performance.now();
+    element.click();
+    let frames = 0;
+    do {
+      await frame();
+      frames += 1;
+    } while (screen.innerHTML === before && frames < 9);
+    while (screen.querySelector('.puzzle-status').textContent.startsWith('Searching')) await frame();
+    return { frames, ms: performance.now() - began };
+  });
+}
+
+/** Measures taps and hints along random games, and the searches that try every state. */
+async function puzzles(browser, base) {
+  const taps = [];
+  const hints = [];
+  let random = 1;
+  for (const name of WINNABLE) {
+    const page = await openPuzzle(browser, base, name, 4);
+    const hint = page.getByRole('button', { name: /hint/i });
+    await hint.click();
+    // The moves are random, because a hint along an earlier hint needs no search.
+    for (let move = 0; move < 8 && (await hint.count()); move += 1) {
+      const { ms } = await timeClick(hint);
+      if (!(await page.locator(':is(.board, .puzzle-faults) .is-lit').count())) break;
+      hints.push(ms);
+      for (const selector of ['.board button', 'button.board-node']) {
+        const targets = await page.locator(selector).all();
+        random = (random * 48_271) % 2_147_483_647;
+        if (targets.length) taps.push(await timeClick(targets[random % targets.length]));
+      }
+    }
+    await page.context().close();
+  }
+  const searches = {};
+  for (const [name, buttons] of Object.entries(EXHAUSTIVE)) {
+    const page = await openPuzzle(browser, base, name, 1);
+    for (const label of buttons) searches[name] = (await timeClick(page.getByRole('button', { name: label }).or(page.getByRole('switch', { name: label })))).ms;
+    await page.locator('.puzzle.is-solved').waitFor();
+    await page.context().close();
+  }
+  return {
+    taps: taps.length,
+    tap_frames: Math.max(...taps.map(({ frames }) => frames)),
+    tap_p95: quantile(taps.map(({ ms }) => ms), 0.95),
+    hints: hints.length,
+    hint_p95: quantile(hints, 0.95),
+    searches,
+    longest_search: Math.max(...Object.values(searches)),
+  };
+}
+
 /** Plays ten virtual minutes at full speed, counts long tasks, and then seeks to random moments. */
 async function tenMinutes(browser, base) {
   const { page } = await open(browser, base, link({ 'load.rate': 100 }));
@@ -267,6 +348,7 @@ const MEASURES = {
     return measured;
   },
   views,
+  puzzles,
   ten: tenMinutes,
   memory: (browser, base) => memory(browser, base, Number(options.minutes)),
 };

@@ -120,6 +120,10 @@ fn is_taken(event: &KeyboardEvent, model: &ViewModel, led: bool) -> bool {
     let Some(target) = event.target().and_then(|target| target.dyn_into::<Element>().ok()) else {
         return false;
     };
+    // The board has only buttons, which work as they do anywhere else.
+    if model.guide.is_in_puzzle() && !matches!(event.key().as_str(), "Escape" | "?" | "z" | "Z") {
+        return true;
+    }
     let written_in = "input:not([type=range]):not([type=checkbox]):not([type=radio]), textarea";
     let typed_into = format!("{written_in}, select");
     // A tab may have left its list by now, because of this very key.

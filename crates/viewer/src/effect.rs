@@ -69,9 +69,11 @@ pub enum Timer {
     Work,
     /// Removes a notice that needs no attention.
     Notice,
+    /// Plays the next move of the model checker's run on the board.
+    Puzzle,
 }
 
 impl Timer {
     /// The number of kinds.
-    pub const COUNT: usize = 4;
+    pub const COUNT: usize = 5;
 }

@@ -23,6 +23,8 @@ pub enum Part {
     Lessons,
     /// The editor of typed examples.
     Example,
+    /// The puzzles, with their board.
+    Puzzles,
     /// The choice of N, R and W for measured latencies.
     Advisor,
     /// Opening files.

@@ -310,6 +310,7 @@ impl Viewer {
             || self.animation.snapshot_rate.is_due(now_ms, entry_count, false)
         {
             self.rebuild_model();
+            self.paint();
         }
     }
 

@@ -12,6 +12,7 @@ use ringside_viewer::features::merkle::Merkle;
 use ringside_viewer::features::messages::Messages;
 use ringside_viewer::features::navigation::Navigation;
 use ringside_viewer::features::proofs::Proofs;
+use ringside_viewer::features::puzzles::Puzzles;
 use ringside_viewer::features::readings::Readings;
 use ringside_viewer::features::second_window::SecondWindow;
 use ringside_viewer::features::staleness::Staleness;
@@ -26,6 +27,7 @@ use super::{compare, dialogs, panels};
 use crate::components::details::details_panel;
 use crate::components::example::example_panel;
 use crate::components::picture::scene_view;
+use crate::components::puzzles::puzzles_screen;
 use crate::components::staleness::{measurements_panel, staleness_view};
 use crate::lazy::{Loading, lazy};
 use crate::runtime::{PartCode, Render};
@@ -43,6 +45,7 @@ pub(crate) fn load(part: Part) -> Loading<PartCode> {
         Part::Lessons => lazy!(lessons: PartCode = both::<Lessons>(panels::lesson)),
         Part::Advisor => lazy!(staleness: PartCode = both::<Advisor>(compare::advisor)),
         Part::Example => lazy!(example: PartCode = both::<Editor>(example_panel)),
+        Part::Puzzles => lazy!(puzzles: PartCode = both::<Puzzles>(puzzles_screen)),
         Part::Files => lazy!(example: PartCode = feature::<Files>()),
         Part::Dialog(Dialog::Runs) => lazy!(lessons: PartCode = components(dialogs::runs)),
         Part::Dialog(Dialog::Find) => lazy!(panels: PartCode = both::<Find>(dialogs::find)),

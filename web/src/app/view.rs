@@ -20,6 +20,9 @@ use crate::runtime::Runtime;
 
 pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
     set_marks(&model.snapshot.value_marks);
+    if model.guide.is_in_puzzle() {
+        return part(runtime, model, Part::Puzzles);
+    }
     if let Some(embedding) = model.embedding {
         return embedded(runtime, model, embedding);
     }

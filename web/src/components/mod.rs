@@ -13,6 +13,7 @@ pub(crate) mod lessons;
 pub(crate) mod log;
 pub(crate) mod model_checking;
 pub(crate) mod picture;
+pub(crate) mod puzzles;
 pub(crate) mod ring;
 pub(crate) mod runs;
 pub(crate) mod shell;

@@ -5,6 +5,7 @@ use std::rc::Rc;
 use ringside_lab::model_checking::{ModelCheckResult, Question, Scope};
 use ringside_language::text;
 use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::features::puzzles::PuzzleMessage;
 use yew::prelude::*;
 
 use crate::runtime::use_runtime;
@@ -15,7 +16,8 @@ pub(crate) struct ProofProps {
     /// The answer, or `None` if there is none yet.
     pub(crate) answer: Option<Rc<ModelCheckResult>>,
     pub(crate) question: Question,
-    /// Whether the sentence stands under one that says what can happen, and only adds what that rests on.
+    /// Whether the sentence stands under one that says what can happen, and only adds what that rests on. "Show me"
+    /// then plays the run on the board of the puzzles.
     #[prop_or_default]
     pub(crate) is_brief: bool,
     /// Whether the run is in a state that model checking does not cover.
@@ -45,8 +47,12 @@ pub(crate) fn Proof(ProofProps { answer, question, is_brief, is_excepted }: &Pro
             </>
         },
         Some(possible @ ModelCheckResult::Possible { run, .. }) => {
-            let on_show = runtime
-                .send_callback(RunMessage::OpenShortestRun(question, Rc::new((**run).clone())));
+            let on_show = if *is_brief {
+                runtime.send_callback(PuzzleMessage::ShowMe(question))
+            } else {
+                runtime
+                    .send_callback(RunMessage::OpenShortestRun(question, Rc::new((**run).clone())))
+            };
             html! {
                 <>
                     if !*is_brief { { text!("It can break.") }{ " " } }

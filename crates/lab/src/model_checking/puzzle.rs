@@ -8,7 +8,7 @@ use ringside_store::{Duration, NodeId, Operation, Value};
 use super::setup::{MAX_CLIENT_WAIT, REQUEST_TIMEOUT};
 use super::start::{StartState, message_delay, replay_network, without_timers};
 use super::{ModelCheckError, ModelSetup, Script, ScriptedOperation};
-use crate::format::{Person, client_text, list};
+use crate::format::{Person, capitalised, client_text, list};
 use crate::lab::Lab;
 use crate::scenario::Scenario;
 
@@ -144,7 +144,7 @@ impl Puzzle {
 
     /// Describes the wanted answer of a request in a sentence, or returns `None` if any answer will do.
     pub fn describe_goal(&self, index: usize) -> Option<String> {
-        let request = self.request_name(index);
+        let request = capitalised(&self.request_name(index));
         Some(match self.requests()[index].wanted.as_ref()? {
             Wanted::Success => text!("{request} succeeds."),
             Wanted::Failure => text!("{request} fails."),

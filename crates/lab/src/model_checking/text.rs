@@ -34,10 +34,11 @@ pub(super) fn describe_step(replay: &Replay, chosen: RunStep) -> String {
         let mut waiting = replay.messages.iter().filter(|message| message.ended_in.is_none());
         waiting.any(|message| message.name.kind == MessageKind::Write && message.name.to == node)
     };
+    let has_goal = puzzle.requests().iter().any(|request| request.wanted.is_some());
     // A puzzle can have many requests, so a delivery names its request.
     if let RunStep::Deliver(name) = chosen
         && let Some(message) = replay.message(name)
-        && puzzle.requests().iter().any(|request| request.wanted.is_some())
+        && has_goal
     {
         return text!(
             "{to} gets {contents} from {from}, for {request}.",
@@ -46,6 +47,9 @@ pub(super) fn describe_step(replay: &Replay, chosen: RunStep) -> String {
             from = name.from,
             request = puzzle.request_name(name.operation)
         );
+    }
+    if chosen == RunStep::Timeout && has_goal {
+        return text!("Time passes, and the open requests time out.").to_owned();
     }
     match chosen {
         RunStep::Begin { operation, through: node } => {

@@ -11,7 +11,7 @@ use ringside_lab::messages::{
     MessagesData, Page, PagePosition, Step, StepKind, related_operations,
 };
 use ringside_lab::ring::Caption;
-use ringside_lab::{Contents, Lab, MessageKind, NodeId, Operation, RequestId};
+use ringside_lab::{ClientId, Contents, Instant, Lab, MessageKind, NodeId, Operation, RequestId};
 use ringside_language::text;
 
 use super::{Feature, Snapshot, ViewFrame};
@@ -40,6 +40,10 @@ pub struct MessagesFrame {
     pub neighbours: [Option<RequestId>; 2],
     /// The nodes that get a lane even if they neither send nor receive a message.
     pub idle_nodes: Vec<NodeId>,
+    /// In a puzzle: the clients that get a lane before their first request.
+    pub idle_clients: Vec<ClientId>,
+    /// In a puzzle: the moment of the last move. Time stands still there, so the picture shows no waits.
+    pub frozen_at: Option<Instant>,
     /// In a typed example: the versions of the key that the nodes hold now.
     pub holdings: Option<KeyHoldings>,
     /// The state of the buttons of "All messages", if the steps are one of its pages.

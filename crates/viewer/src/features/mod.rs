@@ -14,6 +14,7 @@ pub mod merkle;
 pub mod messages;
 pub mod navigation;
 pub mod proofs;
+pub mod puzzles;
 pub mod readings;
 pub mod second_window;
 mod snapshot;

@@ -22,6 +22,7 @@ use super::lessons::LessonFrame;
 use super::merkle::MerkleFrame;
 use super::messages::MessagesFrame;
 use super::proofs::ModelCheckResults;
+use super::puzzles::PuzzleFrame;
 use super::readings::KeyVerdict;
 use super::staleness::{Predictions, StalenessReadings};
 use super::twins::TwinsFrame;
@@ -103,6 +104,8 @@ pub struct Snapshot {
     pub example: Option<Rc<ExampleFrame>>,
     /// The open lesson.
     pub lesson: Option<Rc<LessonFrame>>,
+    /// The open puzzle, or the list of levels.
+    pub puzzle: Option<Rc<PuzzleFrame>>,
     /// The state of the Find dialog, which searches for a run, while it is open.
     pub find_dialog: Option<FindState>,
     /// The state of the advisor, while it is open.
@@ -193,6 +196,7 @@ impl Snapshot {
             view_frame: ViewFrame::Nothing,
             example: None,
             lesson: None,
+            puzzle: None,
             find_dialog: None,
             advisor: None,
             has_second_window: false,

@@ -10,6 +10,7 @@ use crate::effect::{Effect, HistoryEffect};
 use crate::session::Session;
 use crate::state::language::Language;
 use crate::state::notice::Notice;
+use crate::state::puzzle_address;
 use crate::state::storage::StorageKey;
 use crate::state::view_params::ViewParams;
 
@@ -81,8 +82,23 @@ impl Session {
 
     /// Packs the whole run, the position in it, and the view.
     pub(crate) fn fragment(&self) -> Result<String, LinkError> {
+        if let Some(address) = self.guide.puzzle_address() {
+            return self.puzzle_fragment(address);
+        }
         let view_params = ViewParams { position: Some(self.run.position()), ..self.view_params() };
         Ok(view_params.append_to(&self.run.timeline.whole_link()?))
+    }
+
+    /// Returns the fragment that opens the puzzles at an address. Only a user's own puzzle needs the run, for its text.
+    pub(crate) fn puzzle_fragment(&self, address: &str) -> Result<String, LinkError> {
+        let run = if address == puzzle_address::OWN {
+            self.run.timeline.whole_link()?
+        } else {
+            String::new()
+        };
+        let language = self.view_params().language;
+        Ok(ViewParams { puzzle: Some(address.to_owned()), language, ..ViewParams::default() }
+            .append_to(&run))
     }
 
     /// Counts a URL that is about to be written. Returns `false` if the browser would refuse it.

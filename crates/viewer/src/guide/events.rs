@@ -46,6 +46,8 @@ pub(crate) struct ChoicesToRestore {
 impl Guide {
     /// Updates or ends the mode after an event.
     pub(crate) fn handle(&mut self, event: Event) {
+        // Whatever happens to the run must be seen.
+        self.end_puzzle();
         match (&mut self.state, event) {
             (
                 State::Opening(_),
@@ -69,6 +71,7 @@ impl Guide {
     /// Ends the mode, because another run replaces its run. A lesson's challenge continues if the same scenario
     /// starts again, and the second window keeps following the first.
     pub(crate) fn leave_run(&mut self, is_same_scenario: bool) -> ChoicesToRestore {
+        self.end_puzzle();
         let restores_view = self.story().is_some();
         let speed = self.end_story();
         let continues = match self.state {

@@ -1,7 +1,7 @@
 //! The guide: the mode that leads the user through a run, and every decision that depends on that mode.
 //!
-//! The modes are the *opening* (the scripted write and read of a first visit), the tour, a story, a lesson and a typed
-//! example. At most one is open. The guide never moves the run. The session reports what has happened, asks the guide
+//! The modes are the *opening* (the scripted write and read of a first visit), the tour, a story, a lesson, a typed
+//! example and a puzzle. At most one is open. The guide never moves the run. The session reports what has happened, asks the guide
 //! what to do, and does it.
 //!
 //! The file of each mode holds its data. The other files each answer one question for all modes:
@@ -19,6 +19,7 @@ mod example;
 mod lesson;
 mod opening;
 mod pace;
+mod puzzle;
 mod slide;
 mod steps;
 mod story;
@@ -40,6 +41,7 @@ pub use story::{Phase, PreparedStory, StoryState, story_of};
 pub use tour::TourPosition;
 
 use lesson::OpenLesson;
+use puzzle::OpenPuzzle;
 
 /// The open mode, with its data.
 #[derive(Clone, Debug, Default)]
@@ -58,6 +60,8 @@ enum State {
     Lesson(OpenLesson),
     /// The editor of a typed example is open. Its caption, if it has one, replaces the caption of the view.
     Example(ExamplePosition, Option<Caption>),
+    /// The puzzles fill the screen, and the run waits behind them.
+    Puzzle(Box<OpenPuzzle>),
     /// This is the second window, which shows the text that the first window has sent.
     Mirror(Slide),
 }
@@ -82,7 +86,7 @@ impl Guide {
     /// lesson does during its challenge.
     pub(crate) fn leading_mode(&self, timeline: &Timeline) -> Option<Mode> {
         match &self.state {
-            State::Free | State::Mirror(_) => None,
+            State::Free | State::Puzzle(_) | State::Mirror(_) => None,
             State::Opening(_) => {
                 let stage = self.opening_stage(timeline)?;
                 (stage != OpeningStage::LaterRounds).then_some(Mode::Opening)

@@ -31,6 +31,8 @@ pub(crate) struct Situation<'shown> {
     pub(crate) ring: &'shown RingFrame,
     /// The R of the shown quorum.
     pub(crate) r: u16,
+    /// Whether the app is a part of another page.
+    pub(crate) is_embedded: bool,
     /// Finds out whether nothing more will happen to the shown key unless the user acts.
     pub(crate) is_at_rest: &'shown dyn Fn() -> bool,
 }
@@ -74,7 +76,8 @@ impl Guide {
 
     /// Whether the mode leaves the user free to choose an action, so that actions may be offered.
     pub(crate) fn allows_offers(&self) -> bool {
-        !matches!(self.state, State::Lesson(_) | State::Example(..)) && !self.is_in_control()
+        !matches!(self.state, State::Lesson(_) | State::Example(..) | State::Puzzle(_))
+            && !self.is_in_control()
     }
 
     /// Returns the mode's own offers, or `None` if the state of the run decides what is offered.
@@ -84,13 +87,17 @@ impl Guide {
             State::Tour(tour) if !tour.has_user_deviated() => {
                 Some(vec![if (situation.is_at_rest)() { tour.next() } else { Offer::SkipAhead }])
             }
-            // If the first read of the opening is stale, offer a larger R.
+            // If the first read of the opening is stale, offer a larger R, and a puzzle.
             State::Opening(_) if situation.view == ViewKind::Ring => {
                 let stage = self.opening_stage(situation.timeline)?;
                 let answer = situation.ring.answer.as_ref();
                 let is_stale = answer.is_some_and(|answer| answer.is_warning);
-                let offer = Offer::ChangeR(situation.r, situation.r + 1);
-                Some(Vec::from_iter((stage == OpeningStage::Answered && is_stale).then_some(offer)))
+                let mut offers = Vec::new();
+                if stage == OpeningStage::Answered && is_stale {
+                    offers.push(Offer::ChangeR(situation.r, situation.r + 1));
+                    offers.extend((!situation.is_embedded).then_some(Offer::FirstPuzzle));
+                }
+                Some(offers)
             }
             _ => None,
         }
@@ -105,7 +112,7 @@ impl Guide {
     pub fn prompt(&self, offers: &[Offer]) -> Option<String> {
         match (&self.state, offers) {
             (State::Tour(tour), _) => Some(tour.title()),
-            (State::Opening(_), [Offer::ChangeR(..)]) => {
+            (State::Opening(_), [Offer::ChangeR(..), ..]) => {
                 Some(text!("What if one more replica had to answer?").to_owned())
             }
             _ => None,

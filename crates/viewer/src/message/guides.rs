@@ -74,6 +74,8 @@ pub enum ExampleMessage {
     Next,
     /// Goes to the previous line.
     Previous,
+    /// Puts a link on the clipboard that lets a student play the puzzle in the editor.
+    CopyPuzzleLink,
     /// Closes the editor, but keeps its run on the screen.
     Close,
 }

@@ -9,11 +9,13 @@
 
 mod advisor;
 mod guides;
+mod puzzles;
 mod runs;
 mod views;
 
 pub use advisor::{AdvisorMessage, Field, LatencySource};
 pub use guides::{ExampleMessage, LessonMessage, StoryMessage, StoryPosition};
+pub use puzzles::{PendingChoice, PuzzleMessage};
 pub use runs::{FileMessage, FindMessage, ReadFileError, RunMessage, UrlMessage, WindowMessage};
 pub use views::{
     AllMessagesMessage, CompareWith, GossipViewMessage, HashRingMessage, MerkleMessage,
@@ -101,6 +103,8 @@ pub enum Message {
     Lesson(LessonMessage),
     /// Edits or presents a typed example, which is a script with lines such as `Ann reads x`.
     Example(ExampleMessage),
+    /// Plays a puzzle.
+    Puzzle(PuzzleMessage),
     /// Opens a file.
     File(FileMessage),
     /// Controls the dialog that searches for a run with a given outcome.
@@ -150,6 +154,7 @@ impl_from_for_message!(
     Story(StoryMessage),
     Lesson(LessonMessage),
     Example(ExampleMessage),
+    Puzzle(PuzzleMessage),
     File(FileMessage),
     Find(FindMessage),
     Advisor(AdvisorMessage),
@@ -193,6 +198,7 @@ impl_feature_message!(
     Url(UrlMessage),
     Lesson(LessonMessage),
     Example(ExampleMessage),
+    Puzzle(PuzzleMessage),
     File(FileMessage),
     Find(FindMessage),
     Advisor(AdvisorMessage),

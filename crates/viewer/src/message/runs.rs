@@ -43,6 +43,8 @@ pub enum RunMessage {
     Reset,
     /// Opens the part of the tour with this index.
     OpenTour(usize),
+    /// Opens the puzzles at an [address](crate::state::puzzle_address).
+    OpenPuzzle(String),
     /// Restores the previous run.
     Undo,
     /// Puts the link to the run into the address bar and on the clipboard.

@@ -1,5 +1,6 @@
 //! Pictures as plain data: geometry, shapes and colours by name. `web` paints them.
 
+pub mod board;
 pub mod cuts;
 mod gossip;
 mod hash_ring;
@@ -23,10 +24,20 @@ use scene::{Scene, Size};
 pub fn scene_of(viewer: &Viewer, size: Size) -> Option<Scene> {
     let model = viewer.model();
     let snapshot = &model.snapshot;
+    if let Some(table) = snapshot.puzzle.as_ref().and_then(|frame| frame.table()) {
+        return Some(messages::draw(
+            &table.diagram,
+            table.diagram.frozen_at?,
+            &table.value_marks,
+            size,
+        ));
+    }
     let marks = &snapshot.value_marks;
     let lab = viewer.lab();
     Some(match &snapshot.view_frame {
-        ViewFrame::Messages(frame) => messages::draw(frame, lab.now(), marks, size),
+        ViewFrame::Messages(frame) => {
+            messages::draw(frame, frame.frozen_at.unwrap_or(lab.now()), marks, size)
+        }
         ViewFrame::History(frame) => history::draw(frame, size),
         ViewFrame::Versions(frame) => versions::draw(frame, marks, size),
         ViewFrame::States(frame) => states::draw(frame, marks, size),

@@ -129,7 +129,7 @@ impl Session {
     /// Lists the parts that the open view, panel and dialog need, and the parts to preload.
     fn required_parts(&self) -> Vec<Part> {
         let layout = &self.layout;
-        let mut parts = Vec::new();
+        let mut parts = Vec::from_iter(self.guide.is_in_puzzle().then_some(Part::Puzzles));
         if layout.view != ViewKind::Ring {
             parts.push(Part::View(layout.view));
         }

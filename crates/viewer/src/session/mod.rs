@@ -44,7 +44,9 @@ pub(crate) use url::{PreviousRun, UrlState};
 use crate::effect::{Effect, Timer};
 use crate::environment::{Clock, Deadline, Environment};
 use crate::guide::Guide;
-use crate::message::{BrowserMessage, CompareWith, Message, RunMessage, UrlMessage, WindowMessage};
+use crate::message::{
+    BrowserMessage, CompareWith, Message, PuzzleMessage, RunMessage, UrlMessage, WindowMessage,
+};
 use crate::part::{Loading, Part, Parts};
 use crate::state::checklist::Checklist;
 use crate::state::embedding::Embedding;
@@ -179,6 +181,7 @@ impl Session {
             Message::DeliverLate(message_id, delay) => self.deliver_late(message_id, delay),
             Message::AddNode => self.add_node(),
             Message::TakeOffer(offer) => self.take_offer(offer),
+            Message::Undo if self.guide.is_in_puzzle() => self.post(PuzzleMessage::Undo),
             Message::Undo => self.undo(),
             Message::CloseTour => self.guide.end_tour(),
             Message::Shortcut(shortcut) => self.handle_shortcut(shortcut),
@@ -194,6 +197,7 @@ impl Session {
             Message::Run(_) | Message::Story(_) => return Some((Part::Navigation, message)),
             Message::Lesson(_) => return Some((Part::Lessons, message)),
             Message::Example(_) => return Some((Part::Example, message)),
+            Message::Puzzle(_) => return Some((Part::Puzzles, message)),
             Message::File(_) => return Some((Part::Files, message)),
             Message::Find(_) | Message::WorkerAnswer(WorkerKind::Finder, _) => {
                 return Some((Part::Dialog(Dialog::Find), message));
@@ -228,6 +232,7 @@ impl Session {
                         self.post(UrlMessage::Save);
                     }
                     Timer::Notice => self.expire_notice(),
+                    Timer::Puzzle => self.post(PuzzleMessage::Tick),
                     Timer::SaveUrl | Timer::Refresh | Timer::Work => {}
                 }
             }

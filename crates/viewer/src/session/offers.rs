@@ -15,6 +15,7 @@ use crate::message::{MerkleMessage, RunMessage, VersionsMessage};
 use crate::state::embedding::Embedding;
 use crate::state::layout::StalenessChart;
 use crate::state::offer::Offer;
+use crate::state::puzzle_address;
 use crate::state::request_form::Verb;
 use crate::state::view::ViewKind;
 
@@ -32,6 +33,7 @@ impl Session {
             view: self.layout.view,
             ring,
             r: frame.quorum.r(),
+            is_embedded: self.embedding().is_some(),
             is_at_rest: &|| self.is_at_rest(frame),
         };
         if let Some(offers) = self.guide.offers(&situation) {
@@ -177,6 +179,9 @@ impl Session {
             Offer::SkipToSuspicion => self.skip_to_suspicion(),
             Offer::SkipAhead => self.skip_ahead(),
             Offer::TourPart(part) => return self.post(RunMessage::OpenTour(part)),
+            Offer::FirstPuzzle => {
+                return self.post(RunMessage::OpenPuzzle(puzzle_address::FIRST.to_owned()));
+            }
             Offer::EndTour => return self.guide.end_tour(),
         }
         if let Some(bookmark) = next_bookmark {

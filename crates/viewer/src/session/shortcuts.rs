@@ -4,7 +4,7 @@ use ringside_lab::{Command, Instant};
 use ringside_language::text;
 
 use super::{Cause, Session};
-use crate::message::{LayoutMessage, Shortcut, TimeMessage};
+use crate::message::{LayoutMessage, PuzzleMessage, Shortcut, TimeMessage};
 use crate::state::layout::{Dialog, SidePanel};
 use crate::state::notice::Notice;
 use crate::state::view::ViewKind;
@@ -13,6 +13,12 @@ impl Session {
     pub(super) fn handle_shortcut(&mut self, shortcut: Shortcut) {
         let view = self.layout.view;
         match shortcut {
+            Shortcut::Help => self.layout.dialog = Some(Dialog::Help),
+            Shortcut::DeselectNodes if self.guide.is_in_puzzle() => {
+                self.post(PuzzleMessage::Choose(None));
+            }
+            // The other keys act on the run, which is covered.
+            _ if self.guide.is_in_puzzle() => {}
             Shortcut::PlayOrPause => self.set_playing(!self.is_playing()),
             Shortcut::Step { forward } => self.step(forward),
             Shortcut::RemoteKey { forward } => self.press_remote_key(forward),
@@ -35,7 +41,6 @@ impl Session {
                 self.selection.clear_nodes();
                 self.show_panel(None);
             }
-            Shortcut::Help => self.layout.dialog = Some(Dialog::Help),
             Shortcut::ToggleStage => self.post(LayoutMessage::ToggleStage),
             Shortcut::TellStory => self.post(self.guide.replay_message(&self.run.timeline)),
         }

@@ -107,6 +107,7 @@ impl Session {
             position: None,
             lesson: self.guide.lesson().cloned(),
             example_line: self.guide.example().map(ExamplePosition::line),
+            puzzle: self.guide.puzzle_address().map(str::to_owned),
             language: (language != Language::English).then_some(language),
         }
     }
@@ -132,7 +133,9 @@ impl Session {
         if self.guide.lesson() != params.lesson.as_ref() {
             self.guide.set_lesson(params.lesson);
         }
-        if let Some(line) = params.example_line
+        if params.puzzle.is_some() {
+            self.guide.begin_puzzle(params.puzzle);
+        } else if let Some(line) = params.example_line
             && self.embedding().is_none()
         {
             self.post(ExampleMessage::OpenOnCurrentRun(line));

@@ -54,6 +54,8 @@ pub enum Offer {
     TourPart(usize),
     /// Ends the tour.
     EndTour,
+    /// Opens the first level of the puzzles.
+    FirstPuzzle,
 }
 
 impl Offer {
@@ -85,6 +87,7 @@ impl Offer {
             Self::SkipToSuspicion => text!("Skip until they suspect it"),
             Self::SkipAhead => text!("Skip ahead"),
             Self::EndTour => text!("End the tour"),
+            Self::FirstPuzzle => text!("Try a puzzle"),
         };
         label.to_owned()
     }

@@ -23,11 +23,13 @@ pub enum StorageKey {
     Run,
     /// The text of the example that the user has typed last.
     Example,
+    /// The solutions of the puzzles.
+    Puzzles,
 }
 
 impl StorageKey {
     /// All keys.
-    pub const ALL: [Self; 9] = [
+    pub const ALL: [Self; 10] = [
         Self::View,
         Self::Disclosures,
         Self::Speed,
@@ -37,6 +39,7 @@ impl StorageKey {
         Self::Checklist,
         Self::Run,
         Self::Example,
+        Self::Puzzles,
     ];
 
     /// The name in the browser's storage. Released versions have stored texts under it, so it never changes.
@@ -50,6 +53,7 @@ impl StorageKey {
             Self::Language => "ringside.language",
             Self::Checklist => "ringside.checklist",
             Self::Example => "ringside.example",
+            Self::Puzzles => "ringside.puzzles",
             Self::Run => "ringside.run",
         }
     }

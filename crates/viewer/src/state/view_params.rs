@@ -6,6 +6,7 @@
 //!   #?lesson=hints
 //!   #?tour=1
 //!   #?example=0
+//!   #?puzzle=old-news
 //! ```
 //!
 //! `<run>` is the packed run, which the `lab` crate writes and reads. It can be left out if a parameter names a
@@ -46,6 +47,8 @@ pub struct ViewParams {
     pub lesson: Option<LessonPosition>,
     /// The current line of the typed example (a script that the user types), if its editor is open.
     pub example_line: Option<u32>,
+    /// The [address](super::puzzle_address) of the open puzzle, if any.
+    pub puzzle: Option<String>,
     /// The language of the app, or `None` for the user's own language.
     pub language: Option<Language>,
 }
@@ -86,6 +89,7 @@ impl ViewParams {
                 "scenario" if packed_run.is_empty() => params.scenario = Some(value),
                 "tour" if packed_run.is_empty() => params.tour_part = value.parse().ok(),
                 "example" => params.example_line = value.parse().ok(),
+                "puzzle" => params.puzzle = Some(value),
                 "speed" => params.speed = SpeedChoice::parse(&value),
                 "lesson" => params.lesson = Some(LessonPosition::parse(&value)),
                 Language::PARAMETER => params.language = Language::find(&value),
@@ -98,7 +102,8 @@ impl ViewParams {
 
     /// Returns the name of the first unknown parameter in a URL's fragment.
     pub fn first_unknown(fragment: &str) -> Option<&str> {
-        const KNOWN_NAMES: [&str; 11] = [
+        const KNOWN_NAMES: [&str; 12] = [
+            "puzzle",
             "example",
             "tour",
             "lens",
@@ -135,8 +140,11 @@ impl ViewParams {
             self.language.map(|language| (Language::PARAMETER, language.tag().to_owned()));
         let tour = self.tour_part.map(|part| ("tour", part.to_string()));
         let example = self.example_line.map(|line| ("example", line.to_string()));
-        let parameters =
-            [scenario, tour, view, key, operation, twin, speed, at, lesson, example, language];
+        let puzzle = self.puzzle.clone().map(|address| ("puzzle", address));
+        let parameters = [
+            scenario, tour, view, key, operation, twin, speed, at, lesson, example, puzzle,
+            language,
+        ];
         let parameters = parameters.into_iter().flatten();
         let parameters: Vec<String> =
             parameters.map(|(name, value)| format!("{name}={}", percent_encode(&value))).collect();
@@ -220,6 +228,7 @@ mod tests {
                     position,
                     lesson,
                     example_line: Some(7),
+                    puzzle: Some("old-news".to_owned()),
                     language: Some(Language::German),
                 };
                 let fragment = params.append_to("AbC-_1");

@@ -21,6 +21,7 @@ mod merkle;
 mod messages;
 mod partitions;
 mod pictures;
+mod puzzles;
 mod random_user;
 mod requests;
 mod second_window;

@@ -70,6 +70,7 @@ fn table(report: &Value, [first, all]: [u64; 2]) -> String {
         ]);
     }
     rows.extend(report["views"].as_array().into_iter().flatten().map(view_row));
+    rows.extend(puzzle_rows(&report["puzzles"]));
     rows.push([
         "tasks over 50 ms in ten virtual minutes at full speed".into(),
         format!(
@@ -136,6 +137,26 @@ fn view_row(view: &Value) -> [String; 3] {
     ]
 }
 
+fn puzzle_rows(puzzles: &Value) -> [[String; 3]; 3] {
+    let ms = |name: &str| format!("{:.0} ms", puzzles[name].as_f64().unwrap_or(f64::NAN));
+    [
+        [
+            format!("a tap in a puzzle (CPU throttled 4x): p95 of {} taps", puzzles["taps"]),
+            format!("{}, shown in frame {}", ms("tap_p95"), puzzles["tap_frames"]),
+            "frame 1".into(),
+        ],
+        [
+            format!(
+                "a hint where a win is left (CPU throttled 4x): p95 of {} hints",
+                puzzles["hints"]
+            ),
+            ms("hint_p95"),
+            "300 ms".into(),
+        ],
+        ["the longest search that proves a level".into(), ms("longest_search"), "3000 ms".into()],
+    ]
+}
+
 fn frame_work(frames: &Value) -> String {
     let [p95, p50, rate] =
         ["p95", "p50", "rate"].map(|name| frames[name].as_f64().unwrap_or(f64::NAN));
@@ -169,11 +190,12 @@ mod tests {
             "ten": { "took_s": 61.0, "long_tasks": 0, "longest_ms": 0.0, "seeks": 60, "seek_p50": 20.0, "seek_p90": 44.4 },
             "views": [{ "view": "Twins", "throttle": 4, "aim": "25 ms", "rate": 60.0, "p50": 2.0, "p95": 9.0,
                 "beside": { "rate": 30.0, "p50": 8.0, "p95": 40.0 } }],
+            "puzzles": { "taps": 9, "tap_p95": 20.0, "tap_frames": 1, "hints": 5, "hint_p95": 90.0, "longest_search": 700.0 },
             "memory": [{ "minutes": 10, "program": 40.0, "heap": 2.5 }, { "minutes": 60, "program": 45.2, "heap": 2.6 }],
         });
         let table = table(&report, [299_600, 899_600]);
         let lines: Vec<_> = table.lines().collect();
-        assert_eq!(lines.len(), 11, "{table}");
+        assert_eq!(lines.len(), 14, "{table}");
         assert!(
             lines[3].contains("9.0 ms (2.0), 60 frames a second; the other site: 40.0 ms"),
             "{table}"

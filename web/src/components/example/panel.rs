@@ -4,12 +4,14 @@ use ringside_language::text;
 use ringside_teaching::example::{ExampleError, STARTERS, Suggestion, statement_of};
 use ringside_viewer::features::example::{ExampleFrame, ExampleMessage};
 use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::state::puzzle_address;
 use ringside_viewer::{Message, ViewModel, format};
 use yew::prelude::*;
 
 use super::save_picture::SavePicture;
 use super::text::ExampleText;
 use crate::browser::styles;
+use crate::components::model_checking::scope_details;
 use crate::components::widgets::{Choice, Picture, Select, icon};
 use crate::runtime::Runtime;
 
@@ -19,7 +21,7 @@ const STYLES: &str = include_str!("../../../../static/styles/example.css");
 const DRAFT: &str = "draft";
 
 /// Valid lines that show the whole format.
-const SAMPLES: [&str; 14] = [
+const SAMPLES: [&str; 15] = [
     "nodes A B C D E",
     "N=3 R=2 W=2",
     "with read repair, last write wins",
@@ -34,6 +36,7 @@ const SAMPLES: [&str; 14] = [
     "clock B -1min  \u{b7}  wait 10s",
     "deliver hints  \u{b7}  sync A B  \u{b7}  show x with clocks",
     "P1: W(x)a R(x)b",
+    "puzzle Title  \u{b7}  allow 1 crash  \u{b7}  Ben reads x -> v0",
 ];
 
 /// Renders the editor, or the lines of its presentation.
@@ -57,6 +60,7 @@ pub(crate) fn example_panel(runtime: &Runtime, model: &ViewModel) -> Html {
                     { frame.error.as_ref().map(|error| mistake(runtime, error)) }
                     <>{ for frame.notes.iter().map(|note| html! { <p>{ note }</p> }) }</>
                 </div>
+                { frame.puzzle.as_ref().and_then(|notes| notes.scope.as_ref()).map(|scope| scope_details(text!("What was checked"), scope)) }
                 if !frame.is_presenting {
                     <details>
                         <summary>{ text!("What can I type?") }</summary>
@@ -113,9 +117,20 @@ fn buttons(runtime: &Runtime, frame: &ExampleFrame) -> Html {
     let sends = |message: Message| runtime.send_callback(message);
     let next = if frame.is_answer_hidden { text!("Show the answer") } else { text!("Next line") };
     let next_button = button(next, sends(ExampleMessage::Next.into()), true);
-    // Both lists have four places, because Yew matches children by position. A list that grew or shrank would lose the
+    // All lists have four places, because Yew matches children by position. A list that grew or shrank would lose the
     // focus, and the state of `SavePicture`.
-    let buttons = if frame.is_presenting {
+    let buttons = if frame.puzzle.is_some() {
+        [
+            button(
+                text!("Play" in "puzzle"),
+                sends(RunMessage::OpenPuzzle(puzzle_address::OWN.to_owned()).into()),
+                true,
+            ),
+            button(text!("Copy link"), sends(ExampleMessage::CopyPuzzleLink.into()), false),
+            Html::default(),
+            Html::default(),
+        ]
+    } else if frame.is_presenting {
         [
             next_button,
             button(text!("Previous"), sends(ExampleMessage::Previous.into()), false),

@@ -10,7 +10,7 @@ use crate::components::shell::back_to_ring;
 use crate::keys::{self, KeyScope, ScopedAction};
 use crate::runtime::Runtime;
 
-const STYLES: &str = include_str!("../../../../static/styles/picture.css");
+pub(crate) const STYLES: &str = include_str!("../../../../static/styles/picture.css");
 
 /// A button above or under a picture.
 pub(crate) struct Tool {

@@ -5,5 +5,6 @@ mod scene;
 mod shapes;
 mod tools;
 
-pub(crate) use frame::{Tool, view_frame};
+pub(crate) use frame::{STYLES, Tool, view_frame};
+pub(crate) use scene::ScenePicture;
 pub(crate) use tools::scene_view;

@@ -23,33 +23,41 @@ const LEAST: Size = Size { width: 440.0, height: 360.0 };
 
 /// The props of `ScenePicture`.
 #[derive(PartialEq, Properties)]
-pub(super) struct ScenePictureProps {
+pub(crate) struct ScenePictureProps {
     /// Whether time runs.
-    pub(super) playing: bool,
+    pub(crate) playing: bool,
+    /// Whether the picture is a low strip, which takes its scale from its width and its font alone.
+    #[prop_or_default]
+    pub(crate) is_strip: bool,
 }
 
 /// The picture of the open view. It is laid out again with each snapshot, and in each frame while something moves.
 #[component]
-pub(super) fn ScenePicture(ScenePictureProps { playing }: &ScenePictureProps) -> Html {
+pub(crate) fn ScenePicture(ScenePictureProps { playing, is_strip }: &ScenePictureProps) -> Html {
     let runtime = use_runtime();
     let room = use_node_ref();
     let drawn = use_state(|| None::<(Rc<Scene>, f64)>);
-    use_effect_with((runtime.clone(), room.clone(), drawn.setter()), |(runtime, room, setter)| {
-        let painter = Rc::new(ScenePainter {
-            room: room.cast(),
-            fit: Cell::default(),
-            last: RefCell::default(),
-            setter: setter.clone(),
-        });
-        painter.measure();
-        runtime.add_painter(&(painter.clone() as Rc<dyn Painter>));
-        let runtime = runtime.clone();
-        let resizing = ResizeWatcher::watch(painter.room.clone().as_ref(), move || {
+    let is_strip = *is_strip;
+    use_effect_with(
+        (runtime.clone(), room.clone(), drawn.setter()),
+        move |(runtime, room, setter)| {
+            let painter = Rc::new(ScenePainter {
+                room: room.cast(),
+                is_strip,
+                fit: Cell::default(),
+                last: RefCell::default(),
+                setter: setter.clone(),
+            });
             painter.measure();
-            runtime.paint();
-        });
-        move || drop(resizing)
-    });
+            runtime.add_painter(&(painter.clone() as Rc<dyn Painter>));
+            let runtime = runtime.clone();
+            let resizing = ResizeWatcher::watch(painter.room.clone().as_ref(), move || {
+                painter.measure();
+                runtime.paint();
+            });
+            move || drop(resizing)
+        },
+    );
     html! {
         <div ref={room} class="scene">
             if let Some((scene, unit_px)) = &*drawn {
@@ -97,6 +105,7 @@ fn merge_button(runtime: &Runtime, bounds: Rect, unit_px: f64) -> Html {
 /// Lays out the scene, and renders it if it has changed.
 struct ScenePainter {
     room: Option<Element>,
+    is_strip: bool,
     /// The size of the scene, and the length of its unit in CSS pixels.
     fit: Cell<(Size, f64)>,
     /// The scene that is shown, and the snapshot that it was made from.
@@ -114,9 +123,12 @@ impl ScenePainter {
         let width = f64::from(room.client_width().max(1));
         let height = f64::from(room.client_height().max(1));
         let to_fit = |size: Size| (width / size.width).min(height / size.height);
-        let unit_px = to_fit(USUAL)
-            .max(least_px.unwrap_or_default() / TextStyle::Note.size())
-            .min(to_fit(LEAST));
+        let least_unit_px = least_px.unwrap_or_default() / TextStyle::Note.size();
+        let unit_px = if self.is_strip {
+            least_unit_px.min(width / LEAST.width)
+        } else {
+            to_fit(USUAL).max(least_unit_px).min(to_fit(LEAST))
+        };
         self.fit.set((
             Size { width: (width / unit_px).floor(), height: (height / unit_px).floor() },
             unit_px,

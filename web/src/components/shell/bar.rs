@@ -4,6 +4,7 @@ use ringside_language::{text, translated};
 use ringside_viewer::features::navigation::{RunMessage, StoryMessage};
 use ringside_viewer::guide::Phase;
 use ringside_viewer::state::layout::{Dialog, SidePanel};
+use ringside_viewer::state::puzzle_address;
 use ringside_viewer::{LayoutMessage, Message, ViewModel};
 use yew::prelude::*;
 
@@ -43,6 +44,9 @@ pub(crate) fn bar(runtime: &Runtime, model: &ViewModel) -> Html {
             }
             <button type="button" aria-haspopup="dialog" onclick={runtime.send_callback(LayoutMessage::ShowDialog(Some(Dialog::Runs)))}>
                 { text!("Runs") }
+            </button>
+            <button type="button" class="bar-puzzles" onclick={runtime.send_callback(RunMessage::OpenPuzzle(puzzle_address::ALL.to_owned()))}>
+                { text!("Puzzles") }
             </button>
             <button type="button" class="bar-share" title={text!("Copy link")} onclick={runtime.send_callback(RunMessage::CopyLink)}>{ text!("Share") }</button>
             <button type="button" class="bar-stage" aria-keyshortcuts="Alt+L L" aria-pressed={model.layout.is_stage_on.to_string()}

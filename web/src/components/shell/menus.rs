@@ -17,7 +17,7 @@ use crate::browser::offline;
 use crate::runtime::Runtime;
 
 /// The element ids of the menus.
-pub(super) const MAIN_MENU: &str = "main-menu";
+pub(crate) const MAIN_MENU: &str = "main-menu";
 pub(super) const MORE_MENU: &str = "more-menu";
 
 /// Renders a menu.
@@ -63,17 +63,22 @@ pub(super) fn more(runtime: &Runtime) -> Html {
 }
 
 /// Renders the menu of the bar.
-pub(super) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
+pub(crate) fn main_menu(runtime: &Runtime, model: &ViewModel) -> Html {
     let entry = |label, message: Message| entry(MAIN_MENU, label, runtime.send_callback(message));
+    let shows_run = !model.guide.is_in_puzzle();
     let theme = model.layout.theme.other();
     let theme_label =
         if theme == Theme::Dark { text!("Dark colours") } else { text!("Light colours") };
     let languages = Language::ALL.into_iter().filter(|language| *language != model.language);
     let entries = html! {
         <div>
-            { entry(text!("Save, open, embed \u{2026}"), LayoutMessage::ShowPanel(Some(SidePanel::Run)).into()) }
+            if shows_run {
+                { entry(text!("Save, open, embed \u{2026}"), LayoutMessage::ShowPanel(Some(SidePanel::Run)).into()) }
+            }
             { entry(text!("Play the first run again"), RunMessage::ReplayOpening.into()) }
-            { entry(text!("Second window"), WindowMessage::Open.into()) }
+            if shows_run {
+                { entry(text!("Second window"), WindowMessage::Open.into()) }
+            }
             if offline::is_possible() {
                 { self::entry(MAIN_MENU, text!("Keep for offline use"), runtime.callback(keep_offline)) }
             }

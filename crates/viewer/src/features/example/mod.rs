@@ -1,11 +1,12 @@
 //! The editor of typed examples: the text, the answers beside its lines, and the line-by-line presentation.
 //!
-//! The text is one of two kinds:
+//! The text is one of three kinds:
 //!
 //! - An *example* has lines such as `Ann reads x`, which the simulated store answers. A line that ends in `?` is a
 //!   question, whose answer is hidden until the students have guessed it.
 //! - A *textbook history* has lines such as `P1: W(x)a R(x)b`. It is not simulated, but checked for sequential and
 //!   causal consistency.
+//! - A *puzzle* begins with `puzzle TITLE`. The model checker solves it while it is typed.
 //!
 //! The *draft* is the text that the user typed last, which the browser stores. A *starter* is a built-in example that
 //! the user can begin with.
@@ -15,8 +16,10 @@
 
 mod history;
 mod lines;
+mod puzzle;
 
 pub use history::{Card, HistoryFrame};
+pub use puzzle::PuzzleNotes;
 
 pub use crate::message::ExampleMessage;
 
@@ -27,7 +30,7 @@ use ringside_lab::format::capitalised;
 use ringside_lab::{Command, Lab, Scenario};
 use ringside_language::text;
 use ringside_teaching::example::{
-    ExampleError, STARTERS, Script, Suggestion, TextbookHistory, Warning, normalized,
+    ExampleError, STARTERS, Script, Suggestion, TextbookHistory, TypedPuzzle, Warning, normalized,
     text_only_scenario,
 };
 
@@ -37,10 +40,12 @@ use crate::guide::ExamplePosition;
 use crate::session::{Change, Run, Session};
 use crate::state::history::Origin;
 use crate::state::notice::Notice;
+use crate::state::puzzle_address;
 use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
 use history::HistorySlides;
 use lines::LinePlayer;
+use puzzle::PuzzleCheck;
 
 /// The editor as the app draws it.
 #[derive(Debug, PartialEq)]
@@ -59,6 +64,8 @@ pub struct ExampleFrame {
     pub notes: Vec<String>,
     /// The consistency model that is shown for a textbook history, or `None` if the text is an example.
     pub model: Option<Model>,
+    /// What is known about the last valid text, if it is a puzzle.
+    pub puzzle: Option<PuzzleNotes>,
     /// The first mistake in the text, if any.
     pub error: Option<ExampleError>,
     /// Whether the lines are presented one by one.
@@ -121,6 +128,8 @@ enum Content {
     Example(Box<LinePlayer>),
     /// A textbook history, with its verdicts.
     TextbookHistory(Box<HistorySlides>),
+    /// A puzzle, with the search for its verdict.
+    Puzzle(Box<PuzzleCheck>),
 }
 
 /// The text that the user typed last, and the last version of that text that was valid.
@@ -135,6 +144,12 @@ const SEPARATOR: char = '\0';
 
 /// Parses a text, and returns it with the scenario that runs it.
 fn parse_text(text: Rc<str>, title: &str) -> Result<(ParsedText, Scenario), ExampleError> {
+    if TypedPuzzle::is_puzzle(&text) {
+        let typed = TypedPuzzle::parse(&text)?;
+        let scenario = text_only_scenario(&text, &typed.title);
+        let content = Content::Puzzle(Box::new(PuzzleCheck::new(&typed)));
+        return Ok((ParsedText { text, content, warnings: typed.warnings }, scenario));
+    }
     if TextbookHistory::looks_like_history(&text) {
         let history = TextbookHistory::parse(&text)?;
         // A textbook history is not simulated. Its scenario has no events, and only lets a link carry the text.
@@ -287,7 +302,9 @@ impl Editor {
         let line = line.min(self.text.lines().count() as u32 + 1);
         match self.last_valid_text.as_mut().map(|parsed| &mut parsed.content) {
             Some(Content::Example(player)) => player.move_to(session, line),
-            Some(Content::TextbookHistory(_)) => session.guide.show_line(line, None),
+            Some(Content::TextbookHistory(_) | Content::Puzzle(_)) => {
+                session.guide.show_line(line, None);
+            }
             None => {}
         }
     }
@@ -350,7 +367,7 @@ impl Editor {
             Some(Content::Example(player)) if is_forward => player.next(session),
             Some(Content::Example(player)) => player.previous(session),
             Some(Content::TextbookHistory(history)) => history.change_slide(is_forward),
-            None => {}
+            Some(Content::Puzzle(_)) | None => {}
         }
     }
 }
@@ -425,6 +442,9 @@ impl Feature for Editor {
             ExampleMessage::Present(is_presenting) => self.set_presenting(session, is_presenting),
             ExampleMessage::Next => self.step(session, true),
             ExampleMessage::Previous => self.step(session, false),
+            ExampleMessage::CopyPuzzleLink => {
+                session.copy_fragment(session.puzzle_fragment(puzzle_address::OWN));
+            }
             ExampleMessage::Close => {
                 session.set_playing(false);
                 session.guide.end_example();
@@ -438,12 +458,17 @@ impl Feature for Editor {
         let text = session.run.scenario.example.as_ref().map(|example| example.text.as_str());
         let is_same_text =
             self.last_valid_text.as_ref().is_some_and(|parsed| Some(&*parsed.text) == text);
-        if change == Change::Run && session.guide.example().is_none() && is_same_text {
+        let is_closed = session.guide.example().is_none() && !session.guide.is_in_puzzle();
+        if change == Change::Run && is_closed && is_same_text {
             self.open_on_current_run(session, 0);
         }
     }
 
     fn work(&mut self, session: &mut Session, deadline: &Deadline) {
+        if let Some(ParsedText { content: Content::Puzzle(check), .. }) = &mut self.last_valid_text
+        {
+            check.work(deadline);
+        }
         if session.guide.example().is_none() || !session.is_playing() {
             return;
         }
@@ -451,6 +476,10 @@ impl Feature for Editor {
             Some(Content::Example(player)) => player.play_frame(session, deadline),
             _ => session.set_playing(false),
         }
+    }
+
+    fn is_busy(&self, _session: &Session) -> bool {
+        matches!(&self.last_valid_text, Some(ParsedText { content: Content::Puzzle(check), .. }) if check.is_busy())
     }
 
     fn update(&mut self, session: &mut Session) {
@@ -486,6 +515,7 @@ impl Feature for Editor {
             answers: Vec::new(),
             notes: Vec::new(),
             model: None,
+            puzzle: None,
             error: self.error.clone(),
             is_presenting: position.is_presenting(),
             is_answer_hidden: false,
@@ -495,6 +525,7 @@ impl Feature for Editor {
         match &parsed.content {
             Content::Example(player) => player.fill_frame(session, snapshot, &mut frame),
             Content::TextbookHistory(history) => history.show(session, snapshot, &mut frame),
+            Content::Puzzle(check) => check.show(session, snapshot, &mut frame),
         }
         // The answers belong to the last valid text, so keep only those before the first line that has changed since.
         if self.error.is_some() {

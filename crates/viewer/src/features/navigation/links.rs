@@ -46,6 +46,10 @@ impl Link {
             }
             return Ok(Self { lab, origin: Origin::Link, moment: Some(moment), view });
         }
+        if view.puzzle.is_some() {
+            let lab = Lab::open(super::puzzles_scenario())?;
+            return Ok(Self { lab, origin: Origin::Own, moment: None, view });
+        }
         if view.tour_part.is_some() || view.example_line.is_some() {
             let lab = Lab::open(opening::scenario())?;
             return Ok(Self { lab, origin: Origin::Own, moment: None, view });
@@ -89,11 +93,11 @@ impl Session {
     /// Shows the view of a link whose run was just opened. A run stands at its moment, and a scenario begins.
     fn show_linked_view(&mut self, view: ViewParams, replay: Option<Replay>) {
         let tour = view.tour_part;
-        let has_example = view.example_line.is_some();
+        let stands_still = view.example_line.is_some() || view.puzzle.is_some();
         self.apply_view_params(view);
         if let Some(number) = tour {
             self.begin_tour(number.saturating_sub(1));
-        } else if replay.is_none() && !has_example {
+        } else if replay.is_none() && !stands_still {
             self.tell_story_or_play();
         }
     }

@@ -12,7 +12,7 @@ pub use crate::message::{RunMessage, StoryMessage};
 
 use ringside_lab::model_checking::{Question, ShortestRun};
 use ringside_lab::story::opening;
-use ringside_lab::{BuiltIn, Lab, Scenario};
+use ringside_lab::{BuiltIn, Lab, LinkError, Scenario};
 use ringside_language::{text, translated};
 
 use crate::effect::{Effect, HistoryEffect};
@@ -23,6 +23,7 @@ use crate::message::{FeatureMessage, Message};
 use crate::session::{PreviousRun, Replay, Run, Session};
 use crate::state::history::{HistoryEntry, Origin};
 use crate::state::notice::Notice;
+use crate::state::puzzle_address;
 use crate::state::view::ViewKind;
 
 /// The feature that opens runs.
@@ -63,6 +64,11 @@ impl Feature for Navigation {
     }
 }
 
+/// Returns the empty scenario that stands behind the built-in puzzles.
+fn puzzles_scenario() -> Scenario {
+    Scenario { title: "Puzzles".to_owned(), ..Scenario::default() }
+}
+
 impl Session {
     fn handle_run_message(&mut self, message: RunMessage) {
         let is_playing = self.is_playing();
@@ -91,6 +97,7 @@ impl Session {
             }
             RunMessage::OpenTour(part) => self.open_tour(part),
             RunMessage::OpenShortestRun(question, run) => self.show_shortest_run(question, &run),
+            RunMessage::OpenPuzzle(address) => self.open_puzzle(address),
             RunMessage::Reset => self.reset_run_and_form(),
             RunMessage::Undo => self.return_to_previous_run(),
             RunMessage::CopyLink => self.copy_link(),
@@ -136,6 +143,22 @@ impl Session {
         self.guide.begin_tour(part);
     }
 
+    /// Opens the puzzles in a new entry of the browser's history. The current run carries the text of a user's own
+    /// puzzle.
+    fn open_puzzle(&mut self, address: String) {
+        self.layout.dialog = None;
+        let scenario = if address == puzzle_address::OWN {
+            (*self.run.scenario).clone()
+        } else {
+            puzzles_scenario()
+        };
+        if self.open_scenario(scenario, Origin::Own) {
+            self.guide.set_lesson(None);
+            self.guide.begin_puzzle(Some(address));
+            self.save_url();
+        }
+    }
+
     fn open_built_in(&mut self, built_in: BuiltIn) {
         self.layout.dialog = None;
         match built_in.scenario() {
@@ -161,7 +184,12 @@ impl Session {
 
     /// Opens the shortest run in which model checking found the anomaly `question`, and tells that run's story.
     pub(crate) fn show_shortest_run(&mut self, question: Question, run: &ShortestRun) {
-        match run.scenario(question) {
+        self.open_and_tell(run.scenario(question));
+    }
+
+    /// Opens a scenario in the Ring view, and tells its story.
+    pub(crate) fn open_and_tell(&mut self, scenario: Result<Scenario, LinkError>) {
+        match scenario {
             Ok(scenario) => {
                 self.show_panel(None);
                 self.show_view(ViewKind::Ring);

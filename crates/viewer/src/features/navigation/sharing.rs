@@ -12,10 +12,18 @@ use crate::state::view_params::ViewParams;
 
 impl Session {
     pub(super) fn copy_link(&mut self) {
-        let fragment = match self.publish() {
+        self.complete_seek();
+        let fragment = self.shared_fragment();
+        self.copy_fragment(fragment);
+    }
+
+    /// Puts a link with this fragment into the address bar and on the clipboard.
+    pub(crate) fn copy_fragment(&mut self, fragment: Result<String, LinkError>) {
+        let fragment = match fragment {
             Ok(fragment) => fragment,
             Err(error) => return self.refuse(text!("No link was copied: {error}.")),
         };
+        self.replace_url(fragment.clone());
         self.emit(Effect::CopyToClipboard {
             text: format!("{}{}#{fragment}", self.environment.app_url, self.environment.parameters),
             done: Notice::info(text!("Link copied. It is in the address bar, too.")),
@@ -27,10 +35,12 @@ impl Session {
     }
 
     pub(super) fn copy_embedding(&mut self, embedding: Embedding) {
-        let fragment = match self.publish() {
+        self.complete_seek();
+        let fragment = match self.shared_fragment() {
             Ok(fragment) => fragment,
             Err(error) => return self.refuse(text!("No code was copied: {error}.")),
         };
+        self.replace_url(fragment.clone());
         let url = escaped(&format!(
             "{}{}#{fragment}",
             self.environment.app_url,
@@ -46,20 +56,20 @@ impl Session {
         });
     }
 
-    /// Puts the run up to the present moment into the address bar, and returns the fragment.
-    fn publish(&mut self) -> Result<String, LinkError> {
-        self.complete_seek();
+    /// Returns the fragment of the run up to the present moment, or of the open puzzle.
+    fn shared_fragment(&mut self) -> Result<String, LinkError> {
+        if let Some(address) = self.guide.puzzle_address() {
+            return self.puzzle_fragment(address);
+        }
         let view_params = self.view_params();
-        let fragment = match self.built_in_of_story() {
+        Ok(match self.built_in_of_story() {
             Some(built_in) => {
                 let scenario = Some(built_in.name.to_owned());
                 ViewParams { scenario, language: view_params.language, ..ViewParams::default() }
                     .append_to("")
             }
             None => view_params.append_to(&self.run.timeline.link()?),
-        };
-        self.replace_url(fragment.clone());
-        Ok(fragment)
+        })
     }
 
     /// Returns the built-in scenario whose story leads the view, if the user has changed nothing.

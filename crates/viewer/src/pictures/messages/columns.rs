@@ -74,8 +74,14 @@ pub(super) struct Columns<'data> {
 
 impl<'data> Columns<'data> {
     /// Lays out as many steps as fit, including the step of the present moment.
-    pub(super) fn fit(all_steps: &'data [Step], lanes: &Lanes, now: Instant) -> Self {
-        let wait_threshold = long_wait_threshold(all_steps);
+    pub(super) fn fit(
+        all_steps: &'data [Step],
+        lanes: &Lanes,
+        now: Instant,
+        shows_waits: bool,
+    ) -> Self {
+        let wait_threshold =
+            if shows_waits { long_wait_threshold(all_steps) } else { Duration::from_us(u64::MAX) };
         let fits = |steps: &[&Step]| {
             steps.len() <= MAX_STEPS
                 && place(&mut columns(steps, lanes, wait_threshold), lanes, MIN_RADIUS, MIN_STRIDE)

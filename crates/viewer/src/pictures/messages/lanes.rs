@@ -14,6 +14,9 @@ use crate::pictures::scene::{Align, Scene, Size, Text, TextStyle};
 
 /// The room above the first lane and below the last, for two rows of labels.
 const MARGIN: f64 = 62.0;
+/// The same in a picture that is lower than [`LOW_HEIGHT`], for one row.
+const LOW_MARGIN: f64 = 38.0;
+const LOW_HEIGHT: f64 = 340.0;
 /// The least and the most distance between two lanes. The least has room for the smallest marks.
 const MIN_SPACING: f64 = 25.0;
 const MAX_SPACING: f64 = 130.0;
@@ -44,7 +47,8 @@ pub(super) struct Lanes {
 
 impl Lanes {
     pub(super) fn new(frame: &MessagesFrame, size: Size, right: f64) -> Self {
-        let room = (size.height - 2.0 * MARGIN).max(2.0 * MIN_SPACING);
+        let margin = if size.height < LOW_HEIGHT { LOW_MARGIN } else { MARGIN };
+        let room = (size.height - 2.0 * margin).max(2.0 * MIN_SPACING);
         let endpoints_by_lane = group_into_lanes(frame, (room / MIN_SPACING) as usize + 1);
         let gap_count = (endpoints_by_lane.len() - 1) as f64;
         let spacing = (room / gap_count.max(1.0)).min(MAX_SPACING);
@@ -135,7 +139,7 @@ fn participants(frame: &MessagesFrame) -> (Vec<ClientId>, Vec<NodeId>) {
             StepKind::Fault(_) => {}
         }
     }
-    let mut clients = Vec::new();
+    let mut clients = frame.idle_clients.clone();
     let mut nodes: SortedSet<NodeId> = frame.idle_nodes.iter().copied().collect();
     for endpoint in endpoints {
         match endpoint {

@@ -54,7 +54,7 @@ pub(super) fn draw(
 ) -> Scene {
     let state_width = frame.holdings.as_ref().map_or(0.0, |holdings| state::width(holdings, size));
     let lanes = Lanes::new(frame, size, size.width - 4.0 - state_width);
-    let columns = Columns::fit(&frame.sequence.steps, &lanes, now);
+    let columns = Columns::fit(&frame.sequence.steps, &lanes, now, frame.frozen_at.is_none());
     let routes = columns.all.iter().map(|column| Route::to(column, &columns, &lanes)).collect();
     let diagram = Diagram { frame, value_marks, now, lanes: &lanes, columns, routes };
 

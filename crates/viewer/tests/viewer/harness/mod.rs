@@ -10,7 +10,7 @@ use ringside_viewer::features::navigation::{Navigation, RunMessage};
 use ringside_viewer::features::url::{UrlMessage, UrlWriter};
 use ringside_viewer::features::{
     advisor, example, explanations, files, find, gossip, hash_ring, lessons, merkle, messages,
-    proofs, readings, second_window, staleness, twins, versions,
+    proofs, puzzles, readings, second_window, staleness, twins, versions,
 };
 use ringside_viewer::state::history::HistoryEntry;
 use ringside_viewer::state::layout::{Dialog, SidePanel};
@@ -337,6 +337,7 @@ fn feature_of(part: Part) -> Option<LoadedFeature> {
         Part::Lessons => LoadedFeature::new::<lessons::Lessons>(),
         Part::Advisor => LoadedFeature::new::<advisor::Advisor>(),
         Part::Example => LoadedFeature::new::<example::Editor>(),
+        Part::Puzzles => LoadedFeature::new::<puzzles::Puzzles>(),
         Part::Files => LoadedFeature::new::<files::Files>(),
         Part::SecondWindow => LoadedFeature::new::<second_window::SecondWindow>(),
         Part::Dialog(Dialog::Find) => LoadedFeature::new::<find::Find>(),

@@ -1,0 +1,372 @@
+//! The puzzles: the list of levels, the player's solutions, and the board.
+//!
+//! The guide says which puzzle is open, by its address. This feature holds the state of that puzzle: a `Game`, in which
+//! the player delivers the messages, or a `Trial`, in which the model checker does. Searches run in slices between
+//! the browser's other work, because a position is too large to send to a worker after each move.
+
+mod board;
+mod frame;
+mod game;
+mod game_table;
+mod trial;
+
+pub use crate::message::{PendingChoice, PuzzleMessage};
+pub use board::{Board, BoardMessage, BoardNode, BoardRequest, Tap};
+pub use frame::{Action, PuzzleFrame, Table};
+pub(super) use frame::{describe_proof, describe_search, diagram_of, value_marks};
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use ringside_lab::Names;
+use ringside_lab::format::{capitalised, shortened};
+use ringside_lab::model_checking::{ModelSetup, Question, Replay};
+use ringside_lab::story::opening;
+use ringside_language::{text, translated};
+use ringside_teaching::example::{PuzzleTexts, TypedPuzzle};
+use ringside_teaching::puzzle::{Finding, Level, Progress, SOLVED_PREFIX, Task};
+
+use super::{Feature, Snapshot};
+use crate::effect::Timer;
+use crate::environment::Deadline;
+use crate::message::{ExampleMessage, LessonMessage, RunMessage};
+use crate::session::{Change, Session};
+use crate::state::history::Origin;
+use crate::state::notice::Notice;
+use crate::state::puzzle_address;
+use crate::state::storage::StorageKey;
+use game::Game;
+use trial::{Subject, Trial};
+
+/// The number of states that a search checks between two looks at the clock.
+pub(super) const STATES_PER_SLICE: u32 = 100;
+/// The real time that a search may use before the tap that began it is drawn, in milliseconds. Small searches end
+/// within this time, so their progress does not flash by.
+const FIRST_SLICE_MS: f64 = 4.0;
+/// The real time between two moves of the model checker, in milliseconds.
+const MOVE_INTERVAL_MS: u32 = 1_300;
+
+/// The feature that plays puzzles.
+#[derive(Default)]
+pub struct Puzzles {
+    /// The player's solutions, once they have been read from the browser's storage.
+    progress: Option<Progress>,
+    /// The address that `screen` was opened for.
+    address: Option<String>,
+    screen: Screen,
+    /// The level that the player has left for its run or its lesson, as she left it.
+    parked: Screen,
+}
+
+#[derive(Default)]
+enum Screen {
+    #[default]
+    Closed,
+    /// The list of levels, with the solutions of a link if it shows those.
+    List(Option<Box<Progress>>),
+    Game(Box<Game>),
+    Trial(Box<Trial>),
+}
+
+impl Screen {
+    /// Opens the screen at an address. If there is no such puzzle, a notice says so and the list is shown.
+    fn open(session: &mut Session, address: &str) -> Self {
+        let problem = if address == puzzle_address::ALL {
+            return Self::List(None);
+        } else if let Some(level) = Level::find(address) {
+            return match (&level.task, level.puzzle()) {
+                (Task::Engineer(brief), _) => {
+                    Self::Trial(Box::new(Trial::of_design(level, brief, brief.first_design)))
+                }
+                (_, typed) => Self::game(typed.expect("the player is the network"), Some(level)),
+            };
+        } else if let Some(solutions) = address.strip_prefix(SOLVED_PREFIX) {
+            match Progress::decode(solutions) {
+                Ok(progress) => return Self::List(Some(Box::new(progress))),
+                Err(error) => format!("{}.", capitalised(&error.to_string())),
+            }
+        } else if let Some(example) =
+            session.run.scenario.example.as_ref().filter(|_| address == puzzle_address::OWN)
+        {
+            match TypedPuzzle::parse(&example.text) {
+                Ok(typed) => return Self::game(typed, None),
+                Err(error) => capitalised(&error.message()),
+            }
+        } else {
+            text!("There is no puzzle \u{201c}{name}\u{201d}.", name = shortened(address, 40))
+        };
+        session.notify(Notice::damaged(problem));
+        Self::List(None)
+    }
+
+    fn game(typed: TypedPuzzle, level: Option<&'static Level>) -> Self {
+        // From now on, nodes and people are displayed with the puzzle's names.
+        typed.puzzle.start().scenario().names.display();
+        Self::Game(Box::new(Game::new(typed, level)))
+    }
+
+    fn level(&self) -> Option<&'static Level> {
+        match self {
+            Self::Game(game) => game.level,
+            Self::Trial(trial) => match trial.subject {
+                Subject::Design(level, ..) => Some(level),
+                Subject::Run(_) => None,
+            },
+            Self::Closed | Self::List(_) => None,
+        }
+    }
+}
+
+impl Puzzles {
+    fn progress(&mut self, session: &Session) -> &mut Progress {
+        self.progress.get_or_insert_with(|| {
+            let stored = session.environment.storage.get(StorageKey::Puzzles);
+            stored.and_then(|text| Progress::decode(text).ok()).unwrap_or_default()
+        })
+    }
+
+    /// Changes the player's solutions, and stores them if they differ afterwards.
+    fn change_progress(&mut self, session: &mut Session, change: impl FnOnce(&mut Progress)) {
+        let progress = self.progress(session);
+        let before = progress.clone();
+        change(progress);
+        if *progress != before {
+            session.save_in_browser(StorageKey::Puzzles, &progress.encode());
+        }
+    }
+
+    /// Opens or closes the screen, so that it agrees with the guide.
+    fn follow_guide(&mut self, session: &mut Session) {
+        let address = session.guide.puzzle_address().map(str::to_owned);
+        if !session.guide.is_in_puzzle() && !matches!(self.screen, Screen::Closed) {
+            self.close(session);
+        } else if address != self.address {
+            let parked = std::mem::take(&mut self.parked);
+            self.screen = match address.as_deref() {
+                None => Screen::Closed,
+                Some(name) if parked.level().is_some_and(|level| level.name == name) => parked,
+                Some(address) => Screen::open(session, address),
+            };
+            self.address = address;
+            self.work(session, &session.deadline(FIRST_SLICE_MS));
+        }
+    }
+
+    fn close(&mut self, session: &Session) {
+        self.screen = Screen::Closed;
+        self.address = None;
+        session.run.scenario.names.display();
+    }
+
+    /// Keeps the open level for the player's return, and offers that return, after another run has been opened.
+    fn park(&mut self, session: &mut Session) {
+        if !session.guide.is_in_puzzle() && self.address.is_some() {
+            self.parked = std::mem::take(&mut self.screen);
+            session.post(Notice::undoable(text!("You have left the puzzle.")));
+        }
+    }
+
+    fn show_me(&mut self, session: &mut Session, question: Question) {
+        session.complete_seek();
+        let setup = ModelSetup::of_run(session.lab());
+        match setup.and_then(|setup| Trial::new(Subject::Run(question), setup)) {
+            Ok(trial) => {
+                session.interrupt_guide();
+                session.set_playing(false);
+                session.guide.begin_puzzle(None);
+                // The model checker's nodes are not those of the run, so they must not take their names.
+                Names::default().display();
+                self.screen = Screen::Trial(Box::new(trial));
+            }
+            Err(error) => session.refuse(error.to_string()),
+        }
+    }
+
+    /// Turns the model checker's run into a puzzle.
+    fn try_it(&mut self) {
+        let Screen::Trial(trial) = &self.screen else { return };
+        let (Subject::Run(_), Some((question, run))) = (trial.subject, trial.found_run()) else {
+            return;
+        };
+        let typed = TypedPuzzle {
+            title: question.describe().to_owned(),
+            puzzle: Arc::new(run.to_puzzle()),
+            texts: PuzzleTexts::default(),
+            warnings: Vec::new(),
+        };
+        self.screen = Screen::game(typed, None);
+    }
+
+    fn open_as_run(&self, session: &mut Session) {
+        match &self.screen {
+            Screen::Game(game) if game.is_won() => {
+                let puzzle = game.position.puzzle();
+                let goals: Vec<String> = (0..puzzle.requests().len())
+                    .filter_map(|index| puzzle.describe_goal(index))
+                    .collect();
+                let conclusion = game.texts.idea.as_deref().map_or(text!("Solved."), translated);
+                tell(session, &game.position, &game.title, goals.join(" "), conclusion);
+            }
+            Screen::Trial(trial) => match (trial.subject, trial.failure(), trial.found_run()) {
+                (.., Some((question, run))) => {
+                    let conclusion = text!("No run of these operations shows this in fewer steps.");
+                    tell(
+                        session,
+                        run,
+                        question.describe(),
+                        format!("{}.", question.describe()),
+                        conclusion,
+                    );
+                }
+                (
+                    Subject::Design(level, brief, design),
+                    Some((_, Finding::Unavailable(down_count))),
+                    _,
+                ) => {
+                    let example = brief.outage_example(design, *down_count);
+                    session.post(ExampleMessage::OpenFile(level.title.text().to_owned(), example));
+                }
+                _ => {}
+            },
+            _ => {}
+        }
+    }
+
+    /// Keeps the solution of a level that has just been solved, and lets the model checker's playback go on.
+    fn after_change(&mut self, session: &mut Session) {
+        let solution = match &self.screen {
+            Screen::Game(game) => game.solution(),
+            Screen::Trial(trial) => {
+                if trial.is_playing {
+                    session.start_timer(Timer::Puzzle, MOVE_INTERVAL_MS);
+                }
+                trial.solution()
+            }
+            Screen::Closed | Screen::List(_) => None,
+        };
+        if let (Some(level), Some(solution)) = (self.screen.level(), solution) {
+            self.change_progress(session, |progress| progress.record(level, solution));
+        }
+    }
+}
+
+/// Opens the moves of a position as an ordinary run, and tells them as a story.
+fn tell(
+    session: &mut Session,
+    position: &Replay,
+    title: &str,
+    last_caption: String,
+    conclusion: &str,
+) {
+    match position.clone().into_run(title.to_owned(), None, false) {
+        Ok(run) => session.open_and_tell(run.scenario_ending_in(last_caption, conclusion)),
+        Err(error) => session.refuse(error.to_string()),
+    }
+}
+
+impl Feature for Puzzles {
+    type Message = PuzzleMessage;
+
+    fn handle(&mut self, session: &mut Session, message: PuzzleMessage) {
+        self.follow_guide(session);
+        match message {
+            PuzzleMessage::ShowMe(question) if !session.guide.is_in_puzzle() => {
+                self.show_me(session, question);
+            }
+            PuzzleMessage::Close if self.address.is_none() => session.guide.end_puzzle(),
+            PuzzleMessage::TryIt => self.try_it(),
+            PuzzleMessage::OpenAsRun => {
+                self.open_as_run(session);
+                self.park(session);
+            }
+            PuzzleMessage::OpenLesson => {
+                if let Some(level) = self.screen.level()
+                    && session.open_scenario(opening::scenario(), Origin::Own)
+                {
+                    session.advance_past_initial_write();
+                    session.post(LessonMessage::Open(level.lesson.to_owned()));
+                    self.park(session);
+                }
+            }
+            PuzzleMessage::CopySolutions => {
+                let address = format!("{SOLVED_PREFIX}{}", self.progress(session).encode());
+                session.copy_fragment(session.puzzle_fragment(&address));
+            }
+            PuzzleMessage::KeepSolutions => {
+                if let Screen::List(Some(linked)) = &self.screen {
+                    let linked = Progress::clone(linked);
+                    self.change_progress(session, |progress| progress.merge(linked));
+                    session.post(RunMessage::OpenPuzzle(puzzle_address::ALL.to_owned()));
+                }
+            }
+            PuzzleMessage::Stored(text) if text != self.progress(session).encode() => {
+                self.change_progress(session, |progress| {
+                    progress.merge(Progress::decode(&text).unwrap_or_default());
+                });
+            }
+            message => match &mut self.screen {
+                Screen::Game(game) => game.handle(&message),
+                Screen::Trial(trial) => trial.handle(&message, !session.environment.reduced_motion),
+                Screen::Closed | Screen::List(_) => {}
+            },
+        }
+        self.after_change(session);
+        self.work(session, &session.deadline(FIRST_SLICE_MS));
+    }
+
+    fn on_change(&mut self, session: &mut Session, change: Change) {
+        if change == Change::Run {
+            self.close(session);
+        }
+    }
+
+    fn work(&mut self, session: &mut Session, deadline: &Deadline) {
+        if !self.is_busy(session) {
+            return;
+        }
+        let is_done = match &mut self.screen {
+            Screen::Game(game) => deadline.repeat_until(&mut || game.advance()),
+            Screen::Trial(trial) => {
+                let attack = trial.attack.as_mut();
+                let is_over = attack.is_some_and(|attack| {
+                    deadline.repeat_until(&mut || attack.advance(STATES_PER_SLICE))
+                });
+                trial.rewind(!session.environment.reduced_motion);
+                is_over
+            }
+            Screen::Closed | Screen::List(_) => false,
+        };
+        if is_done {
+            self.after_change(session);
+        }
+    }
+
+    fn is_busy(&self, _session: &Session) -> bool {
+        match &self.screen {
+            Screen::Game(game) => game.search.is_some(),
+            Screen::Trial(trial) => trial.is_searching(),
+            Screen::Closed | Screen::List(_) => false,
+        }
+    }
+
+    fn update(&mut self, session: &mut Session) {
+        self.follow_guide(session);
+    }
+
+    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+        let table = match &self.screen {
+            Screen::Closed => return,
+            Screen::List(linked) => {
+                let is_from_link = linked.is_some();
+                let progress =
+                    linked.clone().unwrap_or_else(|| Box::new(self.progress(session).clone()));
+                snapshot.puzzle = Some(Rc::new(PuzzleFrame::List { progress, is_from_link }));
+                return;
+            }
+            Screen::Game(game) => game.table(),
+            Screen::Trial(trial) => trial.table(),
+        };
+        let table = Table { covers_run: self.address.is_none(), ..table };
+        snapshot.puzzle = Some(Rc::new(PuzzleFrame::Table(Box::new(table))));
+    }
+}

@@ -1,0 +1,130 @@
+//! The screen of the puzzles: its bar, and the list or the open puzzle.
+
+use std::rc::Rc;
+
+use gloo::events::EventListener;
+use ringside_language::text;
+use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::features::puzzles::{PuzzleFrame, PuzzleMessage, Table};
+use ringside_viewer::state::layout::Dialog;
+use ringside_viewer::state::puzzle_address;
+use ringside_viewer::state::storage::StorageKey;
+use ringside_viewer::{LayoutMessage, Snapshot, ViewModel};
+use yew::prelude::*;
+
+use super::board::board;
+use super::list::level_list;
+use super::side::side;
+use crate::browser::{storage, styles};
+use crate::components::picture::{self, ScenePicture};
+use crate::components::shell::{MAIN_MENU, main_menu, notices};
+use crate::components::widgets::{Picture, focus, icon, set_marks};
+use crate::runtime::{Runtime, use_runtime};
+
+const STYLES: &str = include_str!("../../../../static/styles/puzzles.css");
+
+/// What gets the focus when the focused button has gone, the likeliest first.
+const NEXT_TARGETS: [&str; 5] = [
+    ".puzzle .is-lit",
+    ".puzzle-claims.is-open button",
+    ".board-requests button, .board-net button",
+    ".puzzle-actions button:enabled",
+    ".puzzle-list h2",
+];
+
+/// Renders the whole screen.
+pub(crate) fn puzzles_screen(runtime: &Runtime, model: &ViewModel) -> Html {
+    styles::add(picture::STYLES);
+    styles::add(STYLES);
+    let Some(frame) = &model.snapshot.puzzle else { return Html::default() };
+    html! {
+        <div class="puzzles">
+            { bar(runtime, model, frame.table()) }
+            { match &**frame {
+                PuzzleFrame::List { progress, is_from_link } => level_list(runtime, progress, *is_from_link),
+                PuzzleFrame::Table(table) => puzzle(runtime, model, table),
+            } }
+            <Housekeeping snapshot={model.snapshot.clone()} />
+        </div>
+    }
+}
+
+fn bar(runtime: &Runtime, model: &ViewModel, table: Option<&Table>) -> Html {
+    let button =
+        |label: &str, onclick| html! { <button type="button" {onclick}>{ label }</button> };
+    let covers_run = table.is_some_and(|table| table.covers_run);
+    html! {
+        <header class="bar">
+            <h1><button type="button" title={text!("Play the first run again")} onclick={runtime.send_callback(RunMessage::ReplayOpening)}>{ "Ringside" }</button></h1>
+            <span class="bar-title">{ table.map_or(text!("Puzzles"), |table| &table.title) }</span>
+            { notices(runtime, model) }
+            if covers_run {
+                { button(text!("Back to the run"), runtime.send_callback(PuzzleMessage::Close)) }
+            } else if table.is_some() {
+                { button(text!("All puzzles"), runtime.send_callback(RunMessage::OpenPuzzle(puzzle_address::ALL.to_owned()))) }
+                <button type="button" class="bar-share" title={text!("Copy link")} onclick={runtime.send_callback(RunMessage::CopyLink)}>{ text!("Share") }</button>
+            } else {
+                { button(text!("Runs"), runtime.send_callback(LayoutMessage::ShowDialog(Some(Dialog::Runs)))) }
+            }
+            <button type="button" aria-label={text!("Menu")} popovertarget={MAIN_MENU}>{ icon(Picture::More) }</button>
+            { main_menu(runtime, model) }
+        </header>
+    }
+}
+
+fn puzzle(runtime: &Runtime, model: &ViewModel, table: &Table) -> Html {
+    set_marks(&table.value_marks);
+    let lane_count = table.board.people.len() + table.board.nodes.len();
+    html! {
+        <main class={classes!("puzzle", table.is_solved.then_some("is-solved"))}>
+            // Without a role, a screen reader reads only the sentence that has changed.
+            <div class="puzzle-caption" aria-live="polite">
+                <b>{ &table.caption.headline }</b>{ " " }<span>{ &table.caption.detail }</span>
+            </div>
+            { board(runtime, &model.snapshot, table) }
+            { side(runtime, table) }
+            <div class="puzzle-diagram" style={format!("--lanes:{lane_count}")}>
+                <ScenePicture playing=false is_strip=true />
+            </div>
+        </main>
+    }
+}
+
+#[derive(PartialEq, Properties)]
+struct HousekeepingProps {
+    snapshot: Rc<Snapshot>,
+}
+
+/// Draws nothing. It reports the solutions that other tabs store, and keeps the focus on the screen after each move.
+#[component]
+fn Housekeeping(HousekeepingProps { snapshot }: &HousekeepingProps) -> Html {
+    let runtime = use_runtime();
+    use_effect_with(runtime, |runtime| {
+        let runtime = runtime.clone();
+        let report = move || {
+            if let Some(stored) = storage::load(StorageKey::Puzzles) {
+                runtime.send(PuzzleMessage::Stored(stored));
+            }
+        };
+        report();
+        let listener = EventListener::new(&gloo::utils::window(), "storage", move |_| report());
+        move || drop(listener)
+    });
+    use_effect_with(snapshot.clone(), |_| keep_focus());
+    Html::default()
+}
+
+/// Moves the focus to the nodes while the player must choose one, and to the likeliest next target if it is lost.
+pub(super) fn keep_focus() {
+    let document = gloo::utils::document();
+    let find = |selector: &str| document.query_selector(selector).ok().flatten();
+    let is_focused = |selector: &str| {
+        document.active_element().is_none_or(|element| element.matches(selector).unwrap_or(false))
+    };
+    let node = find("button.board-node.is-lit").or_else(|| find("button.board-node"));
+    if node.is_some() && is_focused("body, .is-chosen, .puzzle-faults button") {
+        focus(node);
+    } else if is_focused("body, :disabled") {
+        focus(NEXT_TARGETS.into_iter().find_map(find));
+    }
+}
