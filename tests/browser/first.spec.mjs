@@ -95,7 +95,7 @@ test('an engineer drops their latencies, runs their N, R and W, and measures ano
 test('Write, Read, N, R, W, the faults and the switches are in sight at once, among few controls', async ({ page }) => {
   const ringside = await atFirstAnswer(page);
   const ofTheDemo = [
-    ...['Add a node', 'Undo', 'Reset'].map((name) => ringside.button(name)),
+    ...['Add a node', 'Undo', 'Reset', 'Puzzles', 'Try a puzzle'].map((name) => ringside.button(name)),
     ...['Read repair', 'Hinted handoff', 'Anti-entropy', 'Sloppy quorum'].map((name) => ringside.switch(name)),
   ];
   for (const [width, height] of [[1366, 768], [1280, 720], [1024, 768], [390, 844]]) {

@@ -1,6 +1,6 @@
 // The puzzles: by keyboard, on a phone, and in German.
 import { expectNoViolations } from './axe.mjs';
-import { expect, idle, runUntilText, settle, test } from './clock.mjs';
+import { expect, idle, runUntilText, runUntilVisible, settle, test } from './clock.mjs';
 
 const button = (page, name) => page.getByRole('button', { name });
 const caption = (page) => page.locator('.puzzle-caption');
@@ -114,7 +114,8 @@ test('a teacher sees the verdict while typing, and plays her puzzle', async ({ p
 
 test('"Show me" plays on the board, and leads back to the run', async ({ page }) => {
   await page.goto('./');
-  await page.mouse.move(300, 300);
+  await button(page, 'Write').first().focus();
+  await runUntilVisible(button(page, /^Show me/));
   await button(page, /^Show me/).click();
   await runUntilText(caption(page), 'A read misses the last write.');
   await button(page, 'Try it yourself').click();

@@ -153,6 +153,10 @@ impl Trial {
                 };
                 table.caption = Caption::new(brief.goal.text(), advice);
                 table.status.clear();
+                // An attack takes over the caption.
+                if self.attack.is_some() {
+                    table.facts.insert(0, brief.goal.text().to_owned());
+                }
                 table.is_solved = self.has_withstood();
                 if table.is_solved {
                     table.caption = two_part_caption(brief.idea.text());
