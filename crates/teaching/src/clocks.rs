@@ -115,6 +115,19 @@ impl Clocks {
         }
     }
 
+    /// Lists the counters of the first and the second clock for each name.
+    pub fn counters(&self) -> Vec<[u64; 2]> {
+        let counter = |vector: &VersionVector, index: usize| {
+            vector
+                .iter()
+                .find(|(actor, _)| actor.node.index() == index)
+                .map_or(0, |(_, counter)| counter)
+        };
+        (0..self.names.len())
+            .map(|index| self.vectors.each_ref().map(|vector| counter(vector, index)))
+            .collect()
+    }
+
     /// Returns the merge of the two clocks, which has the greater counter for each name.
     pub fn merged(&self) -> SortedMap<String, u64> {
         let mut merged = self.vectors[0].clone();

@@ -1,7 +1,8 @@
-//! Material for lectures and for students: typed examples, puzzles, lessons, graded challenges, the gallery, the search for a
+//! Material for lectures and for students: typed examples, puzzles, lessons, the course, graded challenges, the gallery, the search for a
 //! seed, and the clock calculator.
 
 pub mod clocks;
+pub mod course;
 pub mod example;
 pub mod find;
 pub mod gallery;

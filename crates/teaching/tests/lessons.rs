@@ -2,11 +2,14 @@
 
 use std::sync::Arc;
 
+use ringside_lab::story::Look;
 use ringside_lab::{Command, Instant};
+use ringside_teaching::course::CHAPTERS;
 use ringside_teaching::lesson::{
     Condition, GradeError, LESSONS, Lesson, built_in, grade, simplified,
 };
-use serde_json::json;
+use ringside_teaching::puzzle::LEVELS;
+use serde_json::{Value, json};
 
 fn lesson(name: &str) -> Lesson {
     built_in(name).expect("it is built in").expect("a lesson")
@@ -19,6 +22,8 @@ fn the_runs_of_all_lessons_show_what_the_texts_explain() {
         assert_eq!(lesson.name, *name);
         let report = lesson.examine().expect("its scenarios can be run");
         assert!(report.flaws.is_empty(), "{name}: {:?}", report.flaws);
+        assert!(report.warnings.is_empty(), "{name}: {:?}", report.warnings);
+        assert_eq!(lesson.text.list("hint").count(), 2, "{name}");
         assert!((3..=10).contains(&lesson.minutes) && report.question_count >= 2, "{name}");
         let story_minutes = report.stories_ms / 60_000.0;
         assert!(
@@ -58,6 +63,85 @@ fn a_challenge_that_asks_for_nothing_is_a_flaw() {
         descriptions.contains(&"challenge: it is solved without any action".to_owned()),
         "{descriptions:?}"
     );
+}
+
+/// Returns the warnings about a built-in lesson after changes, which are given by JSON pointers.
+fn warnings_after(name: &str, changes: &[(&str, Value)]) -> String {
+    let mut file = serde_json::to_value(lesson(name)).expect("it is JSON");
+    for (pointer, value) in changes {
+        *file.pointer_mut(pointer).expect(pointer) = value.clone();
+    }
+    let report = Lesson::parse(&file.to_string()).expect("a lesson").examine().expect("it runs");
+    assert_eq!(report.flaws, [], "a warning is no flaw");
+    report.warnings.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")
+}
+
+#[test]
+fn what_makes_a_lesson_hard_to_take_alone_is_a_warning() {
+    let question = json!("With R = 3, what does node H answer, among 1000 keys on nine nodes?");
+    let warnings = warnings_after("stale", &[("/text/blue-or-red", question)]);
+    for lack in ["R = 3", "the node H", "1000 keys", "nine nodes"] {
+        assert!(warnings.contains(&format!("the text names {lack},")), "{warnings}");
+    }
+    let warnings = warnings_after("stale", &[("/challenge/look/key", json!("hat"))]);
+    assert!(warnings.contains("the key \"hat\", which its run never writes"), "{warnings}");
+    let warnings = warnings_after("quorums", &[("/challenge/best", json!(100))]);
+    assert!(warnings.contains("the solution scores 69.887"), "{warnings}");
+}
+
+#[test]
+fn a_question_without_a_picture_or_a_setup_is_a_warning() {
+    let mut lesson = lesson("stale");
+    let question = &mut lesson.runs[0].questions[0];
+    // Arithmetic about two different numbers of replicas fits no picture.
+    for (choice, n) in question.choices.iter_mut().zip(3..) {
+        let condition = json!({ "quorum": { "n": n, "r": 2, "w": 2, "overlaps": true } });
+        choice.when = serde_json::from_value(condition).expect("a condition");
+    }
+    question.look = Look::default();
+    let warnings = format!("{:?}", lesson.examine().expect("it can be run").warnings);
+    assert!(warnings.contains("has no picture") && warnings.contains("has no setup"), "{warnings}");
+}
+
+#[test]
+fn each_best_score_is_reached_by_a_run() {
+    let quorum = |n, r, w| json!([{ "at": "0s", "do": { "quorum": { "n": n, "r": r, "w": w } } }]);
+    let read = |key| json!({ "at": "14s", "do": { "get": { "key": key, "through": "E" } } });
+    let anti_entropy = json!({ "on": true, "period": "12s", "depth": 4 });
+    let settings = json!({ "read_repair": "off", "anti_entropy": anti_entropy });
+    for name in LESSONS {
+        let mut file = serde_json::to_value(lesson(name)).expect("it is JSON");
+        let solution = &mut file["challenge"]["solution"];
+        // The lessons' own solutions are the ones to teach, which need not score best.
+        match *name {
+            "quorums" => *solution = quorum(4, 3, 1),
+            "slo" => *solution = quorum(2, 2, 1),
+            "repair" => *solution = json!([read("cart"), read("colour")]),
+            "merkle" => *solution = json!([{ "at": "18s", "do": { "settings": settings } }]),
+            _ => {}
+        }
+        let mut lesson = Lesson::parse(&file.to_string()).expect("a lesson");
+        let Some(best) = challenge(&mut lesson).best else { continue };
+        let solution = challenge(&mut lesson).solution.iter();
+        let commands: Vec<_> =
+            solution.map(|event| (Instant::ZERO + event.at, event.command.clone())).collect();
+        let link = lesson.attempt_link(&commands).expect("a run");
+        let grading = grade(&Arc::new(lesson), &link).expect("it is graded");
+        let score = grading.score_value.expect("a score");
+        assert!(grading.passed() && (score - best).abs() < 0.001, "{name}: {grading:?}");
+    }
+}
+
+#[test]
+fn the_course_has_each_lesson_after_its_prerequisites_and_the_puzzles_in_order() {
+    let names: Vec<&str> = CHAPTERS.iter().flat_map(|(_, names)| names.iter().copied()).collect();
+    assert_eq!(names.len(), LESSONS.len() + LEVELS.len());
+    let position = |name: &str| names.iter().position(|other| *other == name).expect(name);
+    for name in LESSONS {
+        let place = position(name);
+        assert!(lesson(name).prerequisites.iter().all(|before| position(before) < place), "{name}");
+    }
+    assert!(LEVELS.iter().map(|level| position(level.name)).is_sorted());
 }
 
 #[test]
@@ -157,7 +241,8 @@ fn the_example_of_the_documentation_is_a_lesson_without_flaws() {
     let text = include_str!("../../../docs/writing-lessons.md");
     let example = text.split("```json").nth(2).and_then(|block| block.split("```").next());
     let lesson = Lesson::parse(example.expect("an example")).expect("a lesson");
-    assert_eq!(lesson.examine().expect("it can be run").flaws, []);
+    let report = lesson.examine().expect("it can be run");
+    assert_eq!((report.flaws, report.warnings), (vec![], vec![]));
 }
 
 #[test]

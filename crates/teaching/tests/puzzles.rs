@@ -6,8 +6,8 @@ use ringside_lab::{Lab, NodeId};
 use ringside_teaching::example::{Script, Suggestion, TypedPuzzle};
 use ringside_teaching::lesson::LESSONS;
 use ringside_teaching::puzzle::{
-    Attack, CHAPTERS, Design, Finding, Hint, HintSearch, LEVELS, Level, Progress, ProgressError,
-    Solution, Task,
+    Attack, Design, Finding, Hint, HintSearch, LEVELS, Level, Progress, ProgressError, Solution,
+    Task,
 };
 
 fn start(text: &str) -> Replay {
@@ -37,7 +37,6 @@ fn level(name: &str) -> &'static Level {
 
 #[test]
 fn each_level_has_its_stored_par_and_its_sentences() {
-    assert!(CHAPTERS.iter().flat_map(|(_, levels)| levels.clone()).eq(0..LEVELS.len()));
     for level in &LEVELS {
         assert!(LESSONS.contains(&level.lesson), "{}", level.name);
         let Some(typed) = level.puzzle() else { continue };

@@ -231,6 +231,18 @@ fn challenge_section(lesson: &Lesson) -> Result<Vec<String>> {
             escape_markdown(&describe_command(&scheduled.command, &scenario))
         )
     }));
+    let hints: Vec<String> = text.list("hint").map(escape_markdown).collect();
+    if !hints.is_empty() {
+        lines.extend([String::new(), format!("The hints in the app: {}", hints.join(" "))]);
+    }
+    if let (Some(figure), Some(_)) = (challenge.score, challenge.best) {
+        let score = format!(
+            "The score is {}. The best known is {}.",
+            figure.describe(),
+            figure.format(challenge.best)
+        );
+        lines.extend([String::new(), score]);
+    }
     lines.extend([
         String::new(),
         format!("`ringside grade {} LINK...` grades the links that students hand in.", lesson.name),

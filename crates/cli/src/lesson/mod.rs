@@ -83,6 +83,7 @@ struct CheckJson<'a> {
     name: &'a str,
     questions: Vec<QuestionJson<'a>>,
     flaws: Vec<String>,
+    warnings: Vec<String>,
 }
 
 /// A question with its answer, as JSON. The serde rename keeps the established JSON field name.
@@ -185,8 +186,13 @@ fn check(name: &str, json: bool) -> Result<ExitCode> {
         if report.flaws.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(EXIT_FLAWED) };
     if json {
         let flaws = report.flaws.iter().map(ToString::to_string).collect();
-        let check_json =
-            CheckJson { name: &lesson.name, questions: answered_questions(&lesson)?, flaws };
+        let warnings = report.warnings.iter().map(ToString::to_string).collect();
+        let check_json = CheckJson {
+            name: &lesson.name,
+            questions: answered_questions(&lesson)?,
+            flaws,
+            warnings,
+        };
         print_json(&check_json)?;
         return Ok(exit_code);
     }
@@ -203,6 +209,7 @@ fn check(name: &str, json: bool) -> Result<ExitCode> {
     if report.flaws.is_empty() {
         lines.push("  The runs agree with the lesson's answers.".to_owned());
     }
+    lines.extend(report.warnings.iter().map(|warning| format!("  warning: {warning}")));
     print(&lines.join("\n"))?;
     Ok(exit_code)
 }

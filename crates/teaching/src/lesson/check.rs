@@ -13,6 +13,7 @@ use ringside_store::{Duration, Instant};
 
 use super::grade::{GradeError, grade};
 use super::{Challenge, FORMAT, Lesson, Text};
+use crate::puzzle::Level;
 use ringside_lab::BuiltIn;
 use ringside_lab::Command;
 use ringside_lab::Lab;
@@ -39,6 +40,8 @@ pub struct Report {
     pub stories_ms: f64,
     /// The flaws that were found.
     pub flaws: Vec<Flaw>,
+    /// What makes the lesson hard to take alone. The lesson still works.
+    pub warnings: Vec<Flaw>,
 }
 
 impl Lesson {
@@ -127,6 +130,12 @@ impl Lesson {
             report.stories_ms += timed_story.rehearse(Lab::open(scenario.clone())?).length_ms;
             for question in &run.questions {
                 let path = format!("{path}.{}", question.id);
+                report.warnings.extend(self.question_warnings(
+                    &path,
+                    question,
+                    &scenario,
+                    &timed_story,
+                )?);
                 // Each choice has a condition. `ask` returns a trial: a run that finds out which conditions hold. The
                 // trial's answer has one finding for each choice.
                 match question.ask(scenario.clone(), &timed_story) {
@@ -155,7 +164,7 @@ impl Lesson {
                 }
             }
         }
-        report.flaws.extend(self.challenge_flaws()?);
+        self.examine_challenge(&mut report)?;
         Ok(report)
     }
 
@@ -180,29 +189,28 @@ impl Lesson {
     }
 
     /// Checks that the challenge passes with its solution, and fails without any commands.
-    fn challenge_flaws(&self) -> Result<Vec<Flaw>, ScenarioError> {
-        let Some(Challenge { solution, .. }) = &self.challenge else { return Ok(Vec::new()) };
-        let solution: Vec<(Instant, Command)> = solution
+    fn examine_challenge(&self, report: &mut Report) -> Result<(), ScenarioError> {
+        let Some(challenge) = &self.challenge else { return Ok(()) };
+        let solution = challenge
+            .solution
             .iter()
-            .map(|event| (Instant::ZERO + event.at, event.command.clone()))
-            .collect();
-        let mut flaws = Vec::new();
+            .map(|event| (Instant::ZERO + event.at, event.command.clone()));
         let lesson = Arc::new(self.clone());
-        let mut check_attempt = |commands: &[(Instant, Command)], should_pass: bool| {
+        let attempt = |commands: &[(Instant, Command)]| {
             let link = self.attempt_link(commands).map_err(|error| error.within("challenge"))?;
             let grading = grade(&lesson, &link).map_err(|error| Flaw::new("challenge", error))?;
-            if let (true, Some(failed)) = (should_pass, grading.first_failure()) {
-                let reason = format!("the solution fails at {}: {}", failed.at, failed.description);
-                flaws.push(Flaw::new("challenge", reason));
-            }
-            if !should_pass && grading.passed() {
-                flaws.push(Flaw::new("challenge", "it is solved without any action"));
-            }
-            Ok::<(), ScenarioError>(())
+            Ok::<_, ScenarioError>((link, grading))
         };
-        check_attempt(&solution, true)?;
-        check_attempt(&[], false)?;
-        Ok(flaws)
+        let (link, grading) = attempt(&solution.collect::<Vec<_>>())?;
+        if let Some(failed) = grading.first_failure() {
+            let reason = format!("the solution fails at {}: {}", failed.at, failed.description);
+            report.flaws.push(Flaw::new("challenge", reason));
+        }
+        report.warnings.extend(challenge.warnings(&link, &grading));
+        if attempt(&[])?.1.passed() {
+            report.flaws.push(Flaw::new("challenge", "it is solved without any action"));
+        }
+        Ok(())
     }
 
     /// Returns a flaw for each text that is missing, too long or unused.
@@ -231,8 +239,13 @@ impl Lesson {
             // Keys such as `rule.2` are entries of numbered lists, which may have any length. Such keys never count as
             // unused.
             let is_numbered =
-                ["rule.", "note.", "wrong."].iter().any(|prefix| key.starts_with(prefix));
-            if !is_numbered && !required_keys.contains(key) {
+                ["rule.", "note.", "wrong.", "hint."].iter().any(|prefix| key.starts_with(prefix));
+            let owner =
+                [".setup", ".shown", ".advice"].iter().find_map(|suffix| key.strip_suffix(suffix));
+            if !is_numbered
+                && !required_keys.contains(key)
+                && !owner.is_some_and(|owner| required_keys.contains(owner))
+            {
                 flaws.push(flaw(key, "is not used"));
             }
             if self.text.get(key).len() > MAX_TEXT_BYTES {
@@ -327,6 +340,9 @@ impl Challenge {
                 "begins",
                 text!("must be before the end of the challenge"),
             ));
+        }
+        if let Some(name) = self.puzzle.as_deref().filter(|name| Level::find(name).is_none()) {
+            return Err(ScenarioError::new("puzzle", text!("there is no built-in puzzle {name}")));
         }
         if self.goals.is_empty() {
             return Err(ScenarioError::new(

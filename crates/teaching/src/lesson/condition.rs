@@ -271,7 +271,7 @@ impl Bounds {
 }
 
 /// Lists the values in quotation marks, or returns "nothing" if there are none.
-fn quoted(values: &[String]) -> String {
+pub(super) fn quoted(values: &[String]) -> String {
     if values.is_empty() {
         return text!("nothing").to_owned();
     }

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use strum::{IntoStaticStr, VariantNames};
 
 use ringside_lab::Lab;
+use ringside_lab::format::rounded;
 
 /// A number that is measured on a run. Counts and percentiles cover the whole run so far.
 ///
@@ -117,6 +118,11 @@ impl Figure {
                 }
             }
         }
+    }
+
+    /// Formats a value of the figure with its unit.
+    pub fn format(self, value: Option<f64>) -> String {
+        value.map_or_else(|| text!("unknown").to_owned(), |value| rounded(value, 3) + self.unit())
     }
 
     /// Returns the unit to append to a value, with a leading space, or an empty string if there is no unit.

@@ -11,12 +11,11 @@ use ringside_store::Instant;
 use thiserror::Error;
 
 use super::Lesson;
-use super::figure::Placement;
 use super::trial::Trial;
 use ringside_lab::Lab;
 use ringside_lab::LinkError;
 use ringside_lab::clean_link;
-use ringside_lab::format::{capitalised, rounded};
+use ringside_lab::format::capitalised;
 
 /// The URL parameter that names the lesson.
 const LESSON_PARAMETER: &str = "lesson";
@@ -43,6 +42,8 @@ pub struct Grading {
     /// The attempt's score, as text with the name and the value of the scored quantity. `None` if the challenge has no
     /// score.
     pub score: Option<String>,
+    /// The value of the scored quantity, if it was measured.
+    pub score_value: Option<f64>,
 }
 
 /// The verdict on one criterion of a challenge.
@@ -54,6 +55,10 @@ pub struct CriterionVerdict {
     pub met: bool,
     /// The virtual time at which the verdict was decided.
     pub at: Instant,
+    /// For a goal, what the run has reached, in a sentence.
+    pub reached: Option<String>,
+    /// For a goal, the author's advice on what to look at.
+    pub advice: Option<String>,
 }
 
 /// The reason why a link cannot be graded.
@@ -200,34 +205,38 @@ impl Grader {
                 None => text!("Only allowed actions were used").to_owned(),
             };
             let at = disallowed.map_or(trial.until(), |timed_command| timed_command.0);
-            verdicts.push(CriterionVerdict { description, met: disallowed.is_none(), at });
+            verdicts.push(CriterionVerdict {
+                description,
+                met: disallowed.is_none(),
+                at,
+                reached: None,
+                advice: None,
+            });
         }
         let description = text!("The run lasts {length}", length = challenge.ends_at);
         verdicts.push(CriterionVerdict {
             description,
             met: *link_time >= end,
             at: end.min(*link_time),
+            reached: None,
+            advice: None,
         });
-        let goals = challenge.goals.iter().zip(trial.findings());
-        verdicts.extend(goals.map(|(goal, finding)| CriterionVerdict {
+        let goals = challenge.goals.iter().zip(trial.findings()).zip(trial.reached());
+        verdicts.extend(goals.map(|((goal, finding), reached)| CriterionVerdict {
             description: match lesson.text.find(&goal.description_key) {
                 Some(description) => translated(description).to_owned(),
                 None => capitalised(&goal.condition.describe()),
             },
             met: finding.holds,
             at: finding.at,
+            reached,
+            advice: lesson.text.advice(goal).map(|advice| translated(advice).to_owned()),
         }));
-        let score = challenge.score.map(|quantity| {
-            // Only `Figure::RingMoved` needs the initial placement of replicas. The grader does not record that
-            // placement, so a score that uses `RingMoved` is always 0.
-            let value = quantity.value(trial.lab(), &Placement::default());
-            let value = value.map_or_else(
-                || text!("unknown").to_owned(),
-                |value| rounded(value, 3) + quantity.unit(),
-            );
-            format!("{}: {value}", capitalised(quantity.describe()))
+        let score_value = challenge.score.and_then(|figure| trial.value_of(figure));
+        let score = challenge.score.map(|figure| {
+            format!("{}: {}", capitalised(figure.describe()), figure.format(score_value))
         });
-        Grading { verdicts, score }
+        Grading { verdicts, score, score_value }
     }
 }
 

@@ -18,11 +18,13 @@ mod condition;
 mod evidence;
 mod figure;
 mod grade;
+mod illustration;
 mod question;
 mod simplified;
 mod source;
 mod text;
 mod trial;
+mod warnings;
 
 pub use built_in::{LESSONS, built_in};
 pub use check::{Flaw, Report};
@@ -33,6 +35,7 @@ pub use grade::{
     CriterionVerdict, GradeError, Grader, Grading, challenge_lesson_name,
     challenge_parameter_value, grade,
 };
+pub use illustration::Illustration;
 pub use question::{Answer, Choice, Question};
 pub use simplified::{Simplified, simplified};
 pub use source::Source;
@@ -138,11 +141,23 @@ pub struct Challenge {
     /// The names of the allowed commands. An empty list allows all commands.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub allowed: Vec<String>,
+    /// The view and the key with which the challenge opens. They are not part of its run.
+    #[serde(default, skip_serializing_if = "Look::is_default")]
+    pub look: Look,
+    /// The value that the request form proposes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub value: Option<String>,
+    /// The name of a built-in puzzle that teaches the same.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub puzzle: Option<String>,
     /// The goals, which must all be met.
     pub goals: Vec<Goal>,
     /// The measurement that scores a solution, if any. Lower values are better.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub score: Option<Figure>,
+    /// The lowest score that is known to be possible.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub best: Option<f64>,
     /// Commands that meet the goals. These commands are the teacher's answer key, and prove that the challenge can
     /// be solved.
     pub solution: Vec<Event>,
@@ -229,9 +244,13 @@ impl Challenge {
         Ok(scenario)
     }
 
+    /// Whether the challenge allows the commands, or the requests, with this name.
+    pub fn allows_name(&self, name: &str) -> bool {
+        self.allowed.is_empty() || self.allowed.iter().any(|allowed| allowed == name)
+    }
+
     /// Whether the challenge allows a command. Commands that the app issues by itself are always allowed.
     pub fn allows(&self, command: &Command) -> bool {
-        let is_listed = |name: &str| self.allowed.iter().any(|allowed| allowed == name);
         match command {
             // The two `Inform` commands give clients the causal context of a key.
             Command::Inform { .. } | Command::InformPeople { .. } | Command::Cancel(_) => true,
@@ -239,12 +258,11 @@ impl Challenge {
             Command::Plan(planned) => self.allows(&planned.command),
             // `Command::Request` can set its own quorum and lose messages, so it is more powerful than a plain read or
             // write. The list must therefore name this command explicitly; allowing `put` or `get` is not enough.
-            Command::Request(_) => self.allowed.is_empty() || is_listed(command.name()),
+            Command::Request(_) => self.allows_name(command.name()),
             // Any other command that sends a request is listed by its operation, such as `put` or `get`.
             command => {
                 let operation = command.request().map(|request| request.operation.to_string());
-                let name = operation.as_deref().unwrap_or_else(|| command.name());
-                self.allowed.is_empty() || is_listed(name)
+                self.allows_name(operation.as_deref().unwrap_or_else(|| command.name()))
             }
         }
     }

@@ -3,11 +3,13 @@
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
+use super::{Goal, Question};
+
 /// The texts of a lesson in one language, by key.
 ///
 /// The keys are `title`, `goal`, `rule.1` and so on, `try`, `challenge`, and the keys that the steps, questions,
 /// choices and goals name. `<choice>.why` explains why a choice is right or wrong, and `note.1` and so on are the
-/// teacher's notes.
+/// teacher's notes. `hint.1` and `hint.2` are the hints of the challenge.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Text(Map<String, Value>);
@@ -21,6 +23,21 @@ impl Text {
     /// Returns the text for `key`, or `None` if the text is missing.
     pub fn find(&self, key: &str) -> Option<&str> {
         self.0.get(key)?.as_str()
+    }
+
+    /// Returns the caption that sets a question up, if it differs from the caption of the question's step.
+    pub fn setup(&self, question: &Question) -> Option<&str> {
+        self.find(&format!("{}.setup", question.id))
+    }
+
+    /// Returns the caption that describes a question's answer, if it differs from the caption of the answer's step.
+    pub fn shown(&self, question: &Question) -> Option<&str> {
+        self.find(&format!("{}.shown", question.id))
+    }
+
+    /// Returns the advice on what to look at if a goal is not met.
+    pub fn advice(&self, goal: &Goal) -> Option<&str> {
+        self.find(&format!("{}.advice", goal.description_key))
     }
 
     /// Returns the texts `<name>.1`, `<name>.2` and so on.

@@ -7,13 +7,15 @@
 //! A *figure* is a quantity that is measured on the run, such as the share of stale reads. `Condition::Figure` requires
 //! a figure to be within bounds.
 
+use ringside_lab::format::{list, moment};
 use ringside_lab::guarantees::invariants;
+use ringside_language::text;
 use ringside_sim::{Entry, EntryKind, Outcome};
 use ringside_store::{Duration, Instant, NodeId, RequestId, Response};
 
-use super::condition::{Condition, ExpectedRead, ExpectedValues};
+use super::condition::{Condition, ExpectedRead, ExpectedValues, quoted};
 use super::evidence::Finding;
-use super::figure::Placement;
+use super::figure::{Figure, Placement};
 use super::question::Answer;
 use ringside_lab::Focus;
 use ringside_lab::Lab;
@@ -159,6 +161,56 @@ impl Trial {
             .iter()
             .map(|condition| condition.evaluate(&mut leaf_findings, self.until))
             .collect()
+    }
+
+    /// Returns the present value of a figure, or `None` if nothing was measured.
+    pub(super) fn value_of(&self, figure: Figure) -> Option<f64> {
+        figure.value(&self.lab, self.initial_placement.as_ref()?)
+    }
+
+    /// Says for each condition what the run has reached. A condition with several parts is described by its first.
+    pub(super) fn reached(&self) -> Vec<Option<String>> {
+        let describe = |condition: &Condition| {
+            let mut leaves = Vec::new();
+            condition.collect_leaves(&mut leaves);
+            self.describe_leaf(
+                self.leaves.iter().find(|leaf| Some(&&leaf.condition) == leaves.first())?,
+            )
+        };
+        self.conditions.iter().map(describe).collect()
+    }
+
+    fn describe_leaf(&self, leaf: &Leaf) -> Option<String> {
+        let finding = self.evaluate(leaf);
+        let at = moment(finding.at);
+        Some(match &leaf.condition {
+            Condition::Figure(bounds) => text!(
+                "Reached: {value}.",
+                value = bounds.figure.format(self.value_of(bounds.figure))
+            ),
+            Condition::Happens(_) if finding.holds => text!("It happened at {at}."),
+            Condition::Happens(_) => text!("It did not happen.").to_owned(),
+            Condition::Never(_) | Condition::KeepsInvariant { .. } if finding.holds => {
+                text!("It held to the end.").to_owned()
+            }
+            Condition::Never(_) | Condition::KeepsInvariant { .. } => text!("It broke at {at}."),
+            Condition::Returns(_) => match &leaf.last_read_values {
+                Some(values) => text!("The last read returned {values}.", values = quoted(values)),
+                None => text!("No such read was answered.").to_owned(),
+            },
+            Condition::NodeHolds(ExpectedValues { key, node, .. }) => {
+                let values = values_at(&self.key_frame(key)?, *node).unwrap_or_default();
+                text!("{node} holds {words}.", words = quoted(&values))
+            }
+            Condition::Replicas { key, .. } => {
+                let nodes: Vec<NodeId> =
+                    self.key_frame(key)?.replicas.iter().map(|replica| replica.node).collect();
+                text!("It is stored on {nodes}.", nodes = list(&nodes))
+            }
+            Condition::Agreed { .. } if finding.holds => text!("They are equal.").to_owned(),
+            Condition::Agreed { .. } => text!("They still differ.").to_owned(),
+            _ => return None,
+        })
     }
 
     /// Returns the lab in which the trial runs.

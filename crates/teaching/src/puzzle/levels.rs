@@ -1,7 +1,5 @@
 //! The built-in levels. The tests compute each stored par and each winning design again.
 
-use std::ops::Range;
-
 use ringside_lab::model_checking::Question;
 use ringside_language::{Label, label};
 
@@ -48,14 +46,6 @@ macro_rules! network_level {
         }
     };
 }
-
-/// The heading of each chapter, with the indices of its levels.
-pub const CHAPTERS: [(Label, Range<usize>); 4] = [
-    (label!("Stale reads"), 0..5),
-    (label!("Time runs backwards"), 5..9),
-    (label!("Conflicts and losses"), 9..14),
-    (label!("Change sides: you are the engineer"), 14..18),
-];
 
 /// All levels, in the order in which they build on each other.
 pub static LEVELS: [Level; 18] = [

@@ -13,5 +13,5 @@ mod progress;
 pub use attack::{Attack, Finding, Requirement};
 pub use design::{Brief, Design, DesignSwitch};
 pub use hint::{Hint, HintSearch};
-pub use levels::{CHAPTERS, LEVELS, Level, Task};
+pub use levels::{LEVELS, Level, Task};
 pub use progress::{Progress, ProgressError, SOLVED_PREFIX, Score, Solution};

@@ -7,7 +7,9 @@
 //! After the version of the format come the levels, and then a checksum. The words after a level's name are its
 //! [`Solution`]. No score is stored, because each solution is replayed when it is read.
 
-use ringside_lab::model_checking::{Replay, RunStep, Standing};
+use std::sync::Arc;
+
+use ringside_lab::model_checking::{Puzzle, Replay, RunStep, Standing};
 use ringside_lab::{NodeId, checksum, clean_link};
 use ringside_language::{count, text};
 use thiserror::Error;
@@ -31,7 +33,7 @@ const HINT_SUFFIX: &str = ".h";
 /// | `d231` | chooses R = 2 and W = 3, with the switch on |
 /// | `h` | has taken a hint |
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Solution(String);
+pub struct Solution(pub String);
 
 /// The worth of a solution that wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -100,6 +102,22 @@ impl Solution {
         if has_taken_hint { Self(self.0 + HINT_SUFFIX) } else { self }
     }
 
+    /// Whether the player has taken a hint.
+    pub fn has_hint(&self) -> bool {
+        self.0.ends_with(HINT_SUFFIX)
+    }
+
+    /// Makes the moves in a puzzle. Returns `None` if a word is not an allowed move.
+    pub fn replay(&self, puzzle: &Arc<Puzzle>) -> Option<Replay> {
+        let mut position = Replay::new(puzzle);
+        for word in self.0.strip_suffix(HINT_SUFFIX).unwrap_or(&self.0).split_terminator('.') {
+            let mut allowed = position.allowed_moves().into_iter();
+            let step = allowed.find(|step| move_word(&position, *step) == word)?;
+            position.play(step);
+        }
+        Some(position)
+    }
+
     /// Replays the solution, and returns its score. Returns `None` if it does not win the level.
     fn score(&self, level: &Level) -> Option<Score> {
         let words = self.0.strip_suffix(HINT_SUFFIX).unwrap_or(&self.0);
@@ -116,16 +134,11 @@ impl Solution {
                 level.puzzle()?.texts.accepts(reason).then_some(None)?
             }
             Task::Network { .. } => {
-                let mut position = Replay::new(&level.puzzle()?.puzzle);
-                for word in words.split('.') {
-                    let mut allowed = position.allowed_moves().into_iter();
-                    let step = allowed.find(|step| move_word(&position, *step) == word)?;
-                    position.play(step);
-                }
+                let position = self.replay(&level.puzzle()?.puzzle)?;
                 (position.standing() == Standing::Won).then(|| Some(position.moves().len()))?
             }
         };
-        Some(Score { moves, has_star: moves == level.par() && words == self.0 })
+        Some(Score { moves, has_star: moves == level.par() && !self.has_hint() })
     }
 }
 

@@ -1,0 +1,70 @@
+//! The picture of a question that arithmetic answers. It is derived from the conditions of the question's choices.
+
+use super::{Condition, Question};
+use crate::clocks::Clocks;
+
+/// The most replicas that a picture has room for.
+const MAX_REPLICAS: u16 = 16;
+
+/// What is drawn in place of the run.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Illustration {
+    /// A row of replicas, with the quorums as sets.
+    Quorums {
+        /// The number of replicas.
+        n: u16,
+        /// The size of the read quorum, if it is known.
+        r: Option<u16>,
+        /// The size of the write quorum, if it is known.
+        w: Option<u16>,
+        /// Whether the answer is shown.
+        is_answered: bool,
+    },
+    /// Pairs of clocks.
+    Clocks {
+        /// Each pair that a choice compares.
+        pairs: Vec<Clocks>,
+        /// Whether the answer is shown.
+        is_answered: bool,
+    },
+}
+
+impl Question {
+    /// Returns the picture that replaces the run, or `None` if the run is shown or the choices have nothing in common
+    /// to draw. Before the answer, it has only what all choices share.
+    pub fn illustration(&self, is_answered: bool) -> Option<Illustration> {
+        if self.has_picture() {
+            return None;
+        }
+        let mut claims = Vec::new();
+        let mut pairs = Vec::new();
+        for choice in &self.choices {
+            let mut leaves = Vec::new();
+            choice.when.collect_leaves(&mut leaves);
+            match leaves.first()? {
+                Condition::Quorum(claim) => {
+                    claims.push((claim, choice.id == self.explained_choice_id));
+                }
+                Condition::Clocks { first, second, .. } => {
+                    let pair = Clocks::parse(first, second).ok()?;
+                    if !pairs.contains(&pair) {
+                        pairs.push(pair);
+                    }
+                }
+                _ => return None,
+            }
+        }
+        if claims.is_empty() {
+            return Some(Illustration::Clocks { pairs, is_answered });
+        }
+        let (right, _) = claims.iter().find(|(_, is_right)| *is_right)?;
+        let all = || claims.iter().map(|(claim, _)| claim);
+        let has_one_n = all().all(|claim| claim.n == right.n);
+        (pairs.is_empty() && has_one_n && right.n <= MAX_REPLICAS).then(|| Illustration::Quorums {
+            n: right.n,
+            r: (is_answered || all().all(|claim| claim.r == right.r)).then_some(right.r),
+            w: (is_answered || all().all(|claim| claim.w == right.w)).then_some(right.w),
+            is_answered,
+        })
+    }
+}
