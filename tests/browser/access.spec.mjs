@@ -37,7 +37,7 @@ async function* screens(ringside) {
   await ringside.explain();
   await ringside.viewIsComplete();
   yield 'Why';
-  await ringside.click('Runs');
+  await ringside.click('Learn');
   await ringside.click('Things to try');
   await expect(page.getByRole('region', { name: 'Things to try' })).toBeVisible();
   yield 'Things to try';

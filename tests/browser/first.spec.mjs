@@ -41,8 +41,8 @@ test('a student sees a stale value without a click, prevents it, and goes throug
   await runUntilText(ringside.sentence, 'The read gets green.', SLOWLY);
   await expect(page.getByRole('contentinfo')).toContainText('0 of 1 read stale with R 2, W 2');
 
-  await ringside.click('Runs');
-  await page.getByRole('link', { name: 'A stale read with nothing broken' }).click();
+  await ringside.click('Learn');
+  await page.getByRole('button', { name: 'A stale read with nothing broken' }).click();
   const challenge = ringside.button('Take the challenge');
   while (!(await challenge.isVisible())) {
     await page.locator('#lesson-next').click();
@@ -50,7 +50,7 @@ test('a student sees a stale value without a click, prevents it, and goes throug
   }
   await challenge.click();
   await ringside.click('Check and copy the link');
-  await runUntilVisible(page.getByText('Not yet: a criterion fails at 10.000 s'));
+  await runUntilVisible(page.getByRole('heading', { name: 'Not yet.' }));
   await expect(ringside.clock).toHaveText('10.000000 s');
   await expect(page.getByText(/The link is in the address bar|Link copied/)).toBeVisible();
   const failed = await command('grade', 'stale', page.url()).catch((error) => error);
@@ -95,7 +95,7 @@ test('an engineer drops their latencies, runs their N, R and W, and measures ano
 test('Write, Read, N, R, W, the faults and the switches are in sight at once, among few controls', async ({ page }) => {
   const ringside = await atFirstAnswer(page);
   const ofTheDemo = [
-    ...['Add a node', 'Undo', 'Reset', 'Puzzles', 'Try a puzzle'].map((name) => ringside.button(name)),
+    ...['Add a node', 'Undo', 'Reset', 'Learn', 'Try a puzzle'].map((name) => ringside.button(name)),
     ...['Read repair', 'Hinted handoff', 'Anti-entropy', 'Sloppy quorum'].map((name) => ringside.switch(name)),
   ];
   for (const [width, height] of [[1366, 768], [1280, 720], [1024, 768], [390, 844]]) {

@@ -198,7 +198,6 @@ test.describe('on a phone', () => {
       await openFirstQuestion(page, lesson);
       const places = await tabPlaces(page);
       expect(await coveredParts(page)).toEqual([]);
-      await page.getByRole('button', { name: 'Show the choices' }).tap();
       await page.getByRole('radio').last().tap();
       expect(await coveredParts(page)).toEqual([]);
       expect(await tabPlaces(page)).toEqual(places);

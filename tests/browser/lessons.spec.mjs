@@ -42,9 +42,6 @@ test('all questions of a lesson are answered by keyboard alone, rightly and wron
   for (const [index, { question, choices, right }] of questions.entries()) {
     await test.step(question, async () => {
       await lesson.goOnTo(lesson.question.filter({ hasText: question }));
-      await expect(page.getByRole('radio')).toHaveCount(0);
-      await page.keyboard.press('PageDown');
-      await runFor(page, 100);
       const rightly = index % 2 === 0;
       const picked = rightly ? right : (right + 1) % choices.length;
       const radio = page.getByRole('radio', { name: choices[picked], exact: true });
@@ -63,25 +60,52 @@ test('all questions of a lesson are answered by keyboard alone, rightly and wron
   await lesson.goOnTo(page.getByRole('heading', { name: 'To remember' }));
 });
 
-test('a lesson is found in the list, and axe finds nothing on any of its screens', async ({ page }) => {
+test('"Learn" leads to the second step of a lesson in a browser that refuses storage', async ({ page }) => {
+  await page.addInitScript(() => {
+    Object.defineProperty(window, 'localStorage', {
+      get() {
+        throw new DOMException('refused', 'SecurityError');
+      },
+    });
+  });
+  await page.goto('./');
+  const learn = page.getByRole('button', { name: 'Learn', exact: true });
+  await learn.click();
+  await page.getByRole('button', { name: /A stale read with nothing broken/ }).click();
+  const lesson = new Lesson(page);
+  await lesson.next.click();
+  const caption = page.getByRole('status').first();
+  await runUntilText(caption, 'Three of five nodes');
+  await page.keyboard.press('PageDown');
+  await runUntilText(caption, 'A client writes blue.');
+  await learn.click();
+  await page.getByRole('button', { name: 'Continue: A stale read with nothing broken' }).click();
+  await runUntilText(caption, 'A client writes blue.');
+});
+
+test('a lesson is found in the course, and axe finds nothing on any of its screens', async ({ page }) => {
   test.setTimeout(120_000);
   await page.addInitScript(() => localStorage.setItem('ringside.speed', 'auto~4'));
   await page.goto('./#?scenario=healthy');
   const check = async () => expect(await violationsInBothThemes(page)).toEqual([]);
-  await page.getByRole('button', { name: 'Runs', exact: true }).click();
-  await expect(page.getByRole('searchbox')).toBeFocused();
+  await page.getByRole('button', { name: 'Learn', exact: true }).click();
+  const card = page.getByRole('button', { name: /A stale read with nothing broken/ });
+  await expect(card).toBeVisible();
   await check();
-  await page.getByRole('link', { name: /^A stale read with nothing broken/ }).click();
+  await card.click();
   const lesson = new Lesson(page);
   await expect(lesson.next).toHaveText('Begin the lesson');
   await check();
   await lesson.next.click();
   await runUntilVisible(lesson.question, { timeout: 30_000 });
   await check();
-  await lesson.next.click();
+  // The show of hands is for a class.
+  await page.keyboard.press('l');
   await page.getByText('Show of hands').click();
   await page.getByRole('spinbutton', { name: 'Blue' }).fill('12');
   await check();
+  await page.getByRole('radio').first().check();
+  await page.keyboard.press('l');
   await lesson.next.click();
   await runUntilText(lesson.next, /^Continue$/, { timeout: 30_000 });
   await check();

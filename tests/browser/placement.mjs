@@ -51,10 +51,10 @@ export async function tabPlaces(page) {
 export async function openFirstQuestion(page, lesson) {
   await page.goto(`./#?lesson=${lesson}&speed=auto~4`);
   await expect(page.locator('#lesson-next')).toBeVisible({ timeout: 30_000 });
-  const showChoices = page.getByRole('button', { name: 'Show the choices' });
-  for (let presses = 0; presses < 40 && !(await showChoices.isVisible()); presses += 1) {
+  const choice = page.getByRole('radio').first();
+  for (let presses = 0; presses < 40 && !(await choice.isVisible()); presses += 1) {
     await page.keyboard.press('PageDown');
     await runFor(page, 400);
   }
-  await expect(showChoices).toBeVisible();
+  await expect(choice).toBeVisible();
 }

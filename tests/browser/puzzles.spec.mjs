@@ -8,7 +8,7 @@ const status = (page) => page.locator('.puzzle-status');
 
 async function open(page, address) {
   await page.goto(`./#?puzzle=${address}`);
-  await expect(page.locator('.board-node, .puzzle-list li').first()).toBeVisible();
+  await expect(page.locator('.board-node, .course li').first()).toBeVisible();
 }
 
 /** Presses Tab until an element has the focus, and then Enter. */
@@ -36,18 +36,18 @@ async function followHints(page, press, check = async () => {}) {
 
 test('the top bar leads to the first level, which is played with one key and remembered', async ({ page }) => {
   await page.goto('./');
-  await button(page, 'Puzzles').click();
+  await button(page, 'Learn').click();
   await expectNoViolations(page, 'the list');
-  await button(page, 'Start with puzzle 1').click();
+  await button(page, 'Start: Deliver the news').click();
   for (const name of ['Ann: Write yellow through A', 'Deliver yellow from A to B, for Ann’s write.', 'Ben: Read']) {
     await expect(button(page, name)).toBeFocused();
     await page.keyboard.press('Space');
   }
   await expect(status(page)).toContainText('★ Solved in 3 moves.');
-  await expect(button(page, 'Next puzzle')).toBeFocused();
+  await expect(button(page, 'Next: Old news')).toBeFocused();
   await expectNoViolations(page, 'a win');
   await page.reload();
-  await button(page, 'All puzzles').click();
+  await button(page, 'Learn').click();
   await expect(button(page, /Deliver the news/)).toContainText('★ 3 moves');
 });
 

@@ -160,7 +160,6 @@ for (const viewport of [{ width: 1366, height: 768 }, { width: 1280, height: 720
       test(`the first question of ${lesson} covers nothing`, async ({ page }) => {
         await openFirstQuestion(page, lesson);
         await page.keyboard.press('l');
-        await page.getByRole('button', { name: 'Show the choices' }).click();
         await expect(page.getByRole('radio').first()).toBeVisible();
         expect(await coveredParts(page)).toEqual([]);
         expect(await tabRows(page)).toBe(1);

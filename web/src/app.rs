@@ -6,7 +6,7 @@ mod panels;
 mod parts;
 mod view;
 
-use ringside_language::{text, translated};
+use ringside_language::text;
 use ringside_viewer::state::layout::Dialog;
 use ringside_viewer::{BrowserMessage, Part, ViewModel};
 use yew::prelude::*;
@@ -38,8 +38,8 @@ pub(crate) fn App(AppProps { runtime }: &AppProps) -> Html {
         _ = root.set_attribute("data-layout", presentation.name());
         runtime.read_colours();
     });
-    use_effect_with(model.scenario.title.clone(), |title| {
-        gloo::utils::document().set_title(&format!("{} \u{b7} Ringside", translated(title)));
+    use_effect_with(model.title.clone(), |title| {
+        gloo::utils::document().set_title(&format!("{title} \u{b7} Ringside"));
     });
     // A loaded dialog stays in the document, so that closing it returns the focus.
     let loaded = |part| runtime.render(part, &model).unwrap_or_default();

@@ -21,6 +21,8 @@ pub enum Part {
     Staleness,
     /// Lessons, with their questions and challenges.
     Lessons,
+    /// The picture of a lesson's arithmetic question.
+    Illustration,
     /// The editor of typed examples.
     Example,
     /// The puzzles, with their board.

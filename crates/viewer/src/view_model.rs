@@ -7,6 +7,7 @@ use std::rc::Rc;
 
 use ringside_lab::timeline::Mark;
 use ringside_lab::{Instant, Scenario};
+use ringside_language::translated;
 
 use crate::features::Snapshot;
 use crate::guide::{Guide, Mode, ShownCaption};
@@ -29,6 +30,8 @@ pub struct ViewModel {
     pub snapshot: Rc<Snapshot>,
     /// The caption above the picture.
     pub caption: ShownCaption,
+    /// The title in the bar. During a lesson it is the lesson's, because the title of a run can give an answer away.
+    pub title: String,
     /// The run's scenario.
     pub scenario: Rc<Scenario>,
     /// Where the run came from.
@@ -72,8 +75,13 @@ pub struct ViewModel {
 
 impl ViewModel {
     pub(crate) fn new(session: &Session, snapshot: Rc<Snapshot>) -> Self {
+        let title = match &snapshot.lesson {
+            Some(frame) => &frame.title,
+            None => translated(&session.run.scenario.title),
+        };
         Self {
-            caption: session.guide.caption(&snapshot.caption, &session.run.scenario.title),
+            caption: session.guide.caption(&snapshot.caption, title),
+            title: title.to_owned(),
             snapshot,
             scenario: session.run.scenario.clone(),
             origin: session.run.origin,
@@ -102,9 +110,9 @@ impl ViewModel {
         self.guide.is_lesson_shown()
     }
 
-    /// Whether the picture of the run is shown. It is hidden while a lesson asks an arithmetic question.
+    /// Whether the picture of the run is shown. An arithmetic question has its own picture instead.
     pub fn has_picture(&self) -> bool {
-        self.snapshot.lesson.as_ref().is_none_or(|lesson| lesson.has_picture)
+        self.snapshot.lesson.as_ref().is_none_or(|lesson| lesson.illustration.is_none())
     }
 
     /// Whether the buttons of a presenter's remote control work even inside a text field or in a document that scrolls.

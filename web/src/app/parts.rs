@@ -26,7 +26,7 @@ use ringside_viewer::{Feature, LoadedFeature, Part};
 use super::{compare, dialogs, panels};
 use crate::components::details::details_panel;
 use crate::components::example::example_panel;
-use crate::components::picture::scene_view;
+use crate::components::picture::{illustration, scene_view};
 use crate::components::puzzles::puzzles_screen;
 use crate::components::staleness::{measurements_panel, staleness_view};
 use crate::lazy::{Loading, lazy};
@@ -43,6 +43,7 @@ pub(crate) fn load(part: Part) -> Loading<PartCode> {
         Part::SecondWindow => lazy!(navigation: PartCode = feature::<SecondWindow>()),
         Part::Staleness => lazy!(staleness: PartCode = feature::<Staleness>()),
         Part::Lessons => lazy!(lessons: PartCode = both::<Lessons>(panels::lesson)),
+        Part::Illustration => lazy!(views: PartCode = components(illustration)),
         Part::Advisor => lazy!(staleness: PartCode = both::<Advisor>(compare::advisor)),
         Part::Example => lazy!(example: PartCode = both::<Editor>(example_panel)),
         Part::Puzzles => lazy!(puzzles: PartCode = both::<Puzzles>(puzzles_screen)),

@@ -2,10 +2,12 @@
 //!
 //! Stage has the same layout with larger text. An embedded run and the second window show part of it.
 
+use ringside_lab::Command;
 use ringside_language::text;
 use ringside_viewer::state::embedding::Embedding;
+use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{Part, ViewModel};
+use ringside_viewer::{Message, Part, ViewModel};
 use yew::prelude::*;
 
 use super::part;
@@ -78,7 +80,7 @@ fn embedded(runtime: &Runtime, model: &ViewModel, embedding: Embedding) -> Html 
 
 fn picture(runtime: &Runtime, model: &ViewModel) -> Html {
     match model.layout.view {
-        _ if !model.has_picture() => Html::default(),
+        _ if !model.has_picture() => part(runtime, model, Part::Illustration),
         ViewKind::Ring => ring(runtime, model),
         view => part(runtime, model, Part::View(view)),
     }
@@ -92,14 +94,15 @@ fn side(runtime: &Runtime, model: &ViewModel) -> Html {
     if snapshot.example.is_some() && panel.is_none() {
         return part(runtime, model, Part::Example);
     }
+    let is_locked = !model.guide.allows(&Command::Quorum { n: 1, r: 1, w: 1 }.into());
     html! {
         <div class="side">
-            if !model.is_lesson_shown() {
+            if !model.is_lesson_shown() && [Verb::Put, Verb::Get].iter().any(|verb| model.guide.allows(&Message::Request(*verb))) {
                 { requests(runtime, model) }
             }
             <QuorumPanel quorum={frame.quorum} guarantee={frame.read_guarantee.clone()} levels={frame.levels}
                 centres={frame.centres_guarantee} ring={snapshot.ring.clone()}
-                nodes={snapshot.members.len().max(1)}>
+                nodes={snapshot.members.len().max(1)} {is_locked}>
                 { runtime.render(Part::ModelCheckingResults, model) }
             </QuorumPanel>
             if panel.is_none() && !model.is_lesson_shown() {

@@ -112,6 +112,11 @@ impl Runtime {
         self.0.viewer.borrow().model()
     }
 
+    /// Whether a control that sends this message may be shown. A challenge has only the controls that it allows.
+    pub(crate) fn allows(&self, message: &Message) -> bool {
+        self.model().guide.allows(message)
+    }
+
     /// Reads data from the viewer that is too large or too short-lived for the view model.
     pub(crate) fn read<T>(&self, read: impl FnOnce(&Viewer) -> T) -> T {
         read(&self.0.viewer.borrow())

@@ -9,8 +9,8 @@ use ringside_viewer::features::second_window::WindowMessage;
 use ringside_viewer::features::url::UrlMessage;
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::language::Language;
-use ringside_viewer::state::storage::Storage;
-use ringside_viewer::{BrowserMessage, Environment, Part, Viewer};
+use ringside_viewer::state::storage::{Storage, StorageKey};
+use ringside_viewer::{BrowserMessage, Environment, Message, Part, Viewer};
 use wasm_bindgen_futures::spawn_local;
 use web_sys::MediaQueryList;
 
@@ -71,6 +71,11 @@ impl Runtime {
         on("pagehide", |runtime| match runtime.model().embedding {
             Some(Embedding::SecondWindow) => runtime.send(WindowMessage::Closing),
             _ => runtime.send(UrlMessage::LeavePage),
+        });
+        on("storage", |runtime| {
+            for key in [StorageKey::Puzzles, StorageKey::Course] {
+                runtime.send(Message::Stored(key, storage::load(key).unwrap_or_default()));
+            }
         });
         for name in INPUTS {
             let runtime = self.clone();

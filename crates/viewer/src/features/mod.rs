@@ -2,6 +2,7 @@
 //! state, and adds its data to the [`Snapshot`].
 
 pub mod advisor;
+mod course;
 pub mod example;
 pub mod explanations;
 mod feature;

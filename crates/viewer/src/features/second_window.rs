@@ -126,6 +126,7 @@ impl Feature for SecondWindow {
     fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
         self.send_run(session);
         snapshot.has_second_window = self.sent.is_some();
+        session.has_second_window = snapshot.has_second_window;
     }
 
     fn on_caption(&mut self, session: &mut Session, caption: &ShownCaption) {

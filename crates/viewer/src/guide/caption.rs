@@ -5,14 +5,14 @@ use std::fmt;
 use ringside_lab::ring::Caption;
 use ringside_language::{text, translated};
 
-use super::{Guide, Phase, Slide, State, StoryState};
+use super::{Guide, OpenLesson, Phase, Slide, State, StoryState};
 
 /// The caption as the app shows it. All its texts are in the user's language.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ShownCaption {
     /// What the picture shows.
     Picture(Caption),
-    /// The title of the scenario, before the first step of its story.
+    /// The title of the scenario before the first step of its story, or a text of a lesson.
     Title(String),
     /// A step of a story.
     Step {
@@ -63,6 +63,9 @@ impl Guide {
             (State::Example(_, Some(line_caption)), _) => {
                 ShownCaption::Picture(line_caption.clone())
             }
+            (State::Lesson(OpenLesson { caption: Some(caption), .. }), _) => {
+                ShownCaption::Title(caption.clone())
+            }
             (_, Some(story)) if story.phase() != Phase::Suspended => {
                 // The rules of a lesson come at its end, and not with each run.
                 let rules = if self.lesson().is_none() { rules_caption(story) } else { None };
@@ -82,7 +85,7 @@ impl Guide {
 
     /// Whether the caption may be a question, whose answer a picture must not give away.
     pub(crate) const fn hides_answers(&self) -> bool {
-        self.slide().is_some()
+        self.is_asking() || self.slide().is_some()
     }
 
     /// In the second window, shows the text that the first window has sent.

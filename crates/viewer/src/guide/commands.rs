@@ -6,7 +6,9 @@ use ringside_lab::{Command, Instant, Operation};
 use ringside_language::text;
 
 use super::{Guide, StoryState};
+use crate::message::Message;
 use crate::state::notice::Notice;
+use crate::state::request_form::Verb;
 
 /// The conditions on which a command is allowed.
 pub(crate) enum Permission {
@@ -37,6 +39,27 @@ impl Guide {
             Err(Notice::refused(text!(
                 "The challenge has ended. Click \u{201c}Try again\u{201d} to act."
             )))
+        }
+    }
+
+    /// Whether a control that sends this message may be offered.
+    pub fn allows(&self, message: &Message) -> bool {
+        let Some(challenge) = self.challenge() else { return true };
+        match message {
+            Message::Command(command) => challenge.allows(command),
+            Message::Request(verb)
+            | Message::RequestThrough(verb, _)
+            | Message::RequestAcrossPartition(verb) => {
+                let names: &[&str] = match verb {
+                    Verb::Get => &["get"],
+                    Verb::Delete => &["delete", "remove", "subtract"],
+                    Verb::Put => &["put", "add"],
+                };
+                names.iter().any(|name| challenge.allows_name(name))
+            }
+            Message::AddNode => challenge.allows_name("join"),
+            Message::SwitchMechanism(..) => challenge.allows_name("settings"),
+            _ => true,
         }
     }
 

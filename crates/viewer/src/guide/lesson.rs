@@ -5,7 +5,7 @@ use std::rc::Rc;
 use ringside_teaching::lesson::Challenge;
 
 use super::{Guide, Slide, State, StoryState};
-use crate::state::lesson::LessonPosition;
+use crate::state::lesson::{LessonPosition, Section};
 
 /// A lesson that is open.
 #[derive(Clone, Debug)]
@@ -14,13 +14,15 @@ pub(super) struct OpenLesson {
     /// The story of the lesson's run, unless it was closed.
     pub(super) story: Option<StoryState>,
     exercise: Option<Exercise>,
+    /// The lesson's own caption, which replaces that of the story and of the view.
+    pub(super) caption: Option<String>,
 }
 
 /// What a lesson asks of the student.
 #[derive(Clone, Debug)]
 enum Exercise {
-    /// A question, which is shown in place of the caption.
-    Question(Slide),
+    /// A question. In front of a class, it has a slide that is shown in place of the caption.
+    Question(Option<Slide>),
     /// The graded exercise. It limits the allowed commands and the length of the run.
     Challenge(Rc<Challenge>),
 }
@@ -47,15 +49,37 @@ impl Guide {
         self.state = match (&self.state, position) {
             // The lesson runs in the first window.
             (State::Mirror(_), _) => return,
-            (_, Some(position)) => State::Lesson(OpenLesson { position, story, exercise: None }),
+            (_, Some(position)) => {
+                State::Lesson(OpenLesson { position, story, exercise: None, caption: None })
+            }
             (State::Lesson(_), None) => story.map_or(State::Free, State::Story),
             (_, None) => return,
         };
     }
 
-    /// Shows a question of the open lesson, or removes the question for `None`.
-    pub(crate) fn set_question(&mut self, question: Option<Slide>) {
-        self.set_exercise(question.map(Exercise::Question));
+    /// Returns the position that a URL records. A URL names the run of a lesson only while its story leads, because
+    /// opening that position restarts the run, which would lose what the user has done.
+    pub(crate) fn lesson_in_url(&self) -> Option<LessonPosition> {
+        let position = self.lesson()?;
+        let is_unchanged = self
+            .story()
+            .is_some_and(|story| story.prepared().is_none() || story.has_original_run());
+        Some(match position.section {
+            Section::Run(_) if !is_unchanged => position.at(Section::Goal),
+            _ => position.clone(),
+        })
+    }
+
+    /// Says whether a question of the open lesson waits for its answer, and gives its slide if it has one.
+    pub(crate) fn set_question(&mut self, is_asking: bool, slide: Option<Slide>) {
+        self.set_exercise(is_asking.then_some(Exercise::Question(slide)));
+    }
+
+    /// Sets the lesson's own caption. With `None`, the caption of the story or of the view is shown.
+    pub(crate) fn set_lesson_caption(&mut self, caption: Option<String>) {
+        if let State::Lesson(lesson) = &mut self.state {
+            lesson.caption = caption;
+        }
     }
 
     /// Puts the challenge of the open lesson in force.
@@ -78,10 +102,17 @@ impl Guide {
         }
     }
 
+    pub(super) const fn is_asking(&self) -> bool {
+        matches!(
+            self.state,
+            State::Lesson(OpenLesson { exercise: Some(Exercise::Question(_)), .. })
+        )
+    }
+
     pub(super) const fn question(&self) -> Option<&Slide> {
         match &self.state {
-            State::Lesson(OpenLesson { exercise: Some(Exercise::Question(question)), .. }) => {
-                Some(question)
+            State::Lesson(OpenLesson { exercise: Some(Exercise::Question(slide)), .. }) => {
+                slide.as_ref()
             }
             _ => None,
         }

@@ -25,12 +25,20 @@ pub enum StoryMessage {
 pub enum LessonMessage {
     /// Opens the lesson of this name at its first section, the goal.
     Open(String),
+    /// Opens the lesson of this name at the step where the student has left it, or else at its goal.
+    Resume(String),
+    /// Replaces the run with the run of the open lesson, after an address that names only a lesson.
+    ShowOwnRun,
     /// Opens the lesson in a file, given the file's name and its text.
     OpenFile(String, String),
     /// Ends the lesson.
     Close,
     /// Performs the action of the lesson's main button. A presenter's remote also sends this message.
     Next,
+    /// Goes to the next question of the run, or else to the next run.
+    Skip,
+    /// Asks the questions again that were not answered correctly.
+    RetryMissed,
     /// Picks a choice of the open question.
     Pick(usize),
     /// Records a vote in class, given the index of a choice and the number of hands that were raised for it.

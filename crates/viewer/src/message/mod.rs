@@ -40,6 +40,7 @@ use crate::state::notice::Notice;
 use crate::state::offer::Offer;
 use crate::state::request_form::Verb;
 use crate::state::speed::SpeedChoice;
+use crate::state::storage::StorageKey;
 use crate::state::theme::Theme;
 use crate::state::view::ViewKind;
 use crate::workers::WorkerKind;
@@ -77,6 +78,8 @@ pub enum Message {
     Shortcut(Shortcut),
     /// Shows a notice.
     Notify(Notice),
+    /// Reports a text that another tab has stored.
+    Stored(StorageKey, String),
     /// Removes the notice.
     DismissNotice,
     /// Stops time, and shows an operation in the Messages view, beside the "Why?" card that explains its outcome.

@@ -42,8 +42,8 @@ pub enum PuzzleMessage {
     CopySolutions,
     /// Adds the solutions of the open link to the player's own.
     KeepSolutions,
-    /// Reports the solutions that the browser has stored now. Another tab may have added some.
-    Stored(String),
+    /// Forgets all solutions, and how far the student has come in the course.
+    ResetProgress,
 }
 
 /// An action that waits for its second tap.

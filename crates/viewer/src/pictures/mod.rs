@@ -5,6 +5,7 @@ pub mod cuts;
 mod gossip;
 mod hash_ring;
 mod history;
+mod illustration;
 mod merkle;
 pub mod messages;
 pub mod ring;
@@ -31,6 +32,9 @@ pub fn scene_of(viewer: &Viewer, size: Size) -> Option<Scene> {
             &table.value_marks,
             size,
         ));
+    }
+    if let Some(shown) = snapshot.lesson.as_ref().and_then(|frame| frame.illustration.as_ref()) {
+        return Some(illustration::draw(shown, size));
     }
     let marks = &snapshot.value_marks;
     let lab = viewer.lab();

@@ -145,7 +145,7 @@ impl Session {
             parts.extend([Part::Url, Part::Overlays, Part::ModelCheckingResults]);
         }
         if self.guide.lesson().is_some() {
-            parts.push(Part::Lessons);
+            parts.extend([Part::Lessons, Part::Illustration]);
         }
         parts.extend(layout.panel.map(Part::Panel));
         parts.extend(layout.dialog.map(Part::Dialog));

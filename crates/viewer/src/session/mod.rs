@@ -100,6 +100,8 @@ pub struct Session {
     /// control triggers this action.
     pub(crate) first_view_offer: Option<Offer>,
 
+    /// Whether a second window shows the run.
+    pub(crate) has_second_window: bool,
     /// Whether the user has moved the pointer or pressed a key. Until then, the app preloads no further code.
     has_user_interacted: bool,
     pub(crate) parts: Parts,
@@ -134,6 +136,7 @@ impl Session {
             url_state: UrlState::new(&environment, Origin::Own),
             last_shown: LastShown::default(),
             first_view_offer: None,
+            has_second_window: false,
             has_user_interacted: false,
             parts: Parts::default(),
             running_timers: [false; Timer::COUNT],
@@ -186,6 +189,7 @@ impl Session {
             Message::CloseTour => self.guide.end_tour(),
             Message::Shortcut(shortcut) => self.handle_shortcut(shortcut),
             Message::Notify(notice) => self.notify(notice),
+            Message::Stored(key, text) => self.environment.storage.set(key, text),
             Message::DismissNotice => self.notice = None,
             Message::Form(message) => self.form.handle(message),
             Message::Selection(message) => self.handle_selection(message),
@@ -283,7 +287,9 @@ impl Session {
         self.effects.push_back(effect);
     }
 
+    /// Stores a text. The app can read it again until the tab is closed, even if the browser stores nothing.
     pub(crate) fn save_in_browser(&mut self, key: StorageKey, text: &str) {
+        self.environment.storage.set(key, text.to_owned());
         self.emit(Effect::Store(key, text.to_owned()));
     }
 

@@ -61,12 +61,7 @@ impl Session {
             .unzip();
         self.close_why_card();
         if let Some(story_view) = timed_step.view {
-            self.set_view(view_kind_of(story_view));
-            self.layout.staleness_chart = match story_view {
-                View::Staleness => StalenessChart::AfterWrite,
-                View::Slos => StalenessChart::Slos,
-                _ => StalenessChart::OverTime,
-            };
+            self.set_story_view(story_view);
         }
         if let Some(key) = timed_step.key.clone().or(operation_key) {
             self.selection.set_key(key);
@@ -76,6 +71,16 @@ impl Session {
         self.reached_mark = None;
         self.selection.highlighted = Rc::new(timed_step.definition.look.nodes.clone());
         self.is_view_model_outdated = true;
+    }
+
+    /// Opens the view, and the chart, that a story or a lesson names.
+    pub(crate) fn set_story_view(&mut self, story_view: View) {
+        self.set_view(view_kind_of(story_view));
+        self.layout.staleness_chart = match story_view {
+            View::Staleness => StalenessChart::AfterWrite,
+            View::Slos => StalenessChart::Slos,
+            _ => StalenessChart::OverTime,
+        };
     }
 
     /// Chooses the operation to show in a step that names none, and returns it with its key.

@@ -105,7 +105,7 @@ impl Session {
             },
             speed: Some(self.speed),
             position: None,
-            lesson: self.guide.lesson().cloned(),
+            lesson: self.guide.lesson_in_url(),
             example_line: self.guide.example().map(ExamplePosition::line),
             puzzle: self.guide.puzzle_address().map(str::to_owned),
             language: (language != Language::English).then_some(language),

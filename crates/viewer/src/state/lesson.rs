@@ -45,17 +45,23 @@ impl LessonPosition {
 
     /// Reads the value of a URL's parameter.
     pub fn parse(text: &str) -> Self {
-        match challenge_lesson_name(text) {
-            Some(name) => Self::goal(name).at(Section::Challenge),
-            None => Self::goal(text),
+        if let Some(name) = challenge_lesson_name(text) {
+            return Self::goal(name).at(Section::Challenge);
         }
+        let section = text.split_once('.').and_then(|(name, part)| match part {
+            "end" => Some((name, Section::Rules)),
+            number => Some((name, Section::Run(number.parse::<usize>().ok()?.checked_sub(1)?))),
+        });
+        section.map_or_else(|| Self::goal(text), |(name, section)| Self::goal(name).at(section))
     }
 
     /// Returns the value of the URL's parameter.
     pub fn encode(&self) -> String {
         match &self.section {
             Section::Challenge => challenge_parameter_value(&self.name),
-            _ => self.name.to_string(),
+            Section::Goal => self.name.to_string(),
+            Section::Run(index) => format!("{}.{}", self.name, index + 1),
+            Section::Rules => format!("{}.end", self.name),
         }
     }
 }
@@ -68,11 +74,10 @@ mod tests {
     fn a_position_in_a_url_is_read_again() {
         let goal = LessonPosition::goal("hints");
         assert_eq!(LessonPosition::parse(&goal.encode()), goal);
-        assert_eq!(
-            LessonPosition::parse(&goal.at(Section::Run(1)).encode()),
-            goal,
-            "a run begins again"
-        );
+        for section in [Section::Run(1), Section::Rules] {
+            let position = goal.at(section);
+            assert_eq!(LessonPosition::parse(&position.encode()), position);
+        }
         let challenge = goal.at(Section::Challenge);
         assert_eq!(LessonPosition::parse(&challenge.encode()), challenge);
         assert_eq!(

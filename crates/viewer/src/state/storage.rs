@@ -25,11 +25,13 @@ pub enum StorageKey {
     Example,
     /// The solutions of the puzzles.
     Puzzles,
+    /// How far the student has come in the course.
+    Course,
 }
 
 impl StorageKey {
     /// All keys.
-    pub const ALL: [Self; 10] = [
+    pub const ALL: [Self; 11] = [
         Self::View,
         Self::Disclosures,
         Self::Speed,
@@ -40,6 +42,7 @@ impl StorageKey {
         Self::Run,
         Self::Example,
         Self::Puzzles,
+        Self::Course,
     ];
 
     /// The name in the browser's storage. Released versions have stored texts under it, so it never changes.
@@ -54,6 +57,7 @@ impl StorageKey {
             Self::Checklist => "ringside.checklist",
             Self::Example => "ringside.example",
             Self::Puzzles => "ringside.puzzles",
+            Self::Course => "ringside.course",
             Self::Run => "ringside.run",
         }
     }
@@ -76,6 +80,10 @@ impl Storage {
 
     pub(crate) fn get(&self, key: StorageKey) -> Option<&str> {
         self.0[key as usize].as_deref()
+    }
+
+    pub(crate) fn set(&mut self, key: StorageKey, text: String) {
+        self.0[key as usize] = Some(text);
     }
 
     /// Returns the fragment that the tab has stored for the run of an entry, or `None` if it has stored another run.

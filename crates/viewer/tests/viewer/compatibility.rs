@@ -181,10 +181,11 @@ fn a_url_without_a_run_names_a_scenario_or_a_lesson() {
         ("?scenario=versions-d1-d5&speed=auto~4", "versions-d1-d5"),
         ("?scenario=partition", "partition"),
         ("?lens=ring", "healthy"),
-        ("?lesson=stale", "healthy"),
     ] {
         assert_eq!(open(fragment).model().origin, Origin::BuiltIn(scenario), "{fragment}");
     }
+    // The first run of a lesson waits behind its goal.
+    assert_eq!(open("?lesson=stale").model().scenario.title, "A first look");
     for (fragment, name, is_challenge) in [
         ("?lesson=stale", "stale", false),
         ("?lesson=quorums&lang=de", "quorums", false),

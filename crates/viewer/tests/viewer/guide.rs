@@ -1,11 +1,11 @@
 //! The guide: the caption that the browser draws in each mode, and the change from one mode to another.
 
-use ringside_viewer::Shortcut;
 use ringside_viewer::features::example::ExampleMessage;
 use ringside_viewer::features::lessons::LessonMessage;
 use ringside_viewer::features::navigation::StoryMessage;
 use ringside_viewer::guide::{Mode, ShownCaption};
 use ringside_viewer::state::view::ViewKind;
+use ringside_viewer::{LayoutMessage, Shortcut};
 
 use crate::harness::{Browser, Tab, assert_says};
 
@@ -45,8 +45,9 @@ fn a_suspended_story_leaves_the_caption_to_the_view() {
 }
 
 #[test]
-fn the_question_of_a_lesson_replaces_the_step_until_it_is_answered() {
+fn on_stage_the_question_of_a_lesson_replaces_the_step_until_it_is_answered() {
     let mut tab = Browser::default().open("?lesson=stale");
+    tab.send(LayoutMessage::ToggleStage);
     tab.send(NEXT);
     tab.wait_until(|model| matches!(model.caption, ShownCaption::Question { .. }));
     tab.send(NEXT);

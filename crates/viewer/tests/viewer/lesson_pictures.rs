@@ -83,8 +83,10 @@ fn right_condition(question: &Question) -> &Condition {
 
 fn check_question(model: &ViewModel, question: &Question) {
     let id = &question.id;
-    assert_eq!(model.has_picture(), question.is_about_run(), "{id}");
-    if !question.is_about_run() {
+    let frame = model.snapshot.lesson.as_ref().expect("a lesson");
+    assert_eq!(model.title, frame.title, "the run's title could give {id} away");
+    assert_eq!(frame.illustration.is_none(), question.has_picture(), "{id}");
+    if !question.has_picture() {
         return;
     }
     let story_view = question.look.view.unwrap_or_else(|| panic!("{id} names no view"));
@@ -127,7 +129,7 @@ fn go_through(name: &str, waits: bool) {
     let mut counts = [0, 0];
     while section(&tab) != Section::Challenge {
         match stage(&tab.model()) {
-            Some(QuestionStage::Think) => {
+            Some(QuestionStage::Choose) => {
                 check_question(&tab.model(), &open_question(&tab));
                 counts[0] += 1;
             }

@@ -1,13 +1,14 @@
 //! Lessons: their questions and their challenges.
 
 use ringside_lab::Command;
-use ringside_teaching::lesson::Grading;
+use ringside_teaching::lesson::{Grading, LESSONS, built_in};
 use ringside_viewer::features::lessons::{LessonMessage, QuestionStage};
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::state::lesson::Section;
-use ringside_viewer::{Message, Part, Shortcut, TimeMessage, ViewModel};
+use ringside_viewer::state::request_form::Verb;
+use ringside_viewer::{LayoutMessage, Message, Part, Shortcut, TimeMessage, ViewModel};
 
-use crate::harness::{A, Browser, D, Tab, assert_says, at_ms};
+use crate::harness::{A, Browser, D, Tab, assert_says, at_ms, shown_view};
 
 pub(crate) fn section(tab: &Tab) -> Section {
     tab.model().guide.lesson().cloned().expect("a lesson is open").section
@@ -24,7 +25,7 @@ fn go_to_challenge(tab: &mut Tab) -> usize {
         if section(tab) == Section::Challenge {
             return questions;
         }
-        questions += usize::from(stage(&tab.model()) == Some(QuestionStage::Think));
+        questions += usize::from(stage(&tab.model()) == Some(QuestionStage::Choose));
         tab.send(Shortcut::RemoteKey { forward: true });
         tab.wait_until(|model| model.guide.story().is_none_or(|story| story.prepared().is_some()));
     }
@@ -38,8 +39,9 @@ fn challenge(name: &str) -> Tab {
 }
 
 #[test]
-fn the_run_waits_at_a_question_and_goes_on_until_it_shows_the_answer() {
+fn on_stage_the_run_waits_at_a_question_and_goes_on_until_it_shows_the_answer() {
     let mut tab = Browser::default().open("?lesson=stale");
+    tab.send(LayoutMessage::ToggleStage);
     tab.send(LessonMessage::Next);
     tab.wait_until(|model| stage(model) == Some(QuestionStage::Think));
     let asked_at = tab.now();
@@ -75,6 +77,27 @@ fn a_challenge_refuses_what_it_does_not_allow_and_ends_in_time() {
     assert_eq!(tab.now(), at_ms(20_000));
     tab.click_read();
     assert_says(tab.notice(), "The challenge has ended.");
+}
+
+#[test]
+fn every_challenge_opens_with_its_task_on_its_own_key_and_view() {
+    for name in LESSONS {
+        let lesson = built_in(name).unwrap().unwrap();
+        let look = &lesson.challenge.as_ref().unwrap().look;
+        let tab = challenge(name);
+        assert_eq!(tab.caption(), lesson.text.get("challenge"));
+        assert_eq!(shown_view(&tab.model()), format!("{:?}", look.view.unwrap()), "{name}");
+        assert_eq!(tab.model().selection.shown_key(), look.key.as_deref(), "{name}");
+    }
+}
+
+#[test]
+fn a_challenge_offers_only_what_it_allows() {
+    let guide = challenge("keys").model().guide.clone();
+    assert!(guide.allows(&Message::AddNode) && guide.allows(&Message::Request(Verb::Get)));
+    assert!(
+        !guide.allows(&Command::Crash(A).into()) && !guide.allows(&Message::Request(Verb::Put))
+    );
 }
 
 #[test]
@@ -166,7 +189,8 @@ fn a_check_runs_to_the_end_and_another_quorum_begins_the_challenge_again() {
 fn a_challenge_opens_with_what_its_text_says_and_waits_while_the_student_thinks() {
     let mut tab = challenge("keys");
     for _ in 0..2 {
-        assert_says(tab.caption(), "\u{201c}jack\u{201d}. Every replica has at 168.");
+        assert_says(tab.caption(), "jack");
+        assert_eq!(tab.model().selection.shown_key(), Some("jack"));
         tab.send(RunMessage::Reset);
     }
     tab.send(Message::AddNode);

@@ -4,6 +4,7 @@
 
 mod alerts;
 mod compatibility;
+mod course;
 mod data_types;
 mod demo;
 mod example;

@@ -1,6 +1,7 @@
 //! The puzzles, played by taps on the board.
 
 use ringside_lab::model_checking::{Question, RunStep};
+use ringside_teaching::course::Unit;
 use ringside_teaching::puzzle::{Design, LEVELS, Level, Progress, Task};
 use ringside_viewer::features::example::ExampleMessage;
 use ringside_viewer::features::navigation::RunMessage;
@@ -9,6 +10,7 @@ use ringside_viewer::pictures::board::BoardLayout;
 use ringside_viewer::pictures::scene::{Rect, Size};
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
+use ringside_viewer::state::storage::StorageKey;
 use ringside_viewer::{Message, Shortcut};
 
 use crate::harness::{Browser, Tab, assert_says};
@@ -135,7 +137,13 @@ fn all_levels_can_be_solved_one_after_the_other() {
         }
         let has_star = progress(&tab).score(level).expect(level.name).has_star;
         assert_eq!(has_star, level.number() == 1 || level.par().is_none(), "{}", level.name);
-        click(&mut tab, if level.next().is_some() { "Next puzzle" } else { "See your score" });
+        // The course leads on to a lesson where one comes next.
+        let way_on = Unit::after(level.name).map(|unit| format!("Next: {}", unit.title));
+        click(&mut tab, way_on.as_deref().unwrap_or("Back to the course"));
+        if let Some(next) = level.next().filter(|_| tab.model().guide.lesson().is_some()) {
+            tab.send(RunMessage::OpenPuzzle(next.name.to_owned()));
+        }
+        tab.wait_ms(1_000);
     }
     tab.send(PuzzleMessage::CopySolutions);
     let link = tab.clipboard().unwrap().to_owned();
@@ -143,7 +151,7 @@ fn all_levels_can_be_solved_one_after_the_other() {
 
     let mut other = Browser::default().open(link.split_once('#').unwrap().1);
     let frame = other.model().snapshot.puzzle.clone().unwrap();
-    assert!(matches!(*frame, PuzzleFrame::List { is_from_link: true, .. }));
+    assert!(matches!(&*frame, PuzzleFrame::Course(course) if course.is_from_link));
     assert_eq!(progress(&other), Progress::default(), "a link changes nothing by itself");
     other.send(PuzzleMessage::KeepSolutions);
     assert_eq!(progress(&other), progress(&tab));
@@ -282,11 +290,19 @@ fn a_long_search_shows_its_progress_and_a_move_ends_it() {
 }
 
 #[test]
+fn an_unsolved_puzzle_keeps_its_moves_after_a_reload() {
+    let mut tab = open("old-news");
+    tab.send(start(0, 0));
+    tab.reload();
+    assert_eq!(status(&tab), "1 move");
+}
+
+#[test]
 fn solutions_of_two_tabs_are_merged() {
     let mut first = open("deliver-the-news");
     tap_lit(&mut first);
     let mut second = open("old-news");
-    second.send(PuzzleMessage::Stored(progress(&first).encode()));
+    second.send(Message::Stored(StorageKey::Puzzles, progress(&first).encode()));
     follow_hints(&mut second);
     assert_says(progress(&second).describe(&LEVELS.each_ref()), "2 of 18 solved");
 }

@@ -133,8 +133,7 @@ fn the_next_step_of_a_story_closes_the_card_and_shows_its_own_view() {
 fn a_lesson_continues_after_the_card_is_closed() {
     let mut tab = Browser::default().open("?lesson=stale&speed=auto~4");
     tab.send(LessonMessage::Next);
-    tab.wait_until(|model| stage(model) == Some(QuestionStage::Think));
-    tab.send(LessonMessage::Next);
+    tab.wait_until(|model| stage(model) == Some(QuestionStage::Choose));
     tab.send(LessonMessage::Next);
     tab.wait_until(|model| stage(model) == Some(QuestionStage::Explain));
     let view = tab.model().layout.view;

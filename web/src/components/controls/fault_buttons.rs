@@ -13,6 +13,9 @@ use crate::runtime::Runtime;
 pub(crate) fn fault_buttons(runtime: &Runtime, frame: &Frame, partition: Option<Command>) -> Html {
     let button =
         |label: String, message: Option<Message>, hint_if_disabled: Option<&'static str>| {
+            if message.as_ref().is_some_and(|message| !runtime.allows(message)) {
+                return Html::default();
+            }
             let disabled = message.is_none();
             let title = if disabled { hint_if_disabled } else { None };
             let onclick = message.map(|message| runtime.send_callback(message));

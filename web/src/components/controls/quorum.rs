@@ -30,6 +30,8 @@ pub(crate) struct QuorumPanelProps {
     pub(crate) ring: Rc<RingFrame>,
     /// The number of nodes, which N cannot exceed.
     pub(crate) nodes: usize,
+    /// Whether a challenge forbids changing the sizes.
+    pub(crate) is_locked: bool,
     /// The result of model checking the guarantee.
     pub(crate) children: Html,
 }
@@ -51,16 +53,19 @@ pub(crate) fn QuorumPanel(props: &QuorumPanelProps) -> Html {
             runtime.send(Command::Quorum { n, r, w });
         })
     };
-    let fixed = centres.map(|_| text!("N is the sum of the replicas in all data centres"));
+    let locked =
+        props.is_locked.then(|| text!("This challenge does not let you change N, R or W."));
+    let fixed =
+        centres.map(|_| text!("N is the sum of the replicas in all data centres")).or(locked);
     html! {
         <section class="card quorum" aria-label={text!("Quorum")}>
             <div class="steppers">
                 <Stepper name="N" term={Term::N} meaning={text!("replicas of each key")} value={n}
                     most={props.nodes as u16} {fixed}
                     on_set={set(|quorum, n| (n, quorum.r().min(n), quorum.w().min(n)))} />
-                <Stepper name="R" term={Term::R} meaning={text!("must answer a read")} value={r} most={n}
+                <Stepper name="R" term={Term::R} meaning={text!("must answer a read")} value={r} most={n} fixed={locked}
                     on_set={set(|quorum, r| (quorum.n(), r, quorum.w()))} />
-                <Stepper name="W" term={Term::W} meaning={text!("must store a write")} value={w} most={n}
+                <Stepper name="W" term={Term::W} meaning={text!("must store a write")} value={w} most={n} fixed={locked}
                     on_set={set(|quorum, w| (quorum.n(), quorum.r(), w))} />
             </div>
             if centres.is_some() {

@@ -26,6 +26,9 @@ pub(crate) fn requests(runtime: &Runtime, model: &ViewModel) -> Html {
         }
     };
     let send = |verb, key: Option<char>| {
+        if !runtime.allows(&Message::Request(verb)) {
+            return Html::default();
+        }
         let label = form.label(verb);
         html! {
             <button type="button" class="primary" disabled={form.key.is_empty()}
@@ -33,9 +36,10 @@ pub(crate) fn requests(runtime: &Runtime, model: &ViewModel) -> Html {
                 onclick={runtime.send_callback(Message::Request(verb))}>{ label }</button>
         }
     };
+    let can_write = runtime.allows(&Message::Request(Verb::Put));
     let is_counter = form.data_type == Some(DataType::Counter);
     let unusual = [
-        (!is_counter && !PROPOSED_VALUES.contains(&form.value.as_str()))
+        (can_write && !is_counter && !PROPOSED_VALUES.contains(&form.value.as_str()))
             .then(|| format::client_text(&form.value)),
         (form.person == Person::SECOND).then(|| text!("as {who}", who = Person::SECOND.name())),
         form.chosen_coordinator.map(|node| text!("through {node}")),
@@ -46,7 +50,9 @@ pub(crate) fn requests(runtime: &Runtime, model: &ViewModel) -> Html {
         <section class="card requests" aria-label={text!("Your requests")}>
             <div class="requests-row">
                 <span class="picks">
-                    { for form.suggested_values().into_iter().map(pick) }
+                    if can_write {
+                        { for form.suggested_values().into_iter().map(pick) }
+                    }
                     <button type="button" aria-label={more.title()} title={more.title()}
                         onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(more)))}>{ "\u{2026}" }</button>
                 </span>
@@ -66,7 +72,7 @@ pub(crate) fn requests(runtime: &Runtime, model: &ViewModel) -> Html {
                 <div class="answer">
                     if let Some(answer) = &model.snapshot.ring.answer {
                         { answered(runtime, answer) }
-                    } else if !is_partitioned {
+                    } else if !is_partitioned && can_write {
                         <strong>{ text!("Try it yourself.") }</strong>
                         <small>{ text!("Write a value, or read the one that is there.") }</small>
                     }
@@ -82,7 +88,8 @@ fn across(runtime: &Runtime, form: &RequestForm) -> Html {
     html! {
         <div class="sends across" role="group" aria-label={Person::SECOND.name()}>
             <b aria-hidden="true">{ Person::SECOND.name() }</b>
-            <button type="button" {disabled} onclick={runtime.send_callback(Message::RequestAcrossPartition(Verb::Put))}>
+            <button type="button" {disabled} hidden={!runtime.allows(&Message::Request(Verb::Put))}
+                onclick={runtime.send_callback(Message::RequestAcrossPartition(Verb::Put))}>
                 if form.data_type.is_some() {
                     { text!("{update} on the other side", update = form.label(Verb::Put)) }
                 } else {

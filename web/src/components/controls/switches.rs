@@ -9,6 +9,9 @@ use crate::runtime::Runtime;
 
 /// Renders the switches. Each turns on whatever its mechanism needs.
 pub(crate) fn switches(runtime: &Runtime, settings: &Settings) -> Html {
+    if !runtime.allows(&Message::SwitchMechanism(Mechanism::MAIN[0], true)) {
+        return Html::default();
+    }
     let switch = |mechanism: Mechanism| {
         let on = mechanism.is_on(settings);
         html! {

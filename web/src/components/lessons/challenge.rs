@@ -1,14 +1,15 @@
 //! The challenge of a lesson, with the verdict that a teacher's command would give.
 
-use ringside_language::{count, text, translated};
-use ringside_teaching::lesson::{CriterionVerdict, Grading, Lesson};
+use ringside_language::{text, translated};
+use ringside_teaching::lesson::{Challenge, CriterionVerdict, Figure, Grading, Lesson};
+use ringside_teaching::puzzle::Level;
 use ringside_viewer::features::lessons::{ChallengeError, LessonFrame, LessonMessage};
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::state::layout::SidePanel;
-use ringside_viewer::{LayoutMessage, ViewModel, format};
+use ringside_viewer::{LayoutMessage, ViewModel};
 use yew::prelude::*;
 
-use super::panel::NEXT_ID;
+use super::panel::{NEXT_ID, way_on};
 use crate::components::widgets::{Picture, icon};
 use crate::runtime::Runtime;
 
@@ -21,44 +22,79 @@ pub(super) fn challenge(
 ) -> Html {
     let Some(challenge) = &lesson.challenge else { return Html::default() };
     let grade = frame.grade.as_deref();
-    let failed: u64 = model.snapshot.position.columns.iter().map(|column| column.failed).sum();
+    let is_solved = grade.is_some_and(|grade| grade.as_ref().is_ok_and(Grading::passed));
     let text = &lesson.text;
+    let task = translated(text.get("challenge"));
     html! {
         <div class="lesson-body">
-            <p>{ translated(text.get("challenge")) }</p>
-            <div class="run-buttons">{ tools(runtime, &challenge.allowed) }</div>
+            <div role="status">
+                if frame.is_grading {
+                    <p class="lesson-hint">{ text!("Running to the end \u{2026}") }</p>
+                }
+                { grade.map(|grade| verdict(challenge, grade)) }
+            </div>
             if grade.is_none() {
+                if model.caption.to_string() != task {
+                    <p>{ task }</p>
+                }
                 <ul class="lesson-goals">
                     { for challenge.goals.iter().map(|goal| html! {
                         <li>{ translated(text.get(&goal.description_key)) }</li>
                     }) }
                 </ul>
                 <p class="lesson-hint">
-                    { text!("The challenge lasts {length}. Checking first runs it to the end.",
-                        length = challenge.ends_at) }
+                    if let (Some(figure), Some(best)) = (challenge.score, challenge.best) {
+                        { text!("Your score is {figure}.", figure = figure.describe()) }{ " " }{ best_known(figure, best) }{ " " }
+                    }
+                    { text!("The challenge lasts {length}. Checking first runs it to the end.", length = challenge.ends_at) }
                 </p>
             }
-            <div role="status">
-                if frame.is_grading {
-                    <p class="lesson-hint">{ text!("Running to the end \u{2026}") }</p>
-                }
-                { grade.map(verdict) }
-                if grade.is_some() && failed > 0 {
-                    <p class="lesson-hint">
-                        { count!(failed, "# request has failed: the red cross on the timeline.",
-                            "# requests have failed: the red crosses on the timeline.") }
-                    </p>
-                }
-            </div>
-            <div class="lesson-buttons">
+            if !is_solved {
+                <div class="run-buttons">{ tools(runtime, &challenge.allowed) }</div>
+                { for text.list("hint").zip(1..).map(|(hint, number): (_, u32)| html! {
+                    <details class="lesson-others"><summary>{ text!("Hint {number}") }</summary>{ translated(hint) }</details>
+                }) }
+                { puzzle_offer(runtime, lesson) }
+            }
+            { buttons(runtime, frame, is_solved) }
+        </div>
+    }
+}
+
+/// Renders the buttons. The main button checks the run, then starts another attempt or leads on.
+fn buttons(runtime: &Runtime, frame: &LessonFrame, is_solved: bool) -> Html {
+    let again = runtime.send_callback(RunMessage::Reset);
+    html! {
+        <div class="lesson-buttons">
+            if is_solved {
+                { way_on(runtime, frame) }
+            } else if frame.grade.is_none() {
                 <button type="button" id={NEXT_ID} class="primary" onclick={runtime.send_callback(LessonMessage::Next)}>
                     { text!("Check this run") }
                 </button>
-                <button type="button" onclick={runtime.send_callback(RunMessage::Reset)}>{ text!("Try again") }</button>
-                <button type="button" onclick={runtime.send_callback(LessonMessage::GradeAndShare)}>{ text!("Check and copy the link") }</button>
-            </div>
+            }
+            <button type="button" class={classes!((frame.grade.is_some() && !is_solved).then_some("primary"))} onclick={again}>{ text!("Try again") }</button>
+            <button type="button" class="link" onclick={runtime.send_callback(LessonMessage::GradeAndShare)}>{ text!("Check and copy the link") }</button>
         </div>
     }
+}
+
+/// Renders the way to the puzzle that teaches the same as the lesson's challenge, if there is one.
+pub(super) fn puzzle_offer(runtime: &Runtime, lesson: &Lesson) -> Html {
+    let level =
+        lesson.challenge.as_ref().and_then(|challenge| Level::find(challenge.puzzle.as_deref()?));
+    html! {
+        if let Some(level) = level {
+            <p class="lesson-hint">
+                { text!("A puzzle lets you do the same, one message at a time:") }{ " " }
+                <button type="button" class="link" onclick={runtime.send_callback(RunMessage::OpenPuzzle(level.name.to_owned()))}>{ level.title.text() }</button>
+            </p>
+        }
+    }
+}
+
+fn best_known(figure: Figure, best: f64) -> String {
+    text!("The best known is {best}.", best = figure.format(Some(best)))
 }
 
 /// Renders the ways to the allowed commands that the main view lacks.
@@ -81,22 +117,25 @@ fn tools(runtime: &Runtime, allowed: &[String]) -> Html {
     }
 }
 
-fn verdict(grade: &Result<Grading, ChallengeError>) -> Html {
+fn verdict(challenge: &Challenge, grade: &Result<Grading, ChallengeError>) -> Html {
     let grading = match grade {
         Ok(grading) => grading,
-        Err(error) => return html! { <p class="lesson-verdict">{ error.to_string() }</p> },
+        Err(error) => return html! { <h3>{ error.to_string() }</h3> },
     };
-    let text = match grading.first_failure() {
-        None => text!("Solved: all criteria are met.").to_owned(),
-        Some(failed) => {
-            text!("Not yet: a criterion fails at {moment}.", moment = format::moment(failed.at))
-        }
-    };
+    // The criteria about allowed commands and the length of the run come first, and matter only if they fail.
+    let first_goal = grading.verdicts.len() - challenge.goals.len();
+    let criteria = grading
+        .verdicts
+        .iter()
+        .enumerate()
+        .filter(|(index, verdict)| *index >= first_goal || !verdict.met);
     html! {
         <>
-            <p class="lesson-verdict">{ text }</p>
-            <ul class="lesson-criteria">{ for grading.verdicts.iter().map(criterion) }</ul>
-            <p class="lesson-hint">{ grading.score.clone() }</p>
+            <h3 class="lesson-grade">{ if grading.passed() { text!("Solved!") } else { text!("Not yet.") } }</h3>
+            <ul class="lesson-criteria">{ for criteria.map(|(_, verdict)| criterion(verdict)) }</ul>
+            if let (Some(score), Some(figure)) = (&grading.score, challenge.score) {
+                <p class="lesson-hint">{ score }{ ". " }{ challenge.best.map(|best| best_known(figure, best)) }</p>
+            }
         </>
     }
 }
@@ -110,7 +149,10 @@ fn criterion(result: &CriterionVerdict) -> Html {
     html! {
         <li {class}>
             { icon(picture) }
-            <span><span class="visually-hidden">{ word }</span>{ translated(&result.description) }</span>
+            <span>
+                <span class="visually-hidden">{ word }</span>{ translated(&result.description) }{ " " }
+                <small>{ result.reached.clone() }{ " " }{ result.advice.clone().filter(|_| !result.met) }</small>
+            </span>
         </li>
     }
 }

@@ -13,6 +13,8 @@ use crate::runtime::Runtime;
 
 /// Renders the goal of a lesson, and the button that begins it.
 pub(super) fn goal(runtime: &Runtime, lesson: &Lesson, builds_on: &[Arc<Lesson>]) -> Html {
+    let is_goal_the_caption =
+        runtime.model().caption.to_string() == translated(lesson.text.get("goal"));
     let on_begin = runtime.send_callback(LessonMessage::Next);
     let on_present = runtime.send_callback(WindowMessage::Open);
     let before = builds_on.iter().map(|before| {
@@ -22,7 +24,9 @@ pub(super) fn goal(runtime: &Runtime, lesson: &Lesson, builds_on: &[Arc<Lesson>]
     });
     html! {
         <div class="lesson-body">
-            <p>{ translated(lesson.text.get("goal")) }</p>
+            if !is_goal_the_caption {
+                <p>{ translated(lesson.text.get("goal")) }</p>
+            }
             <p class="lesson-hint">
                 { text!("{questions}. At each question, the run pauses until you have predicted what happens next.",
                     questions = count!(lesson.question_count() as u64, "# question", "# questions")) }

@@ -6,7 +6,6 @@ use ringside_lab::BuiltIn;
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Choice, Question, Text};
 use ringside_viewer::features::lessons::Solution;
-use ringside_viewer::format;
 use ringside_viewer::state::view_params::ViewParams;
 use yew::prelude::*;
 
@@ -56,12 +55,9 @@ pub(super) fn outcome(outcome: Outcome) -> Html {
                     { for others.map(|choice| idea(text, choice)) }
                 </details>
             }
-            if question.is_about_run() {
-                <p class="lesson-evidence">{ solved.map(|solved| evidence(&solved)) }</p>
-            }
             <div class="lesson-buttons">
                 <button type="button" id={NEXT_ID} class="primary" onclick={on_next}>{ text!("Continue") }</button>
-                if let Some(on_why) = on_why {
+                if let Some(on_why) = on_why.filter(|_| question.has_picture()) {
                     <button type="button" onclick={on_why}>{ text!("Why?") }</button>
                 }
             </div>
@@ -110,17 +106,6 @@ fn idea(text: &Text, choice: &Choice) -> Html {
 fn story_url(name: &str) -> String {
     let params = ViewParams { scenario: Some(name.to_owned()), ..ViewParams::default() };
     with_fragment(&params.append_to(""))
-}
-
-/// Describes how the answer was found.
-fn evidence(solved: &Solution) -> String {
-    let shown = solved.shown_at();
-    let until = solved.until;
-    if shown < until {
-        text!("Found by simulating ahead: decided at {moment}.", moment = format::moment(shown))
-    } else {
-        text!("Found by simulating ahead to {moment}.", moment = format::moment(until))
-    }
 }
 
 #[cfg(test)]

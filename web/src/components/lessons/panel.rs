@@ -37,13 +37,13 @@ pub(crate) fn lesson_panel(runtime: &Runtime, model: &ViewModel, frame: &LessonF
         (Section::Run(index), Some(progress)) => html! {
             <div key={*index} class="lesson-run">{ run(runtime, model, frame, lesson, *index, progress) }</div>
         },
-        (Section::Run(_), None) => unreachable!("each run of a lesson has a progress"),
-        (Section::Rules, _) => rules(runtime, lesson),
+        (Section::Run(_), None) => Html::default(),
+        (Section::Rules, _) => rules(runtime, lesson, frame),
         (Section::Challenge, _) => challenge(runtime, model, lesson, frame),
     };
     html! {
         <section class="lesson" aria-labelledby="lesson-heading">
-            { heading(translated(lesson.text.get("title")), &whereabouts(lesson, &frame.position.section), on_close) }
+            { heading(&frame.title, &whereabouts(lesson, &frame.position.section), on_close) }
             if model.snapshot.has_second_window {
                 <details class="lesson-notes" open=true>
                     <summary>{ text!("Notes") }</summary>
@@ -95,12 +95,7 @@ fn run(
     progress: &Progress,
 ) -> Html {
     let Some((open, stage)) = progress.open_question().zip(progress.stage) else {
-        return between(
-            runtime,
-            model,
-            progress.asked_count() < lesson.runs[index].questions.len(),
-            index + 1 < lesson.runs.len(),
-        );
+        return between(runtime, model, frame, progress, index + 1 < lesson.runs.len());
     };
     let before: usize = lesson.runs[..index].iter().map(|run| run.questions.len()).sum();
     let number = text!(
@@ -110,7 +105,7 @@ fn run(
     );
     let asked = &lesson.runs[index].questions[open];
     if stage != QuestionStage::Explain {
-        return question(runtime, &lesson.text, asked, number, stage, progress);
+        return question(runtime, frame, &lesson.text, asked, number, progress);
     }
     let operation = model.snapshot.frame.operation.as_ref();
     outcome(Outcome {
@@ -125,32 +120,66 @@ fn run(
     })
 }
 
-/// Renders the way on, between two questions.
+/// Renders the story so far and the way on, while no question is open.
 fn between(
     runtime: &Runtime,
     model: &ViewModel,
-    has_more_questions: bool,
+    frame: &LessonFrame,
+    progress: &Progress,
     has_more_runs: bool,
 ) -> Html {
-    let is_over = model.guide.story().is_some_and(StoryState::is_at_end) && !has_more_questions;
-    let (says, word) = match model.guide.story() {
-        None => (text!("The story was closed."), text!("Restart this part")),
-        Some(_) if is_over && has_more_runs => (text!("This part is over."), text!("Next part")),
-        Some(_) if is_over => (text!("That was the last part."), text!("To remember")),
-        Some(_) if has_more_questions => {
-            (text!("Watch the run. A question follows."), text!("Next step"))
-        }
-        Some(_) => (text!("Watch the rest of this part."), text!("Next step")),
+    let has_more_questions = progress.next_question_step().is_some();
+    let story = model.guide.story();
+    let is_over = story.is_some_and(StoryState::is_at_end) && !has_more_questions;
+    let word = match story {
+        None => text!("Restart this part"),
+        Some(_) if is_over && has_more_runs => text!("Next part"),
+        Some(_) if is_over => text!("To remember"),
+        Some(_) => text!("Next step"),
     };
+    let skip =
+        if has_more_questions { text!("Skip to the question") } else { text!("Skip to the end") };
     html! {
         <div class="lesson-body">
-            <p class="lesson-hint">{ says }</p>
+            if story.is_none() {
+                <p class="lesson-hint">{ text!("The story was closed.") }</p>
+            } else if has_more_questions {
+                <p class="lesson-hint">{ text!("Watch the run. A question follows.") }</p>
+            }
+            { earlier_captions(frame) }
             <div class="lesson-buttons">
                 <button type="button" id={NEXT_ID} class={classes!(is_over.then_some("primary"))}
                     onclick={runtime.send_callback(LessonMessage::Next)}>
                     { word }
                 </button>
+                if story.is_some() && !is_over && !frame.is_before_class {
+                    <button type="button" onclick={runtime.send_callback(LessonMessage::Skip)}>{ skip }</button>
+                }
             </div>
         </div>
+    }
+}
+
+/// Renders what the run has shown before its present caption.
+pub(super) fn earlier_captions(frame: &LessonFrame) -> Html {
+    // A class sees the card from afar, so it gets only the last caption.
+    let skipped_count =
+        if frame.is_before_class { frame.earlier_captions.len().saturating_sub(1) } else { 0 };
+    html! {
+        if !frame.earlier_captions.is_empty() {
+            <div class="lesson-so-far">
+                <p class="lesson-hint">{ text!("So far:") }</p>
+                <ol>{ for frame.earlier_captions.iter().skip(skipped_count).map(|caption| html! { <li>{ caption }</li> }) }</ol>
+            </div>
+        }
+    }
+}
+
+/// Renders the button that leads on in the course.
+pub(super) fn way_on(runtime: &Runtime, frame: &LessonFrame) -> Html {
+    html! {
+        if let Some((label, message)) = &frame.way_on {
+            <button type="button" class="primary lesson-way-on" onclick={runtime.send_callback(message.clone())}>{ label }</button>
+        }
     }
 }

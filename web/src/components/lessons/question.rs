@@ -1,12 +1,12 @@
-//! An open question: first without, then with its choices.
+//! An open question. A class first sees it without its choices.
 
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Question, Text};
-use ringside_viewer::features::lessons::{LessonMessage, Progress, QuestionStage};
+use ringside_viewer::features::lessons::{LessonFrame, LessonMessage, Progress, QuestionStage};
 use web_sys::{HtmlInputElement, SubmitEvent};
 use yew::prelude::*;
 
-use super::panel::NEXT_ID;
+use super::panel::{NEXT_ID, earlier_captions};
 use crate::components::shell::CHOICES;
 use crate::runtime::Runtime;
 
@@ -16,12 +16,13 @@ const FORM: &str = "lesson-form";
 /// Renders a question.
 pub(super) fn question(
     runtime: &Runtime,
+    frame: &LessonFrame,
     text: &Text,
     question: &Question,
     number: String,
-    stage: QuestionStage,
     progress: &Progress,
 ) -> Html {
+    let stage = progress.stage.unwrap_or(QuestionStage::Think);
     let on_submit = runtime
         .send_callback(LessonMessage::Next)
         .reform(|event: SubmitEvent| event.prevent_default());
@@ -42,9 +43,12 @@ pub(super) fn question(
     html! {
         <form id={FORM} class="lesson-body" onsubmit={on_submit}>
             <p class="lesson-number">{ number }</p>
-            // Until the run goes on, it stands above the picture.
-            <h3 id="lesson-question" class={(stage != QuestionStage::Await).then_some("visually-hidden")}>{ translated(text.get(&question.id)) }</h3>
-            if stage == QuestionStage::Think {
+            // Before a class, the question stands above the picture until the run goes on.
+            <h3 id="lesson-question" class={(frame.is_before_class && stage != QuestionStage::Await).then_some("visually-hidden")}
+                aria-live={(!frame.is_before_class).then_some("polite")}>{ translated(text.get(&question.id)) }</h3>
+            if !frame.is_before_class {
+                { choices }
+            } else if stage == QuestionStage::Think {
                 <p class="lesson-hint">
                     { text!("Think first. Say what you expect, or write it down, before you see the choices.") }
                 </p>
@@ -54,6 +58,7 @@ pub(super) fn question(
                 }
                 { hands(text, question, stage, progress, &act) }
             }
+            { earlier_captions(frame) }
             <div class="lesson-buttons">
                 <button type="submit" id={NEXT_ID} class="primary">{ word }</button>
             </div>

@@ -1,41 +1,46 @@
-//! The end of a lesson: the rules to remember, something to try, and the challenge.
+//! The end of a lesson: the score, the rules to remember, the challenge, and the way on.
 
-use ringside_language::{text, translated};
+use ringside_language::{count, text, translated};
 use ringside_teaching::lesson::Lesson;
-use ringside_viewer::LayoutMessage;
-use ringside_viewer::features::lessons::LessonMessage;
-use ringside_viewer::state::layout::Dialog;
+use ringside_viewer::features::lessons::{LessonFrame, LessonMessage};
 use yew::prelude::*;
 
-use super::panel::NEXT_ID;
+use super::challenge::puzzle_offer;
+use super::panel::{NEXT_ID, way_on};
 use crate::runtime::Runtime;
 
-/// Renders the rules, and the ways to go on.
-pub(super) fn rules(runtime: &Runtime, lesson: &Lesson) -> Html {
+/// Renders the end of a lesson.
+pub(super) fn rules(runtime: &Runtime, lesson: &Lesson, frame: &LessonFrame) -> Html {
     let text = &lesson.text;
+    let all = lesson.question_count();
+    let missed = frame.missed_count;
     let on_try = runtime.send_callback(LessonMessage::OpenFreePlay);
-    let on_next = runtime.send_callback(LessonMessage::Next);
-    let on_list = runtime.send_callback(LayoutMessage::ShowDialog(Some(Dialog::Runs)));
     html! {
         <div class="lesson-body">
+            if all > 0 && !frame.is_before_class {
+                <h3>{ text!("You predicted {right} of {all} correctly.", right = all - missed) }</h3>
+                if missed > 0 {
+                    <button type="button" onclick={runtime.send_callback(LessonMessage::RetryMissed)}>
+                        { count!(missed as u64, "Try the missed question again", "Try the # missed questions again") }
+                    </button>
+                }
+            }
             <h3>{ text!("To remember") }</h3>
             <ul class="lesson-rules">
                 { for text.list("rule").map(|rule| html! { <li>{ translated(rule) }</li> }) }
             </ul>
-            if lesson.challenge.is_some() {
-                <h3>{ text!("Challenge") }</h3>
-                <p>{ translated(text.get("challenge")) }</p>
-            }
-            <h3>{ text!("Things to try") }</h3>
-            <p>{ translated(text.get("try")) }</p>
-            <button type="button" onclick={on_list}>{ text!("Other lessons, and what is simplified") }</button>
+            { puzzle_offer(runtime, lesson) }
+            <p class="lesson-hint">
+                { translated(text.get("try")) }{ " " }
+                if lesson.challenge.is_some() {
+                    <button type="button" class="link" onclick={on_try}>{ text!("Experiment freely") }</button>
+                }
+            </p>
             <div class="lesson-buttons">
-                <button type="button" id={NEXT_ID} class="primary" onclick={on_next}>
+                <button type="button" id={NEXT_ID} class="lesson-way-on" onclick={runtime.send_callback(LessonMessage::Next)}>
                     { if lesson.challenge.is_some() { text!("Take the challenge") } else { text!("Experiment freely") } }
                 </button>
-                if lesson.challenge.is_some() {
-                    <button type="button" onclick={on_try}>{ text!("Experiment freely") }</button>
-                }
+                { way_on(runtime, frame) }
             </div>
         </div>
     }

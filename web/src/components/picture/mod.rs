@@ -7,4 +7,4 @@ mod tools;
 
 pub(crate) use frame::{STYLES, Tool, view_frame};
 pub(crate) use scene::ScenePicture;
-pub(crate) use tools::scene_view;
+pub(crate) use tools::{illustration, scene_view};

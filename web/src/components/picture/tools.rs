@@ -13,8 +13,10 @@ use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::{Message, SelectionMessage, ViewFrame, ViewModel};
 use yew::prelude::*;
 
+use super::STYLES;
 use super::frame::{Tool, buttons, view_frame};
 use super::scene::ScenePicture;
+use crate::browser::styles;
 use crate::runtime::Runtime;
 
 /// Renders the open view.
@@ -125,4 +127,10 @@ fn hash_ring_tools(frame: &HashRingFrame) -> Vec<Tool> {
         tools.push(Tool::choice(name, HashRingMessage::ShowHandover(true).into(), shows_handover));
     }
     tools
+}
+
+/// Renders the picture that a lesson shows in place of the run.
+pub(crate) fn illustration(_: &Runtime, _: &ViewModel) -> Html {
+    styles::add(STYLES);
+    html! { <ScenePicture playing=false /> }
 }

@@ -1,7 +1,7 @@
-//! The puzzles: their own screen, with the list of levels or the board.
+//! The puzzles: their own screen, with the list of the course or the board.
 
 mod board;
-mod list;
+mod course;
 mod screen;
 mod side;
 

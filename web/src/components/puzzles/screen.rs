@@ -1,25 +1,23 @@
-//! The screen of the puzzles: its bar, and the list or the open puzzle.
+//! The screen of the puzzles: its bar, and the course or the open puzzle.
 
 use std::rc::Rc;
 
-use gloo::events::EventListener;
 use ringside_language::text;
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::features::puzzles::{PuzzleFrame, PuzzleMessage, Table};
 use ringside_viewer::state::layout::Dialog;
 use ringside_viewer::state::puzzle_address;
-use ringside_viewer::state::storage::StorageKey;
 use ringside_viewer::{LayoutMessage, Snapshot, ViewModel};
 use yew::prelude::*;
 
 use super::board::board;
-use super::list::level_list;
+use super::course::course;
 use super::side::side;
-use crate::browser::{storage, styles};
+use crate::browser::styles;
 use crate::components::picture::{self, ScenePicture};
 use crate::components::shell::{MAIN_MENU, main_menu, notices};
 use crate::components::widgets::{Picture, focus, icon, set_marks};
-use crate::runtime::{Runtime, use_runtime};
+use crate::runtime::Runtime;
 
 const STYLES: &str = include_str!("../../../../static/styles/puzzles.css");
 
@@ -29,7 +27,7 @@ const NEXT_TARGETS: [&str; 5] = [
     ".puzzle-claims.is-open button",
     ".board-requests button, .board-net button",
     ".puzzle-actions button:enabled",
-    ".puzzle-list h2",
+    ".course h2",
 ];
 
 /// Renders the whole screen.
@@ -41,10 +39,10 @@ pub(crate) fn puzzles_screen(runtime: &Runtime, model: &ViewModel) -> Html {
         <div class="puzzles">
             { bar(runtime, model, frame.table()) }
             { match &**frame {
-                PuzzleFrame::List { progress, is_from_link } => level_list(runtime, progress, *is_from_link),
+                PuzzleFrame::Course(frame) => course(runtime, frame),
                 PuzzleFrame::Table(table) => puzzle(runtime, model, table),
             } }
-            <Housekeeping snapshot={model.snapshot.clone()} />
+            <FocusKeeper snapshot={model.snapshot.clone()} />
         </div>
     }
 }
@@ -56,12 +54,12 @@ fn bar(runtime: &Runtime, model: &ViewModel, table: Option<&Table>) -> Html {
     html! {
         <header class="bar">
             <h1><button type="button" title={text!("Play the first run again")} onclick={runtime.send_callback(RunMessage::ReplayOpening)}>{ "Ringside" }</button></h1>
-            <span class="bar-title">{ table.map_or(text!("Puzzles"), |table| &table.title) }</span>
+            <span class="bar-title">{ table.map_or(text!("Learn"), |table| &table.title) }</span>
             { notices(runtime, model) }
             if covers_run {
                 { button(text!("Back to the run"), runtime.send_callback(PuzzleMessage::Close)) }
             } else if table.is_some() {
-                { button(text!("All puzzles"), runtime.send_callback(RunMessage::OpenPuzzle(puzzle_address::ALL.to_owned()))) }
+                { button(text!("Learn"), runtime.send_callback(RunMessage::OpenPuzzle(puzzle_address::ALL.to_owned()))) }
                 <button type="button" class="bar-share" title={text!("Copy link")} onclick={runtime.send_callback(RunMessage::CopyLink)}>{ text!("Share") }</button>
             } else {
                 { button(text!("Runs"), runtime.send_callback(LayoutMessage::ShowDialog(Some(Dialog::Runs)))) }
@@ -91,25 +89,13 @@ fn puzzle(runtime: &Runtime, model: &ViewModel, table: &Table) -> Html {
 }
 
 #[derive(PartialEq, Properties)]
-struct HousekeepingProps {
+struct FocusKeeperProps {
     snapshot: Rc<Snapshot>,
 }
 
-/// Draws nothing. It reports the solutions that other tabs store, and keeps the focus on the screen after each move.
+/// Draws nothing. It keeps the focus on the screen after each move.
 #[component]
-fn Housekeeping(HousekeepingProps { snapshot }: &HousekeepingProps) -> Html {
-    let runtime = use_runtime();
-    use_effect_with(runtime, |runtime| {
-        let runtime = runtime.clone();
-        let report = move || {
-            if let Some(stored) = storage::load(StorageKey::Puzzles) {
-                runtime.send(PuzzleMessage::Stored(stored));
-            }
-        };
-        report();
-        let listener = EventListener::new(&gloo::utils::window(), "storage", move |_| report());
-        move || drop(listener)
-    });
+fn FocusKeeper(FocusKeeperProps { snapshot }: &FocusKeeperProps) -> Html {
     use_effect_with(snapshot.clone(), |_| keep_focus());
     Html::default()
 }

@@ -33,6 +33,9 @@ pub(super) fn side(runtime: &Runtime, table: &Table) -> Html {
             </section>
             <section class="card puzzle-controls" aria-label={text!("Controls")}>
                 { table.design.map(|(brief, design)| design_controls(runtime, brief, design)) }
+                if table.design.is_none() {
+                    <p class="puzzle-sizes" aria-hidden="true">{ format!("N = {n}, R = {r}, W = {w}") }</p>
+                }
                 <p class="puzzle-status" role={table.is_solved.then_some("status")}>{ &table.status }</p>
                 { table.overlap.as_ref().map(|quorums| overlap(n, quorums)) }
                 { buttons(runtime, "puzzle-faults".into(), &table.faults) }

@@ -46,8 +46,11 @@ fn RingMenu(RingMenuProps { subject, class, name, position, children }: &RingMen
     }
 }
 
-/// Renders an entry of a menu. An entry without a message is disabled.
+/// Renders an entry of a menu. An entry without a message is disabled, and one that a challenge forbids is left out.
 fn entry(runtime: &Runtime, label: &'static str, message: Option<Message>) -> Html {
+    if message.as_ref().is_some_and(|message| !runtime.allows(message)) {
+        return Html::default();
+    }
     html! {
         <button type="button" disabled={message.is_none()} onclick={message.map(|message| runtime.send_callback(message))}>
             { label }

@@ -1,12 +1,10 @@
-//! The cards of lessons and runs.
+//! The cards of the teacher's tools and of the runs.
 
 use ringside_lab::{BUILT_IN, BuiltIn};
-use ringside_language::{count, text, translated};
+use ringside_language::{text, translated};
 use ringside_teaching::gallery::themes;
-use ringside_teaching::lesson::{LESSONS, built_in};
 use ringside_viewer::LayoutMessage;
 use ringside_viewer::features::example::ExampleMessage;
-use ringside_viewer::features::lessons::LessonMessage;
 use ringside_viewer::features::navigation::RunMessage;
 use yew::prelude::*;
 
@@ -19,11 +17,10 @@ use crate::runtime::Runtime;
 enum Opens {
     Example,
     Tour,
-    Lesson,
     Scenario(BuiltIn),
 }
 
-/// The editor of typed examples, the tour, a lesson or a built-in scenario.
+/// The editor of typed examples, the tour or a built-in scenario.
 pub(super) struct Card {
     name: &'static str,
     title: String,
@@ -34,8 +31,8 @@ pub(super) struct Card {
     has_picture: bool,
 }
 
-/// Lists all cards under their headings: the editor and the tour, the lessons, the runs worth knowing, and the other scenarios.
-pub(super) fn sections() -> [(&'static str, Vec<Card>); 4] {
+/// Lists all cards under their headings: the editor and the tour, the runs worth knowing, and the other scenarios.
+pub(super) fn sections() -> [(&'static str, Vec<Card>); 3] {
     let shown: Vec<_> =
         themes().unwrap_or_default().into_iter().flat_map(|theme| theme.cards).collect();
     let pictured =
@@ -47,10 +44,6 @@ pub(super) fn sections() -> [(&'static str, Vec<Card>); 4] {
         (
             text!("Teach: with a presenter\u{2019}s remote"),
             vec![Card::of_example(), Card::of_tour()],
-        ),
-        (
-            text!("Learn: guess first, then see"),
-            LESSONS.iter().copied().filter_map(Card::of_lesson).collect(),
         ),
         (text!("See: runs worth knowing"), pictured.collect()),
         (text!("More runs"), others.filter_map(|built_in| Card::of_run(built_in, None)).collect()),
@@ -78,16 +71,6 @@ impl Card {
             text!("Votes, CAP, a conflict, three repairs, a sloppy quorum and a join.").to_owned();
         let search_text = format!("tour demo {title} {note}").to_lowercase();
         Self { name: "tour", title, note, search_text, opens: Opens::Tour, has_picture: false }
-    }
-
-    fn of_lesson(name: &'static str) -> Option<Self> {
-        let lesson = built_in(name)?.ok()?;
-        let title = translated(lesson.text.get("title")).to_owned();
-        let questions = count!(lesson.question_count() as u64, "# question", "# questions");
-        let search_text =
-            format!("{name} {title} {}", translated(lesson.text.get("goal"))).to_lowercase();
-        let note = format!("{questions}, {} min", lesson.minutes);
-        Some(Self { name, title, note, search_text, opens: Opens::Lesson, has_picture: false })
     }
 
     /// Returns the card of a scenario; `shows` is what its picture shows, if it has one.
@@ -126,14 +109,12 @@ impl Card {
             match opens {
                 Opens::Example => runtime.send(ExampleMessage::Open),
                 Opens::Tour => runtime.send(RunMessage::OpenTour(0)),
-                Opens::Lesson => runtime.send(LessonMessage::Open(name.to_owned())),
                 Opens::Scenario(built_in) => runtime.send(RunMessage::OpenBuiltIn(built_in)),
             }
         };
         let href = with_fragment(&match opens {
             Opens::Example => "?example=0".to_owned(),
             Opens::Tour => "?tour=1".to_owned(),
-            Opens::Lesson => format!("?lesson={name}"),
             Opens::Scenario(_) => format!("?scenario={name}"),
         });
         html! {

@@ -1,10 +1,9 @@
-//! The dialog "Runs": one field that finds lessons and runs.
+//! The dialog "Runs": one field that finds runs.
 
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Simplified, simplified};
 use ringside_viewer::LayoutMessage;
 use ringside_viewer::features::find::FindMessage;
-use ringside_viewer::state::layout::SidePanel;
 use web_sys::{HtmlDialogElement, HtmlInputElement};
 use yew::prelude::*;
 
@@ -34,10 +33,6 @@ pub(crate) fn RunsDialog() -> Html {
         runtime.send(LayoutMessage::ShowDialog(None));
         runtime.send(FindMessage::Open(None));
     });
-    let on_try = runtime.callback(|runtime| {
-        runtime.send(LayoutMessage::ShowDialog(None));
-        runtime.send(LayoutMessage::ShowPanel(Some(SidePanel::Checklist)));
-    });
     let section = |(heading, cards): &(&'static str, Vec<Card>)| {
         let found: Vec<Html> = cards
             .iter()
@@ -54,7 +49,7 @@ pub(crate) fn RunsDialog() -> Html {
         <dialog ref={dialog} class="gallery" aria-labelledby="runs-heading" onclose={runtime.send_callback(LayoutMessage::ShowDialog(None))}>
             <div class="dialog-header">
                 <h2 id="runs-heading" class="visually-hidden">{ text!("Runs") }</h2>
-                <input type="text" role="searchbox" autofocus=true aria-label={text!("Search lessons and runs")} {oninput}
+                <input type="text" role="searchbox" autofocus=true aria-label={text!("Search the runs")} {oninput}
                     placeholder={text!("Search: cart, repair, clock \u{2026}")} />
                 <button type="button" class="icon-button" aria-label={text!("Close")}
                     onclick={move |_| shown.cast::<HtmlDialogElement>().iter().for_each(HtmlDialogElement::close)}>
@@ -62,8 +57,7 @@ pub(crate) fn RunsDialog() -> Html {
                 </button>
             </div>
             <p class="gallery-about">
-                <span role="status">if is_empty { { text!("No lesson or run matches these words.") }{ " " } }</span>
-                <button type="button" class="link" onclick={on_try}>{ SidePanel::Checklist.title() }</button>{ " \u{b7} " }
+                <span role="status">if is_empty { { text!("No run matches these words. The lessons are under \u{201c}Learn\u{201d}.") }{ " " } }</span>
                 <button type="button" class="link" onclick={on_find}>{ text!("Find a run in which \u{2026}") }</button>
             </p>
             { for sections.iter().map(section) }

@@ -1,6 +1,6 @@
 //! The bar at the top: the run's title, Undo and Reset, and the ways to other runs.
 
-use ringside_language::{text, translated};
+use ringside_language::text;
 use ringside_viewer::features::navigation::{RunMessage, StoryMessage};
 use ringside_viewer::guide::Phase;
 use ringside_viewer::state::layout::{Dialog, SidePanel};
@@ -23,7 +23,7 @@ pub(crate) fn bar(runtime: &Runtime, model: &ViewModel) -> Html {
             <h1 aria-label="Ringside"><span>{ "Ringside" }</span></h1>
             <button type="button" id={TITLE} class="bar-title" title={SidePanel::Run.title()}
                 onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(SidePanel::Run)))}>
-                { translated(&model.scenario.title) }
+                { &model.title }
             </button>
             if let Some(story) = model.guide.standalone_story() {
                 <span class="bar-position">
@@ -45,8 +45,8 @@ pub(crate) fn bar(runtime: &Runtime, model: &ViewModel) -> Html {
             <button type="button" aria-haspopup="dialog" onclick={runtime.send_callback(LayoutMessage::ShowDialog(Some(Dialog::Runs)))}>
                 { text!("Runs") }
             </button>
-            <button type="button" class="bar-puzzles" onclick={runtime.send_callback(RunMessage::OpenPuzzle(puzzle_address::ALL.to_owned()))}>
-                { text!("Puzzles") }
+            <button type="button" class="bar-learn" onclick={runtime.send_callback(RunMessage::OpenPuzzle(puzzle_address::ALL.to_owned()))}>
+                { text!("Learn") }
             </button>
             <button type="button" class="bar-share" title={text!("Copy link")} onclick={runtime.send_callback(RunMessage::CopyLink)}>{ text!("Share") }</button>
             <button type="button" class="bar-stage" aria-keyshortcuts="Alt+L L" aria-pressed={model.layout.is_stage_on.to_string()}

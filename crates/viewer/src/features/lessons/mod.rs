@@ -4,6 +4,8 @@
 //! questions; the *rules* that sum up what was shown; and a *challenge*, in which the student acts and is graded. A
 //! *story* is a sequence of steps, each with a caption.
 
+mod challenge;
+mod frame;
 mod progress;
 mod quiz;
 
@@ -12,24 +14,24 @@ pub use crate::message::LessonMessage;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use ringside_lab::LinkError;
 use ringside_lab::scenario::duplicate_field_warnings;
-use ringside_lab::{BuiltIn, Scenario, ScenarioError};
-use ringside_language::text;
-use ringside_teaching::lesson::GradeError;
-use ringside_teaching::lesson::{Grader, Grading, Lesson, built_in, challenge_parameter_value};
-use thiserror::Error;
+use ringside_lab::{BuiltIn, Lab, Scenario, ScenarioError};
+use ringside_language::{text, translated};
+use ringside_teaching::lesson::{Grader, Grading, Lesson, Question, built_in};
 
+pub use frame::{ChallengeError, LessonFrame};
 use progress::Event;
 pub use progress::{Progress, QuestionStage};
 use quiz::Quiz;
 pub use quiz::Solution;
 
+use super::course::way_on;
 use super::navigation::RunMessage;
 use crate::environment::Deadline;
 use crate::features::{Feature, Snapshot};
-use crate::guide::{StoryPosition, StoryState};
-use crate::session::{Change, Session};
+use crate::guide::{Phase, StoryPosition, StoryState};
+use crate::message::Message;
+use crate::session::{Change, Run, Session};
 use crate::state::history::Origin;
 use crate::state::lesson::{LessonPosition, Section};
 use crate::state::notice::Notice;
@@ -37,38 +39,6 @@ use crate::state::view::ViewKind;
 
 /// The number of journal entries that the grader examines between two deadline checks.
 const ENTRIES_PER_DEADLINE_CHECK: u64 = 4_000;
-
-/// The open lesson.
-#[derive(Debug)]
-pub struct LessonFrame {
-    /// The position in the lesson that the other fields describe.
-    pub position: LessonPosition,
-    /// The lesson, or `None` if there is no lesson of that name.
-    pub lesson: Option<Arc<Lesson>>,
-    /// The prerequisite lessons. It is empty unless the lesson's goal is shown.
-    pub prerequisites: Vec<Arc<Lesson>>,
-    /// The progress through the questions, while a run of the lesson is shown.
-    pub progress: Option<Progress>,
-    /// Whether the picture of the cluster is shown. A pure arithmetic question is asked without it.
-    pub has_picture: bool,
-    /// The answer to the open question, once it is known.
-    pub solution: Option<Rc<Solution>>,
-    /// The grade of the challenge, or the reason why the run can't be graded.
-    pub grade: Option<Rc<Result<Grading, ChallengeError>>>,
-    /// Whether the challenge is being run to its end or is being graded.
-    pub is_grading: bool,
-}
-
-/// The reason why the run of a challenge cannot be graded.
-#[derive(Clone, Debug, PartialEq, Error)]
-pub enum ChallengeError {
-    /// The run could not be encoded as a link, which is the grader's input.
-    #[error(transparent)]
-    Link(LinkError),
-    /// The grader refused the run's link.
-    #[error(transparent)]
-    Grade(GradeError),
-}
 
 /// What happens when the grade of a challenge is ready.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -84,6 +54,10 @@ pub struct Lessons {
     loaded: Vec<Arc<Lesson>>,
     /// The state of the questions in the lesson's current run.
     quiz: Option<Quiz>,
+    /// While missed questions are asked again: the run and the step of each that is still to come.
+    questions_to_retry: Option<Vec<(usize, usize)>>,
+    /// The button that leads on in the course, with the name of the lesson that it belongs to.
+    way_on: Option<(Rc<str>, (String, Message))>,
     /// The grader that is still running.
     grader: Option<(Grader, AfterGrading)>,
     /// `Some` while the challenge runs to its end in order to be graded.
@@ -112,10 +86,10 @@ impl Lessons {
     fn open_file(&mut self, session: &mut Session, file_name: &str, text: &str) {
         match Lesson::parse(text) {
             Ok(lesson) => {
-                let position = LessonPosition::goal(&lesson.name);
+                let name = lesson.name.clone();
                 self.loaded.retain(|other| other.name != lesson.name);
                 self.loaded.push(Arc::new(lesson));
-                self.go_to(session, Some(position));
+                self.open(session, &name);
                 let warnings = duplicate_field_warnings(text).join("; ");
                 if !warnings.is_empty() {
                     session.notify(Notice::info(text!(
@@ -128,11 +102,56 @@ impl Lessons {
         }
     }
 
+    /// Opens a lesson at its goal, with its first run waiting behind it.
+    fn open(&mut self, session: &mut Session, name: &str) {
+        if let Some(Ok(scenario)) =
+            self.load_lesson(name).map(|lesson| lesson.runs[0].scenario(&lesson.text))
+        {
+            session.open_with_undo(scenario, Origin::Own, false);
+            session.set_view(ViewKind::Ring);
+        }
+        self.go_to(session, Some(LessonPosition::goal(name)));
+    }
+
+    /// Opens a lesson where the student has left it.
+    fn resume(&mut self, session: &mut Session, name: &str) {
+        self.questions_to_retry = None;
+        match (self.load_lesson(name), session.course_progress().lesson(name).place) {
+            (Some(lesson), Some(place)) => self.begin_run(session, &lesson, place),
+            _ => self.open(session, name),
+        }
+    }
+
+    /// Replaces the run with that of the lesson's open section, without a new entry in the browser's history.
+    fn show_own_run(&mut self, session: &mut Session) {
+        let Some((lesson, position)) = self.current_lesson(session) else { return };
+        let challenge =
+            lesson.challenge.as_ref().filter(|_| position.section == Section::Challenge);
+        let run_index = if let Section::Run(index) = position.section { index } else { 0 };
+        let scenario = match (challenge, lesson.runs.get(run_index)) {
+            (Some(challenge), _) => challenge.scenario(),
+            (None, Some(run)) => run.scenario(&lesson.text),
+            (None, None) => return,
+        };
+        let Ok(lab) = scenario.and_then(Lab::open) else { return };
+        session.replace_run(Run::new(lab, Origin::Own), None);
+        session.guide.set_lesson(Some(position.clone()));
+        if let Some(challenge) = challenge {
+            session.begin_challenge(challenge);
+        } else if position.section == Section::Run(run_index) {
+            let place = session.course_progress().lesson(&lesson.name).place;
+            let step = place.filter(|(run, _)| *run == run_index).map_or(0, |(_, step)| step);
+            session.tell_story();
+            self.quiz = Some(Quiz::new(position, &lesson.runs[run_index].questions, step));
+        }
+    }
+
     /// Goes to a position in a lesson, or ends the lesson for `None`.
     fn go_to(&mut self, session: &mut Session, position: Option<LessonPosition>) {
         // Close the story of the previous run when a lesson begins or ends.
         if position.as_ref().is_none_or(|position| position.section == Section::Goal) {
             session.close_story();
+            self.questions_to_retry = None;
         }
         session.layout.dialog = None;
         session.show_panel(None);
@@ -170,23 +189,36 @@ impl Lessons {
         was_opened
     }
 
-    /// Begins the lesson's run with this index, or goes to the rules section if there is no such run.
-    fn begin_run(
-        &mut self,
-        session: &mut Session,
-        lesson: &Lesson,
-        position: &LessonPosition,
-        index: usize,
-    ) {
-        let Some(run) = lesson.runs.get(index) else {
-            return self.go_to(session, Some(position.at(Section::Rules)));
-        };
-        if self.open_scenario_at(
-            session,
-            run.scenario(&lesson.text),
-            Some(position.at(Section::Run(index))),
-        ) {
+    /// Begins a run of the lesson at a step, given their indices. Goes to the rules section if there is no such run.
+    fn begin_run(&mut self, session: &mut Session, lesson: &Lesson, (index, step): (usize, usize)) {
+        let position = LessonPosition::goal(&lesson.name).at(Section::Run(index));
+        let Some(run) = lesson.runs.get(index) else { return self.finish(session, lesson) };
+        if self.open_scenario_at(session, run.scenario(&lesson.text), Some(position.clone())) {
             session.tell_story();
+            self.quiz = Some(Quiz::new(position, &run.questions, step));
+        }
+    }
+
+    /// Goes to the rules section, and records the lesson as done.
+    fn finish(&mut self, session: &mut Session, lesson: &Lesson) {
+        self.questions_to_retry = None;
+        session.set_playing(false);
+        self.go_to(session, Some(LessonPosition::goal(&lesson.name).at(Section::Rules)));
+        session.change_course_progress(|progress| {
+            let record = progress.work_on(&lesson.name);
+            record.is_finished = true;
+            record.place = None;
+        });
+    }
+
+    /// Asks the next of the missed questions, or finishes the lesson after the last.
+    fn retry_next(&mut self, session: &mut Session, lesson: &Lesson) {
+        match self.questions_to_retry.as_mut().filter(|places| !places.is_empty()) {
+            Some(places) => {
+                let place = places.remove(0);
+                self.begin_run(session, lesson, place);
+            }
+            None => self.finish(session, lesson),
         }
     }
 
@@ -194,10 +226,18 @@ impl Lessons {
     fn click_main_button(&mut self, session: &mut Session) {
         let Some((lesson, position)) = self.current_lesson(session) else { return };
         match position.section {
-            Section::Goal => self.begin_run(session, &lesson, &position, 0),
+            Section::Goal => self.begin_run(session, &lesson, (0, 0)),
+            Section::Run(_)
+                if self.questions_to_retry.is_some()
+                    && self.quiz.as_ref().is_some_and(|quiz| {
+                        quiz.progress.stage == Some(QuestionStage::Explain)
+                    }) =>
+            {
+                self.retry_next(session, &lesson);
+            }
             Section::Run(index) => {
                 if let Some(run_to_begin) = self.advance_in_run(session, &lesson, index) {
-                    self.begin_run(session, &lesson, &position, run_to_begin);
+                    self.begin_run(session, &lesson, (run_to_begin, 0));
                 }
             }
             Section::Rules => {
@@ -209,13 +249,21 @@ impl Lessons {
                     challenge.scenario(),
                     Some(position.at(Section::Challenge)),
                 ) {
-                    session.show_view(ViewKind::Ring);
-                    session.reset_form();
-                    session.guide.begin_challenge(Rc::new(challenge.clone()));
-                    session.go_to_challenge_start();
+                    session.begin_challenge(challenge);
                 }
             }
             Section::Challenge => self.grade_challenge(session, AfterGrading::ShowGrade),
+        }
+    }
+
+    /// Goes to the next question of the run, or else to the next run.
+    fn skip(&mut self, session: &mut Session) {
+        let Some((lesson, position)) = self.current_lesson(session) else { return };
+        let (Section::Run(index), Some(quiz)) = (position.section, &mut self.quiz) else { return };
+        match quiz.progress.next_question_step() {
+            _ if quiz.progress.stage.is_some() => {}
+            Some(step) => quiz.skip_to(step),
+            None => self.begin_run(session, &lesson, (index + 1, 0)),
         }
     }
 
@@ -247,7 +295,9 @@ impl Lessons {
         let next_story_position = session.guide.story().and_then(|story| story.neighbour(true));
         match quiz.progress.stage {
             Some(QuestionStage::Think) => quiz.progress.apply(Event::ShowChoices),
-            Some(QuestionStage::Choose) if quiz.has_picture(questions) => {
+            Some(QuestionStage::Choose)
+                if quiz.open_question(questions).is_some_and(Question::has_picture) =>
+            {
                 quiz.progress.apply(Event::Reveal);
                 session.set_playing(true);
             }
@@ -266,6 +316,9 @@ impl Lessons {
             }
             Some(QuestionStage::Explain) => {
                 quiz.progress.apply(Event::Continue);
+                if is_story_over && quiz.progress.next_question_step().is_none() {
+                    return Some(index + 1);
+                }
                 session.set_playing(!is_story_over);
             }
             None if session.guide.story().is_none() => return Some(index),
@@ -276,36 +329,49 @@ impl Lessons {
         None
     }
 
-    /// Runs the challenge to its end, and grades it there.
-    fn grade_challenge(&mut self, session: &mut Session, after_grading: AfterGrading) {
-        session.complete_seek();
-        self.forget_grade();
-        if !session.guide.is_in_challenge() {
-            return;
-        }
-        session.dismiss_action_notice();
-        if session.is_time_up() {
-            self.begin_grading(session, after_grading);
-        } else {
-            // `start_measurement` plays the run at full speed to the end of the challenge. `update` then begins the
-            // grading.
-            session.start_measurement();
-            self.pending_grading = Some(after_grading);
-        }
+    /// Asks the questions of a run as its story reaches them, and records how far the student has come.
+    fn follow_run(&mut self, session: &mut Session, lesson: &Lesson, index: usize) {
+        let questions = &lesson.runs[index].questions;
+        let Some(quiz) = &mut self.quiz else { return };
+        quiz.follow_story(session, questions);
+        let slide = quiz.slide(lesson, questions).filter(|_| session.is_before_class());
+        session.guide.set_question(quiz.is_asking(), slide);
+        let is_led = session.guide.story().is_some_and(|story| story.phase() != Phase::Suspended);
+        let caption = quiz.caption(lesson, questions).filter(|_| is_led);
+        session.guide.set_lesson_caption(caption.map(|caption| translated(caption).to_owned()));
+        let step = quiz.place(session, questions).unwrap_or(0);
+        let is_retry = self.questions_to_retry.is_some();
+        session.change_course_progress(|progress| {
+            let record = progress.work_on(&lesson.name);
+            record.place = (!is_retry).then_some((index, step));
+            if let (Some(question), Some(is_right)) =
+                (quiz.open_question(questions), quiz.is_answer_right())
+            {
+                record.answer(&question.id, is_right);
+            }
+        });
     }
 
-    /// Begins to grade the run so far, in the same way as `ringside grade` grades the run's link.
-    fn begin_grading(&mut self, session: &mut Session, after_grading: AfterGrading) {
-        let Some((lesson, _)) = self.current_lesson(session) else { return };
-        // The grader reads the lesson's name from the link's `lesson` parameter.
-        let grader = session.run.timeline.link().map_err(ChallengeError::Link).and_then(|link| {
-            let link = format!("{link}?lesson={}", challenge_parameter_value(&lesson.name));
-            Grader::new(lesson, &link).map_err(ChallengeError::Grade)
-        });
-        match grader {
-            Ok(grader) => self.grader = Some((grader, after_grading)),
-            Err(error) => self.grade = Some(Rc::new(Err(error))),
+    /// Fills in what a run shows: the picture of an arithmetic question, and the captions that have been replaced.
+    fn show_run(&self, session: &Session, lesson: &Lesson, index: usize, frame: &mut LessonFrame) {
+        let Some(quiz) = &self.quiz else { return };
+        let questions = &lesson.runs[index].questions;
+        let is_answered = quiz.progress.stage == Some(QuestionStage::Explain);
+        frame.illustration =
+            quiz.open_question(questions).and_then(|question| question.illustration(is_answered));
+        let Some(story) = session.guide.story().filter(|_| frame.illustration.is_none()) else {
+            return;
+        };
+        let (Some(prepared), Some(shown)) = (story.prepared(), story.step_index()) else { return };
+        let step_caption =
+            |step: usize| prepared.timed_story.steps[step].definition.caption.as_str();
+        let mut captions: Vec<&str> = (0..shown).map(step_caption).collect();
+        // Before a class, the question has taken the place of its setup.
+        if frame.is_before_class && quiz.is_asking() {
+            captions.push(quiz.caption(lesson, questions).unwrap_or_else(|| step_caption(shown)));
         }
+        frame.earlier_captions =
+            captions.into_iter().map(|caption| translated(caption).to_owned()).collect();
     }
 
     fn apply_to_quiz(&mut self, event: Event) {
@@ -320,7 +386,17 @@ impl Feature for Lessons {
 
     fn handle(&mut self, session: &mut Session, message: LessonMessage) {
         match message {
-            LessonMessage::Open(name) => self.go_to(session, Some(LessonPosition::goal(&name))),
+            LessonMessage::Open(name) => self.open(session, &name),
+            LessonMessage::Resume(name) => self.resume(session, &name),
+            LessonMessage::ShowOwnRun => self.show_own_run(session),
+            LessonMessage::Skip => self.skip(session),
+            LessonMessage::RetryMissed => {
+                if let Some((lesson, _)) = self.current_lesson(session) {
+                    self.questions_to_retry =
+                        Some(session.course_progress().lesson(&lesson.name).missed(&lesson));
+                    self.retry_next(session, &lesson);
+                }
+            }
             LessonMessage::OpenFile(file_name, text) => self.open_file(session, &file_name, &text),
             LessonMessage::Close => self.go_to(session, None),
             LessonMessage::Next => self.click_main_button(session),
@@ -346,9 +422,22 @@ impl Feature for Lessons {
         }
     }
 
-    fn on_change(&mut self, _session: &mut Session, change: Change) {
+    fn on_change(&mut self, session: &mut Session, change: Change) {
         if change != Change::Seek {
             self.forget_grade();
+        }
+        if change != Change::Run {
+            return;
+        }
+        if session.guide.story().is_none() {
+            self.quiz = None;
+        }
+        // Resetting a challenge has also reset the key.
+        if session.guide.is_in_challenge()
+            && let Some((lesson, _)) = self.current_lesson(session)
+            && let Some(challenge) = &lesson.challenge
+        {
+            session.select_challenge_key(challenge);
         }
     }
 
@@ -360,7 +449,13 @@ impl Feature for Lessons {
             deadline.repeat_until(&mut || grader.advance(ENTRIES_PER_DEADLINE_CHECK))
         });
         if let Some((grader, after_grading)) = finished_grader {
-            self.grade = Some(Rc::new(Ok(grader.grading())));
+            let grading = grader.grading();
+            if let Some(position) = session.guide.lesson().cloned().filter(|_| grading.passed()) {
+                session.change_course_progress(|progress| {
+                    progress.work_on(&position.name).is_challenge_solved = true;
+                });
+            }
+            self.grade = Some(Rc::new(Ok(grading)));
             if after_grading == AfterGrading::ShowGradeAndCopyLink {
                 session.post(RunMessage::CopyLink);
             }
@@ -374,63 +469,71 @@ impl Feature for Lessons {
     fn update(&mut self, session: &mut Session) {
         self.quiz.take_if(|quiz| session.guide.lesson() != Some(&quiz.position));
         let Some((lesson, position)) = self.current_lesson(session) else { return };
-        match position.section {
-            Section::Challenge if lesson.challenge.is_none() => {
-                session.guide.set_lesson(Some(position.at(Section::Goal)));
+        match (&position.section, &lesson.challenge) {
+            (Section::Challenge, Some(challenge)) => {
+                self.follow_challenge(session, &lesson, challenge);
             }
-            Section::Challenge => {
-                if !session.guide.is_in_challenge()
-                    && let Some(challenge) = &lesson.challenge
-                {
-                    session.guide.begin_challenge(Rc::new(challenge.clone()));
+            (Section::Run(index), _) if *index < lesson.runs.len() => {
+                // A link, a reload or the browser's Back button has led into this run.
+                if self.quiz.is_none() {
+                    self.show_own_run(session);
                 }
-                // Once time stops, grade the run if it has reached the end of the challenge. If time stopped before the
-                // end, the user has paused, which cancels the grading.
-                if let Some(after_grading) = self.pending_grading.take_if(|_| !session.is_playing())
-                    && session.is_time_up()
-                {
-                    self.begin_grading(session, after_grading);
-                }
+                self.follow_run(session, &lesson, *index);
             }
-            // The run no longer exists. That happens if the user has opened a file with a shorter version of this
-            // lesson.
-            Section::Run(index) if index >= lesson.runs.len() => {
+            (Section::Rules, _) if session.guide.story().is_some() => {}
+            (Section::Rules, _) => session
+                .guide
+                .set_lesson_caption(Some(translated(lesson.text.get("title")).to_owned())),
+            // A section that does not exist, as in a shorter version of the lesson, leads to the goal too.
+            _ => {
                 session.guide.set_lesson(Some(position.at(Section::Goal)));
+                let is_untouched = !session.run.has_begun();
+                session.guide.set_lesson_caption(
+                    is_untouched.then(|| translated(lesson.text.get("goal")).to_owned()),
+                );
             }
-            Section::Run(index) => {
-                let questions = &lesson.runs[index].questions;
-                let quiz = self.quiz.get_or_insert_with(|| Quiz::new(position, questions));
-                quiz.follow_story(session, questions);
-                session.guide.set_question(quiz.slide(&lesson, questions));
-            }
-            Section::Goal | Section::Rules => {}
         }
     }
 
     fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
         let Some(position) = session.guide.lesson().cloned() else { return };
         let lesson = self.load_lesson(&position.name);
-        let prerequisites = match &lesson {
-            Some(lesson) if position.section == Section::Goal => {
-                lesson.prerequisites.iter().filter_map(|name| self.load_lesson(name)).collect()
-            }
-            _ => Vec::new(),
-        };
-        let has_picture = match (&lesson, &position.section, &self.quiz) {
-            (Some(lesson), Section::Run(index), Some(quiz)) => {
-                quiz.has_picture(&lesson.runs[*index].questions)
-            }
-            _ => true,
-        };
-        snapshot.lesson = Some(Rc::new(LessonFrame {
-            position,
-            lesson,
-            prerequisites,
-            has_picture,
+        let mut frame = LessonFrame {
+            title: lesson
+                .as_ref()
+                .map_or(text!("Lesson"), |lesson| translated(lesson.text.get("title")))
+                .to_owned(),
+            position: position.clone(),
+            lesson: lesson.clone(),
+            prerequisites: Vec::new(),
             progress: self.quiz.as_ref().map(|quiz| quiz.progress.clone()),
+            illustration: None,
+            earlier_captions: Vec::new(),
+            is_before_class: session.is_before_class(),
             solution: self.quiz.as_ref().and_then(|quiz| quiz.solution.clone()),
+            missed_count: 0,
+            way_on: None,
             grade: self.grade.clone(),
             is_grading: self.pending_grading.is_some() || self.grader.is_some(),
-        }));
+        };
+        match (&lesson, position.section) {
+            (None, _) => {}
+            (Some(lesson), Section::Goal) => {
+                frame.prerequisites =
+                    lesson.prerequisites.iter().filter_map(|name| self.load_lesson(name)).collect();
+            }
+            (Some(lesson), Section::Run(index)) => {
+                self.show_run(session, lesson, index, &mut frame);
+            }
+            (Some(lesson), Section::Rules | Section::Challenge) => {
+                frame.missed_count =
+                    session.course_progress().lesson(&lesson.name).missed(lesson).len();
+                self.way_on.take_if(|(name, _)| *name != position.name);
+                let (_, button) =
+                    self.way_on.get_or_insert_with(|| (position.name, way_on(&lesson.name)));
+                frame.way_on = Some(button.clone());
+            }
+        }
+        snapshot.lesson = Some(Rc::new(frame));
     }
 }

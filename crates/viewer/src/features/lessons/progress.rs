@@ -3,7 +3,7 @@
 /// The stage of a question.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum QuestionStage {
-    /// The student thinks about the question, before the choices are shown.
+    /// A class thinks about the question, before the choices are shown. A student alone skips this stage.
     Think,
     /// The student picks a choice.
     Choose,
@@ -63,6 +63,16 @@ impl Progress {
     /// Returns the number of questions asked so far, including the open question.
     pub const fn asked_count(&self) -> usize {
         self.asked_count
+    }
+
+    /// Counts the questions before a step as asked.
+    pub(super) fn skip_before(&mut self, step: usize) {
+        self.asked_count = self.question_steps.partition_point(|asked_at| *asked_at < step);
+    }
+
+    /// Returns the step of the next question that has not been asked, if there is one.
+    pub fn next_question_step(&self) -> Option<usize> {
+        self.question_steps.get(self.asked_count).copied()
     }
 
     /// Opens the next question if the story has reached its step.

@@ -8,7 +8,7 @@ use ringside_teaching::lesson::{Answer, Lesson, Question, Trial};
 use super::ENTRIES_PER_DEADLINE_CHECK;
 use super::progress::{Event, Progress, QuestionStage};
 use crate::environment::Deadline;
-use crate::guide::{Phase, Slide, StoryState};
+use crate::guide::{Phase, Slide, StoryPosition, StoryState};
 use crate::session::Session;
 use crate::state::lesson::LessonPosition;
 
@@ -36,16 +36,48 @@ pub(super) struct Quiz {
     /// The copy of the run that goes ahead to answer the open question, while the student thinks.
     trial: Option<Trial>,
     pub(super) solution: Option<Rc<Solution>>,
+    /// The step to which the story goes as soon as it is prepared.
+    pending_step: Option<usize>,
 }
 
 impl Quiz {
-    pub(super) fn new(position: LessonPosition, questions: &[Question]) -> Self {
-        let progress = Progress::new(questions.iter().map(Question::step_index).collect());
-        Self { position, progress, trial: None, solution: None }
+    /// Prepares the questions of a run that begins at the step with the index `first_step`.
+    pub(super) fn new(position: LessonPosition, questions: &[Question], first_step: usize) -> Self {
+        let mut progress = Progress::new(questions.iter().map(Question::step_index).collect());
+        progress.skip_before(first_step);
+        Self {
+            position,
+            progress,
+            trial: None,
+            solution: None,
+            pending_step: Some(first_step).filter(|step| *step > 0),
+        }
+    }
+
+    /// Goes to a step as soon as the story is prepared.
+    pub(super) const fn skip_to(&mut self, step: usize) {
+        self.pending_step = Some(step);
+    }
+
+    /// Returns the index of the step at which the student would go on after a break, once the story has begun.
+    pub(super) fn place(&self, session: &Session, questions: &[Question]) -> Option<usize> {
+        let question_step = self.progress.open_question().map(|open| questions[open].step_index());
+        self.pending_step.or(question_step).or_else(|| session.guide.story()?.step_index())
     }
 
     /// Follows the story: opens the question of its step, and explains the answer once the run has shown it.
     pub(super) fn follow_story(&mut self, session: &mut Session, questions: &[Question]) {
+        if let Some(step) = self.pending_step {
+            let step_count = session.guide.story().map_or(0, StoryState::step_count);
+            if step_count == 0 {
+                return;
+            }
+            self.pending_step = None;
+            let should_play = !session.environment.reduced_motion;
+            session
+                .go_to_story_position(StoryPosition::Step(step.min(step_count - 1)), should_play);
+            session.complete_seek();
+        }
         let open_before = self.progress.open_question();
         let stage_before = self.progress.stage;
         if let Some(story) = session.guide.story() {
@@ -75,6 +107,9 @@ impl Quiz {
         {
             session.set_playing(false);
         }
+        if !session.is_before_class() {
+            self.progress.apply(Event::ShowChoices);
+        }
     }
 
     /// Returns the index of the step at which the open question is explained, or `None` while that is not known.
@@ -94,12 +129,37 @@ impl Quiz {
         Some(questions[open].answer_step_index().or_else(decided)?.min(latest))
     }
 
-    /// Whether the run is shown now. It is hidden during an arithmetic question, and throughout a run that has only
-    /// such questions.
-    pub(super) fn has_picture(&self, questions: &[Question]) -> bool {
-        match self.progress.open_question() {
-            Some(open) => questions[open].has_picture(),
-            None => questions.is_empty() || questions.iter().any(Question::has_picture),
+    /// Returns the open question, if there is one.
+    pub(super) fn open_question<'run>(
+        &self,
+        questions: &'run [Question],
+    ) -> Option<&'run Question> {
+        self.progress.open_question().map(|open| &questions[open])
+    }
+
+    /// Whether the open question waits for the student's prediction.
+    pub(super) fn is_asking(&self) -> bool {
+        matches!(self.progress.stage, Some(QuestionStage::Think | QuestionStage::Choose))
+    }
+
+    /// Whether the student has picked the right choice, once the answer is shown.
+    pub(super) fn is_answer_right(&self) -> Option<bool> {
+        let right = self.solution.as_ref()?.answer.correct_index()?;
+        (self.progress.stage == Some(QuestionStage::Explain))
+            .then_some(self.progress.picked_choice == Some(right))
+    }
+
+    /// Returns the open question's own caption for the present stage, if it has one.
+    pub(super) fn caption<'lesson>(
+        &self,
+        lesson: &'lesson Lesson,
+        questions: &[Question],
+    ) -> Option<&'lesson str> {
+        let question = self.open_question(questions)?;
+        match self.progress.stage? {
+            QuestionStage::Think | QuestionStage::Choose => lesson.text.setup(question),
+            QuestionStage::Await => None,
+            QuestionStage::Explain => lesson.text.shown(question),
         }
     }
 
@@ -145,5 +205,12 @@ impl Quiz {
             QuestionStage::Await | QuestionStage::Explain => return None,
         }
         Some(slide)
+    }
+}
+
+impl Session {
+    /// Whether a teacher shows the lesson to a class, on Stage or in the second window.
+    pub(super) const fn is_before_class(&self) -> bool {
+        self.layout.is_stage_on || self.has_second_window
     }
 }

@@ -6,6 +6,7 @@ use ringside_language::text;
 use thiserror::Error;
 
 use crate::effect::Effect;
+use crate::message::LessonMessage;
 use crate::session::{Replay, Run, Session};
 use crate::state::history::{HistoryEntry, Origin};
 use crate::state::language::Language;
@@ -94,9 +95,12 @@ impl Session {
     fn show_linked_view(&mut self, view: ViewParams, replay: Option<Replay>) {
         let tour = view.tour_part;
         let stands_still = view.example_line.is_some() || view.puzzle.is_some();
+        let has_only_lesson = view.lesson.is_some() && view.scenario.is_none() && replay.is_none();
         self.apply_view_params(view);
         if let Some(number) = tour {
             self.begin_tour(number.saturating_sub(1));
+        } else if has_only_lesson && !stands_still {
+            self.post(LessonMessage::ShowOwnRun);
         } else if replay.is_none() && !stands_still {
             self.tell_story_or_play();
         }

@@ -64,9 +64,9 @@ impl Feature for Navigation {
     }
 }
 
-/// Returns the empty scenario that stands behind the built-in puzzles.
+/// Returns the empty scenario that stands behind the course and the built-in puzzles.
 fn puzzles_scenario() -> Scenario {
-    Scenario { title: "Puzzles".to_owned(), ..Scenario::default() }
+    Scenario { title: "Learn".to_owned(), ..Scenario::default() }
 }
 
 impl Session {

@@ -7,30 +7,26 @@ use ringside_lab::model_checking::{Replay, Scope, Standing};
 use ringside_lab::ring::Caption;
 use ringside_lab::settings::{Order, ReadRepair};
 use ringside_language::{count, text};
-use ringside_teaching::puzzle::{Brief, Design, Level, Progress};
+use ringside_teaching::puzzle::{Brief, Design, Level};
 
 use super::board::{Board, Tap};
+use super::course_list::CourseFrame;
 use crate::drawing::values::ValueMarks;
+use crate::features::course::way_on;
 use crate::features::messages::MessagesFrame;
 use crate::message::{Message, PuzzleMessage, RunMessage};
-use crate::state::puzzle_address;
 
 /// The screen of the puzzles.
 #[derive(Debug)]
 pub enum PuzzleFrame {
-    /// The list of all levels.
-    List {
-        /// The solutions that are shown.
-        progress: Box<Progress>,
-        /// Whether these are the solutions of a link, and not the player's own.
-        is_from_link: bool,
-    },
+    /// The course.
+    Course(Rc<CourseFrame>),
     /// One puzzle.
     Table(Box<Table>),
 }
 
 impl PuzzleFrame {
-    /// Returns the open puzzle, or `None` for the list.
+    /// Returns the open puzzle, or `None` for the course.
     pub fn table(&self) -> Option<&Table> {
         if let Self::Table(table) = self { Some(table) } else { None }
     }
@@ -113,16 +109,20 @@ impl Action {
         Self { message: self.message.filter(|_| is_enabled), ..self }
     }
 
-    /// Returns the buttons that lead on from a solved level.
-    pub(super) fn after_level(level: &Level) -> [Self; 2] {
-        let (label, address) = match level.next() {
-            Some(next) => (text!("Next puzzle"), next.name),
-            None => (text!("See your score"), puzzle_address::ALL),
-        };
-        [
-            Self::new(label, RunMessage::OpenPuzzle(address.to_owned())).primary(),
-            Self::new(text!("Open its lesson"), PuzzleMessage::OpenLesson),
-        ]
+    /// Returns the buttons that lead on from a solved level: along the course, to the next level if the course has a
+    /// lesson first, and to the level's own lesson.
+    pub(super) fn after_level(level: &Level) -> Vec<Self> {
+        let (label, message) = way_on(level.name);
+        let next_level = level.next().filter(|_| matches!(message, Message::Lesson(_)));
+        let next_level = next_level.map(|next| {
+            Self::new(text!("Next puzzle"), RunMessage::OpenPuzzle(next.name.to_owned()))
+        });
+        let lesson = Self::new(text!("Open its lesson"), PuzzleMessage::OpenLesson);
+        [Self::new(label, message).primary()]
+            .into_iter()
+            .chain(next_level)
+            .chain([lesson])
+            .collect()
     }
 }
 

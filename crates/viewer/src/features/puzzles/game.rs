@@ -88,6 +88,20 @@ impl Game {
         self.is_won() || matches!(self.remark, Some(Remark::RightClaim { .. }))
     }
 
+    /// Returns the moves so far, in the form in which they are stored.
+    pub(super) fn moves_so_far(&self) -> Solution {
+        Solution::of_moves(&self.position).with_hint(self.has_taken_hint)
+    }
+
+    /// Goes on from stored moves, if they are allowed.
+    pub(super) fn resume(&mut self, moves: &Solution) {
+        if let Some(position) = moves.replay(self.position.puzzle()) {
+            self.position = position;
+            self.has_taken_hint = moves.has_hint();
+            self.enter_position();
+        }
+    }
+
     /// Returns the solution, once the puzzle is solved.
     pub(super) fn solution(&self) -> Option<Solution> {
         let solution = match self.remark {

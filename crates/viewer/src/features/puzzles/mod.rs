@@ -1,10 +1,11 @@
-//! The puzzles: the list of levels, the player's solutions, and the board.
+//! The puzzles: the list of the course, the player's solutions, and the board.
 //!
 //! The guide says which puzzle is open, by its address. This feature holds the state of that puzzle: a `Game`, in which
 //! the player delivers the messages, or a `Trial`, in which the model checker does. Searches run in slices between
 //! the browser's other work, because a position is too large to send to a worker after each move.
 
 mod board;
+mod course_list;
 mod frame;
 mod game;
 mod game_table;
@@ -12,6 +13,7 @@ mod trial;
 
 pub use crate::message::{PendingChoice, PuzzleMessage};
 pub use board::{Board, BoardMessage, BoardNode, BoardRequest, Tap};
+pub use course_list::{CourseFrame, UnitCard};
 pub use frame::{Action, PuzzleFrame, Table};
 pub(super) use frame::{describe_proof, describe_search, diagram_of, value_marks};
 
@@ -21,17 +23,16 @@ use std::sync::Arc;
 use ringside_lab::Names;
 use ringside_lab::format::{capitalised, shortened};
 use ringside_lab::model_checking::{ModelSetup, Question, Replay};
-use ringside_lab::story::opening;
 use ringside_language::{text, translated};
+use ringside_teaching::course::{CourseProgress, Unit};
 use ringside_teaching::example::{PuzzleTexts, TypedPuzzle};
-use ringside_teaching::puzzle::{Finding, Level, Progress, SOLVED_PREFIX, Task};
+use ringside_teaching::puzzle::{Finding, Level, Progress, SOLVED_PREFIX, Solution, Task};
 
 use super::{Feature, Snapshot};
 use crate::effect::Timer;
 use crate::environment::Deadline;
 use crate::message::{ExampleMessage, LessonMessage, RunMessage};
 use crate::session::{Change, Session};
-use crate::state::history::Origin;
 use crate::state::notice::Notice;
 use crate::state::puzzle_address;
 use crate::state::storage::StorageKey;
@@ -49,20 +50,24 @@ const MOVE_INTERVAL_MS: u32 = 1_300;
 /// The feature that plays puzzles.
 #[derive(Default)]
 pub struct Puzzles {
-    /// The player's solutions, once they have been read from the browser's storage.
-    progress: Option<Progress>,
+    /// The player's solutions, and the stored text that they were read from. Reading replays them, which takes time.
+    progress: (String, Progress),
+    /// The units of each chapter, once the course has been shown.
+    chapters: Vec<Vec<Unit>>,
     /// The address that `screen` was opened for.
     address: Option<String>,
     screen: Screen,
     /// The level that the player has left for its run or its lesson, as she left it.
     parked: Screen,
+    /// Whether the player has asked for that run or lesson, which has not opened yet.
+    is_leaving: bool,
 }
 
 #[derive(Default)]
 enum Screen {
     #[default]
     Closed,
-    /// The list of levels, with the solutions of a link if it shows those.
+    /// The course, with the solutions of a link if it shows those.
     List(Option<Box<Progress>>),
     Game(Box<Game>),
     Trial(Box<Trial>),
@@ -118,20 +123,21 @@ impl Screen {
 }
 
 impl Puzzles {
-    fn progress(&mut self, session: &Session) -> &mut Progress {
-        self.progress.get_or_insert_with(|| {
-            let stored = session.environment.storage.get(StorageKey::Puzzles);
-            stored.and_then(|text| Progress::decode(text).ok()).unwrap_or_default()
-        })
+    fn progress(&mut self, session: &Session) -> &Progress {
+        let stored = session.environment.storage.get(StorageKey::Puzzles).unwrap_or_default();
+        if stored != self.progress.0 {
+            self.progress = (stored.to_owned(), Progress::decode(stored).unwrap_or_default());
+        }
+        &self.progress.1
     }
 
     /// Changes the player's solutions, and stores them if they differ afterwards.
     fn change_progress(&mut self, session: &mut Session, change: impl FnOnce(&mut Progress)) {
-        let progress = self.progress(session);
-        let before = progress.clone();
-        change(progress);
-        if *progress != before {
-            session.save_in_browser(StorageKey::Puzzles, &progress.encode());
+        let mut progress = self.progress(session).clone();
+        change(&mut progress);
+        if progress != self.progress.1 {
+            self.progress = (progress.encode(), progress);
+            session.save_in_browser(StorageKey::Puzzles, &self.progress.0);
         }
     }
 
@@ -147,23 +153,27 @@ impl Puzzles {
                 Some(name) if parked.level().is_some_and(|level| level.name == name) => parked,
                 Some(address) => Screen::open(session, address),
             };
+            let progress = session.course_progress();
+            if let Screen::Game(game) = &mut self.screen
+                && address.as_ref() == Some(&progress.last_unit)
+                && !game.is_solved()
+            {
+                game.resume(&Solution(progress.moves));
+            }
             self.address = address;
             self.work(session, &session.deadline(FIRST_SLICE_MS));
         }
     }
 
-    fn close(&mut self, session: &Session) {
-        self.screen = Screen::Closed;
-        self.address = None;
-        session.run.scenario.names.display();
-    }
-
-    /// Keeps the open level for the player's return, and offers that return, after another run has been opened.
-    fn park(&mut self, session: &mut Session) {
-        if !session.guide.is_in_puzzle() && self.address.is_some() {
-            self.parked = std::mem::take(&mut self.screen);
+    /// Closes the screen. If the player has left for a run or a lesson, keeps her level and offers the way back.
+    fn close(&mut self, session: &mut Session) {
+        let screen = std::mem::take(&mut self.screen);
+        if std::mem::take(&mut self.is_leaving) && self.address.is_some() {
+            self.parked = screen;
             session.post(Notice::undoable(text!("You have left the puzzle.")));
         }
+        self.address = None;
+        session.run.scenario.names.display();
     }
 
     fn show_me(&mut self, session: &mut Session, question: Question) {
@@ -244,7 +254,15 @@ impl Puzzles {
             }
             Screen::Closed | Screen::List(_) => None,
         };
-        if let (Some(level), Some(solution)) = (self.screen.level(), solution) {
+        let Some(level) = self.screen.level() else { return };
+        session.change_course_progress(|progress| {
+            level.name.clone_into(&mut progress.last_unit);
+            progress.moves = match &self.screen {
+                Screen::Game(game) if !game.is_solved() => game.moves_so_far().0,
+                _ => String::new(),
+            };
+        });
+        if let Some(solution) = solution {
             self.change_progress(session, |progress| progress.record(level, solution));
         }
     }
@@ -276,16 +294,13 @@ impl Feature for Puzzles {
             PuzzleMessage::Close if self.address.is_none() => session.guide.end_puzzle(),
             PuzzleMessage::TryIt => self.try_it(),
             PuzzleMessage::OpenAsRun => {
+                self.is_leaving = true;
                 self.open_as_run(session);
-                self.park(session);
             }
             PuzzleMessage::OpenLesson => {
-                if let Some(level) = self.screen.level()
-                    && session.open_scenario(opening::scenario(), Origin::Own)
-                {
-                    session.advance_past_initial_write();
+                if let Some(level) = self.screen.level() {
+                    self.is_leaving = true;
                     session.post(LessonMessage::Open(level.lesson.to_owned()));
-                    self.park(session);
                 }
             }
             PuzzleMessage::CopySolutions => {
@@ -299,10 +314,10 @@ impl Feature for Puzzles {
                     session.post(RunMessage::OpenPuzzle(puzzle_address::ALL.to_owned()));
                 }
             }
-            PuzzleMessage::Stored(text) if text != self.progress(session).encode() => {
-                self.change_progress(session, |progress| {
-                    progress.merge(Progress::decode(&text).unwrap_or_default());
-                });
+            PuzzleMessage::ResetProgress => {
+                self.change_progress(session, |progress| *progress = Progress::default());
+                session.change_course_progress(|progress| *progress = CourseProgress::default());
+                session.notify(Notice::info(text!("Your progress was reset.")));
             }
             message => match &mut self.screen {
                 Screen::Game(game) => game.handle(&message),
@@ -357,10 +372,14 @@ impl Feature for Puzzles {
         let table = match &self.screen {
             Screen::Closed => return,
             Screen::List(linked) => {
-                let is_from_link = linked.is_some();
-                let progress =
-                    linked.clone().unwrap_or_else(|| Box::new(self.progress(session).clone()));
-                snapshot.puzzle = Some(Rc::new(PuzzleFrame::List { progress, is_from_link }));
+                let solutions = linked.as_deref().cloned();
+                let course = solutions.is_none().then(|| session.course_progress());
+                let solutions = solutions.unwrap_or_else(|| self.progress(session).clone());
+                if self.chapters.is_empty() {
+                    self.chapters = course_list::units_by_chapter();
+                }
+                let frame = CourseFrame::new(&self.chapters, course.as_ref(), &solutions);
+                snapshot.puzzle = Some(Rc::new(PuzzleFrame::Course(Rc::new(frame))));
                 return;
             }
             Screen::Game(game) => game.table(),

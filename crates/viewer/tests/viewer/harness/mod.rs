@@ -348,7 +348,9 @@ fn feature_of(part: Part) -> Option<LoadedFeature> {
         Part::View(ViewKind::Gossip) => LoadedFeature::new::<gossip::Gossip>(),
         Part::View(ViewKind::Twins) => LoadedFeature::new::<twins::Twins>(),
         Part::View(ViewKind::HashRing) => LoadedFeature::new::<hash_ring::HashRing>(),
-        Part::Overlays | Part::Dialog(_) | Part::Panel(_) | Part::View(_) => return None,
+        Part::Overlays | Part::Illustration | Part::Dialog(_) | Part::Panel(_) | Part::View(_) => {
+            return None;
+        }
     })
 }
 

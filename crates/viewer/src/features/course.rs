@@ -1,0 +1,48 @@
+//! The student's progress in the course, which lessons and puzzles share. The session's storage is its only copy.
+
+use ringside_language::text;
+use ringside_teaching::course::{CourseProgress, Unit};
+
+use crate::message::{LessonMessage, Message, RunMessage};
+use crate::session::Session;
+use crate::state::puzzle_address;
+use crate::state::storage::StorageKey;
+
+impl Session {
+    pub(super) fn course_progress(&self) -> CourseProgress {
+        self.environment
+            .storage
+            .get(StorageKey::Course)
+            .map(CourseProgress::decode)
+            .unwrap_or_default()
+    }
+
+    /// Changes the progress, and stores it if it differs afterwards.
+    pub(super) fn change_course_progress(&mut self, change: impl FnOnce(&mut CourseProgress)) {
+        let before = self.course_progress();
+        let mut progress = before.clone();
+        change(&mut progress);
+        if progress != before {
+            self.save_in_browser(StorageKey::Course, &progress.encode());
+        }
+    }
+}
+
+/// Returns the message that opens a unit where the student has left it.
+pub(super) fn open_unit(unit: &Unit) -> Message {
+    match unit.level {
+        Some(_) => RunMessage::OpenPuzzle(unit.name.to_owned()).into(),
+        None => LessonMessage::Resume(unit.name.to_owned()).into(),
+    }
+}
+
+/// Returns the words and the message of the button that leads on from the lesson or the level with this name.
+pub(super) fn way_on(name: &str) -> (String, Message) {
+    match Unit::after(name) {
+        Some(next) => (text!("Next: {title}", title = next.title), open_unit(&next)),
+        None => (
+            text!("Back to the course").to_owned(),
+            RunMessage::OpenPuzzle(puzzle_address::ALL.to_owned()).into(),
+        ),
+    }
+}

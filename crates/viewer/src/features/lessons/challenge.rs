@@ -1,0 +1,89 @@
+//! The challenge of a lesson: opening it on its own key and view, and grading it.
+
+use std::rc::Rc;
+
+use ringside_lab::story::View;
+use ringside_language::translated;
+use ringside_teaching::lesson::{Challenge, Grader, Lesson, challenge_parameter_value};
+
+use super::{AfterGrading, ChallengeError, Lessons};
+use crate::message::FormMessage;
+use crate::session::Session;
+
+impl Session {
+    /// Puts a challenge in force in its run, which has just been opened, and goes to its beginning.
+    pub(super) fn begin_challenge(&mut self, challenge: &Challenge) {
+        self.set_story_view(challenge.look.view.unwrap_or(View::Ring));
+        self.reset_form();
+        self.guide.begin_challenge(Rc::new(challenge.clone()));
+        self.go_to_challenge_start();
+        self.select_challenge_key(challenge);
+    }
+
+    /// Selects the challenge's own key and value, if it has them.
+    pub(super) fn select_challenge_key(&mut self, challenge: &Challenge) {
+        if let Some(key) = &challenge.look.key {
+            self.selection.stop_following();
+            self.selection.set_key(key.clone());
+        }
+        if let Some(value) = &challenge.value {
+            self.post(FormMessage::SetValue(value.clone()));
+        }
+    }
+}
+
+impl Lessons {
+    /// Keeps the challenge in force, shows its task until time has moved, and grades it once it has been run to its end.
+    pub(super) fn follow_challenge(
+        &mut self,
+        session: &mut Session,
+        lesson: &Lesson,
+        challenge: &Challenge,
+    ) {
+        if !session.guide.is_in_challenge() {
+            session.guide.begin_challenge(Rc::new(challenge.clone()));
+        }
+        let has_moved = session.run.timeline.now().since_start() > challenge.begins_at;
+        session.guide.set_lesson_caption(
+            (!has_moved).then(|| translated(lesson.text.get("challenge")).to_owned()),
+        );
+        // If time has stopped before the end, the user has paused, which cancels the grading.
+        if let Some(after_grading) = self.pending_grading.take_if(|_| !session.is_playing())
+            && session.is_time_up()
+        {
+            self.begin_grading(session, after_grading);
+        }
+    }
+
+    /// Runs the challenge to its end, and grades it there.
+    pub(super) fn grade_challenge(&mut self, session: &mut Session, after_grading: AfterGrading) {
+        session.complete_seek();
+        self.forget_grade();
+        if !session.guide.is_in_challenge() {
+            return;
+        }
+        session.dismiss_action_notice();
+        if session.is_time_up() {
+            self.begin_grading(session, after_grading);
+        } else {
+            // `start_measurement` plays the run at full speed to the end of the challenge. `update` then begins the
+            // grading.
+            session.start_measurement();
+            self.pending_grading = Some(after_grading);
+        }
+    }
+
+    /// Begins to grade the run so far, in the same way as `ringside grade` grades the run's link.
+    fn begin_grading(&mut self, session: &mut Session, after_grading: AfterGrading) {
+        let Some((lesson, _)) = self.current_lesson(session) else { return };
+        // The grader reads the lesson's name from the link's `lesson` parameter.
+        let grader = session.run.timeline.link().map_err(ChallengeError::Link).and_then(|link| {
+            let link = format!("{link}?lesson={}", challenge_parameter_value(&lesson.name));
+            Grader::new(lesson, &link).map_err(ChallengeError::Grade)
+        });
+        match grader {
+            Ok(grader) => self.grader = Some((grader, after_grading)),
+            Err(error) => self.grade = Some(Rc::new(Err(error))),
+        }
+    }
+}

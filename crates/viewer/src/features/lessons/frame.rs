@@ -1,0 +1,54 @@
+//! What a lesson shows, as plain data.
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use ringside_lab::LinkError;
+use ringside_teaching::lesson::{GradeError, Grading, Illustration, Lesson};
+use thiserror::Error;
+
+use super::{Progress, Solution};
+use crate::message::Message;
+use crate::state::lesson::LessonPosition;
+
+/// The open lesson.
+#[derive(Debug)]
+pub struct LessonFrame {
+    /// The position in the lesson that the other fields describe.
+    pub position: LessonPosition,
+    /// The lesson, or `None` if there is no lesson of that name.
+    pub lesson: Option<Arc<Lesson>>,
+    /// The lesson's title, in the user's language.
+    pub title: String,
+    /// The prerequisite lessons. It is empty unless the lesson's goal is shown.
+    pub prerequisites: Vec<Arc<Lesson>>,
+    /// The progress through the questions, while a run of the lesson is shown.
+    pub progress: Option<Progress>,
+    /// The picture that replaces the run during a question of arithmetic.
+    pub illustration: Option<Illustration>,
+    /// The captions of the run that are no longer above the picture, oldest first.
+    pub earlier_captions: Vec<String>,
+    /// Whether a teacher shows the lesson to a class. The question and its choices then stand above the picture.
+    pub is_before_class: bool,
+    /// The answer to the open question, once it is known.
+    pub solution: Option<Rc<Solution>>,
+    /// The number of questions that were not answered correctly.
+    pub missed_count: usize,
+    /// The words and the message of the button that leads on in the course. It is `None` until the runs are over.
+    pub way_on: Option<(String, Message)>,
+    /// The grade of the challenge, or the reason why the run can't be graded.
+    pub grade: Option<Rc<Result<Grading, ChallengeError>>>,
+    /// Whether the challenge is being run to its end or is being graded.
+    pub is_grading: bool,
+}
+
+/// The reason why the run of a challenge cannot be graded.
+#[derive(Clone, Debug, PartialEq, Error)]
+pub enum ChallengeError {
+    /// The run could not be encoded as a link, which is the grader's input.
+    #[error(transparent)]
+    Link(LinkError),
+    /// The grader refused the run's link.
+    #[error(transparent)]
+    Grade(GradeError),
+}

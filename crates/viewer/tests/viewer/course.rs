@@ -1,0 +1,119 @@
+//! The course: what is done, where it continues, and the missed questions.
+
+use std::rc::Rc;
+
+use ringside_viewer::features::lessons::{LessonFrame, LessonMessage, QuestionStage};
+use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::features::puzzles::{CourseFrame, PuzzleFrame, PuzzleMessage};
+use ringside_viewer::guide::StoryState;
+use ringside_viewer::state::lesson::Section;
+
+use crate::harness::{Browser, Tab, assert_says};
+use crate::lessons::{section, stage};
+
+fn learn(tab: &mut Tab) -> Rc<CourseFrame> {
+    tab.send(RunMessage::OpenPuzzle("all".to_owned()));
+    match tab.model().snapshot.puzzle.as_deref() {
+        Some(PuzzleFrame::Course(course)) => course.clone(),
+        other => panic!("the course is not shown: {other:?}"),
+    }
+}
+
+fn lesson(tab: &Tab) -> Rc<LessonFrame> {
+    tab.model().snapshot.lesson.clone().expect("a lesson")
+}
+
+/// Returns the section, the step of the story, and the stage of the question.
+fn place(tab: &mut Tab) -> (Section, Option<usize>, Option<QuestionStage>) {
+    tab.wait_until(|model| model.guide.story().and_then(StoryState::step_index).is_some());
+    let model = tab.model();
+    (section(tab), model.guide.story().and_then(StoryState::step_index), stage(&model))
+}
+
+/// Goes to the next question and answers it, correctly or not. Returns false if the lesson ends first.
+fn answer(tab: &mut Tab, is_right: bool) -> bool {
+    while stage(&tab.model()) != Some(QuestionStage::Choose) {
+        if section(tab) == Section::Rules {
+            return false;
+        }
+        tab.send(LessonMessage::Next);
+        tab.wait_until(|model| model.guide.story().is_none_or(|story| story.prepared().is_some()));
+    }
+    tab.wait_until(|model| model.snapshot.lesson.as_ref().unwrap().solution.is_some());
+    let right = lesson(tab).solution.as_ref().unwrap().answer.correct_index().unwrap();
+    tab.send(LessonMessage::Pick(if is_right { right } else { usize::from(right == 0) }));
+    tab.send(LessonMessage::Next);
+    tab.wait_until(|model| stage(model) == Some(QuestionStage::Explain));
+    true
+}
+
+/// Opens the lesson `keys`, and stops at its second question.
+fn at_second_question() -> Tab {
+    let mut tab = Browser::default().open("?lesson=keys&speed=auto~4");
+    answer(&mut tab, true);
+    tab.send(LessonMessage::Next);
+    tab.send(LessonMessage::Skip);
+    tab.wait_until(|model| stage(model) == Some(QuestionStage::Choose));
+    tab
+}
+
+#[test]
+fn a_reload_keeps_the_very_step() {
+    let mut tab = at_second_question();
+    let before = place(&mut tab);
+    tab.reload();
+    assert_eq!(place(&mut tab), before);
+}
+
+#[test]
+fn continue_resumes_at_the_very_step_on_another_day() {
+    let mut tab = at_second_question();
+    let before = place(&mut tab);
+    let mut tab = tab.browser.clone().open("");
+    let course = learn(&mut tab);
+    let action = course.main_action.as_ref().unwrap();
+    assert_says(&action.label, "Continue: ");
+    tab.send(action.message.clone().unwrap());
+    assert_eq!(place(&mut tab), before);
+}
+
+#[test]
+fn missed_questions_are_asked_again_and_the_end_leads_on() {
+    let mut tab = Browser::default().open("?lesson=keys&speed=auto~4");
+    for is_right in [false, true, true, false] {
+        assert!(answer(&mut tab, is_right));
+    }
+    assert!(!answer(&mut tab, true));
+    assert_eq!(lesson(&tab).missed_count, 2);
+
+    tab.send(LessonMessage::RetryMissed);
+    assert!(answer(&mut tab, true) && answer(&mut tab, false) && !answer(&mut tab, true));
+    tab.reload();
+    assert_eq!((section(&tab), lesson(&tab).missed_count), (Section::Rules, 1));
+
+    let (label, message) = lesson(&tab).way_on.clone().unwrap();
+    tab.send(message);
+    assert_eq!(label, format!("Next: {}", lesson(&tab).title));
+    let course = learn(&mut tab);
+    let done: Vec<_> = course.chapters[0].1.iter().filter(|card| card.is_done).collect();
+    assert_eq!(done.len(), 1);
+    assert_says(done[0].result.as_ref().unwrap(), "3 of 4 right");
+}
+
+#[test]
+fn a_reset_forgets_the_progress_also_after_a_reload() {
+    let mut tab = at_second_question();
+    assert!(learn(&mut tab).has_begun);
+    tab.send(PuzzleMessage::ResetProgress);
+    tab.reload();
+    let course = learn(&mut tab);
+    assert!(!course.has_begun);
+    assert_says(&course.main_action.as_ref().unwrap().label, "Start: ");
+}
+
+#[test]
+fn damaged_progress_gives_a_course_that_has_not_begun() {
+    let mut browser = Browser::default();
+    browser.storage.insert("ringside.course", "{\"lessons\": 7".to_owned());
+    assert!(!learn(&mut browser.open("")).has_begun);
+}
