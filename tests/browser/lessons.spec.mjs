@@ -51,7 +51,7 @@ test('all questions of a lesson are answered by keyboard alone, rightly and wron
       await page.keyboard.press('PageDown');
       const verdict = lesson.panel.locator('.lesson-verdict');
       await lesson.goOnTo(verdict);
-      await expect(verdict).toHaveText(rightly ? /^Right\./ : /^Not in this run\./);
+      await expect(verdict).toHaveText(rightly ? /^Right\./ : /^Not quite\./);
       await expect(lesson.panel.locator('[role=status] h3')).toHaveText(choices[right]);
       await page.keyboard.press('PageDown');
       await runFor(page, 100);
@@ -74,7 +74,7 @@ test('"Learn" leads to the second step of a lesson in a browser that refuses sto
   await page.getByRole('button', { name: /A stale read with nothing broken/ }).click();
   const lesson = new Lesson(page);
   await lesson.next.click();
-  const caption = page.getByRole('status').first();
+  const caption = page.getByRole('status', { name: 'What happens' });
   await runUntilText(caption, 'Three of five nodes');
   await page.keyboard.press('PageDown');
   await runUntilText(caption, 'A client writes blue.');

@@ -50,7 +50,7 @@ test('the second visit works without a network, with all parts of the app', asyn
     await page.getByRole('button', { name: 'Write', exact: true }).click();
     await expect(page.getByRole('status', { name: 'What happens' })).toContainText('Ann writes');
     await page.getByRole('button', { name: 'Runs', exact: true }).click();
-    await expect(page.getByRole('link', { name: /^A stale read with nothing broken/ })).toBeVisible();
+    await expect(page.getByRole('link', { name: 'A partition', exact: true })).toBeVisible();
     await page.keyboard.press('Escape');
     await page.getByRole('tab', { name: 'Messages' }).click();
     await expect(page.getByRole('region', { name: 'Messages' })).toBeVisible();
@@ -99,7 +99,7 @@ test('a new build is shown at once, and never with files of the old one', async 
     await expect(page.locator('meta[property="og:title"]')).toHaveAttribute('content', 'Newer');
     await page.getByRole('button', { name: 'Write', exact: true }).click();
     await page.getByRole('button', { name: 'Runs', exact: true }).click();
-    await expect(page.getByRole('link', { name: /^A stale read with nothing broken/ })).toBeVisible();
+    await expect(page.getByRole('link', { name: 'A partition', exact: true })).toBeVisible();
     const programs = loaded.filter((url) => url.includes('/program-'));
     expect(programs.length).toBeGreaterThan(3);
     expect(programs.filter((url) => !url.includes(own))).toEqual([]);

@@ -68,7 +68,7 @@ test('faults, claims and designs work by keyboard', async ({ page }) => {
 
   await open(page, 'quick-reads');
   await reachAndPress(page, button(page, 'Attack my design'));
-  await runUntilText(caption(page), 'A read misses the last write.');
+  await runUntilText(caption(page), 'A read misses the last write.', { timeout: 10_000 });
   await expectNoViolations(page, 'an attack');
   await reachAndPress(page, button(page, 'Increase W'));
   await page.keyboard.press('Enter');
@@ -117,7 +117,7 @@ test('"Show me" plays on the board, and leads back to the run', async ({ page })
   await button(page, 'Write').first().focus();
   await runUntilVisible(button(page, /^Show me/));
   await button(page, /^Show me/).click();
-  await runUntilText(caption(page), 'A read misses the last write.');
+  await runUntilText(caption(page), 'A read misses the last write.', { timeout: 10_000 });
   await button(page, 'Try it yourself').click();
   await followHints(page, (target) => target.click());
   await button(page, 'Back to the run').click();

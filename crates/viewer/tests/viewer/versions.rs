@@ -31,7 +31,7 @@ fn a_remote_makes_a_conflict_and_merges_it() {
     tab.send(Shortcut::RemoteKey { forward: true });
     tab.wait_until(|model| model.snapshot.offers == [Offer::Merge]);
     tab.wait_ms(10_000);
-    assert_says(tab.caption(), "Each vector clock is ahead in one place");
+    assert_says(tab.caption(), "Each vector clock is ahead somewhere");
     let scene = tab.scene();
     assert!(scene.merge_button.is_some());
     assert_says(&scene.description, "green and blue: A 2 < 3, C 1 > 0.");

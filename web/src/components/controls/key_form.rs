@@ -80,19 +80,22 @@ pub(crate) fn KeyForm(props: &KeyFormProps) -> Html {
                         { previous_key_button(&runtime, previous_key) }
                     }
                 </div>
-                // A mark is the coloured shape that represents this value in the views.
-                <TextField label={text!("Value")} shows_mark=true text={value.clone()} max_length={MAX_VALUE_LENGTH}
-                    placeholder={text!("empty")} on_text={on_text_input(&runtime, FormMessage::SetValue)} />
-                // `data_type` is set only for counters and sets. The form offers no TTL for such keys.
-                if props.form.data_type.is_none() {
-                    { ttl_select(&runtime, props) }
+                if runtime.allows(&Message::Request(Verb::Put)) {
+                    // A mark is the coloured shape that represents this value in the views.
+                    <TextField label={text!("Value")} shows_mark=true text={value.clone()} max_length={MAX_VALUE_LENGTH}
+                        placeholder={text!("empty")} on_text={on_text_input(&runtime, FormMessage::SetValue)} />
+                    // `data_type` is set only for counters and sets. The form offers no TTL for such keys.
+                    if props.form.data_type.is_none() {
+                        { ttl_select(&runtime, props) }
+                    }
                 }
                 <div class="verbs">
                     { coordinator_select(&runtime, props) }
                     // This hidden button makes Enter work: a browser submits a form with several fields only if the
                     // form has a submit button.
                     <button type="submit" hidden=true />
-                    <button type="button" disabled={is_key_empty} onclick={send_on_click(Verb::Delete)}>
+                    <button type="button" disabled={is_key_empty} hidden={!runtime.allows(&Message::Request(Verb::Delete))}
+                        onclick={send_on_click(Verb::Delete)}>
                         { props.form.label(Verb::Delete) }
                     </button>
                 </div>

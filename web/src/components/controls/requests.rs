@@ -53,8 +53,13 @@ pub(crate) fn requests(runtime: &Runtime, model: &ViewModel) -> Html {
                     if can_write {
                         { for form.suggested_values().into_iter().map(pick) }
                     }
-                    <button type="button" aria-label={more.title()} title={more.title()}
-                        onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(more)))}>{ "\u{2026}" }</button>
+                    <button type="button" aria-label={can_write.then(|| more.title())} title={more.title()}
+                        onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(more)))}>
+                        if !can_write {
+                            { text!("Key") }{ ": " }{ &form.key }{ " " }
+                        }
+                        { "\u{2026}" }
+                    </button>
                 </span>
                 <span class="sends">
                     { send(Verb::Put, Some('P')) }

@@ -52,12 +52,23 @@ pub(super) fn challenge(
             if !is_solved {
                 <div class="run-buttons">{ tools(runtime, &challenge.allowed) }</div>
                 { for text.list("hint").zip(1..).map(|(hint, number): (_, u32)| html! {
-                    <details class="lesson-others"><summary>{ text!("Hint {number}") }</summary>{ translated(hint) }</details>
+                    <details class="lesson-others" name="hint" ontoggle={show_whole_hint}>
+                        <summary>{ text!("Hint {number}") }</summary>{ translated(hint) }
+                    </details>
                 }) }
                 { puzzle_offer(runtime, lesson) }
             }
             { buttons(runtime, frame, is_solved) }
         </div>
+    }
+}
+
+/// Scrolls a hint that has been opened out from behind the buttons.
+#[expect(clippy::needless_pass_by_value, reason = "it is an event handler")]
+fn show_whole_hint(event: Event) {
+    let hint: web_sys::Element = event.target_unchecked_into();
+    if hint.has_attribute("open") {
+        hint.scroll_into_view_with_bool(false);
     }
 }
 

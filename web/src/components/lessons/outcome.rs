@@ -73,7 +73,7 @@ fn verdict(picked: Option<usize>, right: Option<usize>, is_about_run: bool) -> &
     match (picked.map(|picked| picked == right), is_about_run) {
         (None, true) => text!("The run shows it:"),
         (Some(true), true) => text!("Right. The run shows it:"),
-        (Some(false), true) => text!("Not in this run. It shows:"),
+        (Some(false), true) => text!("Not quite. The run shows it:"),
         (None, false) => text!("The answer is:"),
         (Some(true), false) => text!("Right. The answer is:"),
         (Some(false), false) => text!("Not quite. The answer is:"),
@@ -118,10 +118,7 @@ mod tests {
             for picked in 0..6 {
                 let text = verdict(Some(picked), Some(right), is_about_run);
                 assert_eq!(text.starts_with("Right."), picked == right, "{picked}, not {right}");
-                assert_eq!(
-                    text.contains("run"),
-                    is_about_run && picked == right || text.contains("Not in this run")
-                );
+                assert_eq!(text.contains("run"), is_about_run);
             }
             assert!(!verdict(None, Some(right), is_about_run).starts_with("Right."));
             assert!(!verdict(Some(right), None, is_about_run).starts_with("Right."));

@@ -120,7 +120,7 @@ fn run(
     })
 }
 
-/// Renders the story so far and the way on, while no question is open.
+/// Renders the way on, while no question is open.
 fn between(
     runtime: &Runtime,
     model: &ViewModel,
@@ -146,7 +146,6 @@ fn between(
             } else if has_more_questions {
                 <p class="lesson-hint">{ text!("Watch the run. A question follows.") }</p>
             }
-            { earlier_captions(frame) }
             <div class="lesson-buttons">
                 <button type="button" id={NEXT_ID} class={classes!(is_over.then_some("primary"))}
                     onclick={runtime.send_callback(LessonMessage::Next)}>
@@ -157,21 +156,6 @@ fn between(
                 }
             </div>
         </div>
-    }
-}
-
-/// Renders what the run has shown before its present caption.
-pub(super) fn earlier_captions(frame: &LessonFrame) -> Html {
-    // A class sees the card from afar, so it gets only the last caption.
-    let skipped_count =
-        if frame.is_before_class { frame.earlier_captions.len().saturating_sub(1) } else { 0 };
-    html! {
-        if !frame.earlier_captions.is_empty() {
-            <div class="lesson-so-far">
-                <p class="lesson-hint">{ text!("So far:") }</p>
-                <ol>{ for frame.earlier_captions.iter().skip(skipped_count).map(|caption| html! { <li>{ caption }</li> }) }</ol>
-            </div>
-        }
     }
 }
 

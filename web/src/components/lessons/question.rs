@@ -6,7 +6,7 @@ use ringside_viewer::features::lessons::{LessonFrame, LessonMessage, Progress, Q
 use web_sys::{HtmlInputElement, SubmitEvent};
 use yew::prelude::*;
 
-use super::panel::{NEXT_ID, earlier_captions};
+use super::panel::NEXT_ID;
 use crate::components::shell::CHOICES;
 use crate::runtime::Runtime;
 
@@ -118,5 +118,20 @@ fn hands(
             <summary>{ text!("Show of hands") }</summary>
             <ul>{ for (0..question.choices.len()).map(row) }</ul>
         </details>
+    }
+}
+
+/// Renders what the run has shown before its present caption.
+fn earlier_captions(frame: &LessonFrame) -> Html {
+    // A class sees the card from afar, so it gets only the last caption.
+    let skipped_count =
+        if frame.is_before_class { frame.earlier_captions.len().saturating_sub(1) } else { 0 };
+    html! {
+        if !frame.earlier_captions.is_empty() {
+            <div class="lesson-so-far">
+                <p class="lesson-hint">{ text!("So far:") }</p>
+                <ol>{ for frame.earlier_captions.iter().skip(skipped_count).map(|caption| html! { <li>{ caption }</li> }) }</ol>
+            </div>
+        }
     }
 }

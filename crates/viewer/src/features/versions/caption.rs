@@ -84,7 +84,7 @@ fn two_siblings(lineage: &Lineage, one: usize, other: usize) -> Caption {
             )
         }
         None => Caption::new(
-            text!("Each vector clock is ahead in one place: the writes are concurrent."),
+            text!("Each vector clock is ahead somewhere: the writes are concurrent."),
             detail,
         ),
     }
