@@ -210,7 +210,7 @@ fn a_random_player_gets_only_true_hints() {
                 random = random * 48_271 % 2_147_483_647;
                 let mut position = positions.last().unwrap().clone();
                 let moves = position.allowed_moves();
-                if moves.is_empty() || (positions.len() > 2 && random % 7 == 0) {
+                if moves.is_empty() || (positions.len() > 2 && random.is_multiple_of(7)) {
                     break;
                 }
                 assert!(position.play(moves[random as usize / 7 % moves.len()]));

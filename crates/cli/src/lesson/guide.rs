@@ -99,7 +99,7 @@ fn escape_markdown(text: &str) -> String {
 /// Explains how to open a lesson. The app can open built-in lessons by name, and other lessons from a file.
 fn how_to_open(name: &str) -> String {
     if lesson::LESSONS.contains(&name) {
-        format!("In the app, open it from Runs, or append `#?lesson={name}` to the app's address.")
+        format!("In the app, open it from Learn, or append `#?lesson={name}` to the app's address.")
     } else {
         "To open it, drag its file onto the app.".to_owned()
     }

@@ -112,6 +112,20 @@ fn a_reset_forgets_the_progress_also_after_a_reload() {
 }
 
 #[test]
+fn stored_progress_keeps_its_meaning() {
+    let mut browser = Browser::default();
+    let stored = r#"{"last_unit":"keys","moves":"","lessons":[
+        {"name":"keys","place":[1,0],"right":["busiest"],"is_finished":true,"is_challenge_solved":true}]}"#;
+    browser.storage.insert("ringside.course", stored.to_owned());
+    let mut tab = browser.open("");
+    let course = learn(&mut tab);
+    let card = course.chapters[0].1.iter().find(|card| card.is_done).unwrap();
+    assert_says(card.result.as_ref().unwrap(), "1 of 4 right, challenge solved");
+    tab.send(card.message.clone());
+    assert_eq!(place(&mut tab), (Section::Run(1), Some(0), Some(QuestionStage::Choose)));
+}
+
+#[test]
 fn damaged_progress_gives_a_course_that_has_not_begun() {
     let mut browser = Browser::default();
     browser.storage.insert("ringside.course", "{\"lessons\": 7".to_owned());

@@ -144,7 +144,7 @@ fn verdict(challenge: &Challenge, grade: &Result<Grading, ChallengeError>) -> Ht
         <>
             <h3 class="lesson-grade">{ if grading.passed() { text!("Solved!") } else { text!("Not yet.") } }</h3>
             <ul class="lesson-criteria">{ for criteria.map(|(_, verdict)| criterion(verdict)) }</ul>
-            if let (Some(score), Some(figure)) = (&grading.score, challenge.score) {
+            if let (Some(score), Some(figure)) = (&grading.score, challenge.score.filter(|_| grading.passed())) {
                 <p class="lesson-hint">{ score }{ ". " }{ challenge.best.map(|best| best_known(figure, best)) }</p>
             }
         </>

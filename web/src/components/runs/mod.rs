@@ -1,4 +1,4 @@
-//! The dialog that lists all lessons and runs.
+//! The dialog that lists the runs and the teacher's tools.
 
 mod card;
 mod dialog;

@@ -135,6 +135,7 @@ impl Lessons {
         };
         let Ok(lab) = scenario.and_then(Lab::open) else { return };
         session.replace_run(Run::new(lab, Origin::Own), None);
+        session.show_panel(None);
         session.guide.set_lesson(Some(position.clone()));
         if let Some(challenge) = challenge {
             session.begin_challenge(challenge);
