@@ -66,6 +66,20 @@ fn a_reload_keeps_the_very_step() {
 }
 
 #[test]
+fn a_link_from_within_a_lesson_shows_somebody_else_the_same_moment() {
+    let mut tab = at_second_question();
+    tab.wait_ms(2_000);
+    let other = Browser::default().open(&tab.fragment());
+    assert_eq!((other.moment(), section(&other)), (tab.moment(), Section::Goal));
+}
+
+#[test]
+fn an_address_opens_a_part_of_a_lesson() {
+    let mut tab = Browser::default().open("?lesson=keys.2");
+    assert_eq!(place(&mut tab), (Section::Run(1), Some(0), Some(QuestionStage::Choose)));
+}
+
+#[test]
 fn continue_resumes_at_the_very_step_on_another_day() {
     let mut tab = at_second_question();
     let before = place(&mut tab);

@@ -474,8 +474,13 @@ impl Feature for Lessons {
             (Section::Challenge, Some(challenge)) => {
                 self.follow_challenge(session, &lesson, challenge);
             }
-            (Section::Run(index), _) if *index < lesson.runs.len() => {
-                // A link, a reload or the browser's Back button has led into this run.
+            // For anybody but the student who is taking the lesson, a link's run stays at its moment, behind the goal.
+            (Section::Run(index), _)
+                if *index < lesson.runs.len()
+                    && (self.quiz.is_some()
+                        || session.course_progress().last_unit == lesson.name) =>
+            {
+                // A reload or the browser's Back button has led into this run.
                 if self.quiz.is_none() {
                     self.show_own_run(session);
                 }
