@@ -251,11 +251,12 @@ impl Viewer {
         } else {
             if matches!(message, Message::Run(RunMessage::UrlChanged { .. })) {
                 self.session.url_state.is_navigation_pending = true;
-                // The user has navigated with the browser, so drop the queued `RunMessage`s, except for `Start`. They
-                // would open runs, and so add entries to the browser's history on top of the entry that the user went
-                // to.
+                // The user has navigated with the browser, so drop the queued messages for runs and lessons, except for
+                // `Start`. They would open runs, and so add entries to the browser's history on top of the entry that
+                // the user went to.
                 self.waiting_messages.retain(|(_, earlier)| match earlier {
                     Message::Run(earlier) => matches!(earlier, RunMessage::Start(_)),
+                    Message::Lesson(_) => false,
                     _ => true,
                 });
             }

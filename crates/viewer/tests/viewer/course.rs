@@ -80,6 +80,20 @@ fn an_address_opens_a_part_of_a_lesson() {
 }
 
 #[test]
+fn back_cancels_a_lesson_that_is_still_loading() {
+    let mut tab = Tab::first_visit();
+    tab.click_write();
+    tab.browser.has_slow_network = true;
+    tab.wait_ms(800);
+    tab.send(LessonMessage::Open("stale".to_owned()));
+    tab.back();
+    while !tab.loading.is_empty() {
+        tab.deliver_part(0);
+    }
+    assert_eq!((tab.fragment().as_str(), tab.model().guide.lesson()), ("", None));
+}
+
+#[test]
 fn continue_resumes_at_the_very_step_on_another_day() {
     let mut tab = at_second_question();
     let before = place(&mut tab);
