@@ -1,10 +1,10 @@
-//! Small sorted maps and sets, and sorting, with little code for each type.
+//! Maps and sets with a reproducible order, and sorting, with little code for each type.
 //!
 //! The standard library compiles its `BTreeMap` and its sort again for each type, and sixty maps and fifty sorts would
 //! be a tenth of the app's download. [`SortedMap`] and [`SortedSet`] are sorted vectors, with the methods of `BTreeMap`
 //! and `BTreeSet` that the project uses. An insertion moves all greater entries, so they suit small collections, such
 //! as the nodes, the links and the requests in progress. Use a `BTreeMap` for anything that grows with the keys or with
-//! the length of a run.
+//! the length of a run, and a [`HashTable`] for lookups on every message.
 //!
 //! ```
 //! use ringside_sorted::SortedMap;
@@ -14,10 +14,12 @@
 //! assert_eq!(ages.into_iter().collect::<Vec<_>>(), [("a", 1), ("b", 2), ("c", 3)]);
 //! ```
 
+mod hash_table;
 mod map;
 mod set;
 mod sorting;
 
+pub use hash_table::{HashTable, NumberHasher};
 pub use map::{Entry, Iter, IterMut, SortedMap};
 pub use set::SortedSet;
 pub use sorting::{sort_by, sort_by_key, sort_few, sort_few_by_key};
