@@ -180,7 +180,11 @@ fn report_json(report: &Report) -> Value {
         };
         moves.iter().map(to_json).collect()
     };
-    let mut fields = json!({ "line": report.line, "keys": moves(&report.moved_keys, "key"), "reason": report.reason });
+    let mut fields = json!({
+        "line": report.line,
+        "keys": moves(&report.moved_keys, "key"),
+        "reason": report.reason,
+    });
     match &report.subject {
         ReportSubject::Sync { hashes } => {
             let hashes = hashes.iter().map(|hash| {

@@ -10,8 +10,8 @@
 //! ```
 //!
 //! A text becomes an ordinary scenario in four steps. `line` splits it into tokens, and `statement` and `request` parse
-//! each line, after `wording` has rewritten everyday wordings. `setup` builds the cluster from the first lines. `schedule` runs the remaining lines to find their
-//! commands and start times. docs/examples.md describes the format.
+//! each line, after `wording` has rewritten everyday wordings. `setup` builds the cluster from the first lines.
+//! `schedule` runs the remaining lines to find their commands and start times. docs/examples.md describes the format.
 //!
 //! The parser is written by hand, because most of it consists of error messages with corrections. `suggestion`
 //! tests each correction before it is offered, and `warnings` finds valid lines that probably mean something else.

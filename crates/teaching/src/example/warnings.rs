@@ -9,7 +9,7 @@ use super::cast::Cast;
 use super::error::{Warning, closest_match, displayed_word};
 use super::line::{Line, Token, TokenKind};
 use super::request::{Request, Wording};
-use super::statement::{ParsedLine, Statement};
+use super::statement::{NewNode, ParsedLine, Statement};
 
 /// The maximum number of warnings for one text.
 pub(super) const MAX_WARNINGS: usize = 10;
@@ -47,11 +47,7 @@ pub(super) fn find(lines: &[ParsedLine], cast: &Cast) -> Vec<Warning> {
                 );
                 Some(parsed.line.warning(&nodes[0].name, reason))
             }
-            Statement::Nodes(nodes) => {
-                let verb = nodes.iter().find(|node| node.name.is_any_keyword("are go fail crash sync recover come"));
-                let reason = text!("This word is read as the name of a node, because a line that begins with \u{201c}nodes\u{201d} lists the nodes.");
-                verb.map(|node| parsed.line.warning(&node.name, reason))
-            }
+            Statement::Nodes(nodes) => about_verb_among_nodes(&parsed.line, nodes),
             _ => None,
         };
         about_statement.into_iter().chain(about_comment(&parsed.line))
@@ -69,6 +65,15 @@ fn about_comment(line: &Line) -> Option<Warning> {
     let advice = text!("A value with a # needs quotes.");
     (last.kind == TokenKind::Word && line.text[last.end..].starts_with('#'))
         .then(|| line.warning(last, format!("{} {advice}", attached_comment_reason())))
+}
+
+/// Warns about a line such as `nodes A and B crash`.
+fn about_verb_among_nodes(line: &Line, nodes: &[NewNode]) -> Option<Warning> {
+    let is_verb = |node: &&NewNode| node.name.is_any_keyword("are go fail crash sync recover come");
+    let reason = text!(
+        "This word is read as the name of a node, because a line that begins with \u{201c}nodes\u{201d} lists the nodes."
+    );
+    nodes.iter().find(is_verb).map(|node| line.warning(&node.name, reason))
 }
 
 /// Warns about a line such as `enable read repair`, which is a request of a person called "enable".
@@ -101,7 +106,12 @@ fn about_setting(line: &Line, key: &Token, uses: &KeyUses<'_>) -> Option<Warning
 
 /// Warns about a line such as `cart = {milk, eggs}`, unless the example goes on to write whole values.
 fn about_braces(line: &Line, value: &Token, lines: &[ParsedLine]) -> Option<Warning> {
-    let writes_braces = |parsed: &ParsedLine| matches!(&parsed.statement, Statement::Request(request) if request.value.as_ref().is_some_and(|written| written.text.starts_with('{')));
+    let writes_braces = |parsed: &ParsedLine| match &parsed.statement {
+        Statement::Request(request) if let Some(written) = &request.value => {
+            written.text.starts_with('{')
+        }
+        _ => false,
+    };
     let reason = text!(
         "This is read as one ordinary value. A set whose members merge is declared with \u{201c}cart is a set with milk, eggs\u{201d}."
     );

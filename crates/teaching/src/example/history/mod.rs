@@ -1,8 +1,8 @@
 //! Parses histories in the notation of textbooks. A history lists the reads and writes of several processes.
 //!
 //! Each process has one line. `P1: W(x)a R(x)b` means that process P1 writes `a` to the key `x`, and then reads `b`
-//! from `x`. Operations have no times, unless they are drawn as bars. A key without a value reads as `NIL`. Letter case does not matter
-//! in keys and in the names of processes, which keep the spelling of their first mention.
+//! from `x`. Operations have no times, unless they are drawn as bars. A key without a value reads as `NIL`. Letter
+//! case does not matter in keys and in the names of processes, which keep the spelling of their first mention.
 
 mod bars;
 mod operation;
