@@ -33,6 +33,10 @@ const THOROUGH_VARIABLE: &str = "RINGSIDE_THOROUGH";
 /// The name of the cargo profile in which the tests are compiled.
 pub(crate) const TEST_PROFILE: &str = "checked";
 
+/// The arguments that select the packages which are tested in [`TEST_PROFILE`]. The bundler is tested in the profile in
+/// which it builds the site, so that its large dependencies are not compiled a second time.
+pub(crate) const TESTED_PACKAGES: [&str; 3] = ["--workspace", "--exclude", site::BUNDLER];
+
 #[derive(Clone, Copy)]
 struct Check {
     /// The name for `--only` and for the report.
@@ -229,7 +233,9 @@ fn check_clippy_wasm(context: &Context) -> Result<()> {
 }
 
 fn check_tests(context: &Context) -> Result<()> {
-    run_native_tests(context, None, SEE_ABOVE)
+    run_native_tests(context, None, SEE_ABOVE)?;
+    let bundler_tests = Invocation::cargo(&context.project).args(["test", "-p", site::BUNDLER]);
+    context.times.run_tests(bundler_tests, SEE_ABOVE)
 }
 
 /// Runs the native tests, in parallel where cargo-nextest is installed.
@@ -249,7 +255,7 @@ pub(crate) fn run_native_tests(context: &Context, seed: Option<u64>, advice: &st
     let cargo = || {
         let cargo =
             Invocation::cargo(&context.project).args(subcommand).args([profile_flag, TEST_PROFILE]);
-        cargo.arg("--workspace").args(targets)
+        cargo.args(TESTED_PACKAGES).args(targets)
     };
     context.times.run_compilation(cargo().arg("--no-run"), SEE_ABOVE)?;
     let mut tests = cargo().env(THOROUGH_VARIABLE, "1");
@@ -263,18 +269,12 @@ pub(crate) fn run_native_tests(context: &Context, seed: Option<u64>, advice: &st
 /// `tests/src/bin`.
 pub(crate) fn build_binary(context: &Context, name: &str) -> Result<PathBuf> {
     // Cargo builds a package's binaries whenever it builds one of the package's integration tests. So build one such
-    // test: `ringside` for the command line, or `golden` for the package in `tests/`. With `--workspace`, the
+    // test: `ringside` for the command line, or `golden` for the package in `tests/`. With all tested packages, the
     // dependencies get the same features as in `run_native_tests`, so nothing is compiled twice.
     let test = if name == "ringside" { "ringside" } else { "golden" };
-    let cargo = Invocation::cargo(&context.project).args([
-        "test",
-        "--workspace",
-        "--no-run",
-        "--profile",
-        TEST_PROFILE,
-        "--test",
-        test,
-    ]);
+    let cargo = Invocation::cargo(&context.project)
+        .args(["test", "--no-run", "--profile", TEST_PROFILE, "--test", test])
+        .args(TESTED_PACKAGES);
     context.times.run_compilation(cargo, SEE_ABOVE)?;
     let program = context.packages()?.target.join(TEST_PROFILE).join(name);
     Ok(program.with_extension(env::consts::EXE_EXTENSION))
@@ -288,7 +288,8 @@ fn check_languages(context: &Context) -> Result<()> {
 fn check_doctests(context: &Context) -> Result<()> {
     let cargo = Invocation::cargo(&context.project)
         // Use the same packages and profile as the native tests, so that the compiled libraries are reused.
-        .args(["test", "--workspace", "--doc", "--profile", TEST_PROFILE]);
+        .args(["test", "--doc", "--profile", TEST_PROFILE])
+        .args(TESTED_PACKAGES);
     context.times.run_tests(cargo, SEE_ABOVE)
 }
 

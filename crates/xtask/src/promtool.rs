@@ -2,7 +2,7 @@
 
 use anyhow::{Result, bail};
 
-use crate::checks::TEST_PROFILE;
+use crate::checks::{TEST_PROFILE, TESTED_PACKAGES};
 use crate::context::Context;
 use crate::invocation::Invocation;
 use crate::programs::PROMTOOL;
@@ -18,7 +18,8 @@ pub(crate) fn check(context: &Context) -> Result<()> {
         bail!(Unavailable(PROMTOOL.not_found_message()))
     };
     let cargo = Invocation::cargo(&context.project)
-        .args(["test", "--workspace", "--profile", TEST_PROFILE, "--test", "ringside"])
+        .args(["test", "--profile", TEST_PROFILE, "--test", "ringside"])
+        .args(TESTED_PACKAGES)
         .arg("export::")
         .env(PROMTOOL.path_variable, promtool);
     context.times.run_tests(cargo, "The places are named above.")

@@ -25,7 +25,7 @@ pub(crate) use ahead::BackgroundBuild;
 use document::{Document, START_SCRIPT};
 
 /// The package with the bundler, the tool that turns the compiled app into the files that a browser loads.
-const BUNDLER: &str = "ringside-bundler";
+pub(crate) const BUNDLER: &str = "ringside-bundler";
 
 /// The file name of the single-file build.
 pub(crate) const SINGLE_FILE_NAME: &str = "ringside.html";
