@@ -2,23 +2,23 @@
 
 use std::ops::Range;
 
-use ringside_sim::{ClientId, Cluster, Digest, Entry, InFlight, Observation};
+use ringside_sim::{Cluster, Digest, Entry, InFlight, Observation};
 use ringside_sorted::SortedSet;
 use ringside_store::{Instant, Key, RequestId, Token};
 
 use crate::observers::checklist::Task;
 use crate::observers::metrics::Summary;
 use crate::observers::ring::Shares;
-use crate::observers::{Interest, Mark, Observers, RunChecker, is_about_operations};
+use crate::observers::{Interest, Mark, Observers, RunChecker};
 use crate::run::{CommandError, LinkError};
 use crate::run::{Refusal, Run, UserCommand};
 use crate::scenario::Command;
 use crate::scenario::ScenarioError;
 use crate::scenario::{LatencyModel, Legs, Scenario, Service, Workload};
 
-/// The maximum number of journal entries that the cluster writes before the observers read them. It is small, so that
-/// the entries are still in the processor's cache when they are read.
-const ENTRIES_PER_SLICE: u64 = 512;
+/// The maximum number of journal entries that the cluster writes before the observers read them. With smaller slices,
+/// the cluster and the observers push each other out of the processor's cache. With larger slices, the entries do.
+const ENTRIES_PER_SLICE: u64 = 8_192;
 /// The number of journal entries that are kept if the run's [`Interest`] asks for details. Otherwise none are kept.
 pub(crate) const JOURNAL_CAPACITY: u64 = 20_000;
 /// The number of journal entries that a checkpoint keeps. A few are enough, because a run that continues from the
@@ -88,10 +88,7 @@ impl Lab {
     pub fn for_interest(mut self, interest: Interest) -> Self {
         self.interest = interest;
         if interest == Interest::Operations {
-            self.run.cluster.journal_mut().keep_only(|kind| {
-                is_about_operations(kind)
-                    || kind.request().is_some_and(|request| ClientId::of(request).is_user())
-            });
+            self.run.cluster.journal_mut().store_only_operations();
         }
         self
     }

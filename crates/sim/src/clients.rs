@@ -21,8 +21,8 @@ use crate::ClientId;
 /// An operation that a client waits for.
 #[derive(Clone, Debug)]
 pub(crate) struct PendingOperation {
-    /// The request. If a node refuses it, the client sends it to the next candidate.
-    pub(crate) request: Request,
+    /// The request. If a node refuses it, the client sends it to the next candidate. It is boxed because it is large.
+    pub(crate) request: Box<Request>,
     /// The nodes that the client may ask to coordinate the request, in the order in which it tries them.
     candidates: PreferenceList,
     /// The number of candidates tried so far.
@@ -159,7 +159,7 @@ impl Clients {
     pub(crate) fn add_pending(
         &mut self,
         id: RequestId,
-        request: Request,
+        request: Box<Request>,
         candidates: PreferenceList,
         follow_up_put: Option<FollowUpPut>,
     ) {
@@ -169,7 +169,7 @@ impl Clients {
 
     /// Returns the next node to ask, with the request, and counts that node as tried. Returns `None` if all candidates
     /// have been tried, or if the operation is no longer pending.
-    pub(crate) fn take_next_candidate(&mut self, id: RequestId) -> Option<(NodeId, Request)> {
+    pub(crate) fn take_next_candidate(&mut self, id: RequestId) -> Option<(NodeId, Box<Request>)> {
         let pending = self.pending.get_mut(&id)?;
         let node = *pending.candidates.get(pending.tried_count)?;
         pending.tried_count += 1;

@@ -182,11 +182,17 @@ impl Network {
 
     /// Draws the fate of a message. The random draws depend on the message's identity, and not on earlier messages.
     pub(crate) fn fate(&self, message: &Identity) -> Fate {
+        let channels = &self.channels;
+        let is_between_nodes =
+            matches!((message.from, message.to), (Endpoint::Node(_), Endpoint::Node(_)));
+        // A third of all messages go to or from a client, and usually need no draw.
+        if !is_between_nodes && let Latency::Constant { us } = channels.client_latency {
+            return Fate { delay: Duration::from_us(us), lost: false, duplicated: false };
+        }
         let seed = message.seed(self.seed);
         let mut draws = seed.draws();
         // The draw for loss always comes first, so that changing the loss rate does not change the delays.
         let loss_draw = draws.unit();
-        let channels = &self.channels;
         let (Endpoint::Node(from), Endpoint::Node(to)) = (message.from, message.to) else {
             let delay = Duration::from_us(channels.client_latency.sample_us(&mut draws));
             return Fate { delay, lost: false, duplicated: false };

@@ -7,8 +7,9 @@ use ringside_store::Instant;
 /// The number of buckets: one for each bit of an instant.
 const BUCKETS: usize = 64;
 
-/// The maximum size of a bucket that is sorted directly. A larger bucket is split first.
-const SORTED_MAX: usize = 32;
+/// The maximum size of a bucket that is sorted directly. A larger bucket is split first. Up to this size, the
+/// standard library sorts by insertion, which is fastest.
+const SORTED_MAX: usize = 20;
 
 /// The sort key of an event: its time in microseconds, and the slot that holds the event.
 #[derive(Clone, Copy, Debug)]
@@ -62,16 +63,14 @@ impl<T> Default for Queue<T> {
 impl<T> Queue<T> {
     /// Adds an event at an instant.
     pub(crate) fn push(&mut self, at: Instant, event: T) {
-        let event = Some((self.push_count, event));
-        self.push_count += 1;
-        let slot = if let Some(slot) = self.free_slots.pop() {
-            self.slots[slot as usize] = event;
-            slot
-        } else {
-            self.slots.push(event);
+        let slot = self.free_slots.pop().unwrap_or_else(|| {
+            self.slots.push(None);
             (self.slots.len() - 1) as u32
-        };
+        });
         self.add(EventKey { at: at.as_us(), slot });
+        // The slot is empty. Unlike an assignment, `get_or_insert` lets the compiler copy the event only once.
+        self.slots[slot as usize].get_or_insert((self.push_count, event));
+        self.push_count += 1;
     }
 
     /// Removes the first event at `until` or before, and returns it with its instant.

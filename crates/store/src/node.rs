@@ -320,9 +320,12 @@ impl Node {
     /// Removes and returns the recorded changes in their order: each key with its versions after
     /// the change. Empty if changes are not recorded.
     pub fn drain_changes(&mut self) -> impl Iterator<Item = (Key, Siblings)> {
-        // Most messages change nothing, and even an empty drain takes time to set up.
-        let changes = self.replica.recorded_changes.as_mut().filter(|changes| !changes.is_empty());
-        changes.map(|changes| changes.drain(..)).into_iter().flatten()
+        self.replica.recorded_changes.iter_mut().flat_map(|changes| changes.drain(..))
+    }
+
+    /// Whether [`Node::drain_changes`] would return anything. Asking is much faster than an empty drain.
+    pub fn has_changes(&self) -> bool {
+        self.replica.recorded_changes.as_ref().is_some_and(|changes| !changes.is_empty())
     }
 
     /// Removes and returns the keys whose hints have changed, each with the merged versions of its current hints.

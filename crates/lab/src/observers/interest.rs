@@ -1,8 +1,5 @@
 //! The observations that a caller of a run asks for.
 
-use ringside_sim::EntryKind;
-use ringside_store::Event;
-
 /// The observations that a caller of a run asks for. They do not change the run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Interest {
@@ -21,18 +18,5 @@ impl Interest {
     /// Whether the observers for the views are on. If they are off, only the run checker reads the journal.
     pub(crate) const fn has_details(self) -> bool {
         matches!(self, Self::Everything)
-    }
-}
-
-/// Whether a journal entry is about a client's operation or a change of the cluster, and not about a message or a
-/// single answer to a coordinator. The summary and the metrics need only these entries.
-pub(crate) const fn is_about_operations(kind: &EntryKind) -> bool {
-    match kind {
-        EntryKind::Sent { .. } | EntryKind::Delivered { .. } => false,
-        EntryKind::Node { event, .. } => !matches!(
-            event,
-            Event::Acknowledged { .. } | Event::Answered { .. } | Event::Ignored { .. }
-        ),
-        _ => true,
     }
 }

@@ -23,7 +23,6 @@ pub(crate) mod versions;
 pub use anomalies::Anomaly;
 pub(crate) use anomalies::{Anomalies, FirstAnomaly, describe_anomalies};
 pub use interest::Interest;
-pub(crate) use interest::is_about_operations;
 pub use line::Column;
 pub use marks::{Mark, MarkKind};
 pub use mechanisms::{
@@ -82,7 +81,7 @@ macro_rules! observers {
 
             /// Passes an entry of the journal to those that it concerns.
             pub(crate) fn observe(&mut self, entry: &Entry, anomalies: &Anomalies) {
-                let about_operations = is_about_operations(&entry.kind);
+                let about_operations = entry.kind.is_about_operations();
                 $(if about_operations || <$kind>::READS_MESSAGES {
                     self.$name.on_entry(entry, anomalies);
                 })*

@@ -8,7 +8,7 @@ use ringside_store::Instant;
 
 use super::marks::MarkLog;
 use super::metrics::{MetricsObserver, Replicas, Summary};
-use super::{Anomalies, Mark, is_about_operations};
+use super::{Anomalies, Mark};
 
 /// The measurements of a run, with the anomalies and the marks that follow from them.
 #[derive(Clone, Debug)]
@@ -41,7 +41,7 @@ impl RunChecker {
         if self.metrics.evaluate_ended_seconds(entry.at) {
             self.collect_findings(entry.number.saturating_sub(1), None);
         }
-        if is_about_operations(&entry.kind) {
+        if entry.kind.is_about_operations() {
             self.summary.observe(entry);
             self.metrics.observe(entry);
             self.collect_findings(entry.number, Some(entry));

@@ -370,7 +370,7 @@ impl Cluster {
             Some(versions) => versions.context(),
             None => self.clients.context(ClientId::of(id), &key),
         };
-        let request = match (operation, &value) {
+        let request = Box::new(match (operation, &value) {
             (Operation::Get, _) => Request::Get { key: key.clone() },
             (Operation::Put, Some(value)) => {
                 let value = value.clone();
@@ -380,7 +380,7 @@ impl Cluster {
                 Request::Delete { key: key.clone(), context: context() }
             }
             (_, value) => self.update_request(id, operation, &key, value.as_ref()),
-        };
+        });
         let candidates = match coordinator {
             Some(node) => PreferenceList::from_slice(&[node]),
             None => self.candidates(id, &key),
@@ -470,11 +470,11 @@ impl Cluster {
     pub(super) fn ask_next_candidate(&mut self, id: RequestId) {
         match self.clients.take_next_candidate(id) {
             // A person's own node gets the request directly, without a message.
-            Some((node, request)) if node.person().is_some() => self.coordinate(node, id, request),
+            Some((node, request)) if node.person().is_some() => self.coordinate(node, id, *request),
             Some((node, request)) => {
                 let client = Endpoint::Client(ClientId::of(id));
                 // The 0 is the message's sequence number, which only messages between nodes need.
-                self.send(id, 0, client, Endpoint::Node(node), Payload::Request(Box::new(request)));
+                self.send(id, 0, client, Endpoint::Node(node), Payload::Request(request));
             }
             None => self.finish_operation(id, Outcome::Refused),
         }

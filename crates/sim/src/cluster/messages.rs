@@ -4,7 +4,7 @@ use ringside_store::{Duration, MessageKind};
 
 use super::transmit::Packet;
 use super::{Cluster, QueuedEvent};
-use crate::journal::{EntryKind, Intervention, Loss};
+use crate::journal::{Intervention, Loss};
 use crate::{ClusterError, MessageId};
 
 impl Cluster {
@@ -83,7 +83,7 @@ impl Cluster {
         let message = copy.envelope;
         let arrives = copy.arrives;
         self.record_intervention(Intervention::Duplicate { message: id, copy: message.id });
-        self.journal.write(self.now, EntryKind::Sent { message, arrives });
+        self.journal.write_sent(self.now, message, arrives);
         if self.network.is_cut(message.from, message.to) {
             self.lose(message, Loss::Cut);
         } else {

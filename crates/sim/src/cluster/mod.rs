@@ -436,7 +436,7 @@ impl Cluster {
 
     fn record_node_event(&mut self, node: NodeId, event: Event) {
         self.observe_event(node, &event);
-        self.journal.write_inline(self.now, EntryKind::Node { node, event });
+        self.journal.write_node_event(self.now, node, event);
     }
 
     /// Writes an intervention into the journal.

@@ -158,10 +158,10 @@ impl Cluster {
 
     /// Takes the observations made since the last call, in the order in which they were made.
     pub fn take_observations(&mut self) -> Vec<Observation> {
-        self.observations
-            .as_mut()
-            .map(|observations| std::mem::take(&mut observations.pending))
-            .unwrap_or_default()
+        let Some(Observations { pending, .. }) = &mut self.observations else { return Vec::new() };
+        // The next batch is likely to be about as large, and growing a vector step by step is slow.
+        let next_batch = Vec::with_capacity(2 * pending.len());
+        std::mem::replace(pending, next_batch)
     }
 
     /// Records what has changed in a node. Call this after the node has handled an input, and before its outputs are
@@ -185,12 +185,11 @@ impl Cluster {
                 );
             }
         }
-        for (key, siblings) in node.drain_changes() {
-            observations.push(
-                next_entry_number,
-                at,
-                ObservationKind::Copy { node: id, key, siblings },
-            );
+        if node.has_changes() {
+            node.drain_changes().for_each(|(key, siblings)| {
+                let kind = ObservationKind::Copy { node: id, key, siblings };
+                observations.push(next_entry_number, at, kind);
+            });
         }
         for (key, siblings) in node.take_hint_changes() {
             observations.push(

@@ -208,7 +208,7 @@ impl Cluster {
         if let (Payload::Node(content), false) = (&payload, is_duplicate) {
             self.observe_message(envelope, content);
         }
-        self.journal.write_inline(self.now, EntryKind::Sent { message: envelope, arrives });
+        self.journal.write_sent(self.now, envelope, arrives);
         if self.network.is_cut(from, to) {
             return self.lose(envelope, Loss::Cut);
         }
@@ -300,7 +300,7 @@ impl Cluster {
             !matches!(envelope.to, Endpoint::Node(node) if !self.hosts[node].is_responsive()),
             "a stopped or paused node must not handle messages, but {envelope:?} is delivered"
         );
-        self.journal.write_inline(self.now, EntryKind::Delivered { message: envelope });
+        self.journal.write_delivered(self.now, envelope);
         let request = envelope.request;
         // Match the payload in place. Moving it into a tuple makes the compiler copy it byte by byte.
         match (envelope.from, envelope.to) {

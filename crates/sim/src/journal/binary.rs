@@ -9,7 +9,7 @@
 use std::fmt::Display;
 
 use ringside_store::version::Dot;
-use ringside_store::{Event, Instant};
+use ringside_store::{Event, Instant, NodeId};
 use serde::ser::{self, Serialize, Serializer};
 
 use super::{EntryKind, Envelope};
@@ -61,57 +61,44 @@ impl Buffer {
 }
 
 /// Appends a journal entry's binary form to a buffer.
-///
-/// The bytes are the same as the entry's `Serialize` implementation would produce. The most common kinds of entry take
-/// a faster path that writes their numbers directly; a test checks that both paths agree. The literals 2, 3 and 5 below
-/// are the indices of the variants in [`EntryKind`].
-#[cfg_attr(not(target_arch = "wasm32"), inline(always), expect(clippy::inline_always))]
-pub(super) fn write_entry(entry_number: u64, at: Instant, kind: &EntryKind, buffer: &mut Buffer) {
-    let at = at.as_us();
-    match kind {
-        EntryKind::Sent { message, arrives } => {
-            let [id, message_kind, request, from_kind, sender, to_kind, receiver] =
-                envelope_numbers(message);
-            let arrives = arrives.as_us();
-            buffer.write_numbers([
-                entry_number,
-                at,
-                2,
-                id,
-                message_kind,
-                request,
-                from_kind,
-                sender,
-                to_kind,
-                receiver,
-                arrives,
-            ]);
-        }
-        EntryKind::Delivered { message } => {
-            let [id, message_kind, request, from_kind, sender, to_kind, receiver] =
-                envelope_numbers(message);
-            buffer.write_numbers([
-                entry_number,
-                at,
-                3,
-                id,
-                message_kind,
-                request,
-                from_kind,
-                sender,
-                to_kind,
-                receiver,
-            ]);
-        }
-        EntryKind::Node { node, event } => {
-            buffer.write_numbers([entry_number, at, 5, node.0.into()]);
-            write_event(event, buffer);
-        }
-        _ => {
-            buffer.write_numbers([entry_number, at]);
-            write_with_serde(kind, buffer);
-        }
-    }
+pub(super) fn write_entry(number: u64, at: Instant, kind: &EntryKind, buffer: &mut Buffer) {
+    buffer.write_numbers([number, at.as_us()]);
+    write_with_serde(kind, buffer);
+}
+
+/// The indices of the most common variants of [`EntryKind`]. The three functions below write these entries faster than
+/// [`write_entry`] does. Tests check that the bytes are the same.
+const SENT: u64 = 2;
+const DELIVERED: u64 = 3;
+const NODE: u64 = 5;
+
+/// Appends the binary form of an [`EntryKind::Sent`].
+pub(super) fn write_sent(
+    number: u64,
+    at: Instant,
+    message: &Envelope,
+    arrives: Instant,
+    buffer: &mut Buffer,
+) {
+    buffer.write_numbers(message_entry_numbers(number, at, SENT, message));
+    buffer.write_numbers([arrives.as_us()]);
+}
+
+/// Appends the binary form of an [`EntryKind::Delivered`].
+pub(super) fn write_delivered(number: u64, at: Instant, message: &Envelope, buffer: &mut Buffer) {
+    buffer.write_numbers(message_entry_numbers(number, at, DELIVERED, message));
+}
+
+/// Appends the binary form of an [`EntryKind::Node`].
+pub(super) fn write_node_event(
+    number: u64,
+    at: Instant,
+    node: NodeId,
+    event: &Event,
+    buffer: &mut Buffer,
+) {
+    buffer.write_numbers([number, at.as_us(), NODE, node.0.into()]);
+    write_event(event, buffer);
 }
 
 /// Appends an event's binary form to a buffer. The literals 1, 2, 3 and 5 below are the indices of the variants in
@@ -164,13 +151,19 @@ const fn dot_numbers(dot: Dot) -> [u64; 3] {
     [dot.actor.node.0 as u64, dot.actor.generation as u64, dot.counter]
 }
 
-/// Returns the numbers that encode a message's envelope.
+/// Returns the numbers that encode an entry about a message, up to the end of its envelope.
 #[inline]
-const fn envelope_numbers(message: &Envelope) -> [u64; 7] {
+const fn message_entry_numbers(
+    number: u64,
+    at: Instant,
+    variant: u64,
+    message: &Envelope,
+) -> [u64; 10] {
     let Envelope { id, kind, request, from, to } = message;
-    let [[from_kind, sender], [to_kind, receiver]] =
-        [endpoint_numbers(*from), endpoint_numbers(*to)];
-    [id.0, kind.number() as u64, request.0, from_kind, sender, to_kind, receiver]
+    let [from_kind, sender] = endpoint_numbers(*from);
+    let [to_kind, receiver] = endpoint_numbers(*to);
+    let kind = kind.number() as u64;
+    [number, at.as_us(), variant, id.0, kind, request.0, from_kind, sender, to_kind, receiver]
 }
 
 /// Returns the numbers that encode an endpoint: the index of its variant, and the ID of the client or node.
@@ -414,9 +407,7 @@ mod tests {
     use std::sync::Arc;
 
     use ringside_store::version::{Actor, Context, Siblings, Version};
-    use ringside_store::{
-        Duration, Key, MessageKind, NodeId, Operation, PreferenceList, RequestId, Value,
-    };
+    use ringside_store::{Duration, Key, MessageKind, Operation, PreferenceList, RequestId, Value};
 
     use super::*;
     use crate::{ClientId, Entry, Loss, MessageId};
@@ -432,7 +423,16 @@ mod tests {
         let number = u64::MAX - 7;
         let at = Instant::from_us(1 << 40);
         let mut buffer = Buffer::default();
-        write_entry(number, at, &kind, &mut buffer);
+        match &kind {
+            EntryKind::Sent { message, arrives } => {
+                write_sent(number, at, message, *arrives, &mut buffer);
+            }
+            EntryKind::Delivered { message } => write_delivered(number, at, message, &mut buffer),
+            EntryKind::Node { node, event } => {
+                write_node_event(number, at, *node, event, &mut buffer);
+            }
+            _ => write_entry(number, at, &kind, &mut buffer),
+        }
         assert_eq!(buffer.bytes(), bytes(&Entry { number, at, kind }));
     }
 

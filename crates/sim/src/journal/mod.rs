@@ -157,6 +157,16 @@ pub enum Loss {
 }
 
 impl EntryKind {
+    /// Whether the entry is about a client's operation or a change of the cluster, and not about the way of a message
+    /// or a single answer to a coordinator. The summary and the metrics need only these entries.
+    pub const fn is_about_operations(&self) -> bool {
+        match self {
+            Self::Sent { .. } | Self::Delivered { .. } => false,
+            Self::Node { event, .. } => answered_request(event).is_none(),
+            _ => true,
+        }
+    }
+
     /// Returns the client's request that the entry belongs to, or `None` for background work and
     /// interventions.
     #[inline]
@@ -177,6 +187,16 @@ impl EntryKind {
             Self::Node { event, .. } => event.request(),
             Self::Intervention(_) => None,
         }
+    }
+}
+
+/// Returns the request of an event that reports a single answer to a coordinator, or `None` for any other event.
+const fn answered_request(event: &Event) -> Option<RequestId> {
+    match event {
+        Event::Acknowledged { request, .. }
+        | Event::Answered { request, .. }
+        | Event::Ignored { request, .. } => Some(*request),
+        _ => None,
     }
 }
 
@@ -209,13 +229,14 @@ const BLOCK_BYTES: usize = 4_096;
 
 /// The journal of a run. It stores the latest entries, so that observers can read them.
 ///
-/// The journal grows until the caller drops old entries with [`Journal::forget_before`]. [`Journal::keep_only`]
-/// limits which entries are stored at all. The digest covers all entries, stored or not.
+/// The journal grows until the caller drops old entries with [`Journal::forget_before`].
+/// [`Journal::store_only_operations`] limits which entries are stored at all. The digest covers all entries, stored or
+/// not.
 #[derive(Clone, Debug, Default)]
 pub struct Journal {
     entries: VecDeque<Entry>,
-    /// The filter that selects the entries to store, or `None` to store all.
-    filter: Option<fn(&EntryKind) -> bool>,
+    /// Whether [`Journal::store_only_operations`] was called.
+    stores_only_operations: bool,
     /// The number of entries ever written.
     written: u64,
     message_counts: MessageCounts,
@@ -226,42 +247,72 @@ pub struct Journal {
 }
 
 impl Journal {
-    /// Appends an entry.
+    /// Appends an entry. The most common kinds of entry have methods of their own, which build the entry only if it is
+    /// stored.
     pub(crate) fn write(&mut self, at: Instant, kind: EntryKind) {
-        self.write_inline(at, kind);
+        debug_assert!(kind.is_about_operations(), "{kind:?} needs the method for its kind");
+        if let EntryKind::Lost { message, .. } = &kind {
+            self.message_counts.lost[message.kind as usize] += 1;
+        }
+        binary::write_entry(self.written, at, &kind, &mut self.unhashed_bytes);
+        let number = self.end_entry(at);
+        self.entries.push_back(Entry { number, at, kind });
     }
 
-    /// Like [`Self::write`], for the few places that write most entries. Inlined there, it needs no matching on the
-    /// kind. In wasm, the download size matters more.
-    #[cfg_attr(not(target_arch = "wasm32"), inline(always), expect(clippy::inline_always))]
-    pub(crate) fn write_inline(&mut self, at: Instant, kind: EntryKind) {
-        debug_assert!(
-            self.entries.back().is_none_or(|last| last.at <= at),
-            "time must never go back, but an entry at {at} follows a later entry: {kind:?}"
-        );
-        let number = self.written;
-        self.written += 1;
-        match &kind {
-            EntryKind::Sent { message, .. } => self.message_counts.sent[message.kind as usize] += 1,
-            EntryKind::Delivered { message } => {
-                self.message_counts.delivered[message.kind as usize] += 1;
-            }
-            EntryKind::Lost { message, .. } => self.message_counts.lost[message.kind as usize] += 1,
-            _ => {}
-        }
-        binary::write_entry(number, at, &kind, &mut self.unhashed_bytes);
-        if self.unhashed_bytes.bytes().len() >= BLOCK_BYTES {
-            self.chain_hash = hash_block(self.chain_hash, self.unhashed_bytes.bytes());
-            self.unhashed_bytes.clear();
-        }
-        if self.filter.is_none_or(|is_kept| is_kept(&kind)) {
+    /// Appends an [`EntryKind::Sent`].
+    pub(crate) fn write_sent(&mut self, at: Instant, message: Envelope, arrives: Instant) {
+        self.message_counts.sent[message.kind as usize] += 1;
+        binary::write_sent(self.written, at, &message, arrives, &mut self.unhashed_bytes);
+        let number = self.end_entry(at);
+        if self.stores_details_of(message.request) {
+            let kind = EntryKind::Sent { message, arrives };
             self.entries.push_back(Entry { number, at, kind });
         }
     }
 
-    /// From now on, stores only the new entries that `is_kept` accepts. Entries that are already stored stay.
-    pub const fn keep_only(&mut self, is_kept: fn(&EntryKind) -> bool) {
-        self.filter = Some(is_kept);
+    /// Appends an [`EntryKind::Delivered`].
+    pub(crate) fn write_delivered(&mut self, at: Instant, message: Envelope) {
+        self.message_counts.delivered[message.kind as usize] += 1;
+        binary::write_delivered(self.written, at, &message, &mut self.unhashed_bytes);
+        let number = self.end_entry(at);
+        if self.stores_details_of(message.request) {
+            self.entries.push_back(Entry { number, at, kind: EntryKind::Delivered { message } });
+        }
+    }
+
+    /// Appends an [`EntryKind::Node`].
+    pub(crate) fn write_node_event(&mut self, at: Instant, node: NodeId, event: Event) {
+        binary::write_node_event(self.written, at, node, &event, &mut self.unhashed_bytes);
+        let number = self.end_entry(at);
+        if answered_request(&event).is_none_or(|request| self.stores_details_of(request)) {
+            self.entries.push_back(Entry { number, at, kind: EntryKind::Node { node, event } });
+        }
+    }
+
+    /// Counts the entry whose binary form was just written, and returns its number. Hashes the block if it is full.
+    fn end_entry(&mut self, at: Instant) -> u64 {
+        debug_assert!(
+            self.entries.back().is_none_or(|last| last.at <= at),
+            "time must never go back, but an entry at {at} follows {:?}",
+            self.entries.back()
+        );
+        if self.unhashed_bytes.bytes().len() >= BLOCK_BYTES {
+            self.chain_hash = hash_block(self.chain_hash, self.unhashed_bytes.bytes());
+            self.unhashed_bytes.clear();
+        }
+        self.written += 1;
+        self.written - 1
+    }
+
+    /// Whether the messages of a request, and the single answers to its coordinator, are stored.
+    const fn stores_details_of(&self, request: RequestId) -> bool {
+        !self.stores_only_operations || ClientId::of(request).is_user()
+    }
+
+    /// From now on, stores only the entries that are [about operations](EntryKind::is_about_operations) or belong to a
+    /// request of the user. Entries that are already stored stay.
+    pub const fn store_only_operations(&mut self) {
+        self.stores_only_operations = true;
     }
 
     /// The message counts of the whole run, including the messages whose entries are no longer stored.

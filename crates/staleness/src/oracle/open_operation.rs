@@ -1,6 +1,6 @@
 //! Operations in progress.
 
-use std::collections::BTreeMap;
+use ringside_sorted::HashTable;
 
 use super::StoreModel;
 use super::session::SessionState;
@@ -31,20 +31,17 @@ pub(super) struct OpenOperation<S: StoreModel> {
     pub(super) vanishes: bool,
 }
 
-/// The operations in progress by request. They are large, so a tree holds only the indices of their slots,
-/// which are used again.
+/// The operations in progress.
 #[derive(Clone, Debug)]
 pub(super) struct OpenOperations<S: StoreModel> {
-    indices: BTreeMap<S::Request, u32>,
-    slots: Vec<Option<OpenOperation<S>>>,
-    free: Vec<u32>,
+    by_request: HashTable<u64, OpenOperation<S>>,
     /// The last sequence number that was handed out.
     last_sequence: u64,
 }
 
 impl<S: StoreModel> OpenOperations<S> {
-    pub(super) const fn new() -> Self {
-        Self { indices: BTreeMap::new(), slots: Vec::new(), free: Vec::new(), last_sequence: 0 }
+    pub(super) fn new() -> Self {
+        Self { by_request: HashTable::default(), last_sequence: 0 }
     }
 
     /// Returns the sequence number for an event that happens now.
@@ -55,30 +52,16 @@ impl<S: StoreModel> OpenOperations<S> {
 
     /// Adds an operation, replacing any earlier operation with the same request.
     pub(super) fn insert(&mut self, request: S::Request, operation: OpenOperation<S>) {
-        let index = self.free.pop().unwrap_or(self.slots.len() as u32);
-        match self.slots.get_mut(index as usize) {
-            Some(slot) => *slot = Some(operation),
-            None => self.slots.push(Some(operation)),
-        }
-        if let Some(earlier) = self.indices.insert(request, index) {
-            self.take(earlier);
-        }
+        self.by_request.insert(request.into(), operation);
     }
 
     /// Returns the operation of a request, or `None` if it is not in progress.
     pub(super) fn get_mut(&mut self, request: S::Request) -> Option<&mut OpenOperation<S>> {
-        let index = *self.indices.get(&request)?;
-        self.slots[index as usize].as_mut()
+        self.by_request.get_mut(&request.into())
     }
 
     /// Removes and returns the operation of a request, or `None` if it is not in progress.
     pub(super) fn remove(&mut self, request: S::Request) -> Option<OpenOperation<S>> {
-        let index = self.indices.remove(&request)?;
-        self.take(index)
-    }
-
-    fn take(&mut self, index: u32) -> Option<OpenOperation<S>> {
-        self.free.push(index);
-        self.slots[index as usize].take()
+        self.by_request.swap_remove(&request.into())
     }
 }
