@@ -237,6 +237,8 @@ pub struct Journal {
     entries: VecDeque<Entry>,
     /// Whether [`Journal::store_only_operations`] was called.
     stores_only_operations: bool,
+    /// The filter that [`Journal::keep_only`] has set.
+    filter: Option<fn(&EntryKind) -> bool>,
     /// The number of entries ever written.
     written: u64,
     message_counts: MessageCounts,
@@ -256,7 +258,7 @@ impl Journal {
         }
         binary::write_entry(self.written, at, &kind, &mut self.unhashed_bytes);
         let number = self.end_entry(at);
-        self.entries.push_back(Entry { number, at, kind });
+        self.store(Entry { number, at, kind });
     }
 
     /// Appends an [`EntryKind::Sent`].
@@ -266,7 +268,7 @@ impl Journal {
         let number = self.end_entry(at);
         if self.stores_details_of(message.request) {
             let kind = EntryKind::Sent { message, arrives };
-            self.entries.push_back(Entry { number, at, kind });
+            self.store(Entry { number, at, kind });
         }
     }
 
@@ -276,7 +278,7 @@ impl Journal {
         binary::write_delivered(self.written, at, &message, &mut self.unhashed_bytes);
         let number = self.end_entry(at);
         if self.stores_details_of(message.request) {
-            self.entries.push_back(Entry { number, at, kind: EntryKind::Delivered { message } });
+            self.store(Entry { number, at, kind: EntryKind::Delivered { message } });
         }
     }
 
@@ -285,7 +287,7 @@ impl Journal {
         binary::write_node_event(self.written, at, node, &event, &mut self.unhashed_bytes);
         let number = self.end_entry(at);
         if answered_request(&event).is_none_or(|request| self.stores_details_of(request)) {
-            self.entries.push_back(Entry { number, at, kind: EntryKind::Node { node, event } });
+            self.store(Entry { number, at, kind: EntryKind::Node { node, event } });
         }
     }
 
@@ -304,6 +306,12 @@ impl Journal {
         self.written - 1
     }
 
+    fn store(&mut self, entry: Entry) {
+        if self.filter.is_none_or(|is_kept| is_kept(&entry.kind)) {
+            self.entries.push_back(entry);
+        }
+    }
+
     /// Whether the messages of a request, and the single answers to its coordinator, are stored.
     const fn stores_details_of(&self, request: RequestId) -> bool {
         !self.stores_only_operations || ClientId::of(request).is_user()
@@ -313,6 +321,12 @@ impl Journal {
     /// request of the user. Entries that are already stored stay.
     pub const fn store_only_operations(&mut self) {
         self.stores_only_operations = true;
+    }
+
+    /// From now on, stores only the new entries that `is_kept` accepts. This is more general than
+    /// [`Self::store_only_operations`], but slower, because each entry has to be built first.
+    pub const fn keep_only(&mut self, is_kept: fn(&EntryKind) -> bool) {
+        self.filter = Some(is_kept);
     }
 
     /// The message counts of the whole run, including the messages whose entries are no longer stored.

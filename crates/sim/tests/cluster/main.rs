@@ -5,6 +5,7 @@ mod choice;
 mod faults;
 mod fixture;
 mod invariants;
+mod journal;
 mod links;
 mod membership;
 mod messages;
