@@ -24,7 +24,7 @@ mod work {
     use ringside_lab::export::Transcript;
     use ringside_lab::pbs::{Prediction, Preset, ReadsTo, Wars};
     use ringside_lab::scenario::{read_json, set};
-    use ringside_lab::{BuiltIn, Duration, Instant, Lab, Scenario};
+    use ringside_lab::{BuiltIn, Duration, Instant, Interest, Lab, Scenario};
     use ringside_planning::latencies;
     use ringside_planning::latencies::{Options, Unit};
     use ringside_planning::sweep::{FinishedRuns, RowMode, Sweep, SweepPlan};
@@ -142,7 +142,8 @@ mod work {
     /// Runs the scenario, and writes its history to memory if `writes_history` is set.
     fn run_scenario(writes_history: bool) {
         let scenario = Scenario::from_value(scenario_json()).expect("the settings are valid");
-        let mut lab = Lab::open(scenario).expect("the settings are valid");
+        let lab = Lab::open(scenario).expect("the settings are valid");
+        let mut lab = lab.for_interest(Interest::Operations);
         let until = Instant::ZERO + Duration::from_ms(RUN_S * 1_000);
         let mut transcript = Transcript::new(&lab);
         let mut history_bytes = Vec::new();
