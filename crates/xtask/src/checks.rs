@@ -31,11 +31,11 @@ const PROPTEST_SEED_VARIABLE: &str = "PROPTEST_RNG_SEED";
 const THOROUGH_VARIABLE: &str = "RINGSIDE_THOROUGH";
 
 /// The name of the cargo profile in which the tests are compiled.
-pub(crate) const TEST_PROFILE: &str = "checked";
+const TEST_PROFILE: &str = "checked";
 
 /// The arguments that select the packages which are tested in [`TEST_PROFILE`]. The bundler is tested in the profile in
 /// which it builds the site, so that its large dependencies are not compiled a second time.
-pub(crate) const TESTED_PACKAGES: [&str; 3] = ["--workspace", "--exclude", site::BUNDLER];
+const TESTED_PACKAGES: [&str; 3] = ["--workspace", "--exclude", site::BUNDLER];
 
 #[derive(Clone, Copy)]
 struct Check {
@@ -265,17 +265,18 @@ pub(crate) fn run_native_tests(context: &Context, seed: Option<u64>, advice: &st
     context.times.run_tests(tests, advice)
 }
 
+/// Returns the command for one integration test of the command line and one of the package in `tests/`, which also builds
+/// the binaries of both. With only the first test, cargo would compile the macros and all their users a second time.
+pub(crate) fn binary_tests(context: &Context) -> Invocation {
+    Invocation::cargo(&context.project)
+        .args(["test", "--profile", TEST_PROFILE, "--test", "ringside", "--test", "golden"])
+        .args(TESTED_PACKAGES)
+}
+
 /// Compiles a binary in the profile of the tests, and returns its path. `name` is `ringside` or a binary in
 /// `tests/src/bin`.
 pub(crate) fn build_binary(context: &Context, name: &str) -> Result<PathBuf> {
-    // Cargo builds a package's binaries whenever it builds one of the package's integration tests. So build one such
-    // test: `ringside` for the command line, or `golden` for the package in `tests/`. With all tested packages, the
-    // dependencies get the same features as in `run_native_tests`, so nothing is compiled twice.
-    let test = if name == "ringside" { "ringside" } else { "golden" };
-    let cargo = Invocation::cargo(&context.project)
-        .args(["test", "--no-run", "--profile", TEST_PROFILE, "--test", test])
-        .args(TESTED_PACKAGES);
-    context.times.run_compilation(cargo, SEE_ABOVE)?;
+    context.times.run_compilation(binary_tests(context).arg("--no-run"), SEE_ABOVE)?;
     let program = context.packages()?.target.join(TEST_PROFILE).join(name);
     Ok(program.with_extension(env::consts::EXE_EXTENSION))
 }

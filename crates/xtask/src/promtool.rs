@@ -2,9 +2,8 @@
 
 use anyhow::{Result, bail};
 
-use crate::checks::{TEST_PROFILE, TESTED_PACKAGES};
+use crate::checks::binary_tests;
 use crate::context::Context;
-use crate::invocation::Invocation;
 use crate::programs::PROMTOOL;
 use crate::report::Unavailable;
 
@@ -17,10 +16,6 @@ pub(crate) fn check(context: &Context) -> Result<()> {
     let Some(promtool) = PROMTOOL.find(&context.project)? else {
         bail!(Unavailable(PROMTOOL.not_found_message()))
     };
-    let cargo = Invocation::cargo(&context.project)
-        .args(["test", "--profile", TEST_PROFILE, "--test", "ringside"])
-        .args(TESTED_PACKAGES)
-        .arg("export::")
-        .env(PROMTOOL.path_variable, promtool);
+    let cargo = binary_tests(context).arg("export::").env(PROMTOOL.path_variable, promtool);
     context.times.run_tests(cargo, "The places are named above.")
 }
