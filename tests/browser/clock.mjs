@@ -4,6 +4,7 @@
 // every seek and every rendering is completed at once. Playwright's `page.clock` would also stop the timers without a
 // delay, which the app's focus handling, its background work and axe all need.
 import { test as base, expect } from '@playwright/test';
+import { useWideFont } from './font.mjs';
 
 /** The time between two checks of a condition, in milliseconds on the app's clock. */
 const CHECK_EVERY_MS = 100;
@@ -123,7 +124,9 @@ export function installClock() {
 /** Playwright's `test`, in which the app's clock stands still unless a test sets the option `hasRealClock`. */
 export const test = base.extend({
   hasRealClock: [false, { option: true }],
-  context: async ({ context, hasRealClock }, use) => {
+  hasWideFont: [false, { option: true }],
+  context: async ({ context, hasRealClock, hasWideFont }, use) => {
+    if (hasWideFont) await useWideFont(context);
     if (!hasRealClock) await context.addInitScript(installClock);
     await use(context);
   },

@@ -35,14 +35,14 @@ pub(crate) fn playwright(
         .run_tests(with(playwright), "The failures are above; screenshots are in tests/results.")
 }
 
-/// Runs the smoke test in an engine beside Chromium.
+/// Runs a project of the browser tests that needs another browser or a font.
 ///
 /// # Errors
 ///
-/// [`Unavailable`] if the engine is not on this machine.
-pub(crate) fn smoke(context: &Context, name: &str, engine: &Program) -> Result<()> {
-    let Some(program) = engine.find(&context.project)? else {
-        bail!(Unavailable(engine.not_found_message()))
+/// [`Unavailable`] if what is `needed` is not on this machine.
+pub(crate) fn playwright_with(context: &Context, name: &str, needed: &Program) -> Result<()> {
+    let Some(program) = needed.find(&context.project)? else {
+        bail!(Unavailable(needed.not_found_message()))
     };
-    playwright(context, name, |playwright| playwright.env(engine.path_variable, program))
+    playwright(context, name, |playwright| playwright.env(needed.path_variable, program))
 }

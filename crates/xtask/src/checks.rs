@@ -13,7 +13,7 @@ use crate::context::Context;
 use crate::invocation::Invocation;
 use crate::node;
 use crate::packages::WASM_TARGET;
-use crate::programs::{self, CHROMIUM, FIREFOX, PROMTOOL, Program, WEBKIT};
+use crate::programs::{self, CHROMIUM, FIREFOX, NOTO_SANS, PROMTOOL, Program, WEBKIT};
 use crate::promtool;
 use crate::report::Report;
 use crate::site::{self, BackgroundBuild, Profile};
@@ -54,7 +54,7 @@ struct Check {
 
 /// All checks, in the order in which they run. Each check comes after its prerequisites.
 #[rustfmt::skip]
-const CHECKS: [Check; 20] = [
+const CHECKS: [Check; 21] = [
     Check { name: "tidy", description: "the house rules", prerequisites: &[], programs: &[], is_affected_by: |_| true, run: check_tidy },
     Check { name: "format", description: "rustfmt", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_formatting, run: check_format },
     Check { name: "clippy", description: "lints, natively", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_packages_outside_web, run: check_clippy },
@@ -70,6 +70,7 @@ const CHECKS: [Check; 20] = [
     Check { name: "site", description: "the app in release", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_site, run: check_site },
     Check { name: "bundle-size", description: "what a visitor downloads", prerequisites: &["site"], programs: &[CHROMIUM], is_affected_by: Changes::affects_site, run: bench::check_weight },
     Check { name: "browser", description: "the app in Chromium, and its digests against native ones", prerequisites: &["site"], programs: &[CHROMIUM], is_affected_by: Changes::affects_site, run: check_browser },
+    Check { name: "wide-font", description: "the layout tests in Noto Sans", prerequisites: &["site"], programs: &[CHROMIUM, NOTO_SANS], is_affected_by: Changes::affects_app, run: check_wide_font },
     Check { name: "smoke", description: "only the smoke test of the site in Chromium", prerequisites: &["site"], programs: &[CHROMIUM], is_affected_by: Changes::affects_site_build, run: check_smoke },
     Check { name: "trunk", description: "the smoke test of the app that trunk builds", prerequisites: &[], programs: &[CHROMIUM], is_affected_by: Changes::affects_site_build, run: trunk::check },
     Check { name: "single-file", description: "the smoke test of the app in one file", prerequisites: &[], programs: &[CHROMIUM], is_affected_by: Changes::affects_site_build, run: check_single_file },
@@ -78,13 +79,14 @@ const CHECKS: [Check; 20] = [
 ];
 
 /// The checks that run only with `--all`, or by name.
-const OPTIONAL_CHECKS: [&str; 11] = [
+const OPTIONAL_CHECKS: [&str; 12] = [
     "doctests",
     "prediction-accuracy",
     "languages",
     "rules",
     "docs",
     "wasm",
+    "wide-font",
     "smoke",
     "trunk",
     "single-file",
@@ -345,12 +347,16 @@ fn check_smoke(context: &Context) -> Result<()> {
     browser::playwright(context, "chromium", |playwright| playwright.arg("engines/"))
 }
 
+fn check_wide_font(context: &Context) -> Result<()> {
+    browser::playwright_with(context, "wide-font", &NOTO_SANS)
+}
+
 fn check_firefox(context: &Context) -> Result<()> {
-    browser::smoke(context, "firefox", &FIREFOX)
+    browser::playwright_with(context, "firefox", &FIREFOX)
 }
 
 fn check_webkit(context: &Context) -> Result<()> {
-    browser::smoke(context, "webkit", &WEBKIT)
+    browser::playwright_with(context, "webkit", &WEBKIT)
 }
 
 fn check_single_file(context: &Context) -> Result<()> {

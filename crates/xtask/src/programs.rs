@@ -1,4 +1,4 @@
-//! Finds and installs the external programs that some checks need besides cargo and Node.js: browsers and promtool.
+//! Finds and installs the external programs that some checks need besides cargo and Node.js: browsers, a font and promtool.
 //!
 //! On Debian, all missing programs are installed at once, before the first check. If a terminal is attached, xtask asks
 //! the user first.
@@ -80,6 +80,17 @@ pub(crate) const WEBKIT: Program = Program {
     required_executables: &["Xvfb"],
     packages: &["webkit2gtk-driver", "xvfb", "fonts-liberation"],
     path_in_package: None,
+};
+
+/// A font that is wider and taller than the app's own. The layout tests load it from its folder, so it is only unpacked.
+pub(crate) const NOTO_SANS: Program = Program {
+    title: "Noto Sans",
+    path_variable: "RINGSIDE_NOTO_SANS",
+    executable_names: &[],
+    install_paths: &["/usr/share/fonts/truetype/noto/NotoSans-Regular.ttf"],
+    required_executables: &[],
+    packages: &["fonts-noto-core"],
+    path_in_package: Some("usr/share/fonts/truetype/noto/NotoSans-Regular.ttf"),
 };
 
 /// The tool that tests Prometheus rules. Its Debian package is only unpacked, because installing the package would
