@@ -32,11 +32,7 @@ pub struct Config {
 impl Config {
     /// Returns the order of versions, which is always total if keys are registers.
     pub fn order(&self) -> Order {
-        if self.settings.quorum.register {
-            Order::LastWriteWins
-        } else {
-            self.settings.versions.order
-        }
+        self.settings.order()
     }
 
     /// Returns the answers that an operation needs if this node coordinates it.

@@ -39,6 +39,13 @@ pub struct Settings {
     pub deletes: Deletes,
 }
 
+impl Settings {
+    /// Returns the order of versions, which is always total if keys are registers.
+    pub const fn order(&self) -> Order {
+        if self.quorum.register { Order::LastWriteWins } else { self.versions.order }
+    }
+}
+
 /// How versions are compared, and how their vector clocks are truncated.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
