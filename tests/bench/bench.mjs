@@ -2,7 +2,7 @@
 //
 //   node bench/bench.mjs --ringside PATH [--minutes 60] [--beside SITE] [--only first|frames|views|puzzles|ten|memory]
 //
-// prints one JSON object; `cargo xtask bench --browser` runs it and makes the table. With `--beside`, the views are
+// prints one JSON object; `cargo xtask bench --browser` runs it and makes the table. With `--beside`, the frames are
 // also measured in the site of that folder, in turns.
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -26,7 +26,7 @@ const VIEWPORT = { width: 1366, height: 768 };
 
 /** Scenes: an address, or the nodes and a load whose mean messages in flight are rate x messages x delay. */
 const SCENES = [
-  { name: 'the scenario `healthy`', address: '#?scenario=healthy', limits: { 4: 40 } },
+  { name: 'the scenario `healthy`', address: '#?scenario=healthy', limits: { 4: 16 } },
   { name: '10 nodes, with about 300 messages in flight', nodes: 10, rate: 480, limits: { 1: 5, 4: 12 } },
   { name: '100 nodes, with about 2,000 messages in flight', nodes: 100, rate: 3_200, limits: { 1: 12 } },
   { name: '"All messages", 10 nodes under load', nodes: 10, rate: 480, showsAllMessages: true, limits: { 1: 12 } },
@@ -34,7 +34,7 @@ const SCENES = [
 
 /** The views at real time: the key of each, the changes to the healthy scenario, the throttle, and the aim. */
 const VIEWS = [
-  ...Object.entries({ Messages: 'd', Versions: 'v', 'Merkle trees': 'h', Staleness: 's', Compare: 'c', 'Hash ring': 'k', Gossip: 'g', Twins: 't' }).map(
+  ...Object.entries({ Messages: 'd', Versions: 'v', 'Merkle trees': 'h', Staleness: 's', Compare: 'c', Ranges: 'k', Gossip: 'g', Twins: 't' }).map(
     ([name, key]) => ({ name, key, changes: { 'store.gossip.on': true, 'store.anti_entropy.on': true }, throttle: 4, aim: name === 'Messages' ? '16 ms' : '25 ms' }),
   ),
   { name: 'Staleness at 200 requests a second', key: 's', changes: { 'load.rate': 200 }, throttle: 4, aim: '50 frames a second' },
@@ -139,14 +139,21 @@ async function viewFrames(browser, base, { key, changes, crowd, throttle }) {
   return work;
 }
 
+/** Serves the site of `--beside` and returns its address, or returns undefined if there is none. */
+async function serveOtherSite() {
+  if (!options.beside) return undefined;
+  const other = createServer((request, response) => answerFrom(options.beside, request, response));
+  await once(other.listen(0, '127.0.0.1').unref(), 'listening');
+  return `http://127.0.0.1:${other.address().port}/`;
+}
+
 /** Measures each view, and then the same view of the other site if there is one. */
 async function views(browser, base) {
-  const other = createServer((request, response) => answerFrom(options.beside, request, response));
-  if (options.beside) await once(other.listen(0, '127.0.0.1').unref(), 'listening');
+  const other = await serveOtherSite();
   const measured = [];
   for (const view of VIEWS) {
     const work = await viewFrames(browser, base, view);
-    const beside = options.beside && (await viewFrames(browser, `http://127.0.0.1:${other.address().port}/`, view));
+    const beside = other && (await viewFrames(browser, other, view));
     measured.push({ view: view.name, throttle: view.throttle, aim: view.aim, ...work, beside });
   }
   other.close();
@@ -339,10 +346,12 @@ async function firstPicture(browser, base) {
 const MEASURES = {
   first: firstPicture,
   async frames(browser, base) {
+    const other = await serveOtherSite();
     const measured = [];
     for (const scene of SCENES) {
       for (const throttle of Object.keys(scene.limits).map(Number)) {
-        measured.push(await frames(browser, base, scene, throttle));
+        const work = await frames(browser, base, scene, throttle);
+        measured.push({ ...work, beside: other && (await frames(browser, other, scene, throttle)) });
       }
     }
     return measured;

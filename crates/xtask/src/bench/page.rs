@@ -59,7 +59,7 @@ fn table(report: &Value, [first, all]: [u64; 2]) -> String {
                 frame["scene"].as_str().unwrap_or_default(),
                 frame["throttle"]
             ),
-            frame_work(frame),
+            compared_work(frame),
             format!("{} ms", frame["limit"]),
         ]);
     }
@@ -121,12 +121,18 @@ fn without_aims(table: &str) -> String {
     rows.map(|(kept, _)| [kept, "|\n"].concat()).collect()
 }
 
+/// Describes the work per frame, and that of the other site if one was measured.
+fn compared_work(measured: &Value) -> String {
+    let beside =
+        measured.get("beside").map(|other| format!("; the other site: {}", frame_work(other)));
+    frame_work(measured) + &beside.unwrap_or_default()
+}
+
 fn view_row(view: &Value) -> [String; 3] {
     let text = |name: &str| view[name].as_str().unwrap_or_default().to_owned();
-    let beside = view.get("beside").map(|other| format!("; the other site: {}", frame_work(other)));
     [
         format!("work per frame: {} (CPU throttled {}x)", text("view"), view["throttle"]),
-        frame_work(view) + &beside.unwrap_or_default(),
+        compared_work(view),
         text("aim"),
     ]
 }
