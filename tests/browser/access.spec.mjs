@@ -26,7 +26,7 @@ async function* screens(ringside) {
     await ringside.viewIsComplete();
     yield name;
   }
-  const panels = ['Another value or key', 'Guarantees', 'SLOs and alerts', 'Workload', 'Network', 'Log'];
+  const panels = ['Request options', 'Guarantees', 'SLOs and alerts', 'Workload', 'Network', 'Log'];
   for (const name of panels) {
     await show(page, name);
     yield name;

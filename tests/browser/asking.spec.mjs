@@ -67,25 +67,19 @@ test('keys write, read, partition and heal', async ({ page }) => {
   await expect(time.ring).toHaveAccessibleName(/partitioned: .*C, D/);
   await page.keyboard.press('Shift+X');
   await expect(time.ring).not.toHaveAccessibleName(/partitioned/);
-  await show(page, 'Another value or key');
   await field(page, 'Key').fill('');
   await page.keyboard.press('p');
-  await show(page, 'Another value or key');
   await expect(field(page, 'Key')).toHaveValue('p');
 });
 
 test('a text that is too long is shortened with a word', async ({ page }) => {
   const time = await Time.open(page);
-  await show(page, 'Another value or key');
   await field(page, 'Value').fill('v'.repeat(230));
-  await show(page, 'Another value or key');
   await expect(field(page, 'Value')).toHaveValue('v'.repeat(200));
   await expect(page.getByText('Value: the maximum is 200 characters, so the last 30 were left out.')).toBeVisible();
   await field(page, 'Key').fill('k'.repeat(64));
-  await show(page, 'Another value or key');
   await field(page, 'Key').press('Home');
   await page.keyboard.type('x');
-  await show(page, 'Another value or key');
   await expect(field(page, 'Key')).toHaveValue('k'.repeat(64));
   await expect(page.getByText('Key: the maximum is 64 characters, so the last 1 were left out.')).toBeVisible();
   await time.click('Write');

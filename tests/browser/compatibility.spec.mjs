@@ -47,7 +47,6 @@ test('a link opens its run, and shows what follows its question mark', async ({ 
   await expect(title(page)).toContainText('A partition');
   await expect(page.getByRole('timer', { name: 'Virtual time' })).toContainText('20.000');
   await expect(selectedView(page, 'Messages')).toBeVisible();
-  await show(page, 'Another value or key');
   await expect(key(page)).toHaveValue('k1');
 });
 

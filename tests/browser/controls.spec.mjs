@@ -112,7 +112,6 @@ test('Space plays and pauses, but not while typing', async ({ page }) => {
   await expect(ringside.button('Pause')).toBeVisible();
   await page.keyboard.press('Space');
   await expect(ringside.button('Play')).toBeVisible();
-  await show(page, 'Another value or key');
   await page.getByRole('textbox', { name: 'Key', exact: true }).fill('two');
   await page.keyboard.press('Space');
   await expect(ringside.button('Play')).toBeVisible();
@@ -121,7 +120,6 @@ test('Space plays and pauses, but not while typing', async ({ page }) => {
 
 test('a whole operation can be done by keyboard', async ({ page }) => {
   const ringside = await Ringside.open(page);
-  await show(page, 'Another value or key');
   await page.getByRole('textbox', { name: 'Key', exact: true }).focus();
   await page.keyboard.press('Control+A');
   await page.keyboard.type('fruit');

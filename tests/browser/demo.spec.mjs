@@ -23,12 +23,12 @@ test('a teacher gives the whole demo by mouse', async ({ page }) => {
   const says = (words) => runUntilText(ringside.sentence, words, SLOWLY);
   const reset = async () => {
     await ringside.click('Reset');
-    await says('Every replica has blue.');
+    await says('The next 3 nodes clockwise are its replicas: A, B and C.');
   };
   const missWrite = async () => {
     await control('Crash a node');
     await control('Write');
-    await offer('Restart C');
+    await offer('Restart A');
   };
 
   await says('a stale value');
@@ -40,7 +40,7 @@ test('a teacher gives the whole demo by mouse', async ({ page }) => {
   await control('Write');
   await says('Ann’s write succeeds.');
   await control('Write on the other side');
-  await runUntilText(ringside.ring, 'Ben1 of 2', SLOWLY);
+  await runUntilText(ringside.ring, /Ben writes.*coordinatorneeds W = 2C/, SLOWLY);
   await says('Ben’s write fails.');
   await page.keyboard.press('Control+z');
   await says('Ann’s write succeeds.');
@@ -56,13 +56,13 @@ test('a teacher gives the whole demo by mouse', async ({ page }) => {
 
   await reset();
   await missWrite();
-  await offer('Read from C');
-  await says('The read gets blue, a stale value. Read repair has updated C');
+  await offer('Read from A');
+  await says('The read gets blue, a stale value. Read repair has updated A');
 
   await reset();
   await ringside.switch('Hinted handoff').click();
   await missWrite();
-  await says('Hinted handoff has updated C');
+  await says('Hinted handoff has updated A');
 
   await reset();
   await ringside.switch('Sloppy quorum').click();
@@ -76,12 +76,12 @@ test('a teacher gives the whole demo by mouse', async ({ page }) => {
   await reset();
   await missWrite();
   await ringside.switch('Anti-entropy').click();
-  await says('Anti-entropy has updated C');
+  await says('Anti-entropy has updated A');
 
   await reset();
   await control('Add a node');
   await runUntilText(page.getByRole('button', { name: /to F: stream batch$/ }).first(), /\d keys?/, SLOWLY);
-  await says(/F takes over \d+ of 40 keys\. Streaming is complete\./);
+  await says(/F joins, and becomes a replica of 4 of 7 keys\. Streaming is complete\./);
 });
 
 test('a remote alone gives the tour on Stage, and all of the side column stays in sight', async ({ page }) => {
@@ -105,6 +105,6 @@ test('a remote alone gives the tour on Stage, and all of the side column stays i
     await page.keyboard.press('PageDown');
     await runUntil(page, async () => (await page.locator('.offers').innerText()) !== before, { timeout: 10_000 });
   }
-  const ends = [/after the quorum/, /Ben’s write fails/, /One version/, /Read repair/, /Hinted handoff/, /fallback D/, /Anti-entropy/, /40 keys/];
+  const ends = [/after the quorum/, /Ben’s write fails/, /One version/, /Read repair/, /Hinted handoff/, /fallback D/, /Anti-entropy/, /7 keys/];
   expect(endings).toEqual(ends.map((end) => expect.stringMatching(end)));
 });

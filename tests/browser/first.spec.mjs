@@ -29,14 +29,16 @@ const seats = (page) => page.getByRole('region', { name: 'Quorum' }).getByRole('
 
 test('a student sees a stale value without a click, prevents it, and goes through a lesson to its challenge', async ({ page }) => {
   const ringside = await visit(page);
-  const said = 'The read gets blue, a stale value. Nothing is lost: yellow is still on its way to E.';
+  const said = 'The read gets blue, a stale value. Nothing is lost: yellow is still on its way to C.';
   await runUntilVisible(ringside.button('Play'), SLOWLY);
   await expect(ringside.sentence).toHaveText(said);
-  await expect(ringside.ring).toContainText(/it readblue.*missedyellow/);
-  await expect(seats(page)).toHaveAccessibleName('Answered the read: E. Has the write: A, C. In both: none.');
+  await expect(ringside.ring).toContainText(/Ben readblue.*stale: missedyellow/);
+  await expect(seats(page)).toHaveAccessibleName('Answered the read: C. Has the write: A, B. In both: none.');
   await expect(page).toHaveTitle('A write, then an immediate read · Ringside');
 
+  await expect(page.getByRole('region', { name: 'Quorum' })).toContainText('R + W ≤ N 1 + 2 ≤ 3');
   await ringside.click('R 1 → 2');
+  await expect(page.getByRole('region', { name: 'Quorum' })).toContainText('R + W > N 2 + 2 > 3');
   await expect(page.getByRole('region', { name: 'Quorum' })).toContainText('Every read sees the last write.');
   await runUntilText(ringside.sentence, 'The read gets green.', SLOWLY);
   await expect(page.getByRole('contentinfo')).toContainText('0 of 1 read stale with R 2, W 2');
@@ -100,7 +102,7 @@ test('Write, Read, N, R, W, the faults and the switches are in sight at once, am
   ];
   for (const [width, height] of [[1366, 768], [1280, 720], [1024, 768], [390, 844]]) {
     await page.setViewportSize({ width, height });
-    const names = ['R 1 → 2', 'Write', 'Read', 'Increase N', 'Increase R', 'Increase W', 'Partition', 'Play'];
+    const names = ['R 1 → 2', 'Write', 'Read', 'Delete', 'Increase N', 'Increase R', 'Increase W', 'Partition', 'Play'];
     for (const part of [ringside.ring, ...names.map((name) => ringside.button(name))]) {
       await expect(part, `${width} px`).toBeInViewport({ ratio: 0.99 });
     }
@@ -113,9 +115,9 @@ test('Write, Read, N, R, W, the faults and the switches are in sight at once, am
 
 test('a line partitions the ring, a second click crashes a node, and a click holds a message', async ({ page }) => {
   const ringside = await atFirstAnswer(page);
-  const write = page.getByRole('button', { name: 'Hold the message from A to E: write' });
+  const write = page.getByRole('button', { name: 'Hold the message from A to C: write' });
   await write.click();
-  const menu = page.getByRole('group', { name: 'Held message from A to E: write' });
+  const menu = page.getByRole('group', { name: 'Held message from A to C: write' });
   await expect(menu).toBeFocused();
   await expect(ringside.button('Why?')).toBeVisible();
   expect(await violations(page)).toEqual([]);
@@ -136,12 +138,12 @@ test('a line partitions the ring, a second click crashes a node, and a click hol
 
   const { x, y, width, height } = await ringside.ring.boundingBox();
   const pane = await page.getByRole('region', { name: 'The ring' }).boundingBox();
-  await page.mouse.move(pane.x + 2, y + 0.65 * height);
+  await page.mouse.move(pane.x + 2, y + 0.63 * height);
   await page.mouse.down();
-  await page.mouse.move(x + width - 10, y + 0.65 * height, { steps: 3 });
+  await page.mouse.move(x + width - 10, y + 0.63 * height, { steps: 3 });
   await page.mouse.up();
   await expect(ringside.ring).toHaveAccessibleName(/It is partitioned: A, B, E \| C, D\./);
   await settle(page);
-  const line = await page.locator('.severed:not(.is-link)').boundingBox();
-  expect(Math.abs(line.y + line.height / 2 - (y + 0.65 * height))).toBeLessThan(3);
+  const line = await ringside.ring.locator('.as-bad').boundingBox();
+  expect(Math.abs(line.y + line.height / 2 - (y + 0.63 * height))).toBeLessThan(3);
 });

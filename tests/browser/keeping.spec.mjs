@@ -39,7 +39,6 @@ test('the address holds the run without "Copy link", and a reload brings it back
   await expect(time.node('B')).toHaveAccessibleName(/down/);
   await expect(time.button('Play')).toBeVisible();
   await expect(time.title).toHaveText('A healthy cluster');
-  await show(page, 'Another value or key');
   await expect(page.getByRole('textbox', { name: 'Key', exact: true })).toHaveValue('note');
 
   const other = new Time(await context.newPage());

@@ -140,9 +140,8 @@ test('no letter is lower than 11 px on a small projector', async ({ page }) => {
 
 test('a key of 64 letters moves and covers nothing', async ({ page }) => {
   const ringside = await Ringside.open(page);
-  await ringside.look('Hash ring');
+  await ringside.look('Ranges');
   const before = await box(ringside.picture);
-  await show(page, 'Another value or key');
   await page.getByRole('textbox', { name: 'Key', exact: true }).fill('k'.repeat(64));
   await expect(ringside.picture).toContainText('kkkk');
   expect(await box(ringside.picture)).toEqual(before);

@@ -9,12 +9,11 @@ const SPEEDS = [
   ...['1/5×', '1/3×', '1/2×', '1×', '2×', '3×', '5×', '10×'],
 ];
 
-/** All views. */
-export const VIEWS = ['Messages', 'Versions', 'Merkle trees', 'Staleness', 'Compare', 'Hash ring', 'Gossip', 'Twins', 'Ring'];
+/** All views, and the ring with its ranges. */
+export const VIEWS = ['Messages', 'Versions', 'Merkle trees', 'Staleness', 'Compare', 'Ranges', 'Gossip', 'Twins', 'Ring'];
 
 /** The panels that have these buttons. */
 const PANELS = {
-  'Another value or key': /^Delete$/,
   'Nodes and links': /^(Crash|Restart|Wipe|Partition|Heal|More faults|Deselect all|Join \w+|Leave|Remove)$/,
   'This run': /^(Export|Edit scenario|Tell the story)$/,
 };
@@ -29,7 +28,7 @@ const IN_MENU = /^(Shortcuts|(Dark|Light) colours|Deutsch|Second window|Keep for
 export async function show(page, name) {
   const before = await page.locator('.side').evaluate((side, name) => {
     const before = side.querySelector('.side-panel[role=group]')?.ariaLabel ?? null;
-    const buttons = [...document.querySelectorAll('#more-menu button, .picks button, .answer button, .view-details, .bar-title')];
+    const buttons = [...document.querySelectorAll('#more-menu button, .requests button, .view-details, .bar-title')];
     const opener = buttons.find((button) => [button.ariaLabel, button.textContent, button.title].includes(name));
     if (before !== name) (name ? opener : side.querySelector('.panel-close')).click();
     return before;
@@ -135,13 +134,14 @@ export class Ringside {
 
   /** Selects a view by its name. */
   async look(name) {
-    const tab = this.page.getByRole('tab', { name, exact: true });
+    const tab = this.page.getByRole('tab', { name: name === 'Ranges' ? 'Ring' : name, exact: true });
     if (await tab.isVisible()) {
       await tab.click();
     } else {
       await this.button('More').click();
       await this.page.getByRole('group', { name: 'More' }).getByRole('button', { name, exact: true }).click();
     }
+    if (['Ring', 'Ranges'].includes(name)) await this.switch('Ranges').setChecked(name === 'Ranges');
     await idle(this.page);
   }
 
@@ -237,7 +237,7 @@ export class Ringside {
 
   /** Fills in a key, a value, a person and a coordinator, and clicks a button; the value is optional. */
   async ask(what, { key = 'colour', value, as = 'Ann', through } = {}) {
-    await within(this.page, 'Another value or key', async () => {
+    await within(this.page, 'Request options', async () => {
       await this.page.getByRole('textbox', { name: 'Key', exact: true }).fill(key);
       if (value !== undefined) {
         await this.page.getByRole('textbox', { name: 'Value', exact: true }).fill(value);
@@ -270,7 +270,7 @@ export class Ringside {
     // A script takes the steps, because each click of a test takes longer than ten steps.
     const hasEnded = await this.page.locator('.line-step').evaluate(async (step) => {
       for (let steps = 0; steps < 400; steps += 1) {
-        if (!document.querySelector('.answer strong').textContent.startsWith('On its way')) return true;
+        if (!document.querySelector('.requests [title$="waits for"]')) return true;
         step.click();
         await globalThis.testClock.idle();
       }

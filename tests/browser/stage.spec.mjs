@@ -32,7 +32,10 @@ function smallTexts(least) {
 /** The height of the smallest capital among the names of the nodes, in pixels. */
 function capital() {
   const context = document.createElement('canvas').getContext('2d');
-  const heights = [...document.querySelectorAll('.ring .name')].map((name) => {
+  // A node's group has its disc and one letter.
+  const names = [...document.querySelectorAll('.ring g')].filter((group) => /^[A-E]$/.test(group.textContent));
+  if (names.length !== 5) throw new Error(`${names.length} nodes have a name.`);
+  const heights = names.map((group) => group.querySelector('text')).map((name) => {
     const { fontWeight, fontSize, fontFamily } = getComputedStyle(name);
     context.font = `${fontWeight} ${fontSize} ${fontFamily}`;
     return context.measureText('E').actualBoundingBoxAscent * name.getScreenCTM().a;
@@ -86,7 +89,6 @@ test('a presenter’s remote goes through the story in stage mode', async ({ pag
   await runUntilText(said, 'Step 1 of 5');
   await page.keyboard.press('b');
   await expect(ringside.button('Play')).toBeVisible();
-  await show(page, 'Another value or key');
   await page.getByRole('textbox', { name: 'Value' }).focus();
   for (const [key, step] of [['PageDown', 2], ['PageDown', 3], ['PageUp', 2]]) {
     await page.keyboard.press(key);

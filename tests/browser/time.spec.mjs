@@ -55,7 +55,6 @@ test('keys go back and forth as well, but not while typing', async ({ page }) =>
   await expect.poll(() => time.now()).toEqual(last);
 
   const stays = await time.now();
-  await show(page, 'Another value or key');
   await page.getByRole('textbox', { name: 'Key', exact: true }).focus();
   for (const key of ['ArrowLeft', 'Home', 'PageUp']) await page.keyboard.press(key);
   expect(await time.now()).toEqual(stays);

@@ -16,7 +16,7 @@ const SCREENS = [
 const MOMENTS = [['lecture-cart', 5], ['anti-entropy', 4]];
 
 /** The keys of the views. Stage has no room for all tabs. */
-const KEYS = { Messages: 'd', Versions: 'v', 'Merkle trees': 'h', Staleness: 's', Compare: 'c', 'Hash ring': 'k', Gossip: 'g', Twins: 't' };
+const KEYS = { Messages: 'd', Versions: 'v', 'Merkle trees': 'h', Staleness: 's', Compare: 'c', Ranges: 'k', Gossip: 'g', Twins: 't', Ring: 'r' };
 
 /** Opens a story, and turns to a step. */
 async function openStory(page, scenario, step) {
@@ -34,7 +34,7 @@ async function openStory(page, scenario, step) {
 async function openView(page, view) {
   await page.keyboard.press('r');
   await page.keyboard.press(KEYS[view]);
-  const region = page.getByRole('region', { name: view, exact: true });
+  const region = page.getByRole('region', { name: ['Ring', 'Ranges'].includes(view) ? 'The ring' : view, exact: true });
   const picture = region.getByRole(view === 'Compare' ? 'table' : 'img').first();
   await expect(picture).toBeVisible();
   return picture;
@@ -47,7 +47,7 @@ for (const { name, viewport, letters, isStage } of SCREENS) {
       const ringside = await openStory(page, scenario, step);
       if (isStage) await page.keyboard.press('l');
       await ringside.pause();
-      for (const view of OTHER_VIEWS) {
+      for (const view of VIEWS) {
         await openView(page, view);
         await ringside.viewIsComplete();
         expect(await legibilityFaults(page, letters), view).toEqual([]);
@@ -78,7 +78,7 @@ test('on a first visit no view pauses the run, and each has a text equivalent', 
   const ringside = new Ringside(page);
   await page.goto('./');
   await expect(page.getByRole('main')).toBeVisible();
-  await runUntilText(ringside.sentence, 'A client writes', { timeout: 30_000 });
+  await runUntilText(ringside.sentence, 'Ann writes', { timeout: 30_000 });
   for (const view of OTHER_VIEWS) {
     const picture = await openView(page, view);
     await runFor(page, 100);

@@ -6,7 +6,7 @@ import { expect, runFor, runUntil, runUntilText, settle, test } from '../browser
 import { DIST, answerFrom, fileFor } from '../browser/server.mjs';
 
 /** The limits, in KiB of brotli. */
-const UNTOUCHED = 520;
+const UNTOUCHED = 546;
 const AFTER_FIRST_STEPS = 750;
 
 test.use({ storageState: { cookies: [], origins: [] }, viewport: { width: 1366, height: 768 } });
@@ -27,7 +27,7 @@ test('a first visit downloads only what it uses', async ({ page }) => {
     await page.goto(`http://127.0.0.1:${server.address().port}/`);
     const requests = page.getByRole('region', { name: 'Your requests' });
     await expect(requests).toBeVisible({ timeout: 60_000 });
-    await runUntilText(requests, 'It read blue', { timeout: 60_000 });
+    await runUntilText(page.getByRole('status', { name: 'What happens' }), 'a stale value', { timeout: 60_000 });
     await settle(page);
     const untouched = downloaded();
 

@@ -14,7 +14,6 @@ const VIEWS = {
   Twins: /reads were stale/,
   Staleness: /Stale replicas/,
   Compare: /Stale right after a write/,
-  'Hash ring': /fruit/,
   Ring: /green pear/,
 };
 
@@ -34,8 +33,6 @@ export async function play(driver, address) {
   const moments = [await app.moment()];
 
   // These words differ from the defaults of the fields.
-  await driver.click('button', 'Another value or key');
-  await app.shows('region', 'Another value or key', /Key/);
   await driver.type('textbox', 'Key', 'fruit');
   await driver.type('textbox', 'Value', 'green pear');
   await driver.click('button', 'Write');

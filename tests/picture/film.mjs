@@ -62,6 +62,9 @@ await headless(async (browser, baseURL) => {
     await control.dispatchEvent('click');
   };
 
+  // The film begins with the second caption, which says where the key lives.
+  await expect.poll(() => page.clock.runFor(20).then(() => ringside.ring.isVisible())).toBe(true);
+  await page.clock.runFor(6_500);
   await filmUntil('a stale value');
   await click('tab', 'Versions');
   await click('button', 'Make a conflict');

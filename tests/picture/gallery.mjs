@@ -20,7 +20,7 @@ const SUBJECTS = {
   versions: ['Versions', 'The picture alone'],
   merkle: ['Merkle trees', 'The picture alone'],
   staleness: ['Staleness', 'The picture alone'],
-  ranges: ['Hash ring', 'The picture alone'],
+  ranges: ['Ranges', 'Ring'],
 };
 
 async function exportCard(page, card) {

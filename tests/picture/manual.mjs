@@ -69,7 +69,7 @@ const PICTURES = {
     await afterOpening(ringside, 'Compare');
     await ringside.viewIsComplete();
   }],
-  'hash-ring': ['?scenario=join-leave', (ringside) => toStep(ringside, 1)],
+  ranges: ['?scenario=join-leave', (ringside) => toStep(ringside, 1)],
   gossip: ['?scenario=failure-detector', (ringside) => toStep(ringside, 3)],
   twins: ['', async (ringside) => {
     await afterOpening(ringside, 'Staleness');

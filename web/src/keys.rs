@@ -214,11 +214,14 @@ const TABLE: &[Row] = &[
     ),
     global(
         Group::View,
-        &["Z"],
-        label!("open the Hash ring view, like K"),
+        &["K", "Z"],
+        label!("show or hide the ranges of the ring"),
         &[
-            ("z", NO_SHIFT, Shortcut::ShowView(ViewKind::HashRing)),
-            ("Z", NO_SHIFT, Shortcut::ShowView(ViewKind::HashRing)),
+            ("k", NO_SHIFT, Shortcut::ToggleRanges),
+            ("K", NO_SHIFT, Shortcut::ToggleRanges),
+            ("K", SHIFT, Shortcut::ToggleRanges),
+            ("z", NO_SHIFT, Shortcut::ToggleRanges),
+            ("Z", NO_SHIFT, Shortcut::ToggleRanges),
         ],
     ),
     global(

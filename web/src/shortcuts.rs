@@ -97,7 +97,7 @@ fn press(event: &KeyboardEvent, runtime: &Runtime, led: bool) {
         return;
     }
     runtime.send(shortcut);
-    if matches!(shortcut, Shortcut::ShowView(_)) {
+    if matches!(shortcut, Shortcut::ShowView(_) | Shortcut::ToggleRanges) {
         focus_view();
     }
 }

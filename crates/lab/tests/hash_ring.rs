@@ -104,8 +104,6 @@ proptest! {
             let expected = naive(&lab);
             prop_assert_eq!(&listed(&frame), &expected);
             prop_assert_eq!(frame.key_count, expected.len() as u64);
-            let apart = expected.values().filter(|state| state.0 != Agreement::Full).count();
-            prop_assert_eq!(frame.disagreeing_count, apart as u64);
             prop_assert!(frame.keys.is_sorted_by(|a, b| a.position <= b.position));
             let backlog: u64 = frame.nodes.iter().map(|node| u64::from(node.backlog)).sum();
             prop_assert_eq!(backlog, lab.measured().debt.pairs);
@@ -136,7 +134,7 @@ proptest! {
         let all = hash_ring_data(&lab, usize::MAX);
         let some = hash_ring_data(&lab, most);
         prop_assert_eq!(some.keys.len(), most.min(all.keys.len()));
-        prop_assert_eq!((some.key_count, some.disagreeing_count), (all.key_count, all.disagreeing_count));
+        prop_assert_eq!(some.key_count, all.key_count);
         let worth = |point: &hash_ring::KeyPoint| (point.agreement != Agreement::Full, point.request_count);
         let least = some.keys.iter().map(worth).min();
         let left: Vec<_> = all.keys.iter().filter(|point| !some.keys.contains(point)).collect();
@@ -162,7 +160,7 @@ fn the_backlog_is_at_the_node_that_was_down_and_is_paid_by_its_repair() {
     lab.advance_to(ms(25_000));
     let frame = hash_ring_data(&lab, usize::MAX);
     assert!(frame.nodes.iter().all(|node| node.backlog == 0));
-    assert_eq!(frame.disagreeing_count, 0);
+    assert!(frame.keys.iter().all(|key| key.agreement == Agreement::Full));
 }
 
 #[test]

@@ -68,27 +68,27 @@ fn a_read_that_the_journal_has_forgotten_marks_no_replicas() {
 }
 
 #[test]
-fn the_opening_reads_the_old_value_within_ten_seconds_and_a_second_answer_cures_it() {
+fn the_opening_reads_the_old_value_within_twenty_seconds_and_a_second_answer_cures_it() {
     let mut lab = opened();
     let mut opening = Opening::default();
-    assert!(play(&mut lab, &mut opening, 1) < 10_000.0);
+    assert!(play(&mut lab, &mut opening, 1) < 20_000.0);
     assert_eq!(opening.cue(&lab), OpeningCue::Stop);
     let stale = ring_frame(&lab);
     assert_eq!(stale.caption.headline, "The read gets blue, a stale value.");
-    assert_eq!(stale.caption.detail, "Nothing is lost: yellow is still on its way to E.");
+    assert_eq!(stale.caption.detail, "Nothing is lost: yellow is still on its way to C.");
     assert_eq!(
         [
             marked(&stale, |holder| holder.has_write),
             marked(&stale, |holder| holder.counted_for_read)
         ],
-        ["AC", "E"]
+        ["AB", "C"]
     );
 
     lab.command(Command::Quorum { n: 3, r: 2, w: 2 }).expect("it is possible");
     play(&mut lab, &mut opening, 2);
     let cured = ring_frame(&lab);
     assert_eq!(cured.caption.headline, "The read gets green.");
-    assert_eq!(marked(&cured, HolderFrame::is_in_both_quorums).len(), 1, "E was late again");
+    assert_eq!(marked(&cured, HolderFrame::is_in_both_quorums).len(), 1, "C was late again");
     play(&mut lab, &mut opening, u64::MAX);
     assert_eq!((lab.summary().report().reads.ok, lab.measured().staleness.stale), (30, 1));
     assert!(lab.tasks_done().is_empty(), "the user has not read");
@@ -119,7 +119,7 @@ fn a_higher_w_leaves_the_marks_where_the_write_is() {
             marked(&frame, |holder| holder.has_write),
             marked(&frame, |holder| holder.counted_for_read)
         ],
-        ["AC", "E"]
+        ["AB", "C"]
     );
 }
 

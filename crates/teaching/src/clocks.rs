@@ -270,7 +270,7 @@ impl Clocks {
                 (_, clock) => text!("The second version is written. Its clock is {clock}."),
             },
             // `look` says what the app shows during the step.
-            look: Look { view: Some(View::Versions), key: Some(KEY.to_owned()), nodes: Vec::new() },
+            look: Look { view: Some(View::Versions), key: Some(KEY.to_owned()), ..Look::default() },
             playback_time: None,
             stop: false,
         };

@@ -1,6 +1,7 @@
 //! Formats of numbers, times and names: the lab's vocabulary, and the formats that only the app uses.
 
-use ringside_lab::{Instant, Quorum};
+use ringside_lab::frame::NodeFrame;
+use ringside_lab::{Duration, Instant, Quorum, Status};
 use ringside_language::{number, text};
 
 pub use ringside_lab::format::{
@@ -48,6 +49,17 @@ pub fn whole_percent(share: f64) -> String {
 pub fn quorum_label(usual: Quorum, quorum: Quorum) -> String {
     let label = format!("R {}, W {}", quorum.r(), quorum.w());
     if usual.n() == quorum.n() { label } else { format!("N {}, {label}", quorum.n()) }
+}
+
+/// Returns the one word for a node that is not well, or `None` if it is.
+pub fn node_state(node: &NodeFrame) -> Option<&'static str> {
+    match node.status {
+        _ if !node.up => Some(text!("down" in "on the ring")),
+        _ if node.paused => Some(text!("paused")),
+        Status::Joining => Some(text!("joining")),
+        Status::Leaving => Some(text!("leaving")),
+        _ => (node.slow_by > Duration::ZERO).then_some(text!("slow")),
+    }
 }
 
 /// Formats a position in a list: `1st`.

@@ -37,6 +37,8 @@ pub enum Part {
     Share,
     /// The cooperation of an embedded app with the web page around it.
     Host,
+    /// The ranges of the ring.
+    Ranges,
     /// A dialog.
     Dialog(Dialog),
     /// A panel.

@@ -1,6 +1,6 @@
 //! The view model: everything that the app draws, as plain data.
 //!
-//! The user makes each request as one of two people, Ann or Ben. A *part* is a piece of the app's code that is
+//! The user makes each request as Ann, Ben or Cy. A *part* is a piece of the app's code that is
 //! downloaded on demand. A *seek* moves the run to another point of its timeline.
 
 use std::rc::Rc;

@@ -9,7 +9,7 @@ use yew::prelude::*;
 
 use crate::components::checklist::ChecklistPanel;
 use crate::components::controls::{
-    FaultsPanel, KeyForm, MechanismsPanel, NetworkPanel, WorkloadPanel,
+    FaultsPanel, MechanismsPanel, NetworkPanel, RequestOptions, WorkloadPanel,
 };
 use crate::components::invariants::InvariantsPanel;
 use crate::components::lessons::lesson_panel;
@@ -23,7 +23,7 @@ use crate::runtime::Runtime;
 pub(super) fn request(_: &Runtime, model: &ViewModel) -> Html {
     let frame = &model.snapshot.frame;
     html! {
-        <KeyForm node_count={frame.nodes.len()} form={model.form.clone()} previous_key={model.selection.previous_key.clone()}
+        <RequestOptions node_count={frame.nodes.len()} form={model.form.clone()}
             client_reads={model.snapshot.client_reads.clone()} default_ttl={frame.settings.deletes.default_ttl} />
     }
 }

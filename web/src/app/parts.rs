@@ -6,7 +6,6 @@ use ringside_viewer::features::explanations::Explanations;
 use ringside_viewer::features::files::Files;
 use ringside_viewer::features::find::Find;
 use ringside_viewer::features::gossip::Gossip;
-use ringside_viewer::features::hash_ring::HashRing;
 use ringside_viewer::features::host::Host;
 use ringside_viewer::features::lessons::Lessons;
 use ringside_viewer::features::merkle::Merkle;
@@ -14,6 +13,7 @@ use ringside_viewer::features::messages::Messages;
 use ringside_viewer::features::navigation::Navigation;
 use ringside_viewer::features::proofs::Proofs;
 use ringside_viewer::features::puzzles::Puzzles;
+use ringside_viewer::features::ranges::Ranges;
 use ringside_viewer::features::readings::Readings;
 use ringside_viewer::features::second_window::SecondWindow;
 use ringside_viewer::features::share::Share;
@@ -31,6 +31,7 @@ use crate::components::example::example_panel;
 use crate::components::host::host_listeners;
 use crate::components::picture::{illustration, scene_view};
 use crate::components::puzzles::puzzles_screen;
+use crate::components::ring::ring_with_ranges;
 use crate::components::share::share_menu;
 use crate::components::staleness::{measurements_panel, staleness_view};
 use crate::lazy::{Loading, lazy};
@@ -50,6 +51,7 @@ pub(crate) fn load(part: Part) -> Loading<PartCode> {
         Part::Staleness => lazy!(staleness: PartCode = feature::<Staleness>()),
         Part::Lessons => lazy!(lessons: PartCode = both::<Lessons>(panels::lesson)),
         Part::Illustration => lazy!(views: PartCode = components(illustration)),
+        Part::Ranges => lazy!(views: PartCode = both::<Ranges>(ring_with_ranges)),
         Part::Advisor => lazy!(staleness: PartCode = both::<Advisor>(compare::advisor)),
         Part::Example => lazy!(example: PartCode = both::<Editor>(example_panel)),
         Part::Puzzles => lazy!(puzzles: PartCode = both::<Puzzles>(puzzles_screen)),
@@ -92,7 +94,6 @@ fn load_view(view: ViewKind) -> Loading<PartCode> {
         ViewKind::Merkle => lazy!(views: PartCode = both::<Merkle>(scene_view)),
         ViewKind::Gossip => lazy!(views: PartCode = both::<Gossip>(scene_view)),
         ViewKind::Twins => lazy!(views: PartCode = both::<Twins>(scene_view)),
-        ViewKind::HashRing => lazy!(views: PartCode = both::<HashRing>(scene_view)),
         ViewKind::Staleness => lazy!(staleness: PartCode = components(staleness_view)),
         ViewKind::Compare => lazy!(staleness: PartCode = components(compare::compare)),
     }

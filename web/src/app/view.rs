@@ -69,7 +69,7 @@ fn embedded(runtime: &Runtime, model: &ViewModel, embedding: Embedding) -> Html 
                         { part(runtime, model, Part::Example) }
                     } else {
                         if embedding == Embedding::Interactive {
-                            { requests(runtime, model) }
+                            { requests(model) }
                         }
                         { time_line(runtime, model) }
                     }
@@ -85,6 +85,12 @@ fn embedded(runtime: &Runtime, model: &ViewModel, embedding: Embedding) -> Html 
 fn picture(runtime: &Runtime, model: &ViewModel) -> Html {
     match model.layout.view {
         _ if !model.has_picture() => part(runtime, model, Part::Illustration),
+        // The ring stays while the code of its ranges is loading.
+        _ if model.layout.shows_ranges()
+            && (model.is_ready(Part::Ranges) || model.has_download_failed(Part::Ranges)) =>
+        {
+            part(runtime, model, Part::Ranges)
+        }
         ViewKind::Ring => ring(runtime, model),
         view => part(runtime, model, Part::View(view)),
     }
@@ -102,7 +108,7 @@ fn side(runtime: &Runtime, model: &ViewModel) -> Html {
     html! {
         <div class="side">
             if !model.is_lesson_shown() && [Verb::Put, Verb::Get].iter().any(|verb| model.guide.allows(&Message::Request(*verb))) {
-                { requests(runtime, model) }
+                { requests(model) }
             }
             <QuorumPanel quorum={frame.quorum} guarantee={frame.read_guarantee.clone()} levels={frame.levels}
                 centres={frame.centres_guarantee} ring={snapshot.ring.clone()}

@@ -22,6 +22,7 @@
 //!
 //! Lists: [`list`] (`A, B and C`), [`joined`] (`A, B, C`), [`first_few`] (`A, B and 98 more`).
 
+mod clocks;
 mod interventions;
 mod people;
 mod phrases;
@@ -29,6 +30,8 @@ mod quantities;
 mod reasons;
 mod slo;
 
+pub(crate) use clocks::saw;
+pub use clocks::stamp;
 pub use interventions::describe_intervention;
 pub(crate) use interventions::{describe_coordinator_choice, describe_links, signed_duration};
 pub use people::Person;

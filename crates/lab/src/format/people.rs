@@ -18,8 +18,20 @@ impl Person {
     pub const FIRST: Self = Self(0);
     /// The second person, Ben by default, who knows nothing of what the first does.
     pub const SECOND: Self = Self(1);
-    /// The two people whom the user plays.
+    /// The first two people.
     pub const ANN_AND_BEN: [Self; 2] = [Self::FIRST, Self::SECOND];
+    /// The people whom the user plays: Ann, Ben and Cy, each on one side of a partition.
+    pub const PLAYED: [Self; 3] = [Self::FIRST, Self::SECOND, Self(2)];
+
+    /// Returns the person on the side with this index. If there are more sides than people, the last person has the rest.
+    pub fn on_side(index: usize) -> Self {
+        Self(index.min(NodeId::MAX_PEOPLE - 1) as u8)
+    }
+
+    /// Returns the index of the person's own side.
+    pub const fn side(self) -> usize {
+        self.0 as usize
+    }
 
     /// Returns the person with this client, or `None` if it is another client.
     pub fn of(client: ClientId) -> Option<Self> {

@@ -3,13 +3,15 @@
 use std::sync::Arc;
 
 use ringside_model_checker::{Answer, Faults, RunStep, Standing, Through, Wanted};
-use ringside_store::NodeId;
+use ringside_sim::ClientId;
+use ringside_store::{Instant, NodeId};
 
 use super::replay::BegunOperation;
 use super::{Puzzle, Replay, SentMessage};
 use crate::views::frame::operation_frame;
 use crate::views::messages::build::messages_data;
 use crate::views::messages::{MessageEnding, MessagesData};
+use crate::views::versions::{LineageVersion, lineage};
 
 /// How far a request of a puzzle has come.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -149,6 +151,16 @@ impl Replay {
                 RequestState::Open { coordinator: begun.coordinator, votes, needed }
             }
         }
+    }
+
+    /// Returns the timestamp that an operation's coordinator gave its write, or `None` if it has given none.
+    pub fn timestamp_of(&self, index: usize) -> Option<Instant> {
+        let request = self.operations[index].as_ref()?.request;
+        let versions = lineage(&self.lab, self.puzzle.key(), ClientId::USER).versions;
+        let is_own = |version: &&LineageVersion| {
+            version.writer.is_some_and(|writer| writer.request == request)
+        };
+        versions.iter().find(is_own)?.wall_time
     }
 
     /// Returns the diagram of the moves so far. The messages that still wait are left out.

@@ -35,8 +35,44 @@ pub struct Column {
     pub value: Option<Value>,
     /// The N, R and W that were set last, if any.
     pub quorum: Option<Quorum>,
-    /// Whether the cluster was changed in another way.
-    pub has_fault: bool,
+    /// The last change to the cluster, if any.
+    pub change: Option<ChangeKind>,
+}
+
+/// The kinds of changes that the timeline tells apart.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ChangeKind {
+    /// Links were cut or clogged.
+    Cut,
+    /// A node crashed, was wiped or was paused.
+    NodeDown,
+    /// A node or the network works again.
+    Recovery,
+    /// A node began to join.
+    Join,
+    /// A node began to leave, or was removed.
+    Leave,
+    /// Anything else, such as a setting.
+    Other,
+}
+
+impl ChangeKind {
+    const fn of(change: &Intervention) -> Self {
+        match change {
+            Intervention::Cut(_) | Intervention::Clog { .. } => Self::Cut,
+            Intervention::Crash(_) | Intervention::Wipe(_) | Intervention::Pause(_) => {
+                Self::NodeDown
+            }
+            Intervention::Heal
+            | Intervention::Mend(_)
+            | Intervention::Unclog { .. }
+            | Intervention::Restart(_)
+            | Intervention::Resume(_) => Self::Recovery,
+            Intervention::Join(_) => Self::Join,
+            Intervention::Leave(_) | Intervention::Remove { .. } => Self::Leave,
+            _ => Self::Other,
+        }
+    }
 }
 
 impl Column {
@@ -53,7 +89,7 @@ impl Column {
         self.failed += later.failed;
         self.writes += later.writes;
         self.quorum = later.quorum.or(self.quorum);
-        self.has_fault |= later.has_fault;
+        self.change = later.change.or(self.change);
     }
 }
 
@@ -70,6 +106,12 @@ impl Observer for TimelineColumns {
         let mut column =
             Column { at: entry.at, entry: entry.number, events: 1, ..Column::default() };
         match &entry.kind {
+            // A write that is complete at time zero only gives a key its starting value.
+            EntryKind::Returned { outcome: Outcome::Answered(Response::Stored { .. }), .. }
+                if entry.at == Instant::ZERO =>
+            {
+                return;
+            }
             EntryKind::Returned { request, outcome } => {
                 column.request = Some(*request);
                 match outcome {
@@ -85,9 +127,15 @@ impl Observer for TimelineColumns {
                     _ => column.failed = 1,
                 }
             }
-            EntryKind::Intervention(Intervention::Quorum(quorum)) => column.quorum = Some(*quorum),
-            _ if marks::mark_for_entry(entry).is_some_and(|mark| mark.kind == MarkKind::Fault) => {
-                column.has_fault = true;
+            EntryKind::Intervention(Intervention::Quorum(quorum)) => {
+                column.quorum = Some(*quorum);
+                column.change = Some(ChangeKind::Other);
+            }
+            EntryKind::Intervention(change)
+                if marks::mark_for_entry(entry)
+                    .is_some_and(|mark| mark.kind == MarkKind::Fault) =>
+            {
+                column.change = Some(ChangeKind::of(change));
             }
             _ => return,
         }

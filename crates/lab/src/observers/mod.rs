@@ -23,7 +23,7 @@ pub(crate) mod versions;
 pub use anomalies::Anomaly;
 pub(crate) use anomalies::{Anomalies, FirstAnomaly, describe_anomalies};
 pub use interest::Interest;
-pub use line::Column;
+pub use line::{ChangeKind, Column};
 pub use marks::{Mark, MarkKind};
 pub use mechanisms::{
     DetectorCounters, ExchangeCounters, HintCounters, MailboxCounters, Mechanisms,

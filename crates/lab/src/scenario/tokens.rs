@@ -1,5 +1,6 @@
 //! The tokens of the nodes on the ring, in the form of scenario files.
 
+use std::cmp::Reverse;
 use std::fmt;
 
 use ringside_language::text;
@@ -47,6 +48,29 @@ pub struct PlacedTokens {
 }
 
 impl Tokens {
+    /// Gives each of `nodes` nodes one token, evenly spaced on a ring of 100 positions. Each further node gets the middle
+    /// of a largest gap, beginning with the gap after B.
+    pub fn evenly_spaced(nodes: u16) -> Self {
+        const RING: u32 = MAX_NODES as u32;
+        /// The position of A, a little after the hash of the opening's key.
+        const FIRST: u32 = 31;
+        let nodes = u32::from(nodes).clamp(1, RING);
+        let mut at: Vec<u32> =
+            (0..nodes).map(|node| (FIRST + node * RING / nodes) % RING).collect();
+        let mut gaps: Vec<u32> =
+            (0..nodes).map(|node| (node + 1) * RING / nodes - node * RING / nodes).collect();
+        while at.len() < RING as usize {
+            // Taking every other gap first spreads the new nodes around the ring.
+            let rank = |node: &usize| (Reverse(gaps[*node]), node.is_multiple_of(2));
+            let before = (0..at.len()).min_by_key(rank).expect("there is a node");
+            let half = gaps[before] / 2;
+            at.push((at[before] + half) % RING);
+            gaps.push(gaps[before] - half);
+            gaps[before] = half;
+        }
+        Self::Placed(PlacedTokens { ring: RING, at, ..PlacedTokens::default() })
+    }
+
     /// Checks the number or the positions of tokens in a cluster that begins with `nodes` nodes.
     pub(super) fn check(&self, nodes: u16) -> CheckResult {
         match self {
@@ -234,6 +258,15 @@ mod tests {
         let several = json!({"ring": 1000, "at": [1, 2, 3, 4, 5], "also_at": [[], [9, 0]]});
         let tokens = vec![(1, 0), (0, 1), (1, 2), (2, 3), (3, 4), (4, 5), (1, 9)];
         assert_eq!(ring(several), Ok(tokens));
+    }
+
+    #[test]
+    fn evenly_spaced_tokens_have_room_for_every_node_that_can_join() {
+        for nodes in 1..=MAX_NODES {
+            assert_eq!(Tokens::evenly_spaced(nodes).check(MAX_NODES), Ok(()));
+        }
+        let Tokens::Placed(placed) = Tokens::evenly_spaced(5) else { panic!("they are placed") };
+        assert_eq!(placed.at[..10], [31, 51, 71, 91, 11, 61, 1, 41, 81, 21]);
     }
 
     #[test]

@@ -71,6 +71,21 @@ pub struct Look {
     /// The nodes that are highlighted with the step.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub nodes: Vec<NodeId>,
+    /// What the ring leaves out in this step, because it is not taught yet or would answer a question.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub hide: Vec<RingDetail>,
+}
+
+/// A part of the ring that a step can hide.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum RingDetail {
+    /// The vector clocks, timestamps, ranks and totals on the cards.
+    Clocks,
+    /// The walk from the key, and everything else that shows which nodes are its replicas.
+    Walk,
+    /// The nodes' shares of the ring, and the share that moves.
+    Shares,
 }
 
 impl Look {
@@ -103,7 +118,7 @@ pub enum View {
     OverTime,
     /// Staleness: the SLOs.
     Slos,
-    /// The hash ring with its tokens, ranges and keys.
+    /// The ring with "Ranges" switched on.
     #[serde(alias = "hash_ring")]
     Ranges,
 }

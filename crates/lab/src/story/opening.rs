@@ -1,37 +1,56 @@
 //! The opening: the run that the app plays when someone visits it for the first time.
 //!
-//! The opening consists of rounds. In each round, one client writes a value and another client reads it at once. The
+//! The opening consists of rounds. In each round, Ann writes a value and Ben reads it at once. The
 //! first read returns a stale value. The clients use ordinary commands, so a link reproduces the run. The stale read is
 //! not scripted: the seed was picked so that the real store produces it.
 
-use ringside_language::label;
+use ringside_language::{Label, label};
 use ringside_sim::ClientId;
-use ringside_store::{Duration, Instant, NodeId};
+use ringside_store::{Duration, Instant, NodeId, Operation};
 
 use super::pace::{Attention, Stretch};
+use crate::format::Person;
 use crate::lab::Lab;
 use crate::scenario::{
-    Cluster, Command, Event, LatencyModel, Network, Planned, Scenario, Workload,
+    Cluster, Command, Event, LatencyModel, Network, Planned, Scenario, Tokens, Workload,
 };
 use crate::story::pace::pace;
 
 /// The key that the clients write and read.
 pub const KEY: &str = "colour";
 /// The values that the opening writes, in order. The app also proposes these values for the user's own writes.
-pub const PROPOSED_VALUES: [&str; 3] = ["blue", "yellow", "green"];
+pub const PROPOSED_VALUES: [&str; 7] =
+    ["blue", "yellow", "green", "violet", "orange", "pink", "teal"];
+/// Further keys with their values, so that the ring has other keys to select, and a new node has keys to take over.
+pub const OTHER_KEYS: [(&str, &str); 6] = [
+    ("book", "atlas"),
+    ("coupon", "spring"),
+    ("title", "draft"),
+    ("size", "large"),
+    ("fruit", "apple"),
+    ("score", "42"),
+];
 /// The virtual time from which the run is shown. By then, all replicas have the first value.
 pub const SHOWN_FROM: Instant = Instant::from_us(200_000);
 
+/// The position of the ring that is drawn at the top, as a fraction of a full turn. It puts the key near the top, and its
+/// replicas on the right, as in figure 2 of the Dynamo paper.
+pub const TOP_OF_RING: f64 = 0.25;
+
+const TITLE: Label = label!("A write, then an immediate read");
+const NODES: u16 = 5;
 /// A seed that makes the reads of the first two rounds stale: the replica answers the read before the write arrives
 /// there.
-const SEED: u64 = 737;
+const SEED: u64 = 2_401;
 /// The node that coordinates the writes: A.
 const WRITE_COORDINATOR: NodeId = NodeId(0);
-/// The node that coordinates the reads: E.
-const READ_COORDINATOR: NodeId = NodeId(4);
+/// The node that coordinates the reads: C.
+const READ_COORDINATOR: NodeId = NodeId(2);
 /// The number of rounds. The limit ensures that a forgotten browser tab becomes idle, and that its link stays short.
 const ROUNDS: usize = 30;
-/// The real time for which the opening waits before a write, in milliseconds.
+/// The real time for which each of the two captions before the first write is shown, in milliseconds.
+const CAPTION_MS: f64 = 4_500.0;
+/// The real time for which the opening waits before a later write, in milliseconds.
 const WAIT_BEFORE_WRITE_MS: f64 = 2_400.0;
 /// The real time for which the opening waits between a write and its read, in milliseconds.
 const WAIT_BEFORE_READ_MS: f64 = 1_000.0;
@@ -45,32 +64,59 @@ pub fn scenario() -> Scenario {
         min: Duration::from_ms(min),
         max: Duration::from_ms(max),
     };
+    let preloads = OTHER_KEYS
+        .map(|(key, value)| Command::Preload { key: key.to_owned(), value: value.to_owned() });
+    let commands = preloads.into_iter().chain([put(0)]);
     Scenario {
-        title: label!("A write, then an immediate read").english().to_owned(),
+        title: TITLE.english().to_owned(),
         description: label!(
-            "A client writes through A, and another client reads through E as soon as the write \
-             succeeds. They continue until you write or read yourself."
+            "Ann writes through A, and Ben reads through C as soon as the write succeeds. They \
+             continue until you write or read yourself."
         )
         .english()
         .to_owned(),
         seed: SEED,
-        cluster: Cluster { nodes: 5, r: 1, ..Cluster::default() },
+        cluster: Cluster {
+            nodes: NODES,
+            tokens: Tokens::evenly_spaced(NODES),
+            r: 1,
+            ..Cluster::default()
+        },
         network: Network { latency: uniform_latency(2, 80), ..Network::default() },
         workload: Workload { keys: 3, ..Workload::default() },
-        events: vec![Event { at: Duration::ZERO, command: put(0) }],
+        events: commands.map(|command| Event { at: Duration::ZERO, command }).collect(),
         ..Scenario::default()
     }
 }
 
-/// Whether `other` is the scenario of the opening, apart from its seed.
+/// Whether `other` is the scenario of the opening. Its seed and its cluster may differ, as they do with virtual nodes and
+/// in the links of earlier releases.
 pub fn is_opening_scenario(other: &Scenario) -> bool {
-    *other == Scenario { seed: other.seed, ..scenario() }
+    other.title == TITLE.english()
+        && !other.workload.on
+        && other.events.iter().all(|event| event.at == Duration::ZERO)
 }
 
 /// Returns the write of a round. Round 0 is the initial write, which happens before the run is shown.
 fn put(round: usize) -> Command {
     let value = PROPOSED_VALUES[round % PROPOSED_VALUES.len()].to_owned();
-    Command::Put { key: KEY.to_owned(), value, through: Some(WRITE_COORDINATOR), ttl: None }
+    request(Person::FIRST, Operation::Put, Some(value), WRITE_COORDINATOR)
+}
+
+fn request(
+    person: Person,
+    operation: Operation,
+    value: Option<String>,
+    through: NodeId,
+) -> Command {
+    Command::Ask {
+        person,
+        operation,
+        key: KEY.to_owned(),
+        value,
+        through: Some(through),
+        ttl: None,
+    }
 }
 
 /// An instruction that tells the caller what to do next to play the opening.
@@ -90,8 +136,10 @@ pub enum OpeningCue {
 /// How far the opening has progressed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum OpeningStage {
-    /// The first round has not begun, and the replicas are idle.
+    /// The caption says what the picture is.
     #[default]
+    Introduction,
+    /// The caption says where the key lives.
     BeforeFirstRound,
     /// The first write or the first read is being shown.
     FirstRound,
@@ -144,6 +192,9 @@ impl Opening {
             return OpeningCue::Run(pace(lab, Attention::Secondary(running_request)));
         }
         match (self.stage, self.planned_count) {
+            (OpeningStage::Introduction, _) if self.idle_ms >= CAPTION_MS => {
+                self.stage = OpeningStage::BeforeFirstRound;
+            }
             // The first write and the first read have both ended.
             (OpeningStage::FirstRound, 2) => {
                 self.stage = OpeningStage::Answered;
@@ -156,7 +207,12 @@ impl Opening {
             _ => {}
         }
         let is_write_next = self.planned_count.is_multiple_of(2);
-        if self.idle_ms < if is_write_next { WAIT_BEFORE_WRITE_MS } else { WAIT_BEFORE_READ_MS } {
+        let wait_ms = match self.planned_count {
+            0 => 2.0 * CAPTION_MS,
+            _ if is_write_next => WAIT_BEFORE_WRITE_MS,
+            _ => WAIT_BEFORE_READ_MS,
+        };
+        if self.idle_ms < wait_ms {
             return OpeningCue::Run(Stretch::paused(now));
         }
         // Before the next write, let the remaining messages of the previous round arrive.
@@ -169,7 +225,7 @@ impl Opening {
         if self.stage == OpeningStage::BeforeFirstRound {
             self.stage = OpeningStage::FirstRound;
         }
-        let get = Command::Get { key: KEY.to_owned(), through: Some(READ_COORDINATOR) };
+        let get = request(Person::SECOND, Operation::Get, None, READ_COORDINATOR);
         let command = Box::new(if is_write_next { put(self.planned_count / 2 + 1) } else { get });
         (self.planned_count, self.last_operation_start, self.idle_ms) =
             (self.planned_count + 1, now + PLANNING_DELAY, 0.0);

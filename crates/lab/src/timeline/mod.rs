@@ -13,7 +13,7 @@ mod landmarks;
 mod messages;
 mod verdicts;
 
-pub use crate::observers::{Column, Mark, MarkKind};
+pub use crate::observers::{ChangeKind, Column, Mark, MarkKind};
 pub use diff::FrameDiff;
 pub use landmarks::{Landmark, SearchBack, SearchForward};
 

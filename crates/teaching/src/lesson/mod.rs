@@ -202,6 +202,7 @@ impl LessonRun {
                 step.stop = true;
                 step.look.view = question.look.view.or(step.look.view);
                 step.look.nodes.extend(&question.look.nodes);
+                step.look.hide.extend(&question.look.hide);
             }
             // If the question selects a key of the store, select that key both at the question's step and at the step
             // that shows the answer.

@@ -35,8 +35,34 @@ impl Point {
         Self { x: self.x + (other.x - self.x) * part, y: self.y + (other.y - self.y) * part }
     }
 
+    /// Returns the place after a distance on the way from this place to another.
+    #[must_use]
+    pub fn stepped(self, other: Self, distance: f64) -> Self {
+        let direction = self.direction_to(other);
+        self.moved(direction.x * distance, direction.y * distance)
+    }
+
+    /// Returns the vector of length one that points to another place, or the zero vector if both are the same.
+    #[must_use]
+    pub fn direction_to(self, other: Self) -> Self {
+        let length = self.distance(other).max(f64::MIN_POSITIVE);
+        Self::new((other.x - self.x) / length, (other.y - self.y) / length)
+    }
+
     /// Returns the distance to another place.
     pub fn distance(self, other: Self) -> f64 {
         libm::hypot(self.x - other.x, self.y - other.y)
     }
+}
+
+/// Formats a point as an SVG coordinate pair.
+pub fn svg_point(point: Point) -> String {
+    format!("{} {}", svg_number(point.x), svg_number(point.y))
+}
+
+/// Formats a length with one decimal. Formatting integers is much faster than formatting a float.
+pub fn svg_number(length: f64) -> String {
+    debug_assert!(length.is_finite(), "a picture has no length {length}");
+    let tenths = (length.abs() * 10.0 + 0.5) as u32;
+    format!("{}{}.{}", if length < 0.0 { "-" } else { "" }, tenths / 10, tenths % 10)
 }

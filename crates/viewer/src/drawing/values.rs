@@ -187,12 +187,12 @@ impl ValueMarks {
         let marks = || self.assigned_marks.iter().map(|(_, mark)| mark);
         let lowercase_value = value.trim().to_lowercase();
         let is_colour_name = NAMED_COLOURS.iter().any(|(name, ..)| *name == lowercase_value);
-        // The request form proposes the values "blue", "yellow" and "green". The user may write one of them at any
+        // The request form first proposes "blue", "yellow" and "green". The user may write one of them at any
         // time, and that value should then get its usual shape. So these three shapes are reserved: a value that is not
         // a colour's name gets a reserved shape only if no other shape is free.
         let is_reserved = |outline| {
             !is_colour_name
-                && PROPOSED_VALUES
+                && PROPOSED_VALUES[..3]
                     .iter()
                     .any(|value| ValueMark::default_for(value).outline == outline)
         };
@@ -224,6 +224,20 @@ pub fn proposed_after(value: &str) -> String {
     PROPOSED_VALUES[next % PROPOSED_VALUES.len()].to_owned()
 }
 
+/// Returns `proposal`, or else the first value after it that is not used. If all colours are, it returns one with a number.
+pub(crate) fn unused_proposal(mut proposal: String, is_used: &dyn Fn(&str) -> bool) -> String {
+    let colours = PROPOSED_VALUES.len();
+    let mut tries = 0;
+    while is_used(&proposal) {
+        proposal = match tries / colours {
+            0 => proposed_after(&proposal),
+            round => format!("{} {}", PROPOSED_VALUES[tries % colours], round + 1),
+        };
+        tries += 1;
+    }
+    proposal
+}
+
 /// Returns the value that the request form proposes first.
 pub fn first_proposed() -> String {
     PROPOSED_VALUES[0].to_owned()
@@ -249,8 +263,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_three_values_are_proposed_in_turn() {
-        assert_eq!(PROPOSED_VALUES.map(proposed_after), ["yellow", "green", "blue"]);
+    fn the_colours_are_proposed_in_turn_and_never_run_out() {
+        assert_eq!(
+            PROPOSED_VALUES.map(proposed_after),
+            ["yellow", "green", "violet", "orange", "pink", "teal", "blue"]
+        );
+        assert_eq!(unused_proposal("teal".to_owned(), &|value| value != "green"), "green");
+        assert_eq!(
+            unused_proposal(first_proposed(), &|value| PROPOSED_VALUES.contains(&value)),
+            "blue 2"
+        );
         assert_eq!(proposed_after("milk"), first_proposed());
     }
 

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use ringside_lab::frame::{self, ClientReads, Frame, LogLine};
 use ringside_lab::guarantees::InvariantStatus;
-use ringside_lab::hash_ring::{holds_several_keys, overdue_keys};
+use ringside_lab::hash_ring::{KeyPoint, key_sample, overdue_keys};
 use ringside_lab::ring::{Caption, RingFrame};
 use ringside_lab::slo::SloStatus;
 use ringside_lab::story::opening::OpeningStage;
@@ -17,12 +17,12 @@ use super::example::{DiagramFrame, ExampleFrame, HistoryFrame};
 use super::explanations::Why;
 use super::find::FindState;
 use super::gossip::GossipFrame;
-use super::hash_ring::HashRingFrame;
 use super::lessons::LessonFrame;
 use super::merkle::MerkleFrame;
 use super::messages::MessagesFrame;
 use super::proofs::ModelCheckResults;
 use super::puzzles::PuzzleFrame;
+use super::ranges::RangesFrame;
 use super::readings::KeyVerdict;
 use super::share::ShareFrame;
 use super::staleness::{Predictions, StalenessReadings};
@@ -31,11 +31,15 @@ use super::versions::{StatesFrame, VersionsFrame};
 use crate::drawing::Point;
 use crate::drawing::strips::Strips;
 use crate::drawing::values::ValueMarks;
-use crate::session::{Playback, Session, grouped_nodes};
+use crate::session::{Playback, Session};
 use crate::state::layout::SidePanel;
 use crate::state::offer::Offer;
 use crate::state::pace::{Pace, SkippedTime};
 use crate::state::timeline_position::TimelinePosition;
+use crate::state::view::ViewKind;
+
+/// The maximum number of keys that are drawn on the ring.
+const MAX_KEY_DOTS: usize = 24;
 
 /// The run at one moment. The session fills the fields up to `replay_progress`. The fields from `log` on are filled by
 /// features, and stay empty until those features are loaded.
@@ -45,16 +49,13 @@ pub struct Snapshot {
     pub frame: Frame,
     /// The nodes that hold the selected key, and the caption, as the Ring view shows them.
     pub ring: Rc<RingFrame>,
-    /// Whether the cluster holds more than one key.
-    pub has_several_keys: bool,
+    /// The keys that the ring draws as dots, while the Ring view is open.
+    pub key_sample: Vec<KeyPoint>,
     /// For each node, the number of keys whose versions on that node have been stale for longer than the request
     /// timeout.
     pub overdue_key_counts: Vec<u32>,
     /// The members of the ring, sorted by node id.
     pub members: Vec<NodeId>,
-    /// The members, clockwise from the top, each with the index of its group. The group is the node's side during a
-    /// partition, and otherwise its data centre.
-    pub grouped_nodes: Vec<(NodeId, usize)>,
     /// The nodes on each side of the partition. The client Ann reaches the first side, and Ben the second. The list is
     /// empty unless the cut links divide the nodes into separate groups.
     pub sides: Vec<Vec<NodeId>>,
@@ -147,7 +148,7 @@ pub enum ViewFrame {
     /// Two runs side by side.
     Twins(Rc<TwinsFrame>),
     /// The ranges of the ring.
-    HashRing(Rc<HashRingFrame>),
+    Ranges(Rc<RangesFrame>),
     /// A live chart of the Staleness view, which has one horizontal strip for each quantity.
     Strips(Rc<Strips>),
 }
@@ -167,15 +168,18 @@ impl Snapshot {
         Self {
             offers: session.offers(&frame, &ring),
             caption: ring.caption.clone(),
+            partition_command: session.partition_command(&frame, &ring.topology),
             ring: Rc::new(ring),
             value_marks: session.value_marks(),
-            has_several_keys: holds_several_keys(lab),
+            key_sample: if session.layout.view == ViewKind::Ring {
+                key_sample(lab, MAX_KEY_DOTS)
+            } else {
+                Vec::new()
+            },
             overdue_key_counts: overdue_keys(lab),
             members: lab.members(),
-            grouped_nodes: grouped_nodes(lab, &frame),
             dragged_partition_line: session.dragged_partition_line(&sides),
             sides,
-            partition_command: session.partition_command(&frame),
             frame,
             opening: session.guide.opening_stage(&session.run.timeline),
             stale_and_total_reads: lab.current_quorum_read_counts(),

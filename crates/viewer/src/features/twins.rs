@@ -16,7 +16,7 @@ use ringside_lab::timeline::Timeline;
 use ringside_lab::twins::{
     AnswerMeasurements, Companion, Difference, TwinSetting, Twins as TwinRuns, UnpairedCounts,
 };
-use ringside_lab::{Duration, Instant, NodeId, ScenarioError};
+use ringside_lab::{Duration, Instant, ScenarioError};
 use ringside_language::{count, text};
 use thiserror::Error;
 
@@ -24,7 +24,6 @@ use super::{Feature, Snapshot, ViewFrame};
 use crate::environment::Deadline;
 use crate::format;
 use crate::message::TimeMessage;
-use crate::session::grouped_nodes;
 use crate::session::{Change, Session};
 use crate::state::offer::Offer;
 use crate::state::timeline_position::RunName;
@@ -53,11 +52,6 @@ pub struct RunSnapshot {
     pub answered_in_both: AnswerMeasurements,
     /// The replicas of the selected key, with the selected operation.
     pub ring: RingFrame,
-    /// The members in clockwise order, each with the index of its group. A group is a side of the partition, or a
-    /// data centre if there is no partition.
-    pub grouped_nodes: Vec<(NodeId, usize)>,
-    /// Whether the run's network is partitioned.
-    pub is_partitioned: bool,
 }
 
 /// The data that the Twins view draws: two runs at one moment. `PartialEq` compares only `number`, because the contents
@@ -217,8 +211,6 @@ impl Twins {
             let cluster_frame = lab.frame(&session.selection.focus());
             RunSnapshot {
                 ring: ring_frame(lab, &cluster_frame, Narration::WithoutRepairs),
-                grouped_nodes: grouped_nodes(lab, &cluster_frame),
-                is_partitioned: !lab.sides().is_empty(),
                 frame: cluster_frame,
                 measured: lab.measured(),
                 answered_in_both,
@@ -385,13 +377,10 @@ fn caption(frame: &TwinsFrame) -> Caption {
     };
     let setting_name = twin_setting.display_name();
     let same_inputs_text = text!("Both runs get the same requests and the same delays.");
-    // Collect the values that the selected operation returned in each run. `outcome_text` is set once the client has
-    // its answer.
+    // Collect the values that the selected operation returned in each run.
     let answers = frame.runs.iter().flatten().filter_map(|run| run.ring.answer.as_ref());
-    let answers: Vec<_> = answers
-        .filter(|answer| answer.outcome_text.is_some())
-        .map(|answer| &answer.values)
-        .collect();
+    let answers: Vec<_> =
+        answers.filter(|answer| !answer.is_waiting).map(|answer| &answer.values).collect();
     match answers[..] {
         _ if frame.shown_setting == Some(twin_setting) => Caption::new(
             text!("Both runs now have the same {setting}.", setting = setting_name),

@@ -49,7 +49,7 @@ impl Guide {
             Message::Command(command) => challenge.allows(command),
             Message::Request(verb)
             | Message::RequestThrough(verb, _)
-            | Message::RequestAcrossPartition(verb) => {
+            | Message::RequestAs(_, verb) => {
                 let names: &[&str] = match verb {
                     Verb::Get => &["get"],
                     Verb::Delete => &["delete", "remove", "subtract"],

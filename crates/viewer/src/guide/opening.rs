@@ -28,7 +28,11 @@ impl Guide {
     pub(crate) fn is_before_first_answer(&self, timeline: &Timeline) -> bool {
         matches!(
             self.opening_stage(timeline),
-            Some(OpeningStage::BeforeFirstRound | OpeningStage::FirstRound)
+            Some(
+                OpeningStage::Introduction
+                    | OpeningStage::BeforeFirstRound
+                    | OpeningStage::FirstRound
+            )
         )
     }
 }

@@ -13,7 +13,7 @@ use crate::state::offer::Offer::{
     SwitchOn, Write, WriteAsBen,
 };
 
-/// The first replica of the key in the run of a first visit.
+/// The last replica of the key in the run of a first visit.
 const C: NodeId = NodeId(2);
 
 /// The parts, each with its title. Each begins with a reset.

@@ -1,7 +1,7 @@
 //! Messages: all inputs that the user or the browser can send to the viewer. A `MessageId`, in contrast, names a
 //! simulated network message.
 //!
-//! The user makes each request as one of two people, Ann or Ben. A *mark* is a notable event on the timeline, such as a
+//! The user makes each request as Ann, Ben or Cy. A *mark* is a notable event on the timeline, such as a
 //! stale read. A *part* is a piece of the app's code that is downloaded on demand. A *branch* is an alternative
 //! continuation of a run, which begins when the user rewinds the run and then acts differently.
 //!
@@ -21,8 +21,8 @@ pub use runs::{
     WindowMessage,
 };
 pub use views::{
-    AllMessagesMessage, CompareWith, GossipViewMessage, HashRingMessage, MerkleMessage,
-    TwinsMessage, VersionsMessage,
+    AllMessagesMessage, CompareWith, GossipViewMessage, MerkleMessage, RangesMessage, TwinsMessage,
+    VersionsMessage,
 };
 
 use std::convert::Infallible;
@@ -55,8 +55,8 @@ pub enum Message {
     Request(Verb),
     /// Like `Request`, but through this coordinator.
     RequestThrough(Verb, NodeId),
-    /// Like `Request`, but as Ben, who is on the other side of a partition.
-    RequestAcrossPartition(Verb),
+    /// Like `Request`, but as this person, on her side of a partition.
+    RequestAs(Person, Verb),
     /// Executes a command. If the run was rewound, the command starts a new branch. Time then starts, unless the
     /// user has chosen a fixed speed.
     Command(Command),
@@ -133,8 +133,8 @@ pub enum Message {
     Gossip(GossipViewMessage),
     /// Controls the Twins view, which compares two runs side by side.
     Twins(TwinsMessage),
-    /// Controls the Hash ring view.
-    HashRing(HashRingMessage),
+    /// Controls the ranges of the ring.
+    Ranges(RangesMessage),
 }
 
 /// Implements `From<Type> for Message` for each listed `Variant(Type)`, so that a value of that type can be sent
@@ -176,7 +176,7 @@ impl_from_for_message!(
     Merkle(MerkleMessage),
     Gossip(GossipViewMessage),
     Twins(TwinsMessage),
-    HashRing(HashRingMessage),
+    Ranges(RangesMessage),
 );
 
 /// The type of one feature's messages.
@@ -222,7 +222,7 @@ impl_feature_message!(
     Merkle(MerkleMessage),
     Gossip(GossipViewMessage),
     Twins(TwinsMessage),
-    HashRing(HashRingMessage),
+    Ranges(RangesMessage),
 );
 
 /// A change to the request form.
@@ -230,8 +230,6 @@ impl_feature_message!(
 pub enum FormMessage {
     /// Sets the text of the value field.
     SetValue(String),
-    /// Fills the value field with one of the values that the form suggests.
-    ProposeValue(String),
     /// Sets the person who makes the next request.
     SetPerson(Person),
     /// Sets the coordinator of the next request. With `None`, the cluster chooses it.
@@ -264,6 +262,8 @@ pub enum SelectionMessage {
 pub enum LayoutMessage {
     /// Opens a view.
     ShowView(ViewKind),
+    /// Opens the ring, with or without its ranges.
+    ShowRanges(bool),
     /// Replaces the open panel with this panel, or closes the open panel for `None`.
     ShowPanel(Option<SidePanel>),
     /// Opens a dialog, or closes the dialog for `None`.
@@ -365,6 +365,8 @@ pub enum Shortcut {
     Slower,
     /// Switches to a view.
     ShowView(ViewKind),
+    /// Opens the ring with its ranges, or hides them if they are shown.
+    ToggleRanges,
     /// Sends the request that the request form describes.
     SendRequest(Verb),
     /// Partitions the selected nodes from the others.

@@ -34,6 +34,8 @@ pub enum RunMessage {
     OpenScenario(Rc<Scenario>),
     /// Opens the same scenario with another seed.
     SetSeed(u64),
+    /// Opens the same cluster with eight tokens for each node (`true`), or with one.
+    SetVirtualNodes(bool),
     /// Plays the opening again.
     ReplayOpening,
     /// Opens the shortest run that the model checker found for a `Question`, such as whether a read can be stale, and

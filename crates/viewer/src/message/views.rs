@@ -47,9 +47,9 @@ pub enum GossipViewMessage {
     SetObserver(NodeId),
 }
 
-/// An action in the Hash ring view.
+/// An action on the ring while it shows its ranges.
 #[derive(Clone, Copy, Debug)]
-pub enum HashRingMessage {
+pub enum RangesMessage {
     /// Shows the handover of the last join or leave (`true`), or the walk from the selected key (`false`).
     ShowHandover(bool),
 }

@@ -5,8 +5,8 @@
 //! or another message, so that a finger always hits what it aims at.
 
 use super::Point;
-use super::ring::svg_point;
 use super::scene::{Rect, Size};
+use super::svg_point;
 use crate::features::puzzles::Board;
 
 /// The size of a message, which is a target for a finger.

@@ -7,8 +7,8 @@ use ringside_teaching::example::{EventDiagram, EventOrder};
 
 use super::Point;
 use super::lanes::NamedLanes;
-use super::ring::svg_point;
 use super::scene::{Align, EventButton, Paint, Rect, Scene, Size, Text, TextStyle};
+use super::svg_point;
 use crate::features::example::DiagramFrame;
 
 const RADIUS: f64 = 16.0;

@@ -5,8 +5,8 @@ use ringside_lab::{Lab, MessageKind, NodeId};
 use ringside_language::text;
 
 use super::Point;
-use super::ring::{ArrangementInput, Spot};
-use super::scene::{InnerRing, Paint, Rect, Scene, Size, Text, TextStyle};
+use super::ring::{LayoutInput, PlacedNode, RingLayout, RingPicture};
+use super::scene::{MovingLayer, Paint, Rect, Scene, Shape, Size, Text};
 use crate::features::Snapshot;
 use crate::features::gossip::{GossipFrame, Opinion};
 
@@ -14,110 +14,118 @@ use crate::features::gossip::{GossipFrame, Opinion};
 const MANY_NODES: usize = 10;
 /// The most gossip messages that are drawn.
 const MAX_MESSAGES: usize = 24;
-const BAR_WIDTH: f64 = 104.0;
+const BAR_WIDTH: f64 = 96.0;
+const BAR_HEIGHT: f64 = 10.0;
 
 pub(super) fn draw(frame: &GossipFrame, snapshot: &Snapshot, lab: &Lab, size: Size) -> Scene {
     let mut scene = Scene::new(size);
-    let members: Vec<NodeId> = snapshot.grouped_nodes.iter().map(|(node, _)| *node).collect();
-    let is_partitioned = !snapshot.sides.is_empty();
-    let plan = ArrangementInput {
-        grouped_nodes: &snapshot.grouped_nodes,
-        holders: if members.len() > MANY_NODES { &[] } else { &members },
-        is_partitioned,
-        dragged_partition_line: snapshot.dragged_partition_line,
+    let is_crowded = snapshot.members.len() >= MANY_NODES;
+    let majority = frame.most_common_opinion().filter(|_| is_crowded);
+    let has_label = |node: &NodeId| {
+        *node == frame.subject
+            || frame.opinion(*node).is_some_and(|opinion| Some(opinion) != majority)
     };
-    let reach =
-        (size.width.min(size.height) / 2.0 - if size.is_narrow() { 26.0 } else { 2.0 }).min(270.0);
-    let ring = InnerRing::new(plan, size.centre(), reach);
-    ring.draw_track(&mut scene, is_partitioned);
+    let labelled: Vec<NodeId> = snapshot.members.iter().copied().filter(has_label).collect();
+    let large_nodes =
+        if is_crowded { std::slice::from_ref(&frame.subject) } else { &snapshot.members };
+    let layout = RingLayout::new(&LayoutInput {
+        named_nodes: &labelled,
+        dragged_line: snapshot.dragged_partition_line,
+        ..LayoutInput::new(
+            lab.scenario(),
+            &snapshot.ring,
+            Rect::new(size.centre(), size.width, size.height),
+            large_nodes,
+        )
+    });
+    let nodes = layout.nodes.clone();
+    let mut picture = RingPicture {
+        scene: &mut scene,
+        layout,
+        frame: &snapshot.frame,
+        ring: &snapshot.ring,
+        marks: &snapshot.value_marks,
+        holders: &[],
+    };
+    picture.draw_track();
+    picture.draw_faults();
+    picture.begin_layer("gossip");
     for (from, to) in frame.recent_gossip.iter().take(MAX_MESSAGES) {
-        if let (Some(from), Some(to)) = (ring.node(*from), ring.node(*to)) {
-            scene.line(Paint::Rule, from, to);
+        if let (Some(from), Some(to)) = (picture.layout.node(*from), picture.layout.node(*to)) {
+            picture.scene.line(Paint::Rule, from.disc.centre, to.disc.centre);
         }
     }
-    let radius = |spot: &Spot| {
-        if spot.is_large { (spot.radius * ring.scale).min(34.0) } else { spot.radius * ring.scale }
-    };
-    for spot in &ring.arrangement.spots {
-        draw_node(&mut scene, frame, spot.node, ring.to_scene(spot.centre), radius(spot));
+    picture.draw_ticks(&|node| !node.up || node.paused);
+    for node in nodes.iter().filter(|node| node.has_disc()) {
+        picture.draw_node(node, paint_of(frame, node.node), None);
     }
-    let majority = frame.most_common_opinion();
-    for spot in &ring.arrangement.spots {
-        let opinion = frame.opinion(spot.node);
-        let (label, bar) = match opinion {
-            _ if spot.node == frame.subject => (frame.true_state_label().to_owned(), None),
-            Some(opinion) if members.len() < MANY_NODES || Some(opinion) != majority => {
-                (opinion.quote(frame.subject), suspicion_level(lab, spot.node, frame.subject))
-            }
-            _ => continue,
-        };
-        scene.describe(&format!("{}: {label}.", spot.node));
-        let is_bad = spot.node == frame.subject && !frame.is_subject_responsive();
-        let label = Text::word(ring.to_scene(spot.centre), label).bad_if(is_bad);
-        draw_label(&mut scene, label, bar, spot.centre, radius(spot));
+    picture.draw_side_numbers();
+    picture.begin_layer("opinions");
+    for node in nodes.iter().filter(|node| has_label(&node.node)) {
+        draw_label(&mut picture, frame, lab, node);
     }
-    if let Some(majority) = majority.filter(|_| members.len() >= MANY_NODES) {
+    if let Some(majority) = majority {
         let label = text!("most: {belief}", belief = majority.quote(frame.subject));
-        scene.describe(&format!("{label}."));
-        scene.try_text(Text::word(size.centre(), label));
+        picture.scene.describe(&format!("{label}."));
+        picture.scene.try_text(Text::word(size.centre(), label));
     }
-    let gossip = lab
-        .in_flight()
-        .filter(|flight| matches!(flight.kind, MessageKind::Gossip | MessageKind::GossipAnswer));
-    for flight in gossip.take(MAX_MESSAGES) {
-        if let Some(at) = ring.between(flight.from, flight.to, flight.progress(lab.now())) {
-            scene.rect(Paint::Ink, Rect::square(at, 10.0), 5.0);
-        }
-    }
-    scene.is_animated = frame.peer_views.is_gossip_on;
+    picture.finish();
     scene
 }
 
-/// Draws a node: in ink if it suspects the subject, and dashed if it does not answer.
-fn draw_node(scene: &mut Scene, frame: &GossipFrame, node: NodeId, at: Point, radius: f64) {
-    let suspects = frame.opinion(node) == Some(Opinion::Down);
-    let answers = frame.peer_views.true_states[node.index()].is_responsive();
-    let paint = match (answers, suspects) {
-        (false, _) => Paint::Absent,
-        (true, true) => Paint::Ink,
-        (true, false) => Paint::Card,
-    };
-    scene.circle(paint, at, radius);
-    if radius >= 10.0 {
-        let letters = if radius > 20.0 { TextStyle::Big } else { TextStyle::StrongNote };
-        scene.text(Text::new(letters, at, node.to_string()).inverse_if(paint == Paint::Ink));
+/// Returns the gossip messages, and the filled parts of the bars, at the present moment.
+pub(super) fn moving_layer(frame: &GossipFrame, lab: &Lab, scene: &Scene) -> MovingLayer {
+    let gossip = lab
+        .in_flight()
+        .filter(|flight| matches!(flight.kind, MessageKind::Gossip | MessageKind::GossipAnswer));
+    let dots = gossip.take(MAX_MESSAGES).filter_map(|flight| {
+        scene.ring.as_ref()?.dot(flight.from, flight.to, flight.progress(lab.now()))
+    });
+    let mut shapes = vec![Shape::Path(Paint::InkDots, dots.collect())];
+    for &(node, left) in &scene.suspicion_bars {
+        let share = suspicion_level(lab, node, frame.subject).unwrap_or_default();
+        let filled = Rect::from_left(left, (BAR_WIDTH * share).round(), BAR_HEIGHT);
+        shapes.push(Shape::Box(Paint::Ink, filled, BAR_HEIGHT / 2.0));
+    }
+    MovingLayer { shapes, messages: Vec::new() }
+}
+
+/// Returns the paint of a node: ink if it suspects the subject, and dashed if it does not answer.
+fn paint_of(frame: &GossipFrame, node: NodeId) -> Paint {
+    if !frame.peer_views.true_states[node.index()].is_responsive() {
+        Paint::Down
+    } else if frame.opinion(node) == Some(Opinion::Down) {
+        Paint::Ink
+    } else {
+        Paint::Card
     }
 }
 
-/// Draws a label beside its node, with a bar for the share of the suspicion that is reached. `outwards` points from the
-/// centre of the ring to the node.
-fn draw_label(
-    scene: &mut Scene,
-    label: Text,
-    suspicion: Option<f64>,
-    outwards: Point,
-    radius: f64,
-) {
-    let width = label.area().width.max(if suspicion.is_some() { BAR_WIDTH } else { 0.0 });
-    let height = if suspicion.is_some() { 38.0 } else { 18.0 };
-    let across = (radius + 12.0 + width / 2.0) * if outwards.x < -1.0 { -1.0 } else { 1.0 };
-    let down = (radius + 6.0 + height / 2.0) * if outwards.y < -100.0 { -1.0 } else { 1.0 };
-    // Above or below a node at the edge, the label moves inwards.
-    let x = label.at.x.min(scene.size.width - width / 2.0 - 1.0).max(width / 2.0 + 1.0);
-    let stacked = Point::new(x, label.at.y);
-    let positions = [
-        label.at.moved(across, 0.0),
-        stacked.moved(0.0, down),
-        stacked.moved(0.0, -down),
-        label.at.moved(-across, 0.0),
-    ];
-    let mut areas = positions.into_iter().map(|position| Rect::new(position, width, height));
-    let Some(area) = areas.find(|area| scene.is_free(*area)) else { return };
-    scene.text(Text { at: area.centre.moved(0.0, 9.0 - height / 2.0), ..label });
-    scene.reserve(area);
-    if let Some(share) = suspicion {
-        let left = area.centre.moved(-BAR_WIDTH / 2.0, 13.0);
-        scene.rect(Paint::Shade, Rect::from_left(left, BAR_WIDTH, 10.0), 5.0);
-        scene.rect(Paint::Ink, Rect::from_left(left, (BAR_WIDTH * share).round(), 10.0), 5.0);
+/// Draws what a node believes, with an empty bar for its suspicion. The subject gets its true state instead.
+fn draw_label(picture: &mut RingPicture<'_>, frame: &GossipFrame, lab: &Lab, node: &PlacedNode) {
+    let opinion = frame.opinion(node.node).filter(|_| node.node != frame.subject);
+    let words = opinion.map_or_else(
+        || frame.true_state_label().to_owned(),
+        |opinion| opinion.quote(frame.subject),
+    );
+    picture.scene.describe(&format!("{}: {words}.", node.node));
+    let label = Text::word(Point::default(), words)
+        .bad_if(opinion.is_none() && !frame.is_subject_responsive());
+    let has_bar = opinion.is_some() && suspicion_level(lab, node.node, frame.subject).is_some();
+    let mut wanted = label.area();
+    if has_bar {
+        wanted = Rect::new(wanted.centre, wanted.width.max(BAR_WIDTH), 36.0);
+    }
+    let Some(area) = picture.take_area_beside(node, wanted.grown(1.0)) else { return };
+    picture.scene.text(Text { at: area.centre.moved(0.0, 9.5 - area.height / 2.0), ..label });
+    picture.scene.reserve(area);
+    if has_bar {
+        let left = area.centre.moved(-BAR_WIDTH / 2.0, 12.0);
+        picture.scene.rect(
+            Paint::Shade,
+            Rect::from_left(left, BAR_WIDTH, BAR_HEIGHT),
+            BAR_HEIGHT / 2.0,
+        );
+        picture.scene.suspicion_bars.push((node.node, left));
     }
 }

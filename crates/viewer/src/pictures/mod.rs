@@ -4,7 +4,6 @@ pub mod board;
 pub mod cuts;
 mod diagram;
 mod gossip;
-mod hash_ring;
 mod history;
 mod illustration;
 mod lanes;
@@ -12,16 +11,16 @@ mod merkle;
 pub mod messages;
 pub mod ring;
 pub mod scene;
-mod small_ring;
 mod states;
 mod twins;
 mod versions;
 
-pub use crate::drawing::{Point, strips, values, xml};
+pub use crate::drawing::{Curve, Point, strips, svg_number, svg_point, values, xml};
 
 use crate::features::ViewFrame;
+use crate::state::view::ViewKind;
 use crate::viewer::Viewer;
-use scene::{Scene, Size};
+use scene::{MovingLayer, Scene, Size};
 
 /// Lays out the picture of the open view at the present moment, or returns `None` if that view has no scene.
 pub fn scene_of(viewer: &Viewer, size: Size) -> Option<Scene> {
@@ -49,9 +48,20 @@ pub fn scene_of(viewer: &Viewer, size: Size) -> Option<Scene> {
         ViewFrame::Versions(frame) => versions::draw(frame, marks, size),
         ViewFrame::States(frame) => states::draw(frame, marks, size),
         ViewFrame::Merkle(frame) => merkle::draw(frame, lab, marks, size),
-        ViewFrame::HashRing(frame) => hash_ring::draw(frame, snapshot, size),
+        ViewFrame::Ranges(frame) => ring::ranges::draw(frame, &model, size),
         ViewFrame::Gossip(frame) => gossip::draw(frame, snapshot, lab, size),
-        ViewFrame::Twins(frame) => twins::draw(frame, marks, size),
+        ViewFrame::Twins(frame) => twins::draw(frame, &model, size),
+        ViewFrame::Nothing if model.layout.view == ViewKind::Ring => {
+            return ring::scene(viewer, size);
+        }
         ViewFrame::Nothing | ViewFrame::Strips(_) => return None,
     })
+}
+
+/// Returns what moves on top of the open view's scene at the present moment.
+pub fn moving_layer_of(viewer: &Viewer, scene: &Scene) -> MovingLayer {
+    match &viewer.model().snapshot.view_frame {
+        ViewFrame::Gossip(frame) => gossip::moving_layer(frame, viewer.lab(), scene),
+        _ => ring::moving_layer(viewer, scene),
+    }
 }

@@ -16,8 +16,8 @@ use ringside_lab::versions::{ClockEntry, Lineage, LineageVersion};
 use ringside_language::text;
 
 use super::Point;
-use super::ring::svg_point;
 use super::scene::{Align, Paint, Rect, Scene, Size, Text, TextStyle};
+use super::svg_point;
 use super::values::ValueMarks;
 use crate::features::versions::{VersionsFrame, value_name};
 use crate::format;
@@ -25,6 +25,8 @@ use crate::format;
 const CARD_HEIGHT: f64 = 74.0;
 /// The width of one entry of a clock.
 const ENTRY_WIDTH: f64 = 58.0;
+/// The width of each entry if one has a gap, and so says what its writer saw.
+const WIDE_ENTRY_WIDTH: f64 = 88.0;
 const TIMESTAMP_WIDTH: f64 = 150.0;
 /// The maximum number of clock entries that are drawn.
 const MAX_ENTRIES: usize = 4;
@@ -39,6 +41,7 @@ struct Cards<'frame> {
     frame: &'frame VersionsFrame,
     /// The clock entries that are drawn, as indices into `Lineage::actors`.
     entry_indices: Vec<usize>,
+    entry_width: f64,
     /// The width of the part of a card that shows the value.
     value_width: f64,
     /// The width of the part of a card that shows the clock.
@@ -77,13 +80,20 @@ pub(super) fn draw(frame: &VersionsFrame, marks: &ValueMarks, size: Size) -> Sce
 impl<'frame> Cards<'frame> {
     fn new(frame: &'frame VersionsFrame, size: Size) -> Self {
         let lineage = &frame.lineage;
-        let entry_indices = choose_entries(frame);
+        let mut entries = frame
+            .generations
+            .iter()
+            .flatten()
+            .flat_map(|version| &lineage.versions[*version].clock_entries);
+        let has_gap = entries.any(|entry| !entry.beyond.is_empty());
+        let entry_width = if has_gap { WIDE_ENTRY_WIDTH } else { ENTRY_WIDTH };
+        let entry_indices = choose_entries(frame, MAX_ENTRIES - usize::from(has_gap));
         let has_timestamps = lineage.order == Order::LastWriteWins;
         let clock_width = 10.0
             + if has_timestamps {
                 TIMESTAMP_WIDTH
             } else {
-                ENTRY_WIDTH * entry_indices.len() as f64
+                entry_width * entry_indices.len() as f64
             };
         let names = frame.generations.iter().flatten().map(|version| value_name(lineage, *version));
         let max_name_width = names.map(|name| TextStyle::Word.width(&name)).fold(0.0, f64::max);
@@ -91,6 +101,7 @@ impl<'frame> Cards<'frame> {
         let mut cards = Self {
             frame,
             entry_indices,
+            entry_width,
             value_width,
             clock_width,
             positions: Vec::new(),
@@ -169,7 +180,7 @@ impl<'frame> Cards<'frame> {
 
     /// Returns the horizontal distance from the centre of a card to the centre of the clock entry in `column`.
     fn entry_offset(&self, column: usize) -> f64 {
-        self.value_width - self.width() / 2.0 + (column as f64 + 0.5) * ENTRY_WIDTH
+        self.value_width - self.width() / 2.0 + (column as f64 + 0.5) * self.entry_width
     }
 
     /// Draws a curve from each version to the versions that replace it, and dashed curves from the newest versions to
@@ -275,15 +286,27 @@ impl<'frame> Cards<'frame> {
                 is_sibling && self.frame.compares_clocks && *actor == version.dot.actor.to_string();
             let centre = Point::new(self.entry_offset(column), 0.0);
             let paint = if is_highlighted { Paint::Ink } else { Paint::Shade };
-            scene.rect(paint, Rect::new(centre, ENTRY_WIDTH - 6.0, 54.0), 8.0);
+            scene.rect(paint, Rect::new(centre, self.entry_width - 6.0, 54.0), 8.0);
+            if let Some(lines) = version.clock_entries[*entry].describe_gap(&format!("{actor}:")) {
+                for (line, (style, y)) in
+                    lines.iter().zip([(TextStyle::Word, -11.0), (TextStyle::Note, 11.0)])
+                {
+                    let line = style.fit(line, self.entry_width - 6.0);
+                    scene.text(
+                        Text::new(style, centre.moved(0.0, y), line).inverse_if(is_highlighted),
+                    );
+                }
+                descriptions.push(lines.join(" "));
+                continue;
+            }
             scene.text(Text::note(centre.moved(0.0, -14.0), actor).inverse_if(is_highlighted));
             let counter = version.clock_entries[*entry].to_string();
             // Use the largest text style in which the counter fits.
             let styles = [TextStyle::Big, TextStyle::Word];
             let fitting_style =
-                styles.into_iter().find(|style| style.width(&counter) < ENTRY_WIDTH - 6.0);
+                styles.into_iter().find(|style| style.width(&counter) < self.entry_width - 6.0);
             let style = fitting_style.unwrap_or(TextStyle::StrongNote);
-            let fitted = style.fit(&counter, ENTRY_WIDTH - 2.0);
+            let fitted = style.fit(&counter, self.entry_width - 2.0);
             scene
                 .text(Text::new(style, centre.moved(0.0, 10.0), fitted).inverse_if(is_highlighted));
             descriptions.push(format!("{actor} {counter}"));
@@ -351,7 +374,7 @@ impl<'frame> Cards<'frame> {
             let sign = comparison_sign(one, other);
             let label_centre = middle.moved(self.entry_offset(column), 0.0);
             let label = format!("{one} {sign} {other}");
-            let has_room = TextStyle::Word.width(&label) < ENTRY_WIDTH - 4.0;
+            let has_room = TextStyle::Word.width(&label) < self.entry_width - 4.0;
             scene.try_text(Text::word(label_centre, if has_room { &label } else { sign }));
             for side in [-1.0, 1.0] {
                 let line_end_offset = middle.y - top.y - CARD_HEIGHT / 2.0 - 6.0;
@@ -368,7 +391,7 @@ impl<'frame> Cards<'frame> {
         let names = list(&[value_name(lineage, upper), value_name(lineage, lower)]);
         scene.describe(&format!("{names}: {}.", comparisons.join(", ")));
         if !lineage.descends(upper, lower) && !lineage.descends(lower, upper) {
-            let left = middle.moved(self.entry_offset(0) - ENTRY_WIDTH / 2.0 - 8.0, 0.0);
+            let left = middle.moved(self.entry_offset(0) - self.entry_width / 2.0 - 8.0, 0.0);
             draw_concurrency(scene, left, [upper, lower].map(|version| &lineage.versions[version]));
         }
     }
@@ -395,7 +418,7 @@ fn draw_concurrency(scene: &mut Scene, end: Point, [one, other]: [&LineageVersio
 
 /// Chooses the clock entries to draw. If there are too many, prefers the entries of the actors that wrote the newest
 /// versions, and then the entries that differ between versions.
-fn choose_entries(frame: &VersionsFrame) -> Vec<usize> {
+fn choose_entries(frame: &VersionsFrame, max_entries: usize) -> Vec<usize> {
     let lineage = &frame.lineage;
     let drawn_versions =
         || frame.generations.iter().flatten().map(|version| &lineage.versions[*version]);
@@ -412,7 +435,7 @@ fn choose_entries(frame: &VersionsFrame) -> Vec<usize> {
             .any(|(one, next)| one.clock_entries[*entry] != next.clock_entries[*entry]);
         (wrote_newest_version, differs)
     };
-    while entry_indices.len() > MAX_ENTRIES {
+    while entry_indices.len() > max_entries {
         // Drop the entry with the lowest priority. `rev` makes that the last entry if several tie.
         let least_important = entry_indices.iter().copied().rev().min_by_key(priority);
         entry_indices.retain(|entry| Some(*entry) != least_important);

@@ -185,11 +185,7 @@ impl Session {
         self.speed.is_automatic
             && matches!(
                 self.layout.view,
-                ViewKind::Ring
-                    | ViewKind::Messages
-                    | ViewKind::Versions
-                    | ViewKind::HashRing
-                    | ViewKind::Twins
+                ViewKind::Ring | ViewKind::Messages | ViewKind::Versions | ViewKind::Twins
             )
             && !self.lab().has_own_activity()
             && !self.run.timeline.is_in_the_past()
@@ -407,8 +403,7 @@ impl Session {
 
     /// Whether the open view would show messages, but hides them because they are too fast.
     pub(crate) const fn are_messages_too_fast(&self) -> bool {
-        self.is_too_fast_to_watch()
-            && matches!(self.layout.view, ViewKind::Ring | ViewKind::HashRing)
+        self.is_too_fast_to_watch() && matches!(self.layout.view, ViewKind::Ring)
     }
 
     /// Whether the automatic pace simply means real time in the open view. Charts, and the slowly growing suspicion in

@@ -1,16 +1,14 @@
 //! The user's commands and requests: how they are checked, prepared and executed.
 //!
-//! The user acts as one of two *people*, Ann and Ben. During a partition they are on different sides. At the *automatic
+//! The user acts as one of the *people* Ann, Ben and Cy. During a partition they are on different sides. At the *automatic
 //! pace*, the app chooses the playback speed and skips idle time.
 
 use ringside_lab::frame::can_be_informed;
 use ringside_lab::frame::is_writing;
 use ringside_lab::frame::planned_request_numbers;
 use ringside_lab::ring::shown_messages;
-use ringside_lab::versions::elements_of_set;
 use ringside_lab::{
-    ClientId, Command, CommandError, Duration, NodeId, Operation, Person, Planned, RequestId,
-    UserRequest,
+    Command, CommandError, Duration, NodeId, Operation, Person, Planned, RequestId, UserRequest,
 };
 use ringside_language::text;
 
@@ -35,7 +33,6 @@ impl Form {
     pub(super) fn handle(&mut self, message: FormMessage) {
         match message {
             FormMessage::SetValue(value) => self.value = ValueField::typed(value),
-            FormMessage::ProposeValue(value) => self.value = ValueField::proposed(&value),
             FormMessage::SetPerson(person) => self.person = person,
             FormMessage::SetCoordinator(through) => self.chosen_coordinator = through,
             FormMessage::SetTtl(ttl) => self.ttl = ttl,
@@ -54,8 +51,6 @@ impl Session {
         RequestForm {
             key: self.selection.key.clone(),
             data_type: self.run.scenario.data_type(&self.selection.key),
-            // These are the elements of the key, if the key is a set.
-            members: elements_of_set(self.lab(), &self.selection.key),
             value: self.form.value.text.clone(),
             person,
             through,
@@ -75,9 +70,9 @@ impl Session {
         self.send_form(&form, verb);
     }
 
-    /// Sends the request in the form as Ben, through a node on his side of the partition.
-    pub(super) fn send_request_as_ben(&mut self, verb: Verb) {
-        let form = RequestForm { person: Person::SECOND, through: None, ..self.request_form() };
+    /// Sends the request in the form as a person, through a node on her side of the partition.
+    pub(super) fn send_request_as(&mut self, person: Person, verb: Verb) {
+        let form = RequestForm { person, through: None, ..self.request_form() };
         self.send_form(&form, verb);
     }
 
@@ -157,7 +152,7 @@ impl Session {
             }
         }
         if let Some(written_value) = written_value {
-            self.propose_value_after(&written_value);
+            self.form.value.on_written(&written_value);
         }
         if let Some(warning_cause) = warning_cause {
             let text =
@@ -173,19 +168,6 @@ impl Session {
             self.pacing.stops_at_rest = self.guide.time_limit().is_some();
         }
         Ok(request_id)
-    }
-
-    /// If the form's proposed value has just been written, proposes the next value, skipping any value that a replica
-    /// already holds.
-    fn propose_value_after(&mut self, written_value: &str) {
-        let was_proposed_value = self.form.value.text == written_value;
-        self.form.value.on_written(written_value);
-        if was_proposed_value && let Some(key) = self.selected_frame().key {
-            let held_versions = || key.replicas.iter().flat_map(|replica| &replica.versions);
-            self.form.value.skip_held_value(written_value, |value| {
-                held_versions().any(|version| version.value.as_deref() == Some(value))
-            });
-        }
     }
 
     /// Brings the run into the state that a command expects. During a partition, it also gives a request a coordinator
@@ -302,9 +284,8 @@ impl Session {
             if is_partition && self.lab().cluster().cuts().is_empty() && !key.is_empty() {
                 Command::InformPeople { key: key.clone() }
             } else if let Some(UserRequest { client, key, .. }) = write_request_of(command)
-            // `ClientId::OTHER` is Ben.
-            && client != ClientId::OTHER
-            && can_be_informed(self.lab(), key, client)
+                && Person::of(client).is_none_or(|person| person == Person::FIRST)
+                && can_be_informed(self.lab(), key, client)
             {
                 Command::Inform { key: key.to_owned(), through: client.node() }
             } else {

@@ -10,12 +10,13 @@ use crate::state::disclosures::Disclosure;
 use crate::state::embedding::Embedding;
 use crate::state::layout::{DisplayMode, SidePanel, StalenessChart};
 use crate::state::storage::StorageKey;
-use crate::state::view::ViewKind;
+use crate::state::view::{RANGES_NAME, ViewKind};
 
 impl Session {
     pub(super) fn handle_layout(&mut self, message: LayoutMessage) {
         match message {
-            LayoutMessage::ShowView(view) => self.show_view(view),
+            LayoutMessage::ShowView(view) => self.show_picture(view, self.layout.is_ranges_on),
+            LayoutMessage::ShowRanges(is_on) => self.show_picture(ViewKind::Ring, is_on),
             LayoutMessage::ShowPanel(panel) => self.show_panel(panel),
             LayoutMessage::ShowDialog(dialog) => self.layout.dialog = dialog,
             LayoutMessage::ShowAdvisor(is_open) => self.layout.is_advisor_open = is_open,
@@ -38,7 +39,12 @@ impl Session {
     /// Opens a view that the user has chosen, and stores the choice for the next visit. If the guide is in control,
     /// it waits.
     pub(crate) fn show_view(&mut self, view: ViewKind) {
-        if view != self.layout.view && self.guide.is_in_control() {
+        self.show_picture(view, false);
+    }
+
+    /// Like [`Self::show_view`], but also sets the ring's switch "Ranges".
+    pub(super) fn show_picture(&mut self, view: ViewKind, is_ranges_on: bool) {
+        if self.is_other_picture(view, is_ranges_on) && self.guide.is_in_control() {
             if self.guide.pauses_in_other_views() {
                 self.interrupt_guide();
             } else {
@@ -46,13 +52,20 @@ impl Session {
                 self.suspend_guide();
             }
         }
-        self.set_view(view);
+        self.set_picture(view, is_ranges_on);
         self.layout.chosen_view = view;
-        self.save_in_browser(StorageKey::View, view.name());
+        let name = if self.layout.shows_ranges() { RANGES_NAME } else { view.name() };
+        self.save_in_browser(StorageKey::View, name);
     }
 
     /// Opens a view without storing it as the user's choice. Closes any panel that belongs to the previous view.
     pub(crate) fn set_view(&mut self, view: ViewKind) {
+        // "Why?" opens Messages, and then returns to the ring as it was.
+        self.set_picture(view, view != ViewKind::Ring && self.layout.is_ranges_on);
+    }
+
+    /// Like [`Self::set_view`], but also sets the ring's switch "Ranges".
+    pub(super) fn set_picture(&mut self, view: ViewKind, is_ranges_on: bool) {
         if let Some(before_why) = &mut self.layout.before_why {
             before_why.view = view;
         }
@@ -60,10 +73,16 @@ impl Session {
             self.layout.panel,
             Some(SidePanel::Details | SidePanel::Measurements | SidePanel::Why)
         );
-        if view != self.layout.view && is_panel_about_view {
+        if self.is_other_picture(view, is_ranges_on) && is_panel_about_view {
             self.show_panel(None);
         }
         self.layout.view = view;
+        self.layout.is_ranges_on = is_ranges_on;
+    }
+
+    fn is_other_picture(&self, view: ViewKind, is_ranges_on: bool) -> bool {
+        view != self.layout.view
+            || (view == ViewKind::Ring && is_ranges_on != self.layout.is_ranges_on)
     }
 
     /// Whether the details of the open view are shown.
@@ -133,6 +152,7 @@ impl Session {
         if layout.view != ViewKind::Ring {
             parts.push(Part::View(layout.view));
         }
+        parts.extend(layout.shows_ranges().then_some(Part::Ranges));
         if layout.view == ViewKind::Compare && layout.is_advisor_open {
             parts.push(Part::Advisor);
         }

@@ -38,7 +38,6 @@ pub(crate) use playback::{Playback, Replay};
 pub use run::Change;
 pub(crate) use run::Run;
 pub(crate) use seek::{Arrival, Goal};
-pub(crate) use sides::grouped_nodes;
 pub(crate) use url::{PreviousRun, UrlState};
 
 use crate::effect::{Effect, Timer};
@@ -178,7 +177,7 @@ impl Session {
                 _ = self.execute_user_command(command);
             }
             Message::ScheduleCommand(command, Some(delay)) => self.schedule_command(command, delay),
-            Message::RequestAcrossPartition(verb) => self.send_request_as_ben(verb),
+            Message::RequestAs(person, verb) => self.send_request_as(person, verb),
             Message::DrawPartition(side, line) => self.draw_partition(side, line),
             Message::SwitchMechanism(mechanism, on) => self.switch_mechanism(mechanism, on),
             Message::DeliverLate(message_id, delay) => self.deliver_late(message_id, delay),
@@ -223,7 +222,7 @@ impl Session {
             Message::Merkle(_) => return Some((Part::View(ViewKind::Merkle), message)),
             Message::Gossip(_) => return Some((Part::View(ViewKind::Gossip), message)),
             Message::Twins(_) => return Some((Part::View(ViewKind::Twins), message)),
-            Message::HashRing(_) => return Some((Part::View(ViewKind::HashRing), message)),
+            Message::Ranges(_) => return Some((Part::Ranges, message)),
         }
         None
     }

@@ -159,7 +159,7 @@ impl Session {
                 _ = self.execute_user_command(Command::Quorum { n: quorum.n(), r: quorum.r(), w });
             }
             Offer::Write => self.send_request(Verb::Put, None),
-            Offer::WriteAsBen => self.send_request_as_ben(Verb::Put),
+            Offer::WriteAsBen => self.send_request_as(Person::SECOND, Verb::Put),
             Offer::Read => self.send_request(Verb::Get, None),
             Offer::ReadFrom(node) => self.send_request(Verb::Get, Some(node)),
             Offer::Merge if self.layout.view == ViewKind::Versions => {

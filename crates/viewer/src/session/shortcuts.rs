@@ -30,6 +30,9 @@ impl Session {
             Shortcut::ShowView(other) => {
                 self.show_view(if other == view { ViewKind::Ring } else { other });
             }
+            Shortcut::ToggleRanges => {
+                self.show_picture(ViewKind::Ring, !self.layout.shows_ranges());
+            }
             Shortcut::SendRequest(verb) => self.send_request(verb, None),
             Shortcut::Partition => self.partition_selected_or_default(),
             Shortcut::Heal => self.heal_by_key(),

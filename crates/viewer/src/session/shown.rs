@@ -7,7 +7,8 @@ use std::rc::Rc;
 use ringside_lab::frame::Frame;
 use ringside_lab::ring;
 use ringside_lab::ring::shown_messages;
-use ringside_lab::ring::{Narration, RingFrame, ShownMessage, Topic};
+use ringside_lab::ring::{Caption, Narration, RingFrame, ShownMessage, Topic};
+use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::timeline::MarkKind;
 use ringside_lab::{Lab, Refusal, RequestId};
 use ringside_language::text;
@@ -112,6 +113,15 @@ impl Session {
         let is_scripted = self.guide.pacer(&self.run.timeline) == Some(Pacer::Script);
         let narration = if is_scripted { Narration::WithoutRepairs } else { Narration::Everything };
         let mut ring = ring::ring_frame(self.lab(), frame, narration);
+        // A visitor who has already changed N, R or W gets the caption of that change.
+        if self.guide.opening_stage(&self.run.timeline) == Some(OpeningStage::Introduction)
+            && self.is_untouched_demo()
+        {
+            ring.caption = Caption::new(
+                text!("This database runs on five computers, called nodes."),
+                text!("Each value is stored on several nodes, so that it survives a crash."),
+            );
+        }
         if ring.topic == Topic::UnnoticedFault && self.skips_idle_time() {
             let skip_text = if frame.cuts.is_empty() {
                 text!("Time skips ahead until the other nodes suspect the failed node.")
@@ -145,6 +155,9 @@ impl Session {
             self.form.value.on_written(value);
         }
         self.last_shown.operation = request;
+        self.form.value.skip_held_values(&|value| {
+            ring.holders.iter().any(|holder| holder.values().contains(&Some(value)))
+        });
     }
 
     /// Returns the data for drawing the timeline. The timeline is a row of columns. Each column stands for one or more
@@ -191,9 +204,14 @@ fn shown_values<'view>(frame: &'view Frame, ring: &'view RingFrame) -> Vec<&'vie
     let mut values: Vec<&str> =
         held_versions.filter_map(|version| version.value.as_deref()).collect();
     if let Some(answer) = &ring.answer {
-        let answer_values =
-            answer.values.iter().flatten().chain(&answer.missed).chain([&answer.parent]);
-        values.extend(answer_values.filter_map(Option::as_deref));
+        values.extend(answer.values.iter().flatten().map(String::as_str));
+        values.extend(answer.missed.iter().chain([&answer.parent]).filter_map(Option::as_deref));
+        let answered = frame
+            .operation
+            .iter()
+            .flat_map(|operation| &operation.replicas)
+            .flat_map(|replica| &replica.versions);
+        values.extend(answered.filter_map(|version| version.value.as_deref()));
         values.extend(frame.operation.as_ref().and_then(|operation| operation.value.as_deref()));
     }
     values

@@ -1,8 +1,9 @@
 //! Partitions: where the Partition button splits the ring, and which nodes each person can reach.
 
 use ringside_lab::frame::Frame;
+use ringside_lab::ring::{Member, Topology};
 use ringside_lab::sorted::sort_by_key;
-use ringside_lab::{Command, Duration, Focus, Lab, NodeId, Person};
+use ringside_lab::{Command, Duration, Focus, NodeId, Person};
 use ringside_language::text;
 
 use super::{Cause, MAX_SKIP, Session};
@@ -24,7 +25,7 @@ pub(super) struct DraggedPartitionLine {
 impl Session {
     /// Returns who makes a request for `key`, and through which coordinator.
     ///
-    /// During a partition Ann reaches only the first side, and Ben only the other sides, so a chosen coordinator
+    /// During a partition each side has its own person, so a chosen coordinator
     /// decides who makes the request. If no coordinator is chosen, a node on the person's side coordinates, preferably
     /// a running replica.
     pub(crate) fn person_and_coordinator(
@@ -34,14 +35,15 @@ impl Session {
         through: Option<NodeId>,
     ) -> (Person, Option<NodeId>) {
         let sides = self.lab().sides();
-        let [ann_side, ben_side, ..] = sides.as_slice() else {
-            return (person, through);
-        };
-        if let Some(node) = through {
-            let person = if ann_side.contains(&node) { Person::FIRST } else { Person::SECOND };
+        if sides.is_empty() {
             return (person, through);
         }
-        let side = if person == Person::FIRST { ann_side } else { ben_side };
+        if let Some(node) = through {
+            let side = sides.iter().position(|side| side.contains(&node));
+            return (side.map_or(person, Person::on_side), through);
+        }
+        let person = Person::on_side(person.side().min(sides.len() - 1));
+        let side = &sides[person.side()];
         let frame = self.lab().frame(&Focus { key: Some(key.to_owned()), operation: None });
         let replicas = frame.key.iter().flat_map(|key| &key.replicas).map(|replica| replica.node);
         let mut candidates: Vec<NodeId> = replicas.filter(|node| side.contains(node)).collect();
@@ -51,23 +53,19 @@ impl Session {
     }
 
     /// Returns the command that partitions the selected nodes from the others, or `None` if one side would be empty.
-    /// Without selected nodes, it splits the replicas of the frame's key.
-    pub(crate) fn partition_command(&self, frame: &Frame) -> Option<Command> {
+    /// Without selected nodes, it cuts off the last data centre, or else splits the replicas of the frame's key.
+    pub(crate) fn partition_command(&self, frame: &Frame, topology: &Topology) -> Option<Command> {
         let mut side = self.selection.nodes.to_vec();
         if side.is_empty() {
-            let replicas =
-                frame.key.iter().flat_map(|key| &key.replicas).map(|replica| replica.node);
-            side = minority_side(
-                &clockwise_members(frame, &self.lab().members()),
-                &replicas.collect::<Vec<_>>(),
-            );
+            side = default_side(topology, frame);
         }
         (!side.is_empty() && side.len() < frame.nodes.len()).then_some(Command::Partition(side))
     }
 
     pub(super) fn partition_selected_or_default(&mut self) {
         self.complete_seek();
-        if let Some(command) = self.partition_command(&self.lab().frame(&self.selection.focus())) {
+        let frame = self.lab().frame(&self.selection.focus());
+        if let Some(command) = self.partition_command(&frame, &Topology::of(self.lab(), &frame)) {
             _ = self.execute_user_command(command);
         } else {
             let text = text!("Select some nodes on the ring, but not all, to cut them off.");
@@ -110,24 +108,20 @@ impl Session {
     }
 }
 
-/// Returns the members in the order in which they are drawn, clockwise from the top.
-fn clockwise_members(frame: &Frame, members: &[NodeId]) -> Vec<NodeId> {
-    let mut nodes = members.to_vec();
-    if frame.placement.is_some() {
-        sort_by_key(&mut nodes, |node| (frame.nodes[node.index()].centre, *node));
+/// Returns the nodes that the Partition button cuts off if none are selected.
+fn default_side(topology: &Topology, frame: &Frame) -> Vec<NodeId> {
+    let nodes_of =
+        |members: &[Member]| members.iter().map(|member| member.node).collect::<Vec<_>>();
+    let centres = topology.members.chunk_by(|one, other| one.centre == other.centre);
+    if let Some(last_centre) = centres.skip(1).last() {
+        return nodes_of(last_centre);
     }
-    nodes
-}
-
-/// Returns the members in clockwise order, each with the index of its partition side, or else of its data centre.
-pub(crate) fn grouped_nodes(lab: &Lab, frame: &Frame) -> Vec<(NodeId, usize)> {
-    let sides = lab.sides();
-    let group = |node: NodeId| {
-        let side = sides.iter().position(|side| side.contains(&node));
-        let centre = frame.placement.as_ref().map(|placement| usize::from(placement.centre(node)));
-        side.or(centre).unwrap_or_default()
-    };
-    clockwise_members(frame, &lab.members()).into_iter().map(|node| (node, group(node))).collect()
+    let mut nodes = nodes_of(&topology.members);
+    // Begin with the lowest-numbered node, which usually stands at the top.
+    let first = (0..nodes.len()).min_by_key(|index| nodes[*index]);
+    nodes.rotate_left(first.unwrap_or_default());
+    let replicas = frame.key.iter().flat_map(|key| &key.replicas).map(|replica| replica.node);
+    minority_side(&nodes, &replicas.collect::<Vec<_>>())
 }
 
 /// Returns Ben's side of the partition that the button makes, or an empty list if there is only one node.

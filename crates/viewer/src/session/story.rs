@@ -36,6 +36,7 @@ impl Session {
         self.set_playback(Playback::Paused);
         self.selection.is_following = true;
         self.selection.highlighted = Rc::default();
+        self.selection.hidden.clear();
     }
 
     /// Seeks to a step of the story, and shows the step on arrival.
@@ -70,12 +71,13 @@ impl Session {
         self.selection.operation = operation.or(self.selection.operation);
         self.reached_mark = None;
         self.selection.highlighted = Rc::new(timed_step.definition.look.nodes.clone());
+        self.selection.hidden.clone_from(&timed_step.definition.look.hide);
         self.is_view_model_outdated = true;
     }
 
     /// Opens the view, and the chart, that a story or a lesson names.
     pub(crate) fn set_story_view(&mut self, story_view: View) {
-        self.set_view(view_kind_of(story_view));
+        self.set_picture(view_kind_of(story_view), story_view == View::Ranges);
         self.layout.staleness_chart = match story_view {
             View::Staleness => StalenessChart::AfterWrite,
             View::Slos => StalenessChart::Slos,
@@ -111,13 +113,12 @@ impl Session {
 
 const fn view_kind_of(story_view: View) -> ViewKind {
     match story_view {
-        View::Ring => ViewKind::Ring,
+        View::Ring | View::Ranges => ViewKind::Ring,
         View::Diagram => ViewKind::Messages,
         View::Versions => ViewKind::Versions,
         View::Merkle => ViewKind::Merkle,
         View::Gossip => ViewKind::Gossip,
         View::Twins => ViewKind::Twins,
-        View::Ranges => ViewKind::HashRing,
         View::Staleness | View::OverTime | View::Slos => ViewKind::Staleness,
     }
 }

@@ -7,8 +7,8 @@ use ringside_lab::{Command, Duration, EntryKind, NodeId};
 use super::Session;
 use crate::state::mechanism::Mechanism;
 
-/// The number of keys that a cluster is given before a join, if it has fewer than half as many.
-const KEYS_FOR_A_JOIN: u64 = 40;
+/// The number of keys that a cluster is given before a join, if it has fewer. The opening has as many.
+const KEYS_FOR_A_JOIN: u64 = 7;
 
 /// The rate at which these keys are written, per second. It leaves slow nodes time for each write.
 const WRITES_PER_SECOND: f64 = 100.0;
@@ -48,7 +48,7 @@ impl Session {
         self.process_due_events();
         let join = Command::Join(NodeId(self.lab().cluster().nodes().count() as u16));
         let has_gossip = self.lab().cluster().settings().gossip.on;
-        let lacks_keys = key_count(self.lab()) < KEYS_FOR_A_JOIN / 2;
+        let lacks_keys = key_count(self.lab()) < KEYS_FOR_A_JOIN;
         let other_sides = self.lab().sides().into_iter().skip(1);
         // A challenge counts every command, so the student gives only the one that she has asked for.
         let is_prepared = self.guide.is_in_challenge() || (has_gossip && !lacks_keys);

@@ -95,6 +95,7 @@ impl Session {
             scenario: None,
             tour_part: None,
             view: Some(self.layout.view),
+            shows_ranges: self.layout.shows_ranges(),
             key: self.selection.shown_key().map(str::to_owned),
             operation: self.selection.operation,
             // The twin is a second simulation of the run, in which one setting differs.
@@ -119,6 +120,7 @@ impl Session {
         }
         if let Some(view) = params.view {
             self.layout.view = view;
+            self.layout.is_ranges_on = params.shows_ranges;
         }
         if let Some(key) = params.key {
             self.selection.key = key;

@@ -7,7 +7,7 @@ use super::disclosures::{Disclosure, Disclosures};
 use super::key_settings::KeySettings;
 use super::storage::{Storage, StorageKey};
 use super::theme::Theme;
-use super::view::ViewKind;
+use super::view::{ViewKind, names_ranges};
 
 /// The default for `Layout::selected_curve_time_ms`.
 const DEFAULT_CURVE_TIME_MS: f64 = 5.0;
@@ -20,6 +20,8 @@ pub struct Layout {
     /// The view that the user last chose. It differs from `view` if another view was opened by a link, or
     /// by a scenario's story (its guided sequence of steps).
     pub(crate) chosen_view: ViewKind,
+    /// Whether the switch "Ranges" of the ring is on.
+    pub(crate) is_ranges_on: bool,
     /// The open panel, if any.
     pub panel: Option<SidePanel>,
     /// What to return to when the panel "Why?" closes, or `None` while that panel is closed.
@@ -47,6 +49,11 @@ pub struct Layout {
 }
 
 impl Layout {
+    /// Whether the ring is open, and shows its ranges.
+    pub fn shows_ranges(&self) -> bool {
+        self.view == ViewKind::Ring && self.is_ranges_on
+    }
+
     /// Creates the layout from the preferences of earlier visits. Without a stored theme, the system's theme is used.
     pub(crate) fn new(storage: &Storage, prefers_dark: bool) -> Self {
         let view = storage.get(StorageKey::View).and_then(ViewKind::find).unwrap_or_default();
@@ -56,6 +63,7 @@ impl Layout {
         Self {
             view,
             chosen_view: view,
+            is_ranges_on: storage.get(StorageKey::View).is_some_and(names_ranges),
             panel: disclosures.is_open(Disclosure::Mechanisms).then_some(SidePanel::Mechanisms),
             before_why: None,
             dialog: None,
@@ -143,7 +151,7 @@ pub enum Dialog {
 /// The contents of the panel beside the open view.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SidePanel {
-    /// The request form with all its fields.
+    /// The person, the coordinator and the time to live of the next request.
     Request,
     /// The explanation of the selected operation's outcome.
     Why,
@@ -175,7 +183,7 @@ impl SidePanel {
     /// The name of the panel, and of the button that opens it.
     pub fn title(self) -> &'static str {
         match self {
-            Self::Request => text!("Another value or key"),
+            Self::Request => text!("Request options"),
             Self::Why => text!("Why?"),
             Self::Guarantees => text!("Guarantees"),
             Self::Slos => text!("SLOs and alerts"),

@@ -1,11 +1,10 @@
 //! The form for client requests, and the commands that it produces.
 
 use ringside_lab::crdt::DataType;
-use ringside_lab::story::opening::PROPOSED_VALUES;
 use ringside_lab::{Command, Duration, NodeId, Operation, Person};
 use ringside_language::text;
 
-use crate::drawing::values::{first_proposed, proposed_after};
+use crate::drawing::values::{first_proposed, proposed_after, unused_proposal};
 
 /// The operation that the form asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -25,8 +24,6 @@ pub struct RequestForm {
     pub key: String,
     /// The type of the key, or `None` if it holds ordinary values.
     pub data_type: Option<DataType>,
-    /// If the key is a set: its members on the first node that holds it.
-    pub members: Vec<String>,
     /// The value to write.
     pub value: String,
     /// The person who makes the request.
@@ -40,25 +37,12 @@ pub struct RequestForm {
 }
 
 impl RequestForm {
-    /// Lists the values that the user can choose with one click. A counter has none. For a set, the list begins with up
-    /// to two of its members.
-    pub fn suggested_values(&self) -> Vec<&str> {
-        let members = self
-            .members
-            .iter()
-            .map(String::as_str)
-            .filter(|member| !PROPOSED_VALUES.contains(member));
-        let count =
-            if self.data_type == Some(DataType::Counter) { 0 } else { PROPOSED_VALUES.len() };
-        members.take(2).chain(PROPOSED_VALUES).take(count).collect()
-    }
-
     /// Returns the label of an operation's button.
     pub fn label(&self, verb: Verb) -> &'static str {
         match (verb, self.data_type) {
             (Verb::Get, _) => text!("Read" in "button"),
             (Verb::Put, None) => text!("Write" in "button"),
-            (Verb::Delete, None) => text!("Delete"),
+            (Verb::Delete, None) => text!("Delete" in "button"),
             (Verb::Put, Some(DataType::Counter)) => "+1",
             (Verb::Delete, Some(DataType::Counter)) => "\u{2212}1",
             (Verb::Put, Some(DataType::Set)) => text!("Add" in "set"),
@@ -102,11 +86,6 @@ impl Default for ValueField {
 }
 
 impl ValueField {
-    /// Creates a field with one of the proposed values.
-    pub(crate) fn proposed(text: &str) -> Self {
-        Self { text: text.to_owned(), is_typed: false }
-    }
-
     /// Creates a field with a text that the user has typed.
     pub(crate) fn typed(text: String) -> Self {
         Self { text, is_typed: true }
@@ -119,12 +98,10 @@ impl ValueField {
         }
     }
 
-    /// Skips a proposal that a replica already holds, provided that the next proposal is neither held nor equal to
-    /// `written`. Two writes that replace the same version then both differ from that version.
-    pub(crate) fn skip_held_value(&mut self, written: &str, is_held: impl Fn(&str) -> bool) {
-        let next = proposed_after(&self.text);
-        if !self.is_typed && is_held(&self.text) && !is_held(&next) && next != written {
-            self.text = next;
+    /// Moves the proposal on until no replica holds it, so that a write always changes something.
+    pub(crate) fn skip_held_values(&mut self, is_held: &dyn Fn(&str) -> bool) {
+        if !self.is_typed {
+            self.text = unused_proposal(std::mem::take(&mut self.text), is_held);
         }
     }
 
@@ -196,7 +173,6 @@ mod tests {
         let mut form = RequestForm {
             key: String::new(),
             data_type: None,
-            members: Vec::new(),
             value: String::new(),
             person: Person::SECOND,
             through: None,

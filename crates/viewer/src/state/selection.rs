@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use ringside_lab::story::RingDetail;
 use ringside_lab::{Focus, MessageId, NodeId, RequestId};
 
 /// The key that is selected at first.
@@ -33,6 +34,8 @@ pub struct Selection {
     pub menu: Option<MenuSubject>,
     /// The nodes that the caption of a story names.
     pub highlighted: Rc<Vec<NodeId>>,
+    /// What a step of a story, or a challenge, hides on the ring.
+    pub(crate) hidden: Vec<RingDetail>,
     /// Whether the view follows the run, which it does until the user selects something.
     pub(crate) is_following: bool,
     /// The key of the operation that the view has followed the run to.
@@ -49,6 +52,7 @@ impl Default for Selection {
             nodes: Rc::default(),
             menu: None,
             highlighted: Rc::default(),
+            hidden: Vec::new(),
             is_following: true,
             followed_key: None,
         }
@@ -126,6 +130,7 @@ impl Selection {
         self.followed_key = None;
         self.menu = None;
         self.highlighted = Rc::default();
+        self.hidden.clear();
         Rc::make_mut(&mut self.nodes).retain(|node| node.index() < node_count);
     }
 }

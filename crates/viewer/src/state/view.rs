@@ -2,6 +2,14 @@
 
 use ringside_language::text;
 
+/// The name in URLs and in storage of the Ring view with "Ranges" switched on.
+pub(crate) const RANGES_NAME: &str = "Ranges";
+
+/// Whether a name in a URL or in storage stands for the ring with its ranges, which was once the view "Hash ring".
+pub(crate) fn names_ranges(name: &str) -> bool {
+    [RANGES_NAME, "hash-ring"].iter().any(|known| known.eq_ignore_ascii_case(name))
+}
+
 /// One of the app's views of a run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum ViewKind {
@@ -22,20 +30,17 @@ pub enum ViewKind {
     Staleness,
     /// The table of N, R and W.
     Compare,
-    /// The ring with its tokens, ranges and keys.
-    HashRing,
 }
 
 impl ViewKind {
     /// All views, in the order in which they are listed.
-    pub const ALL: [Self; 9] = [
+    pub const ALL: [Self; 8] = [
         Self::Ring,
         Self::Messages,
         Self::Versions,
         Self::Merkle,
         Self::Staleness,
         Self::Compare,
-        Self::HashRing,
         Self::Gossip,
         Self::Twins,
     ];
@@ -54,7 +59,6 @@ impl ViewKind {
             Self::Twins => "Twins",
             Self::Staleness => "Staleness",
             Self::Compare => "Compare",
-            Self::HashRing => "Ranges",
         }
     }
 
@@ -69,7 +73,6 @@ impl ViewKind {
             Self::Twins => text!("Twins"),
             Self::Staleness => text!("Staleness"),
             Self::Compare => text!("Compare"),
-            Self::HashRing => text!("Hash ring"),
         }
     }
 
@@ -86,9 +89,6 @@ impl ViewKind {
             Self::Twins => text!("Two runs side by side that differ in one setting"),
             Self::Staleness => text!("The staleness curve, charts and alerts"),
             Self::Compare => text!("The benefits and costs of each choice of R and W"),
-            Self::HashRing => {
-                text!("Consistent hashing: the replicas of a key, and what moves when a node joins")
-            }
         }
     }
 
@@ -103,7 +103,6 @@ impl ViewKind {
             Self::Twins => 'T',
             Self::Staleness => 'S',
             Self::Compare => 'C',
-            Self::HashRing => 'K',
         }
     }
 
@@ -118,7 +117,6 @@ impl ViewKind {
             Self::Twins => "tab-twins",
             Self::Staleness => "tab-staleness",
             Self::Compare => "tab-compare",
-            Self::HashRing => "tab-hash-ring",
         }
     }
 
@@ -139,11 +137,7 @@ impl ViewKind {
 
     /// Finds the view that a URL names, by its stored name or by its English title with hyphens.
     pub(crate) fn from_url_name(name: &str) -> Option<Self> {
-        let aliases = [
-            ("messages", Self::Messages),
-            ("merkle-trees", Self::Merkle),
-            ("hash-ring", Self::HashRing),
-        ];
+        let aliases = [("messages", Self::Messages), ("merkle-trees", Self::Merkle)];
         let mut names = Self::ALL.map(|view| (view.name(), view)).into_iter().chain(aliases);
         names.find(|(candidate, _)| candidate.eq_ignore_ascii_case(name)).map(|(_, view)| view)
     }

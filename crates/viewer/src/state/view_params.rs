@@ -22,7 +22,7 @@ use ringside_lab::{Instant, RequestId};
 use crate::state::language::Language;
 use crate::state::lesson::LessonPosition;
 use crate::state::speed::SpeedChoice;
-use crate::state::view::ViewKind;
+use crate::state::view::{RANGES_NAME, ViewKind, names_ranges};
 
 /// How a run is shown: the open view, the selection, the twin, the speed and the position.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -33,6 +33,8 @@ pub struct ViewParams {
     pub tour_part: Option<usize>,
     /// The open view.
     pub view: Option<ViewKind>,
+    /// Whether the view is the ring with its ranges.
+    pub shows_ranges: bool,
     /// The selected key.
     pub key: Option<String>,
     /// The selected operation, if any.
@@ -79,7 +81,11 @@ impl ViewParams {
                 value.retain(|character| !character.is_whitespace());
             }
             match name {
-                "lens" => params.view = ViewKind::from_url_name(&value),
+                "lens" => {
+                    params.shows_ranges = names_ranges(&value);
+                    params.view = ViewKind::from_url_name(&value)
+                        .or(params.shows_ranges.then_some(ViewKind::Ring));
+                }
                 "key" => params.key = Some(value),
                 "operation" => params.operation = value.parse().ok().map(RequestId),
                 "twin" => {
@@ -125,7 +131,9 @@ impl ViewParams {
     /// Appends the parameters to `packed_run`, and returns the resulting fragment.
     pub fn append_to(&self, packed_run: &str) -> String {
         let scenario = self.scenario.clone().map(|name| ("scenario", name));
-        let view = self.view.map(|view| ("lens", view.name().to_ascii_lowercase()));
+        let view_name =
+            if self.shows_ranges { Some(RANGES_NAME) } else { self.view.map(ViewKind::name) };
+        let view = view_name.map(|name| ("lens", name.to_ascii_lowercase()));
         let key = self.key.clone().map(|key| ("key", key));
         let operation = self.operation.map(|request| ("operation", request.0.to_string()));
         let twin = self.twin.map(|setting| {
@@ -218,6 +226,7 @@ mod tests {
                 let position =
                     Some(Position { at: Instant::from_us(1_500_000), entry_count: 4_711 });
                 let params = ViewParams {
+                    shows_ranges: false,
                     scenario: None,
                     tour_part: None,
                     view,

@@ -34,10 +34,10 @@ const VIEWS: [(&str, &str, ViewKind); 12] = [
     ("twins", "Twins", ViewKind::Twins),
     ("staleness", "Staleness", ViewKind::Staleness),
     ("compare", "Compare", ViewKind::Compare),
-    ("ranges", "Ranges", ViewKind::HashRing),
+    ("ranges", "Ranges", ViewKind::Ring),
     ("messages", "Diagram", ViewKind::Messages),
     ("merkle-trees", "Merkle", ViewKind::Merkle),
-    ("hash-ring", "Ranges", ViewKind::HashRing),
+    ("hash-ring", "Ranges", ViewKind::Ring),
 ];
 
 /// The settings of a twin. Their names and values are English in every language.
@@ -206,7 +206,8 @@ fn a_url_without_a_run_names_a_scenario_or_a_lesson() {
 
 #[test]
 fn every_value_in_a_url_keeps_its_meaning() {
-    for (name, _, view_kind) in VIEWS {
+    for (name, stored_name, view_kind) in VIEWS {
+        assert_eq!(view(&format!("?lens={name}")).shows_ranges, stored_name == "Ranges");
         assert_eq!(view(&format!("?lens={name}")).view, Some(view_kind), "lens={name}");
     }
     for (twin, setting) in TWINS {
@@ -254,6 +255,7 @@ fn stored(name: &'static str, text: &str) -> std::rc::Rc<ringside_viewer::ViewMo
 fn stored_preferences_are_read() {
     for (_, name, view) in VIEWS {
         assert_eq!(stored("ringside.lens", name).layout.view, view);
+        assert_eq!(stored("ringside.lens", name).layout.shows_ranges(), name == "Ranges");
     }
     for (number, disclosure) in DISCLOSURES {
         assert_eq!(
@@ -300,4 +302,13 @@ fn the_marks_of_history_entries_are_read() {
     for text in ["1760000000000 link", "1760000000001 own", "1760000000002 partition"] {
         assert_eq!(HistoryEntry::read(text).map(HistoryEntry::written).as_deref(), Some(text));
     }
+}
+
+#[test]
+fn a_link_to_the_opening_with_virtual_nodes_keeps_its_tokens_and_its_digest() {
+    let link = include_str!("../../../../tests/compatibility/opening.txt");
+    let mut tab = open(link.trim());
+    assert_eq!(tab.cluster().digest, "c1de8506843c9d1ab06a3b7c2b0fc3b5");
+    tab.send(ringside_viewer::features::navigation::RunMessage::Reset);
+    assert!(tab.caption().ends_with("C, E and A."), "{}", tab.caption());
 }

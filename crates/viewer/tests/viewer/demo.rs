@@ -12,7 +12,7 @@ use ringside_viewer::{FormMessage, Mechanism, Message};
 use crate::harness::{Browser, Tab, assert_says};
 
 /// The seed of a first visit, and two others.
-const SEEDS: [u64; 3] = [737, 1, 2];
+const SEEDS: [u64; 3] = [2_401, 1, 2];
 
 /// The least real time for which a caption must stand so that a class can read it, in milliseconds.
 const READABLE_MS: u32 = 900;
@@ -71,7 +71,8 @@ fn click(tab: &mut Tab, message: impl Into<Message>) -> Seen {
             _ => seen.captions.push((caption, LOOK_MS)),
         }
         let model = tab.model();
-        seen.votes.extend(model.snapshot.ring.answer.as_ref().and_then(|answer| answer.votes));
+        seen.votes
+            .extend(model.snapshot.ring.answer.as_ref().and_then(|answer| answer.votes.clone()));
         for message in tab.viewer.moving_messages() {
             seen.payloads.extend(message.contents.map(|contents| (contents, message.flight.to)));
         }
@@ -115,16 +116,20 @@ fn after_reset() -> impl Iterator<Item = Tab> {
         let mut tab = Tab::first_visit();
         tab.send(RunMessage::SetSeed(seed));
         tab.send(RunMessage::Reset);
-        assert_says(tab.caption(), "Every replica has blue.");
+        assert_says(tab.scene().description, "A, B and C (replica): blue");
         tab
     })
 }
 
 #[test]
-fn the_client_counts_the_votes_and_the_last_one_is_late() {
+fn the_coordinator_counts_the_votes_and_the_last_one_is_late() {
     for mut tab in after_reset() {
         let seen = write(&mut tab);
-        assert!(seen.votes.contains(&Votes { counted: 1, needed: 2, asked: 3 }));
+        assert!(
+            seen.votes
+                .iter()
+                .any(|votes| (votes.counted.len(), votes.needed, votes.asked) == (1, 2, 3))
+        );
         seen.assert_read(&[
             "Ann writes yellow.",
             "Ann\u{2019}s write succeeds.",
@@ -161,7 +166,7 @@ fn make_and_merge_a_conflict(tab: &mut Tab) {
     take(tab, Offer::Read)
         .assert_read(&["The read gets siblings", &format!("Each writer replaced {parent}")]);
     let answer = tab.model().snapshot.ring.answer.clone().expect("an answer");
-    let mut siblings: Vec<String> = answer.values.into_iter().flatten().flatten().collect();
+    let mut siblings: Vec<String> = answer.values.into_iter().flatten().collect();
     let merged = siblings.join("+");
     siblings.sort_by_key(|value| *value != anns);
     assert_eq!((siblings, answer.parent), (vec![anns, bens], Some(parent)));
@@ -202,7 +207,7 @@ fn the_parent_of_siblings_is_not_named_if_a_sibling_has_the_same_value() {
 
 #[test]
 fn the_conflict_has_two_siblings_whenever_the_teacher_interrupts_the_opening() {
-    for real_ms in [0, 2_600, 4_000, 9_000, 12_500, 16_000] {
+    for real_ms in [0, 9_200, 10_600, 15_600, 19_100, 22_600] {
         let mut tab = Tab::first_visit();
         tab.set_quorum(3, 1, 1);
         tab.wait_ms(real_ms);
@@ -248,7 +253,7 @@ fn under_a_sloppy_quorum_a_fallback_votes_once_the_sides_suspect_each_other() {
             "Time skips ahead until the nodes suspect each other.",
             "the sides suspect each other.",
         ]);
-        let seen = click(&mut tab, Message::RequestAcrossPartition(Verb::Put));
+        let seen = click(&mut tab, Message::RequestAs(Person::SECOND, Verb::Put));
         seen.assert_read(&["Ben\u{2019}s write succeeds. Sloppy quorum: the fallback"]);
     }
 }
@@ -258,7 +263,7 @@ fn a_quick_write_under_a_sloppy_quorum_skips_to_the_suspicion_first() {
     for mut tab in after_reset() {
         tab.send(Message::SwitchMechanism(Mechanism::SloppyQuorum, true));
         tab.click_partition();
-        tab.send(Message::RequestAcrossPartition(Verb::Put));
+        tab.send(Message::RequestAs(Person::SECOND, Verb::Put));
         assert_says(tab.notice(), "until the nodes suspected");
         assert!(tab.outcome().ok);
         assert_eq!(tab.operation().client, Person::SECOND.client());
@@ -306,13 +311,13 @@ fn the_merkle_view_stays_with_the_key_until_it_is_repaired() {
 }
 
 #[test]
-fn a_new_node_takes_over_some_of_forty_keys_and_a_link_repeats_that() {
+fn a_new_node_takes_over_some_of_seven_keys_and_a_link_repeats_that() {
     for mut tab in after_reset() {
         let seen = click(&mut tab, Message::AddNode);
         let Topic::Join(join) = tab.model().snapshot.ring.topic else {
             panic!("{}", tab.caption())
         };
-        let point = format!("F takes over {} of 40 keys.", join.keys_to_fetch);
+        let point = format!("F joins, and becomes a replica of {} of 7 keys.", join.keys_to_fetch);
         assert!(
             seen.captions.iter().all(|(caption, _)| caption.starts_with(&point)),
             "{:#?}",
@@ -321,7 +326,7 @@ fn a_new_node_takes_over_some_of_forty_keys_and_a_link_repeats_that() {
         seen.assert_read(&["Streaming from", "Streaming is complete."]);
         assert!(seen.payloads.iter().any(|(contents, _)| matches!(contents, Contents::Keys(_))));
         assert!(
-            join.keys_to_fetch > 5
+            join.keys_to_fetch == 4
                 && join.keys_to_fetch == u64::from(tab.cluster().nodes[5].key_count)
         );
         tab.pause();

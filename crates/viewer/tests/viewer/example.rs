@@ -156,7 +156,7 @@ fn every_view_and_panel_shows_every_line_and_the_run_goes_on_by_hand() {
                     ViewKind::Messages
                         | ViewKind::Versions
                         | ViewKind::Merkle
-                        | ViewKind::HashRing
+                        | ViewKind::Ring
                         | ViewKind::Gossip
                 ) {
                     assert!(tab.scene().texts().count() > 0 || !tab.caption().is_empty());
@@ -273,10 +273,10 @@ fn the_figures_can_be_read_however_large_they_are() {
 }
 
 #[test]
-fn the_hash_ring_shows_the_typed_numbers_and_no_shares() {
+fn the_switch_ranges_shows_the_typed_numbers_and_no_shares() {
     let mut tab =
         typed("nodes A at -60 and 25, B at -2, C at 700\nN=1\nx at -3\nshow x\njoin D at 99");
-    tab.look(ViewKind::HashRing);
+    tab.show_ranges();
     let texts = scene_texts(&tab.scene());
     for number in ["-60", "-2", "25", "99", "700"] {
         assert!(texts.iter().any(|text| text == number), "{number}: {texts:?}");

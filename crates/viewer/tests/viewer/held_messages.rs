@@ -4,12 +4,10 @@ use std::rc::Rc;
 
 use ringside_lab::model_checking::{Inquiry, Limits, ModelCheckResult, ModelSetup, Question};
 use ringside_lab::ring::ShownMessage;
+use ringside_lab::scenario::Tokens;
 use ringside_lab::{Command, Duration, Endpoint, InFlight, Instant, MessageKind, NodeId};
 use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::pictures::Point;
-use ringside_viewer::pictures::ring::{
-    Arrangement, ArrangementInput, HEIGHT, HELD_RADIUS, NOTE_REACH, WIDTH,
-};
+use ringside_viewer::pictures::scene::{Rect, Scene};
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::selection::MenuSubject;
@@ -45,39 +43,32 @@ fn held(tab: &Tab) -> Vec<InFlight> {
 
 /// Asserts that the held messages are in the picture, and cover no node, no client, no note and not each other.
 #[track_caller]
-fn assert_nothing_is_covered(arrangement: &Arrangement, messages: &[ShownMessage]) {
-    let note = arrangement.seats[0].note;
-    let nodes = arrangement.spots.iter().map(|spot| (spot.centre, spot.radius));
-    let clients = arrangement.seats.iter().map(|seat| (seat.centre, seat.radius));
-    let mut circles: Vec<(Point, f64)> = nodes.chain(clients).collect();
-    let placed = arrangement.place_messages(messages, note);
+fn assert_nothing_is_covered(scene: &Scene, messages: &[ShownMessage]) {
+    let layout = scene.ring.as_ref().expect("a ring");
+    let mut taken: Vec<Rect> = scene.texts().map(|(_, area)| area).collect();
+    let placed = layout.place_messages(messages).messages;
     assert_eq!(placed.len(), messages.len());
-    for position in placed.iter().map(|message| message.position) {
-        assert!(position.x.abs() < WIDTH / 2.0 && position.y.abs() < HEIGHT / 2.0, "{position:?}");
-        for (centre, radius) in &circles {
-            assert!(position.distance(*centre) >= radius + HELD_RADIUS, "{position:?} {centre:?}");
-        }
-        if let Some(note) = note {
-            let nearest = Point::new(
-                position.x.clamp(note.x - NOTE_REACH.x, note.x + NOTE_REACH.x),
-                position.y.clamp(note.y - NOTE_REACH.y, note.y + NOTE_REACH.y),
-            );
-            assert!(position.distance(nearest) >= HELD_RADIUS, "{position:?} covers the note");
-        }
-        circles.push((position, HELD_RADIUS));
+    for message in placed {
+        let area = message.area;
+        assert!(area.is_within(scene.size) && !message.word.is_empty(), "{message:?}");
+        assert!(layout.nodes.iter().all(|node| !node.disc.overlaps(area)), "{message:?}");
+        assert!(layout.people.iter().all(|person| !person.figure().overlaps(area)), "{message:?}");
+        assert!(taken.iter().all(|other| !other.overlaps(area)), "{message:?}");
+        taken.push(area);
     }
 }
 
-/// Arranges nodes of which the first three hold the key. The nodes from `split` on are partitioned from the others.
-fn arrangement_of(node_count: u16, split: u16) -> Arrangement {
-    let grouped_nodes: Vec<_> =
-        (0..node_count).map(|node| (NodeId(node), usize::from(node >= split))).collect();
-    Arrangement::new(ArrangementInput {
-        grouped_nodes: &grouped_nodes,
-        holders: &[0, 1, 2].map(NodeId),
-        is_partitioned: split < node_count,
-        dragged_partition_line: None,
-    })
+/// Returns the ring of evenly spaced nodes. The nodes from `split` on are partitioned from the others.
+fn ring_of(node_count: u16, split: u16) -> Scene {
+    let mut tab = Tab::first_visit();
+    let mut scenario = (*tab.model().scenario).clone();
+    scenario.cluster.nodes = node_count;
+    scenario.cluster.tokens = Tokens::evenly_spaced(node_count);
+    tab.send(RunMessage::OpenScenario(Rc::new(scenario)));
+    if split < node_count {
+        tab.send(Command::Partition((0..split).map(NodeId).collect()));
+    }
+    tab.scene()
 }
 
 #[test]
@@ -143,9 +134,10 @@ fn no_menu_stays_open_for_a_message_that_is_not_held() {
 fn a_held_message_that_covers_nothing_stays_where_it_was_held() {
     let (_, mut write) = with_write_on_its_way();
     write.part = 0.5;
-    let arrangement = arrangement_of(5, 5);
+    write.flight.to = Endpoint::Node(A);
+    let layout = ring_of(5, 5).ring.expect("a ring");
     let position_of = |message: &ShownMessage| {
-        arrangement.place_messages(std::slice::from_ref(message), None)[0].position
+        layout.place_messages(std::slice::from_ref(message)).messages[0].area
     };
     let moving_position = position_of(&write);
     write.flight.held = Some(Instant::ZERO);
@@ -167,7 +159,7 @@ fn held_messages_cover_nothing_on_any_ring() {
                     ShownMessage { flight, part, ..write.clone() }
                 };
                 let messages: Vec<ShownMessage> = (0..12).map(held_message).collect();
-                assert_nothing_is_covered(&arrangement_of(node_count, split), &messages);
+                assert_nothing_is_covered(&ring_of(node_count, split), &messages);
             }
         }
     }
@@ -190,5 +182,5 @@ fn the_shortest_stale_read_tells_every_read_and_its_held_messages_leave_the_answ
     tab.wait_until(|model| !model.playing);
     assert_eq!(tab.model().snapshot.stale_and_total_reads, (1, 2));
     assert_eq!(held(&tab).len(), 4);
-    assert_nothing_is_covered(&arrangement_of(3, 3), &tab.viewer.moving_messages());
+    assert_nothing_is_covered(&tab.scene(), &tab.viewer.moving_messages());
 }

@@ -36,8 +36,7 @@ fn shown_values(model: &ViewModel) -> Option<Vec<String>> {
     }
     let operation = model.snapshot.frame.operation.as_ref()?;
     let values = model.snapshot.ring.answer.as_ref()?.values.clone()?;
-    (operation.operation == ringside_lab::Operation::Get)
-        .then(|| sorted(values.into_iter().flatten()))
+    (operation.operation == ringside_lab::Operation::Get).then(|| sorted(values.into_iter()))
 }
 
 /// Whether the picture shows that a condition holds, or `None` if the condition is about nothing in the picture.

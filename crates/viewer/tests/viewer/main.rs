@@ -25,6 +25,8 @@ mod pictures;
 mod puzzles;
 mod random_user;
 mod requests;
+mod ring;
+mod ring_laws;
 mod second_window;
 mod shortcuts;
 mod staleness;

@@ -228,8 +228,8 @@ fn the_write_that_a_read_missed_is_on_its_way_and_then_too_late() {
     });
     assert_says(scene_texts(&tab.scene()).join("; "), "still on its way");
     tab.send(Message::Explain(tab.operation().request));
-    while !tab.scene().description.contains("A sent E yellow.") {
-        assert_says(tab.scene().description, "A sent E yellow, which has not arrived.");
+    while !tab.scene().description.contains("A sent C yellow.") {
+        assert_says(tab.scene().description, "A sent C yellow, which has not arrived.");
         tab.step();
     }
     assert_says(scene_texts(&tab.scene()).join("; "), " ms too late");

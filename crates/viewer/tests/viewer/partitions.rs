@@ -18,7 +18,7 @@ fn on_a_first_visit_ann_writes_on_the_side_where_she_is_drawn() {
     for _ in 0..8 {
         tab.click_write();
         assert!(tab.outcome().ok, "{}", tab.caption());
-        assert_eq!(tab.operation().coordinator, Some(E));
+        assert_eq!(tab.operation().coordinator, Some(A));
     }
     assert_eq!(tab.values_at(C).len(), 1);
     assert_eq!(tab.model().snapshot.ring.stale_replicas, [C]);
@@ -28,7 +28,7 @@ fn on_a_first_visit_ann_writes_on_the_side_where_she_is_drawn() {
 fn ben_reaches_only_the_other_side() {
     let mut tab = Tab::quiet();
     tab.click_partition();
-    tab.send(Message::RequestAcrossPartition(Verb::Put));
+    tab.send(Message::RequestAs(Person::SECOND, Verb::Put));
     assert_says(
         tab.outcome().description,
         "failed: only 1 of 3 replicas answered in time, 2 needed",

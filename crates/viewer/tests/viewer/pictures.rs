@@ -22,7 +22,7 @@ const VIEWS: [ViewKind; 6] = [
     ViewKind::Messages,
     ViewKind::Versions,
     ViewKind::Merkle,
-    ViewKind::HashRing,
+    ViewKind::Ring,
     ViewKind::Gossip,
     ViewKind::Twins,
 ];
@@ -37,22 +37,31 @@ pub(crate) fn assert_readable(tab: &Tab, context: &str) {
     for size in SIZES {
         let context = format!("{context}, {:?}, {} wide", tab.model().layout.view, size.width);
         let scene = scene_of(&tab.viewer, size).unwrap_or_else(|| panic!("{context}: no picture"));
-        assert!(!scene.description.is_empty(), "{context}: no description");
-        assert!(!format!("{scene:?}").contains("NaN"), "{context}: {scene:?}");
-        let texts: Vec<_> = scene.texts().collect();
-        for (index, (text, area)) in texts.iter().enumerate() {
-            assert!(area.is_within(size), "{context}: {text:?} is cut off");
-            let covered = texts[..index].iter().find(|(_, other)| other.overlaps(*area));
-            assert!(covered.is_none(), "{context}: {text:?} is on top of {covered:?}");
-        }
-        let is_word = |word: &&str| {
-            word.chars().filter(|letter| letter.is_alphabetic()).count() > 1
-                && u16::from_str_radix(word, 16).is_err()
-        };
-        let count =
-            texts.iter().flat_map(|(text, _)| text.content.split(' ')).filter(is_word).count();
-        assert!(count <= MAX_WORDS, "{context}: {count} words");
+        assert_no_text_is_hidden(&scene, &context);
+        assert_has_few_words(&scene, &context);
     }
+}
+
+#[track_caller]
+pub(crate) fn assert_no_text_is_hidden(scene: &Scene, context: &str) {
+    assert!(!scene.description.is_empty(), "{context}: no description");
+    assert!(!format!("{scene:?}").contains("NaN"), "{context}: {scene:?}");
+    let texts: Vec<_> = scene.texts().collect();
+    for (index, (text, area)) in texts.iter().enumerate() {
+        assert!(area.is_within(scene.size), "{context}: {text:?} is cut off");
+        let covered = texts[..index].iter().find(|(_, other)| other.overlaps(*area));
+        assert!(covered.is_none(), "{context}: {text:?} is on top of {covered:?}");
+    }
+}
+
+#[track_caller]
+pub(crate) fn assert_has_few_words(scene: &Scene, context: &str) {
+    let is_word = |word: &&str| {
+        word.chars().filter(|letter| letter.is_alphabetic()).count() > 1
+            && u16::from_str_radix(word, 16).is_err()
+    };
+    let count = scene.texts().flat_map(|(text, _)| text.content.split(' ')).filter(is_word).count();
+    assert!(count <= MAX_WORDS, "{context}: {count} words");
 }
 
 #[test]
@@ -76,7 +85,9 @@ fn every_view_can_be_read_at_every_step_of_every_story() {
                     built_in.name
                 );
             }
-            tab.look(ViewKind::Ring);
+            tab.show_ranges();
+            every_view_caption_agrees_with_its_picture(&tab.model());
+            tab.send(Shortcut::ToggleRanges);
             tab.send(Shortcut::RemoteKey { forward: true });
             tab.wait_until(|model| model.seeking.is_none());
         }

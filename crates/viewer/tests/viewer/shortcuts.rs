@@ -88,7 +88,7 @@ fn the_remote_leads_through_a_first_visit() {
         (Some(OpeningStage::Answered), false)
     );
     tab.send(Shortcut::TellStory);
-    assert_eq!(tab.model().snapshot.opening, Some(OpeningStage::BeforeFirstRound));
+    assert_eq!(tab.model().snapshot.opening, Some(OpeningStage::Introduction));
     tab.send(Shortcut::RemoteKey { forward: true });
     tab.send(Shortcut::RemoteKey { forward: true });
     assert_eq!((tab.cluster().quorum.r(), tab.model().playing), (2, true));

@@ -23,7 +23,7 @@ fn undo_takes_back_one_whole_action_after_the_other() {
         Message::Request(Verb::Put),
         Message::SwitchMechanism(Mechanism::SloppyQuorum, true),
         Offer::Partition.into(),
-        Message::RequestAcrossPartition(Verb::Put),
+        Message::RequestAs(Person::SECOND, Verb::Put),
         Message::AddNode,
     ];
     let mut before = Vec::new();
@@ -87,7 +87,7 @@ fn reset_and_the_logo_forget_the_person_the_key_and_the_value() {
         let form = tab.model().form.clone();
         assert_eq!((form.person, form.key.as_str(), form.through), (Person::FIRST, "colour", None));
         assert_ne!(form.value, "milk and eggs");
-        assert_says(tab.caption(), "Every replica has blue.");
+        assert_says(tab.scene().description, "A, B and C (replica): blue");
     }
 }
 

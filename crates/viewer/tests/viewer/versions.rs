@@ -34,12 +34,12 @@ fn a_remote_makes_a_conflict_and_merges_it() {
     assert_says(tab.caption(), "Each vector clock is ahead somewhere");
     let scene = tab.scene();
     assert!(scene.merge_button.is_some());
-    assert_says(&scene.description, "green and blue: A 2 < 3, C 1 > 0.");
+    assert_says(&scene.description, "green and violet: A 3 > 2, C 0 < 1.");
     assert_readable(&tab, "a conflict");
     tab.send(Shortcut::RemoteKey { forward: true });
     assert_says(tab.caption(), "Ann first reads them");
     tab.wait_until(|model| model.snapshot.offers == [Offer::MakeConflict]);
-    assert_says(tab.caption(), "The write of blue+green replaces green and blue.");
+    assert_says(tab.caption(), "The write of green+violet replaces green and violet.");
     assert_readable(&tab, "a merge");
 }
 

@@ -1,11 +1,12 @@
-//! Messages, the hash ring, Gossip, Twins and Compare.
+//! Messages, Ranges, Gossip, Twins and Compare.
 
 use std::rc::Rc;
 
 use ringside_lab::gossip::suspicion_level;
 use ringside_lab::twins::TwinSetting;
 use ringside_viewer::features::gossip::{GossipFrame, GossipViewMessage};
-use ringside_viewer::features::hash_ring::HashRingMessage;
+use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::features::ranges::RangesMessage;
 use ringside_viewer::features::twins::{CompareWith, TwinsFrame, TwinsMessage};
 use ringside_viewer::pictures::scene::{Paint, Shape};
 use ringside_viewer::state::layout::SidePanel;
@@ -155,12 +156,8 @@ fn messages_shows_a_stale_read_with_the_write_that_it_missed() {
         model.snapshot.ring.answer.as_ref().is_some_and(|answer| answer.is_warning)
     });
     let scene = tab.scene();
-    assert_eq!(
-        scene_texts(&scene)[..5],
-        ["writer", "A", "C", "E", "reader"],
-        "B and D take no part"
-    );
-    for fact in ["written: 2 of 3", "read: blue", "A sent E yellow, which has not arrived."] {
+    assert_eq!(scene_texts(&scene)[..5], ["Ann", "A", "B", "C", "Ben"], "D and E take no part");
+    for fact in ["written: 2 of 3", "read: blue", "A sent C yellow, which has not arrived."] {
         assert_says(&scene.description, fact);
     }
 }
@@ -188,33 +185,34 @@ fn the_arrows_of_an_operation_stay_where_they_are_while_it_goes_on() {
 }
 
 #[test]
-fn the_hash_ring_shows_a_walk_then_a_join_and_after_a_request_the_walk_again() {
+fn the_switch_ranges_shows_a_walk_then_a_join_and_after_a_request_the_walk_again() {
     let mut tab = Tab::first_visit();
-    tab.look(ViewKind::HashRing);
-    assert_says(tab.caption(), "Clockwise from there, C, E and A are its replicas.");
-    assert_says(tab.scene().description, "E again: skipped");
+    tab.show_ranges();
+    tab.send(RunMessage::SetVirtualNodes(true));
+    assert_says(tab.caption(), "C owns the range of \u{201c}colour\u{201d}.");
+    assert_says(tab.scene().description, "Its replicas are C, E, A.");
     tab.send(Message::AddNode);
     assert_says(
         tab.caption(),
         "F joins and takes over 8 ranges: 17% of the ring gets a new owner. With hash mod N, 83% would move.",
     );
-    tab.send(HashRingMessage::ShowHandover(false));
-    assert_says(tab.caption(), "hashes to a point");
+    tab.send(RangesMessage::ShowHandover(false));
+    assert_says(tab.scene().description, "Its replicas are");
     tab.send(Message::AddNode);
     assert_says(tab.caption(), "G joins");
     tab.play_for_ms(10);
     tab.click_read();
-    assert_says(tab.caption(), "hashes to a point");
+    assert_says(tab.scene().description, "Its replicas are");
 }
 
 #[test]
 fn placed_tokens_and_keys_have_the_numbers_of_the_scenario() {
     let mut tab = Tab::scenario("placed-tokens");
-    tab.look(ViewKind::HashRing);
+    tab.show_ranges();
     tab.type_key("jack");
     let texts = scene_texts(&tab.scene());
     assert!(
-        ["jack: 168", "100", "300", "500"]
+        ["key jack: 168", "100", "300", "500"]
             .iter()
             .all(|number| texts.iter().any(|word| word == number)),
         "{texts:?}"
@@ -222,10 +220,10 @@ fn placed_tokens_and_keys_have_the_numbers_of_the_scenario() {
 }
 
 #[test]
-fn the_hash_ring_lists_the_ranges_that_are_handed_over() {
+fn the_switch_ranges_lists_the_ranges_that_are_handed_over() {
     let mut tab = Tab::scenario("join-leave");
-    let is_fetching = |model: &ViewModel| matches!(&model.snapshot.view_frame, ViewFrame::HashRing(frame) if !frame.data.fetches.is_empty());
-    tab.look(ViewKind::HashRing);
+    let is_fetching = |model: &ViewModel| matches!(&model.snapshot.view_frame, ViewFrame::Ranges(frame) if !frame.data.fetches.is_empty());
+    tab.show_ranges();
     tab.set_speed("1-3");
     tab.play_until(is_fetching);
     tab.play_until(|model| !is_fetching(model));

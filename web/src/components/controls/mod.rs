@@ -2,12 +2,12 @@
 
 mod fault_buttons;
 mod faults;
-mod key_form;
 mod latency;
 mod mechanisms;
 mod need_note;
 mod network;
 mod quorum;
+mod request_options;
 mod requests;
 mod seats;
 mod switches;
@@ -17,10 +17,10 @@ mod writer;
 
 pub(crate) use fault_buttons::fault_buttons;
 pub(crate) use faults::FaultsPanel;
-pub(crate) use key_form::KeyForm;
 pub(crate) use mechanisms::MechanismsPanel;
 pub(crate) use network::NetworkPanel;
 pub(crate) use quorum::QuorumPanel;
+pub(crate) use request_options::RequestOptions;
 pub(crate) use requests::requests;
 pub(crate) use switches::switches;
 pub(crate) use workload::WorkloadPanel;

@@ -72,8 +72,23 @@ pub(crate) fn QuorumPanel(props: &QuorumPanelProps) -> Html {
                 { level_choices(&runtime, props.levels) }
             }
             { seats(&props.ring) }
+            // Consistency levels count by data centre, so the sum says nothing about them.
+            if centres.is_none() {
+                { inequality(*quorum) }
+            }
             { guarantee_summary(&runtime, guarantee, *centres, props.children.clone()) }
         </section>
+    }
+}
+
+/// Renders whether R + W > N, in letters and in numbers.
+fn inequality(quorum: Quorum) -> Html {
+    let sign = if quorum.r() + quorum.w() > quorum.n() { '>' } else { '\u{2264}' };
+    html! {
+        <p class="inequality">
+            <span>{ format!("R + W {sign} N") }</span>{ " " }
+            <span>{ format!("{} + {} {sign} {}", quorum.r(), quorum.w(), quorum.n()) }</span>
+        </p>
     }
 }
 

@@ -35,7 +35,7 @@ pub(super) fn seats(ring: &RingFrame) -> Html {
     let row = |label: &'static str, class: &'static str, has: fn(&HolderFrame) -> bool| {
         let seat = |holder: &HolderFrame| {
             html! {
-                <i class={classes!(has(holder).then_some(class), holder.fallback_for.map(|_| "is-fallback"))} />
+                <i class={classes!(has(holder).then_some(class), (!holder.role.is_replica()).then_some("is-fallback"))} />
             }
         };
         html! { <div><b>{ label }</b>{ for holders.iter().map(seat) }</div> }

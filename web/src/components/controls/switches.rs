@@ -5,6 +5,7 @@ use ringside_language::text;
 use ringside_viewer::{Mechanism, Message};
 use yew::prelude::*;
 
+use crate::components::widgets::named_switch;
 use crate::runtime::Runtime;
 
 /// Renders the switches. Each turns on whatever its mechanism needs.
@@ -14,13 +15,11 @@ pub(crate) fn switches(runtime: &Runtime, settings: &Settings) -> Html {
     }
     let switch = |mechanism: Mechanism| {
         let on = mechanism.is_on(settings);
-        html! {
-            <button type="button" class="switch" role="switch" aria-checked={on.to_string()}
-                onclick={runtime.send_callback(Message::SwitchMechanism(mechanism, !on))}>
-                <span class="switch-track"><span class="switch-thumb" /></span>
-                { mechanism.title() }
-            </button>
-        }
+        named_switch(
+            mechanism.title(),
+            on,
+            runtime.send_callback(Message::SwitchMechanism(mechanism, !on)),
+        )
     };
     html! {
         <div class="switches" role="group" aria-label={text!("Repairs and fallbacks")}>

@@ -19,7 +19,7 @@ pub(super) struct TextFieldProps {
     /// The term of the glossary that explains it.
     #[prop_or_default]
     pub(super) term: Option<Term>,
-    /// Whether the mark of the text as a value stands beside the name.
+    /// Whether the mark of the text as a value stands before the text.
     #[prop_or_default]
     pub(super) shows_mark: bool,
     pub(super) text: String,
@@ -61,12 +61,10 @@ pub(super) fn TextField(props: &TextFieldProps) -> Html {
     };
     html! {
         <label class="field">
-            <span class="field-name">
-                { label_text(label, *term) }
-                if *mark { { value_mark(text) } }
-            </span>
+            <span class="field-name">{ label_text(label, *term) }</span>
+            if *mark { { value_mark(text) } }
             <input type="text" value={text.clone()} oninput={on_input} dir="auto" spellcheck="false"
-                autocapitalize="off" {placeholder} />
+                autocapitalize="off" autocomplete="off" {placeholder} />
         </label>
     }
 }

@@ -1,9 +1,9 @@
 //! The panel "Details": the open view's data that its picture does not show.
 
 mod gossip;
-mod hash_ring;
 mod merkle;
 mod messages;
+mod ranges;
 mod twins;
 mod versions;
 
@@ -26,7 +26,7 @@ pub(crate) fn details_panel(runtime: &Runtime, model: &ViewModel) -> Html {
         ViewFrame::Versions(frame) => versions::details(runtime, frame),
         ViewFrame::States(frame) => versions::state_details(frame),
         ViewFrame::Merkle(frame) => merkle::details(runtime, frame),
-        ViewFrame::HashRing(frame) => hash_ring::details(&frame.data, &model.snapshot.frame),
+        ViewFrame::Ranges(frame) => ranges::details(&frame.data, &model.snapshot.frame),
         ViewFrame::Gossip(frame) => gossip::details(runtime, model, frame),
         ViewFrame::Twins(frame) => twins::details(runtime, frame, &model.snapshot.position),
         _ if model.layout.view == ViewKind::Compare => compare_details(model),

@@ -11,7 +11,7 @@ use ringside_viewer::features::example::{ExampleFrame, ExampleMessage, LineAnswe
 use web_sys::{Element, HtmlTextAreaElement};
 use yew::prelude::*;
 
-use crate::components::widgets::value_text;
+use crate::components::widgets::{value_mark, value_text};
 use crate::runtime::{Runtime, use_runtime};
 
 /// The most lines that the list has. A longer text is refused anyway.
@@ -100,6 +100,14 @@ fn row(frame: &ExampleFrame, line: &str, number: u32) -> Html {
 fn answer_text(answer: &LineAnswer) -> Html {
     if answer.values.is_empty() {
         return answer.text.as_str().into();
+    }
+    // The words of three siblings do not fit beside a line. The caption and the tooltip have them.
+    if answer.values.len() > 2 {
+        return html! {
+            <b role="img" aria-label={answer.text.clone()}>
+                { for answer.values.iter().map(|value| value_mark(value)) }
+            </b>
+        };
     }
     answer.values.iter().map(|value| html! { <b>{ value_text(value) }{ " " }</b> }).collect()
 }

@@ -172,7 +172,7 @@ struct Subject {
 fn shown(view: ViewKind) -> Vec<Subject> {
     let document = gloo::utils::document();
     let find = |selector: &str| document.query_selector(selector).ok().flatten();
-    let room = find(&format!("#{VIEW_BODY} .ring-box")).filter(|_| view == ViewKind::Ring);
+    let room = find(&format!("#{VIEW_BODY} .ring .scene")).filter(|_| view == ViewKind::Ring);
     let whole = room.or_else(|| find(&format!("#{VIEW_BODY}, .puzzle .board")));
     let whole = whole.map(|element| Subject {
         name: view.name().to_owned(),
@@ -180,7 +180,7 @@ fn shown(view: ViewKind) -> Vec<Subject> {
         element,
     });
     let alone =
-        find(&format!("#{VIEW_BODY} :is(.scene > svg, .curve canvas, .live)")).map(|element| {
+        find(&format!("#{VIEW_BODY} :is(.view-frame .scene > svg, #{VIEW_BODY} > .scene > svg, .curve canvas, .live)")).map(|element| {
             Subject {
                 name: format!("{} picture", view.name()),
                 title: text!("The picture alone").to_owned(),

@@ -5,12 +5,9 @@ use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::{LayoutMessage, Message, ViewModel};
 use yew::prelude::*;
 
-use crate::browser::styles;
 use crate::components::shell::back_to_ring;
 use crate::keys::{self, KeyScope, ScopedAction};
 use crate::runtime::Runtime;
-
-pub(crate) const STYLES: &str = include_str!("../../../../static/styles/picture.css");
 
 /// A button above or under a picture.
 pub(crate) struct Tool {
@@ -32,7 +29,7 @@ impl Tool {
 }
 
 /// Renders buttons. Each has its label as its key, so that it keeps the focus when its neighbours change.
-pub(super) fn buttons(runtime: &Runtime, tools: Vec<Tool>) -> Html {
+pub(crate) fn buttons(runtime: &Runtime, tools: Vec<Tool>) -> Html {
     let button = |Tool { label, message, is_chosen }| {
         let key = label.clone();
         html! {
@@ -51,7 +48,6 @@ pub(crate) fn view_frame(
     details: SidePanel,
     picture: Html,
 ) -> Html {
-    styles::add(STYLES);
     let on_key = {
         let runtime = runtime.clone();
         Callback::from(move |event: KeyboardEvent| {
@@ -62,7 +58,6 @@ pub(crate) fn view_frame(
             }
         })
     };
-    let is_open = model.layout.panel == Some(details);
     html! {
         <section class="view-frame" aria-labelledby="view-heading" onkeydown={on_key}>
             <h2 id="view-heading" class="visually-hidden">{ model.layout.view.title() }</h2>
@@ -70,13 +65,21 @@ pub(crate) fn view_frame(
                 { buttons(runtime, tools) }
                 // An embedded run has no panels, and a lesson needs their place.
                 if model.embedding.is_none() && !model.is_lesson_shown() {
-                    <button type="button" class="view-details" aria-expanded={is_open.to_string()}
-                        onclick={runtime.send_callback(LayoutMessage::ShowPanel((!is_open).then_some(details)))}>
-                        { text!("Details") }
-                    </button>
+                    { details_button(runtime, model, details) }
                 }
             </div>
             { picture }
         </section>
+    }
+}
+
+/// Renders the button "Details", which opens and closes a panel.
+pub(crate) fn details_button(runtime: &Runtime, model: &ViewModel, details: SidePanel) -> Html {
+    let is_open = model.layout.panel == Some(details);
+    html! {
+        <button type="button" class="view-details" aria-expanded={is_open.to_string()}
+            onclick={runtime.send_callback(LayoutMessage::ShowPanel((!is_open).then_some(details)))}>
+            { text!("Details") }
+        </button>
     }
 }

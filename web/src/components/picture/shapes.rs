@@ -1,18 +1,38 @@
 //! The shapes of a scene as SVG.
 
-use ringside_viewer::pictures::ring::svg_point;
-use ringside_viewer::pictures::scene::{Align, Shape, ShapeGroup, Text, TextColour, TextStyle};
+use std::rc::Rc;
+
+use ringside_viewer::pictures::scene::{Align, Scene, Shape, Text, TextColour, TextStyle};
+use ringside_viewer::pictures::{svg_number, svg_point};
 use yew::prelude::*;
 
 use crate::components::widgets::Picture;
 
-pub(super) fn group(group: &ShapeGroup) -> Html {
+/// One group of a scene. The props are equal if the groups are, so a new scene renders only what has changed.
+#[derive(Properties)]
+pub(super) struct GroupProps {
+    pub(super) scene: Rc<Scene>,
+    pub(super) index: usize,
+}
+
+impl PartialEq for GroupProps {
+    fn eq(&self, other: &Self) -> bool {
+        self.scene.groups[self.index] == other.scene.groups[other.index]
+    }
+}
+
+#[component]
+pub(super) fn Group(GroupProps { scene, index }: &GroupProps) -> Html {
+    let group = &scene.groups[*index];
     let class =
         classes!((!group.key.is_empty()).then_some("slides"), group.is_faded.then_some("is-faded"));
     let style = format!("transform:translate({:.1}px,{:.1}px)", group.origin.x, group.origin.y);
+    html! { <g {class} {style}>{ shapes(&group.shapes) }</g> }
+}
+
+pub(crate) fn shapes(shapes: &[Shape]) -> Html {
     // Yew matches children without keys from the last one on, so a new shape at the end would change all others.
-    let shapes = group.shapes.iter().enumerate().map(|(index, drawn)| shape(index, drawn));
-    html! { <g key={group.key.clone()} {class} {style}>{ for shapes }</g> }
+    shapes.iter().enumerate().map(|(index, drawn)| shape(index, drawn)).collect()
 }
 
 fn shape(key: usize, shape: &Shape) -> Html {
@@ -38,7 +58,7 @@ fn shape(key: usize, shape: &Shape) -> Html {
         Shape::Box(paint, area, radius) => {
             let corner = area.corner();
             let [x, y, width, height, rx] =
-                [corner.x, corner.y, area.width, area.height, *radius].map(number);
+                [corner.x, corner.y, area.width, area.height, *radius].map(svg_number);
             html! { <rect {key} class={paint.class()} {x} {y} {width} {height} {rx} /> }
         }
         Shape::Text(label) => text(key, label),
@@ -62,11 +82,7 @@ fn text(key: usize, text: &Text) -> Html {
         Align::End => "end",
     };
     html! {
-        <text {key} class={classes!(letters, tone)} x={number(text.at.x)} y={number(text.at.y)} text-anchor={anchor}
-            font-size={number(text.style.size())}>{ &text.content }</text>
+        <text {key} class={classes!(letters, tone)} x={svg_number(text.at.x)} y={svg_number(text.at.y)} text-anchor={anchor}
+            font-size={svg_number(text.style.size())}>{ &text.content }</text>
     }
-}
-
-fn number(length: f64) -> String {
-    format!("{length:.1}")
 }

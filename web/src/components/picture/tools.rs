@@ -4,19 +4,16 @@ use ringside_lab::messages::PagePosition;
 use ringside_language::text;
 use ringside_teaching::ordering::Consistency;
 use ringside_viewer::features::example::{ExampleMessage, Subject};
-use ringside_viewer::features::hash_ring::{HashRingFrame, HashRingMessage};
 use ringside_viewer::features::merkle::{MerkleFrame, MerkleMessage};
 use ringside_viewer::features::messages::{AllMessagesMessage, MessagesFrame, Paging};
 use ringside_viewer::features::twins::TwinsMessage;
 use ringside_viewer::state::family::Family;
 use ringside_viewer::state::layout::SidePanel;
-use ringside_viewer::{Message, SelectionMessage, ViewFrame, ViewModel};
+use ringside_viewer::{SelectionMessage, ViewFrame, ViewModel};
 use yew::prelude::*;
 
-use super::STYLES;
 use super::frame::{Tool, buttons, view_frame};
 use super::scene::ScenePicture;
-use crate::browser::styles;
 use crate::runtime::Runtime;
 
 /// Renders the open view.
@@ -32,7 +29,6 @@ pub(crate) fn scene_view(runtime: &Runtime, model: &ViewModel) -> Html {
         ViewFrame::Messages(_) if model.snapshot.example.is_some() => Vec::new(),
         ViewFrame::Messages(frame) => messages_tools(frame),
         ViewFrame::Merkle(frame) => merkle_tools(frame),
-        ViewFrame::HashRing(frame) => hash_ring_tools(frame),
         ViewFrame::Twins(frame) => {
             let next = frame.runs.is_some().then(|| TwinsMessage::ToNextDifference.into());
             vec![Tool::action(text!("Next difference"), next)]
@@ -119,23 +115,7 @@ fn merkle_tools(frame: &MerkleFrame) -> Vec<Tool> {
     ]
 }
 
-fn hash_ring_tools(frame: &HashRingFrame) -> Vec<Tool> {
-    let mut tools = vec![Tool::action(text!("Add a node"), Some(Message::AddNode))];
-    if let Some(change) = frame.last_change {
-        let shows_handover = frame.handover.is_some();
-        let name = if change.joins { text!("Last join") } else { text!("Last leave") };
-        tools.push(Tool::choice(
-            text!("Key"),
-            HashRingMessage::ShowHandover(false).into(),
-            !shows_handover,
-        ));
-        tools.push(Tool::choice(name, HashRingMessage::ShowHandover(true).into(), shows_handover));
-    }
-    tools
-}
-
 /// Renders the picture that a lesson shows in place of the run.
 pub(crate) fn illustration(_: &Runtime, _: &ViewModel) -> Html {
-    styles::add(STYLES);
     html! { <ScenePicture playing=false /> }
 }

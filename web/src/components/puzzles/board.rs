@@ -10,8 +10,9 @@ use ringside_viewer::features::puzzles::{
     Board, BoardMessage, BoardNode, BoardRequest, Table, Tap,
 };
 use ringside_viewer::pictures::board::BoardLayout;
-use ringside_viewer::pictures::ring::svg_point;
+use ringside_viewer::pictures::ring::PERSON_OUTLINE;
 use ringside_viewer::pictures::scene::{Rect, Size};
+use ringside_viewer::pictures::svg_point;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -27,7 +28,7 @@ pub(super) fn board(runtime: &Runtime, snapshot: &Rc<Snapshot>, table: &Table) -
     let person = |(name, requests): &(String, Vec<BoardRequest>)| {
         html! {
             <div role="group" aria-label={name.clone()}>
-                <b aria-hidden="true">{ name }</b>
+                <b aria-hidden="true"><svg viewBox="-16 -16 32 32"><path class="as-ink" d={PERSON_OUTLINE} /></svg>{ name }</b>
                 <>{ for requests.iter().map(|own| request(runtime, own)) }</>
             </div>
         }
@@ -77,6 +78,9 @@ fn request(runtime: &Runtime, request: &BoardRequest) -> Html {
         <>
             <b>{ &request.label }</b>{ " " }
             <small><>{ for values.iter().take(3).map(|value| value_mark(value)) }</>{ &request.detail }</small>
+            if let Some(at) = &request.timestamp {
+                <small>{ text!("timestamp {at}") }</small>
+            }
         </>
     };
     let key = request.label.clone();
@@ -180,6 +184,9 @@ fn node(runtime: &Runtime, node: &BoardNode, area: Rect) -> Html {
             <span>{ for node.values.iter().take(3).map(|value| value_mark(value)) }</span>
             if area.height > 60.0 {
                 <small>{ &node.label }</small>
+            }
+            if let Some(timestamp) = &node.timestamp {
+                <small class="board-timestamp">{ timestamp }</small>
             }
         </>
     };

@@ -14,7 +14,7 @@ use super::board::board;
 use super::course::course;
 use super::side::side;
 use crate::browser::styles;
-use crate::components::picture::{self, ScenePicture};
+use crate::components::picture::ScenePicture;
 use crate::components::shell::{MAIN_MENU, main_menu, notices, share_button};
 use crate::components::widgets::{Picture, focus, icon, set_marks};
 use crate::runtime::{Runtime, use_runtime};
@@ -32,7 +32,6 @@ const NEXT_TARGETS: [&str; 5] = [
 
 /// Renders the whole screen.
 pub(crate) fn puzzles_screen(runtime: &Runtime, model: &ViewModel) -> Html {
-    styles::add(picture::STYLES);
     styles::add(STYLES);
     let Some(frame) = &model.snapshot.puzzle else { return Html::default() };
     html! {

@@ -4,12 +4,13 @@ use ringside_lab::frame::NodeFrame;
 use ringside_lab::{Command, Duration, InFlight, MessageKind};
 use ringside_language::text;
 use ringside_viewer::pictures::Point;
-use ringside_viewer::pictures::ring::overlay_style;
 use ringside_viewer::state::layout::SidePanel;
-use ringside_viewer::state::request_form::{RequestForm, Verb};
-use ringside_viewer::{LayoutMessage, Message, SelectionMessage, format};
+use ringside_viewer::state::request_form::Verb;
+use ringside_viewer::{LayoutMessage, Message, SelectionMessage, ViewModel, format};
 use yew::prelude::*;
 
+use super::node_name::describe_node;
+use crate::components::picture::DrawnScene;
 use crate::components::widgets::use_focus_inside;
 use crate::runtime::{Runtime, use_runtime};
 
@@ -28,19 +29,27 @@ struct RingMenuProps {
     name: String,
     /// The centre of the node or the message.
     position: Point,
+    /// The scene that `position` is in.
+    drawn: DrawnScene,
     /// The entries.
     children: Html,
 }
 
 /// A menu at a point of the ring. It holds the focus while it is open, and Escape closes it.
 #[component]
-fn RingMenu(RingMenuProps { subject, class, name, position, children }: &RingMenuProps) -> Html {
+fn RingMenu(
+    RingMenuProps { subject, class, name, position, drawn, children }: &RingMenuProps,
+) -> Html {
     let runtime = use_runtime();
     let (menu, onkeydown) =
         use_focus_inside(*subject, runtime.send_callback(SelectionMessage::CloseMenu));
+    let centre = drawn.scene.ring.as_ref().map_or(*position, |layout| layout.ring.centre);
+    let [x, y] = [position.x, position.y].map(|length| length * drawn.unit_px);
+    let style =
+        format!("--x:{x:.1}px;--y:{y:.1}px;--outwards:{:.1}", (position.x - centre.x).signum());
     html! {
-        <div ref={menu} class={classes!("menu", "ring-menu", *class, (position.y > 0.0).then_some("is-low"))} tabindex="-1"
-            style={overlay_style(*position, 0.0)} role="group" aria-label={name.clone()} {onkeydown}>
+        <div ref={menu} class={classes!("menu", "ring-menu", *class, (position.y > centre.y).then_some("is-low"))} tabindex="-1"
+            {style} role="group" aria-label={name.clone()} {onkeydown}>
             { children.clone() }
         </div>
     }
@@ -58,17 +67,16 @@ fn entry(runtime: &Runtime, label: &'static str, message: Option<Message>) -> Ht
     }
 }
 
-/// Renders the menu of a node, which opens with the crash action under the pointer. `description` tells the node's full
-/// state, and `form` is the request that can be sent through the node.
+/// Renders the menu of a node, which opens with the crash action under the pointer.
 pub(super) fn node_menu(
     runtime: &Runtime,
+    model: &ViewModel,
     node: &NodeFrame,
-    description: String,
+    drawn: &DrawnScene,
     position: Point,
-    form: &RequestForm,
 ) -> Html {
     let id = node.id;
-    let request = |verb| (!form.key.is_empty()).then_some(Message::RequestThrough(verb, id));
+    let request = |verb| (!model.form.key.is_empty()).then_some(Message::RequestThrough(verb, id));
     let entries = [
         if node.up {
             (text!("Crash"), Some(Command::Crash(id).into()))
@@ -90,21 +98,26 @@ pub(super) fn node_menu(
         ),
     ];
     html! {
-        <RingMenu subject={u64::from(id.0)} class="node-menu" name={text!("Node {node}", node = id)} {position}>
+        <RingMenu subject={u64::from(id.0)} class="node-menu" name={text!("Node {node}", node = id)} {position} drawn={drawn.clone()}>
             { for entries.map(|(label, message)| entry(runtime, label, message)) }
-            <small>{ description }</small>
+            <small>{ describe_node(&model.snapshot, node) }</small>
         </RingMenu>
     }
 }
 
 /// Renders the menu of a held message, which opens beside the message.
-pub(super) fn message_menu(runtime: &Runtime, flight: &InFlight, position: Point) -> Html {
+pub(super) fn message_menu(
+    runtime: &Runtime,
+    flight: &InFlight,
+    drawn: &DrawnScene,
+    position: Point,
+) -> Html {
     let id = flight.id;
     // The channel between a client and the store never duplicates a message.
     let can_duplicate = !matches!(flight.kind, MessageKind::Request | MessageKind::Reply);
     let name = held_message_name(flight);
     html! {
-        <RingMenu subject={id.0} class="message-menu" name={name.clone()} {position}>
+        <RingMenu subject={id.0} class="message-menu" name={name.clone()} {position} drawn={drawn.clone()}>
             { entry(runtime, text!("Deliver"), Some(Command::Release(id).into())) }
             { entry(runtime, text!("Drop"), Some(Command::Drop(id).into())) }
             { entry(runtime, text!("Duplicate"), can_duplicate.then_some(Command::Duplicate(id).into())) }

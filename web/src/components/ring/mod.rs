@@ -1,13 +1,10 @@
-//! The main picture: the replicas of the selected key on the ring, the client in the middle, and the messages between them.
+//! The Ring view: its scene, and the buttons, menus and messages on top of it.
 
-mod client;
-mod drawing;
+mod ground;
 mod menu;
 mod messages;
-mod node_look;
 mod node_name;
 mod picture;
 
 pub(crate) use messages::FlyingMessages;
-pub(crate) use node_name::node_state;
-pub(crate) use picture::ring;
+pub(crate) use picture::{ring, ring_with_ranges};

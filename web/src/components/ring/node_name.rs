@@ -4,30 +4,21 @@ use ringside_lab::frame::{Frame, NodeFrame, VersionFrame};
 use ringside_lab::{Duration, NodeId, Status};
 use ringside_language::{count, text};
 
-use ringside_viewer::format;
+use ringside_viewer::{Snapshot, format};
 
 /// The number of other nodes that are named one by one.
 const NAMED: usize = 5;
 
-/// Returns the one word for a node that is not well, or `None` if it is.
-pub(crate) fn node_state(node: &NodeFrame) -> Option<&'static str> {
-    match node.status {
-        _ if !node.up => Some(text!("down" in "on the ring")),
-        _ if node.paused => Some(text!("paused")),
-        Status::Joining => Some(text!("joining")),
-        Status::Leaving => Some(text!("leaving")),
-        _ => (node.slow_by > Duration::ZERO).then_some(text!("slow")),
-    }
-}
-
 /// Lists the nodes that believe a node to be down.
-pub(super) fn suspected_by(frame: &Frame, node: NodeId) -> Vec<NodeId> {
+fn suspected_by(frame: &Frame, node: NodeId) -> Vec<NodeId> {
     let suspicious = frame.nodes.iter().filter(|other| other.suspects.contains(&node));
     suspicious.map(|other| other.id).collect()
 }
 
-/// Describes a node that is `behind` on this many keys.
-pub(super) fn node_name(frame: &Frame, node: &NodeFrame, behind: u32) -> String {
+/// Describes the full state of a node.
+pub(super) fn describe_node(snapshot: &Snapshot, node: &NodeFrame) -> String {
+    let frame = &snapshot.frame;
+    let behind = snapshot.overdue_key_counts[node.id.index()];
     let suspected_by = suspected_by(frame, node.id);
     let mut parts = vec![text!("Node {node}", node = node.id)];
     parts.push(if node.up { text!("up") } else { text!("down") }.to_owned());

@@ -1,243 +1,162 @@
-//! The Ring view: the drawing, the buttons on top of it, and the gesture that draws a partition.
+//! The ring with its switches, and the buttons that lie over its nodes and people.
 
 use std::rc::Rc;
 
-use ringside_lab::frame::{Frame, NodeFrame};
-use ringside_lab::sorted::sort_by;
-use ringside_lab::{NodeId, Person};
+use ringside_lab::NodeId;
 use ringside_language::text;
-use ringside_viewer::pictures::Point;
-use ringside_viewer::pictures::cuts::Cuts;
+use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::features::ranges::RangesMessage;
+use ringside_viewer::pictures::ring::{PlacedNode, RingLayout};
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::selection::MenuSubject;
-use ringside_viewer::{LayoutMessage, Message, SelectionMessage, ViewModel, format};
-use web_sys::Element;
+use ringside_viewer::{LayoutMessage, Message, SelectionMessage, Snapshot, ViewFrame, ViewModel};
 use yew::prelude::*;
 
-use super::client::{note_position, seat_of};
-use super::drawing::{RingDrawing, path, view_box};
+use super::FlyingMessages;
+use super::ground::Ground;
 use super::menu::node_menu;
-use super::messages::FlyingMessages;
-use super::node_look::{appearance, describe_node};
-use crate::runtime::{Runtime, use_runtime};
-use ringside_viewer::pictures::ring::{
-    Arrangement, ArrangementInput, HEIGHT, WIDTH, overlay_style, svg_point,
+use super::node_name::describe_node;
+use crate::components::picture::{
+    DrawnScene, SceneSource, Tool, buttons, details_button, use_scene,
 };
+use crate::components::widgets::named_switch;
+use crate::runtime::{Runtime, use_runtime};
 
-/// The minimum length of a dragged line that partitions the ring, in the SVG units of the picture. Shorter drags count
-/// as accidents.
-const MIN_PARTITION_LINE_LENGTH: f64 = 120.0;
-/// The maximum number of clogged links that are named individually. A clogged link holds its messages back until it is
-/// unclogged.
-const MAX_LISTED_CLOGS: usize = 4;
-
-/// Renders the Ring view, which shows the selected key's replicas.
+/// Renders the Ring view without its ranges.
 pub(crate) fn ring(runtime: &Runtime, model: &ViewModel) -> Html {
-    let snapshot = &model.snapshot;
-    let frame = &snapshot.frame;
-    // The groups of nodes into which a partition divides the cluster. The list is empty if there is no partition.
-    let sides = &snapshot.sides;
-    // The holders are the replicas and fallbacks of the selected key.
-    let holders: Vec<_> = snapshot.ring.holders.iter().map(|holder| holder.node).collect();
-    let arrangement = Rc::new(Arrangement::new(ArrangementInput {
-        grouped_nodes: &snapshot.grouped_nodes,
-        holders: &holders,
-        is_partitioned: !sides.is_empty(),
-        dragged_partition_line: snapshot.dragged_partition_line,
-    }));
-    // During a partition, the user plays two people, Ann and Ben, who each reach one side. If no straight line
-    // separates the sides in the picture, each node is labelled with the person who can reach it.
-    let person_who_reaches = |node: &NodeFrame| {
-        let side_index = sides.iter().position(|side| side.contains(&node.id))?;
-        Person::ANN_AND_BEN
-            .get(side_index)
-            .copied()
-            .filter(|_| !arrangement.has_straight_boundary())
-    };
-    let node_appearances: Vec<_> =
-        frame.nodes.iter().map(|node| appearance(model, node, person_who_reaches(node))).collect();
-    let partition_text = describe_partition(sides);
-    // The links to draw individually. Cut links are left out during a partition, because the gaps in the ring already
-    // show the partition.
-    let blocked_links: Vec<_> = frame
-        .cuts
-        .iter()
-        .filter(|_| partition_text.is_none())
-        .chain(&frame.clogs)
-        .copied()
-        .collect();
-    let link_labels = link_labels(frame, &snapshot.members, partition_text.is_some());
-    let key_name = if snapshot.has_several_keys {
-        frame.key.as_ref().map(|key| key.key.clone())
-    } else {
-        None
-    };
-    // `embedding` is set if the app runs inside another web page, or in the second window.
-    let is_read_only =
-        matches!(model.embedding, Some(Embedding::ReadOnly | Embedding::SecondWindow));
-    let clickable_answer = snapshot.ring.answer.as_ref().filter(|_| model.embedding.is_none());
-    // A *seat* is the circle in which a client is drawn. A button over the seat explains the client's answer.
-    let explain_target = clickable_answer
-        .map(|answer| (answer.request, arrangement.seats[seat_of(&arrangement, answer)]));
-    let answer_note_position =
-        snapshot.ring.answer.as_ref().and_then(|answer| note_position(&arrangement, answer));
-    let may_show_usage_tip = model.embedding.is_none() && !model.guide.is_narrating();
+    ring_view(runtime, model, SceneSource::RING, Html::default())
+}
+
+/// Renders the Ring view with its ranges, and with the buttons that belong to them.
+pub(crate) fn ring_with_ranges(runtime: &Runtime, model: &ViewModel) -> Html {
+    let mut tools = Vec::new();
+    if let ViewFrame::Ranges(frame) = &model.snapshot.view_frame
+        && let Some(change) = frame.last_change
+    {
+        let is_shown = frame.handover.is_some();
+        let name = if change.joins { text!("Last join") } else { text!("Last leave") };
+        tools.push(Tool::choice(name, RangesMessage::ShowHandover(!is_shown).into(), is_shown));
+    }
+    let tools = html! { <>{ buttons(runtime, tools) }{ details_button(runtime, model, SidePanel::Details) }</> };
+    ring_view(runtime, model, SceneSource::ANY_VIEW, tools)
+}
+
+fn ring_view(runtime: &Runtime, model: &ViewModel, source: SceneSource, more_tools: Html) -> Html {
+    let topology = &model.snapshot.ring.topology;
+    let shows_ranges = model.layout.shows_ranges();
+    let has_virtual_nodes = topology.has_virtual_nodes;
+    let has_band = topology.members.iter().any(|member| member.turn.is_none());
     html! {
-        <section class="ring" aria-label={text!("The ring")}>
-            if !is_read_only {
-                <Background arrangement={arrangement.clone()} />
+        <section class={classes!("ring", has_band.then_some("has-band"))} aria-label={text!("The ring")}>
+            if model.embedding.is_none() && !model.is_lesson_shown() {
+                <div class="view-tools">
+                    { named_switch(text!("Ranges"), shows_ranges, runtime.send_callback(LayoutMessage::ShowRanges(!shows_ranges))) }
+                    // A challenge and a typed example are tied to their tokens.
+                    if model.guide.lesson().is_none() && model.snapshot.example.is_none() {
+                        { named_switch(text!("Virtual nodes"), has_virtual_nodes, runtime.send_callback(RunMessage::SetVirtualNodes(!has_virtual_nodes))) }
+                    }
+                    { more_tools }
+                    if !shows_ranges && !model.guide.is_narrating() {
+                        <small class="ring-hint">
+                            <span>{ text!("Click a message to hold it.") }</span>{ " " }
+                            <span>{ text!("Drag a line to partition the ring.") }</span>
+                        </small>
+                    }
+                </div>
             }
-            if may_show_usage_tip && link_labels.is_empty() {
-                { usage_tip(frame.cuts.is_empty()) }
-            }
-            <div class="ring-box">
-                <RingDrawing arrangement={arrangement.clone()} ring={snapshot.ring.clone()} nodes={node_appearances} {partition_text} {blocked_links} {link_labels}
-                    {key_name} person={model.form.person} />
-                <div>{ for frame.nodes.iter().filter_map(|node| node_button(runtime, model, &arrangement, node, is_read_only)) }</div>
-                if let Some((request, seat)) = explain_target {
-                    <button type="button" class="over handle" style={overlay_style(seat.centre, seat.radius)}
-                        aria-label={text!("Explain the answer")} title={text!("Why?")}
-                        onclick={runtime.send_callback(Message::Explain(request))} />
-                }
-                <FlyingMessages arrangement={arrangement.clone()} playing={model.playing} note={answer_note_position} {is_read_only} />
-            </div>
-            if let Some(menu) = open_node_menu(runtime, model, &arrangement) {
-                { menu }
-            }
+            <RingScene {source} snapshot={model.snapshot.clone()} />
         </section>
     }
 }
 
-/// Renders a tip below the ring that says what the user can do with the pointer.
-fn usage_tip(can_partition: bool) -> Html {
-    html! {
-        <small class="ring-hint">
-            <span>{ text!("Click a message to hold it.") }</span>{ " " }
-            if can_partition {
-                <span>{ text!("Drag a line to partition the ring.") }</span>
-            }
-        </small>
-    }
+#[derive(PartialEq, Properties)]
+struct RingSceneProps {
+    source: SceneSource,
+    snapshot: Rc<Snapshot>,
 }
 
-/// Renders the menu of a node, or returns `None` if no such menu is open.
-fn open_node_menu(runtime: &Runtime, model: &ViewModel, arrangement: &Arrangement) -> Option<Html> {
-    let MenuSubject::Node(id) = model.selection.menu? else { return None };
-    let node = model.snapshot.frame.nodes.get(id.index())?;
-    let description = describe_node(&model.snapshot, node);
-    Some(node_menu(runtime, node, description, arrangement.spot(id)?.centre, &model.form))
+#[component]
+fn RingScene(RingSceneProps { source, .. }: &RingSceneProps) -> Html {
+    let runtime = use_runtime();
+    let (room, drawn) = use_scene(*source, false);
+    let content = drawn
+        .as_ref()
+        .and_then(|drawn| Some(layers(&runtime, *source, drawn, drawn.scene.ring.as_ref()?)));
+    html! { <div ref={room} class="scene">{ content }</div> }
 }
 
-/// Names the sides of a partition in a sentence, or returns `None` if there is no partition.
-fn describe_partition(sides: &[Vec<NodeId>]) -> Option<String> {
-    let mut side_names: Vec<String> = sides.iter().map(|side| format::first_few(side, 8)).collect();
-    sort_by(&mut side_names, Ord::cmp);
-    (!side_names.is_empty())
-        .then(|| text!("It is partitioned: {sides}.", sides = side_names.join(" | ")))
-}
-
-/// Returns labels for the cut and clogged links. Cut links are left out during a partition, because the ring
-/// already shows the partition.
-fn link_labels(frame: &Frame, members: &[NodeId], is_partitioned: bool) -> Vec<String> {
-    let cuts_text = Cuts::new(members, &frame.cuts).describe().filter(|_| !is_partitioned);
-    let clog_label = (!frame.clogs.is_empty()).then(|| describe_clogs(&frame.clogs));
-    cuts_text.map(|cuts| text!("cut: {cuts}")).into_iter().chain(clog_label).collect()
-}
-
-/// Names the clogged links, or counts them if they are many.
-fn describe_clogs(clogs: &[(NodeId, NodeId)]) -> String {
-    if clogs.len() > MAX_LISTED_CLOGS {
-        return text!("clogged: {number} links", number = clogs.len());
-    }
-    let links: Vec<String> =
-        clogs.iter().map(|(from, to)| format!("{from} \u{2192} {to}")).collect();
-    text!("clogged: {links}", links = links.join(", "))
-}
-
-/// Renders the invisible button that covers a node. A click opens the node's menu. If Shift is held or the Faults panel
-/// is open, the click selects or deselects the node instead.
-fn node_button(
+/// Renders the scene, and everything that lies over it.
+fn layers(
     runtime: &Runtime,
-    model: &ViewModel,
-    arrangement: &Arrangement,
-    node: &NodeFrame,
-    disabled: bool,
-) -> Option<Html> {
-    let spot = arrangement.spot(node.id)?;
-    let id = node.id;
-    let runtime = runtime.clone();
-    let click_selects = model.layout.panel == Some(SidePanel::Faults);
-    let onclick = move |event: MouseEvent| {
-        if click_selects || event.shift_key() {
-            runtime.send(SelectionMessage::ToggleNode(id));
-            runtime.send(LayoutMessage::ShowPanel(Some(SidePanel::Faults)));
-        } else {
-            runtime.send(SelectionMessage::OpenNodeMenu(id));
-        }
+    source: SceneSource,
+    drawn: &DrawnScene,
+    layout: &Rc<RingLayout>,
+) -> Html {
+    let model = runtime.model();
+    let is_read_only =
+        matches!(model.embedding, Some(Embedding::ReadOnly | Embedding::SecondWindow));
+    let asking = layout.people.iter().find_map(|person| Some((person.area, person.request?)));
+    // The scene can be one snapshot behind the model.
+    let state_of = |node: NodeId| model.snapshot.frame.nodes.get(node.index());
+    let node_button = |placed: &PlacedNode| {
+        let node = placed.node;
+        let name = describe_node(&model.snapshot, state_of(node)?);
+        Some(html! {
+            <NodeButton key={node.0} {node} {name} style={drawn.style_over(placed.disc.bounds())}
+                is_selected={model.selection.nodes.contains(&node)} {is_read_only} />
+        })
     };
-    Some(html! {
-        <button key={id.0} type="button" class="over handle" style={overlay_style(spot.centre, spot.radius)} {disabled} {onclick}
-            aria-label={describe_node(&model.snapshot, node)} aria-pressed={model.selection.nodes.contains(&id).to_string()} />
-    })
+    let by_number = model.snapshot.members.iter().filter_map(|node| layout.node(*node));
+    let menu = match model.selection.menu {
+        Some(MenuSubject::Node(node)) => state_of(node).zip(layout.node(node)),
+        _ => None,
+    };
+    html! {
+        <>
+            { drawn.svg() }
+            if !is_read_only {
+                <Ground layout={layout.clone()} unit_px={drawn.unit_px} />
+            }
+            <div>{ for by_number.filter_map(node_button) }</div>
+            if let Some((area, request)) = asking.filter(|_| model.embedding.is_none()) {
+                <button type="button" class="over handle" style={drawn.style_over(area)}
+                    aria-label={text!("Explain the answer")} title={text!("Why?")}
+                    onclick={runtime.send_callback(Message::Explain(request))} />
+            }
+            <FlyingMessages {source} drawn={drawn.clone()} playing={model.playing} {is_read_only} />
+            if let Some((node, placed)) = menu {
+                { node_menu(runtime, &model, node, drawn, placed.disc.centre) }
+            }
+        </>
+    }
 }
 
 #[derive(PartialEq, Properties)]
-struct BackgroundProps {
-    arrangement: Rc<Arrangement>,
+struct NodeButtonProps {
+    node: NodeId,
+    name: String,
+    style: String,
+    is_selected: bool,
+    is_read_only: bool,
 }
 
-/// The background of the picture. Dragging a line across it partitions the network, and clicking it closes the open menu.
+/// The invisible button that covers a node. A click opens the node's menu. If Shift is held or the Faults panel is open, the
+/// click selects or deselects the node instead.
 #[component]
-fn Background(BackgroundProps { arrangement }: &BackgroundProps) -> Html {
+fn NodeButton(props: &NodeButtonProps) -> Html {
     let runtime = use_runtime();
-    // The start and the end of the line that is being dragged, or `None` if no drag is in progress.
-    let dragged_line = use_state(|| None::<(Point, Point)>);
-    let on_pointer = {
-        let dragged_line = dragged_line.clone();
-        let arrangement = arrangement.clone();
-        Callback::from(move |event: PointerEvent| {
-            let Some(background) = event.target_dyn_into::<Element>() else { return };
-            let pointer = || pointer_position(&background, &event);
-            match (event.type_().as_str(), *dragged_line) {
-                ("pointerdown", _) if event.button() == 0 => {
-                    let _ = background.set_pointer_capture(event.pointer_id());
-                    runtime.send(SelectionMessage::ClearNodes);
-                    dragged_line.set(Some((pointer(), pointer())));
-                }
-                ("pointermove", Some((from, _))) => dragged_line.set(Some((from, pointer()))),
-                // The drag has ended, with `pointerup` or `pointercancel`.
-                (event_type, Some((from, _))) => {
-                    dragged_line.set(None);
-                    let smaller_side = arrangement.smaller_side(from, pointer());
-                    if event_type == "pointerup"
-                        && from.distance(pointer()) >= MIN_PARTITION_LINE_LENGTH
-                        && !smaller_side.is_empty()
-                    {
-                        runtime.send(Message::DrawPartition(smaller_side, [from, pointer()]));
-                    }
-                }
-                (_, None) => {}
-            }
-        })
+    let node = props.node;
+    let onclick = move |event: MouseEvent| {
+        if event.shift_key() || runtime.model().layout.panel == Some(SidePanel::Faults) {
+            runtime.send(SelectionMessage::ToggleNode(node));
+            runtime.send(LayoutMessage::ShowPanel(Some(SidePanel::Faults)));
+        } else {
+            runtime.send(SelectionMessage::OpenNodeMenu(node));
+        }
     };
     html! {
-        <svg class="ring-ground" viewBox={view_box()} aria-hidden="true" onpointerdown={&on_pointer}
-            onpointermove={&on_pointer} onpointerup={&on_pointer} onpointercancel={&on_pointer}>
-            if let Some((from, to)) = dragged_line.filter(|(from, to)| from != to) {
-                { path("severed is-link", format!("M{}L{}", svg_point(from), svg_point(to))) }
-            }
-        </svg>
-    }
-}
-
-/// Returns the position of the pointer in the SVG units of the picture, whose origin is at its centre.
-fn pointer_position(background: &Element, event: &PointerEvent) -> Point {
-    let bounds = background.get_bounding_client_rect();
-    // The picture is scaled to fit the background element, and is centred in it.
-    let pixels_per_unit = (bounds.width() / WIDTH).min(bounds.height() / HEIGHT);
-    Point {
-        x: (f64::from(event.client_x()) - bounds.left() - bounds.width() / 2.0) / pixels_per_unit,
-        y: (f64::from(event.client_y()) - bounds.top() - bounds.height() / 2.0) / pixels_per_unit,
+        <button type="button" class="over handle" style={props.style.clone()} disabled={props.is_read_only} {onclick}
+            aria-label={props.name.clone()} aria-pressed={props.is_selected.to_string()} />
     }
 }

@@ -42,9 +42,16 @@ fn caption_content(model: &ViewModel) -> Html {
     let spoken =
         |label: &str| html! { <span class="visually-hidden">{ format!("{label}: ") }</span> };
     match &model.caption {
-        ShownCaption::Picture(caption) => html! {
-            <p><b>{ &caption.headline }</b>{ " " }<span class="caption-detail">{ &caption.detail }</span></p>
-        },
+        ShownCaption::Picture(caption) => {
+            // The second line is not bold, and so a sixth narrower.
+            let letters =
+                caption.headline.chars().count().max(caption.detail.chars().count() * 5 / 6);
+            html! {
+                <p class="caption-lines" style={format!("--letters:{letters}")}>
+                    <b>{ &caption.headline }</b>{ " " }<span class="caption-detail">{ &caption.detail }</span>
+                </p>
+            }
+        }
         ShownCaption::Title(title) => html! { <p>{ title }</p> },
         ShownCaption::Step { label, text } => html! { <p>{ spoken(label) }{ text }</p> },
         ShownCaption::Rules { label, rules, suggestion } => html! {

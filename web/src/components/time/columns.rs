@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::Instant;
-use ringside_lab::timeline::Column;
+use ringside_lab::timeline::{ChangeKind, Column};
 use ringside_language::text;
 use ringside_viewer::{TimeMessage, format};
 use web_sys::HtmlInputElement;
@@ -95,11 +95,10 @@ fn quorum_labels(line: &[Column], alerts: &[usize]) -> Vec<Option<String>> {
 fn signs(column: &Column, index: usize, has_alert: bool, label: Option<String>) -> Option<Html> {
     let has_value = has_value(column);
     let has_failure = column.failed > 0 && column.stale == 0;
-    let is_plain =
-        !(has_value || has_failure || has_alert || column.has_fault) && column.quorum.is_none();
+    let is_plain = !(has_value || has_failure || has_alert) && column.change.is_none();
     (!is_plain).then(|| html! {
         <span key={column.entry} style={format!("--index:{index}")}
-            class={classes!(has_failure.then_some("has-failure"), (column.has_fault || column.quorum.is_some()).then_some("has-fault"))}>
+            class={classes!(has_failure.then_some("has-failure"), column.change.map(change_classes))}>
             if has_value {
                 { column.value.as_ref().map_or_else(|| icon(Picture::Tombstone), |value| value_mark(value.as_str())) }
             }
@@ -110,6 +109,18 @@ fn signs(column: &Column, index: usize, has_alert: bool, label: Option<String>) 
             }
         </span>
     })
+}
+
+/// Returns the classes that give a change its shape.
+const fn change_classes(change: ChangeKind) -> &'static str {
+    match change {
+        ChangeKind::Cut => "has-change is-cut",
+        ChangeKind::NodeDown => "has-change is-down",
+        ChangeKind::Recovery => "has-change is-recovery",
+        ChangeKind::Join => "has-change is-join",
+        ChangeKind::Leave => "has-change is-leave",
+        ChangeKind::Other => "has-change",
+    }
 }
 
 fn spoken(column: &Column) -> String {

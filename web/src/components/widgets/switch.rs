@@ -30,3 +30,13 @@ pub(crate) fn Switch(props: &SwitchProps) -> Html {
         </button>
     }
 }
+
+/// Renders a switch with its name beside it.
+pub(crate) fn named_switch(name: &'static str, is_on: bool, onclick: Callback<MouseEvent>) -> Html {
+    html! {
+        <button type="button" class="switch" role="switch" aria-checked={is_on.to_string()} {onclick}>
+            <span class="switch-track"><span class="switch-thumb" /></span>
+            { name }
+        </button>
+    }
+}

@@ -19,7 +19,7 @@ pub(crate) fn set_marks(marks: &Rc<ValueMarks>) {
 }
 
 /// Returns the mark with which a value is drawn.
-pub(crate) fn mark_of(value: &str) -> ValueMark {
+fn mark_of(value: &str) -> ValueMark {
     MARKS.with_borrow(|marks| marks.mark_of(value))
 }
 

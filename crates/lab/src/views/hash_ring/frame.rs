@@ -1,4 +1,4 @@
-//! Data for the Hash ring view: replica agreement, the repair backlog, and range transfers.
+//! The keys and the ranges of the ring: replica agreement, the repair backlog, and range transfers.
 //!
 //! A node's *repair backlog* consists of the keys for which the node is a replica but lacks an acknowledged write.
 
@@ -8,14 +8,15 @@ use ringside_sim::NodeView;
 use ringside_sorted::SortedMap;
 pub use ringside_staleness::oracle::Agreement;
 use ringside_staleness::oracle::KeyStatus;
-use ringside_store::{Fetch, Instant, Node, NodeId, Position, Status};
+use ringside_store::{Fetch, Instant, Node, NodeId, Status};
 
 use crate::lab::Lab;
 use crate::observers::metrics::RingsideStore;
 use crate::views::frame::FULL_TURN;
+use crate::views::ring::key_count;
 use ringside_sorted::sort_by_key;
 
-/// The data that the Hash ring view needs in addition to a [`Frame`](crate::frame::Frame), the general snapshot of a
+/// The data that "Ranges" needs in addition to a [`Frame`](crate::frame::Frame), the general snapshot of a
 /// run.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct HashRingData {
@@ -24,8 +25,6 @@ pub struct HashRingData {
     pub keys: Vec<KeyPoint>,
     /// The number of keys that at least one replica holds.
     pub key_count: u64,
-    /// The number of keys whose replicas differ.
-    pub disagreeing_count: u64,
     /// Each node's share of the ring and its repair backlog, in the order of the node IDs.
     pub nodes: Vec<HashRingNode>,
     /// The ranges that nodes still have to fetch before they own them.
@@ -99,20 +98,29 @@ fn is_overdue(lab: &Lab, since_us: u64) -> bool {
     lab.now().since(Instant::from_us(since_us)) > lab.run.scenario.cluster.request_timeout
 }
 
-/// Whether the cluster stores more than one key.
-pub fn holds_several_keys(lab: &Lab) -> bool {
-    lab.checker.metrics.key_statuses().filter(KeyStatus::is_held).nth(1).is_some()
-}
-
-/// Returns the data for the Hash ring view, with at most `max_keys` keys to draw.
+/// Lists up to `max_keys` of the stored keys, clockwise. Keys whose replicas disagree are preferred, and then the most
+/// requested keys.
 ///
 /// The call visits every key once, which takes a tenth of a millisecond for a few thousand keys.
+pub fn key_sample(lab: &Lab, max_keys: usize) -> Vec<KeyPoint> {
+    let mut best = Vec::new();
+    for status in lab.checker.metrics.key_statuses().filter(KeyStatus::is_held) {
+        // The low bytes of the position break ties, so that the sample is spread around the ring.
+        let rank =
+            (status.is_full(), Reverse(status.asked()), status.key().position().swap_bytes());
+        if best.len() < max_keys || best.last().is_some_and(|(worst, _)| rank < *worst) {
+            best.insert(best.partition_point(|(other, _)| *other < rank), (rank, status));
+            best.truncate(max_keys);
+        }
+    }
+    sort_by_key(&mut best, |(_, status)| status.key().position());
+    best.iter().map(|(_, status)| key_point(status)).collect()
+}
+
+/// Returns the data for "Ranges", with a sample of at most `max_keys` keys.
 pub fn hash_ring_data(lab: &Lab, max_keys: usize) -> HashRingData {
-    let mut key_count = 0;
-    let mut disagreeing_count = 0;
     // For each node, the size of its backlog and the number of overdue keys in that backlog.
     let mut backlogs: SortedMap<NodeId, (u32, u32)> = SortedMap::new();
-    let mut candidates = Vec::new();
     for status in lab.checker.metrics.key_statuses() {
         // `debtors` lists the replicas that have this key in their backlog.
         for (node, since_us) in status.debtors() {
@@ -120,34 +128,15 @@ pub fn hash_ring_data(lab: &Lab, max_keys: usize) -> HashRingData {
             *backlog += 1;
             *overdue += u32::from(is_overdue(lab, since_us));
         }
-        if !status.is_held() {
-            continue;
-        }
-        // `is_full` means full agreement: all replicas hold the same versions.
-        let is_agreed = status.is_full();
-        key_count += 1;
-        disagreeing_count += u64::from(!is_agreed);
-        // `asked` is the number of requests for the key.
-        candidates.push((is_agreed, Reverse(status.asked()), status.key().position(), status));
     }
-    // Keys whose replicas disagree rank first, then the most requested keys. The ring position breaks ties.
-    let rank = |candidate: &(bool, Reverse<u32>, Position, KeyStatus<'_, RingsideStore>)| {
-        (candidate.0, candidate.1, candidate.2)
-    };
-    if max_keys < candidates.len() {
-        candidates.select_nth_unstable_by_key(max_keys, rank);
-        candidates.truncate(max_keys);
-    }
-    sort_by_key(&mut candidates, |(_, _, position, _)| *position);
     let hash_ring_node = |id: NodeId| {
         let (backlog, overdue) = backlogs.get(&id).copied().unwrap_or_default();
         let [primary_share, replica_share] = lab.shares.of_node(id);
         HashRingNode { id, primary_share, replica_share, backlog, overdue }
     };
     HashRingData {
-        keys: candidates.iter().map(|(.., status)| key_point(status)).collect(),
-        key_count,
-        disagreeing_count,
+        keys: key_sample(lab, max_keys),
+        key_count: key_count(lab),
         nodes: lab.run.cluster.nodes().map(|view| hash_ring_node(view.id)).collect(),
         fetches: fetches(lab),
     }

@@ -2,7 +2,7 @@
 
 use ringside_sim::{EntryKind, Intervention};
 use ringside_sorted::sort_by;
-use ringside_store::{Instant, NodeId, Position, Ring};
+use ringside_store::{Instant, NodeId, Position, Ring, Token};
 
 use crate::lab::Lab;
 use crate::views::frame::FULL_TURN;
@@ -26,6 +26,8 @@ pub struct Handover {
     pub change: MemberChange,
     /// The ranges that get another owner, clockwise.
     pub transfers: Vec<Transfer>,
+    /// The tokens once the change is complete.
+    pub tokens_after: Vec<Token>,
     /// The share of all hashes that would get another owner if the owner were the hash modulo the number of nodes.
     pub modulo_share: f64,
 }
@@ -71,11 +73,15 @@ pub fn handover(lab: &Lab, change: MemberChange) -> Handover {
     others.retain(|node| *node != change.node);
     let without = cluster.partitioning().ring(others.iter().copied());
     let with = cluster.partitioning().ring(others.iter().copied().chain([change.node]));
-    let transfers =
-        if change.joins { transfers(&without, &with) } else { transfers(&with, &without) };
+    let (before, after) = if change.joins { (without, with) } else { (with, without) };
     // Of n (n + 1) consecutive hashes, only n have the same remainder by n and by n + 1.
     let modulo_share = others.len() as f64 / (others.len() + 1) as f64;
-    Handover { change, transfers, modulo_share }
+    Handover {
+        change,
+        transfers: transfers(&before, &after),
+        tokens_after: after.tokens().to_vec(),
+        modulo_share,
+    }
 }
 
 /// Lists the ranges whose owner differs between two rings, clockwise.

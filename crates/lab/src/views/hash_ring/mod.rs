@@ -4,7 +4,7 @@ mod frame;
 mod handover;
 
 pub use frame::hash_ring_data;
-pub use frame::holds_several_keys;
+pub use frame::key_sample;
 pub use frame::overdue_keys;
 pub use frame::{Agreement, FetchFrame, HashRingData, HashRingNode, KeyPoint};
 pub use handover::handover;

@@ -1,12 +1,14 @@
 //! An operation as its client sees it: the votes, and then the answer.
 
 use ringside_language::text;
-use ringside_store::{NodeId, Operation, RequestId};
+use ringside_sim::Endpoint;
+use ringside_sorted::sort_by_key;
+use ringside_store::{Level, NodeId, Operation, RequestId};
 
 use super::requests::OperationContext;
-use crate::format::{Person, capitalised, measured_duration};
+use crate::format::Person;
 use crate::lab::Lab;
-use crate::observers::{Anomaly, describe_anomalies};
+use crate::views::frame::{OperationFrame, ReplicaProgress, ReplicaRequest, Vote};
 
 /// An operation as its client sees it.
 #[derive(Clone, Debug, PartialEq)]
@@ -19,31 +21,127 @@ pub struct AnswerFrame {
     pub near: Option<NodeId>,
     /// The person who made the request, or `None` for another client.
     pub person: Option<Person>,
-    /// The count of the votes, from the coordinator's acceptance until the client has its answer.
+    /// The coordinator's votes, or `None` until a node has accepted the request.
     pub votes: Option<Votes>,
-    /// The outcome in a word or two, such as `Ann read`, or `None` while the client waits.
-    pub outcome_text: Option<String>,
-    /// The values that were read or written; `None` stands for a delete.
-    pub values: Option<Vec<Option<String>>>,
+    /// Whether the client still waits for the answer.
+    pub is_waiting: bool,
+    /// What the client does or has done, such as `reads`, `wrote` or `got an error`.
+    pub verb: &'static str,
+    /// The values that are written or were read. It is `None` for a delete, a failure, and a read that still waits.
+    pub values: Option<Vec<String>>,
     /// The value of an acknowledged write that a read has missed; `None` stands for a delete. It has one entry at most.
     pub missed: Vec<Option<String>>,
     /// The value that all siblings of a read have replaced, if the journal still has it.
     pub parent: Option<String>,
     /// Whether it has failed or has missed a write.
     pub is_warning: bool,
-    /// Its anomalies, or else the time that it took.
-    pub detail: String,
+    /// Whether it is a read that the figures count as stale.
+    pub is_stale: bool,
 }
 
-/// The votes that a coordinator has counted.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// The votes that a coordinator has received.
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Votes {
-    /// The number of votes that count.
-    pub counted: usize,
+    /// The votes that count towards the quorum, oldest first.
+    pub counted: Vec<CastVote>,
+    /// The votes that came late or were not needed, oldest first.
+    pub surplus: Vec<CastVote>,
     /// The size of the quorum.
     pub needed: usize,
+    /// The size of the quorum as the user has set it, such as `W = 2`, or else only its number.
+    pub quorum_text: String,
     /// The number of nodes that were asked.
     pub asked: usize,
+}
+
+/// The vote of one node.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CastVote {
+    /// The voter.
+    pub node: NodeId,
+    /// What the voter sent. It stays as it was, even if the node's versions change later.
+    pub content: VoteContent,
+}
+
+/// What a vote says.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum VoteContent {
+    /// The node has stored the write.
+    Acknowledgement,
+    /// The node has sent only a hash of its versions.
+    Digest,
+    /// The node has answered with these values. `None` is a tombstone.
+    Values(Vec<Option<String>>),
+}
+
+impl CastVote {
+    fn of(replica: &ReplicaProgress) -> Self {
+        let content = match replica.request_kind {
+            ReplicaRequest::Write | ReplicaRequest::Hint => VoteContent::Acknowledgement,
+            _ if replica.digest_at.is_some() && replica.versions.is_empty() => VoteContent::Digest,
+            _ => VoteContent::Values(
+                replica.versions.iter().map(|version| version.value.clone()).collect(),
+            ),
+        };
+        Self { node: replica.node, content }
+    }
+}
+
+impl Votes {
+    fn of(lab: &Lab, operation: &OperationFrame) -> Self {
+        let voters = operation.voters();
+        let replica_of =
+            |node: &NodeId| operation.replicas.iter().find(|replica| replica.node == *node);
+        let mut surplus = Vec::new();
+        for replica in operation.replicas.iter().filter(|replica| !voters.contains(&replica.node)) {
+            let (Vote::Counted(at) | Vote::NotNeeded(at) | Vote::Late(at)) = replica.vote else {
+                continue;
+            };
+            let vote = CastVote::of(replica);
+            // The journal does not have the values of an answer that the coordinator ignored.
+            if vote.content != VoteContent::Values(Vec::new()) {
+                surplus.push((at, vote));
+            }
+        }
+        sort_by_key(&mut surplus, |(at, _)| *at);
+        let quorum = lab.cluster().quorum();
+        let needed = operation.needed;
+        // An operation on a register reads in one round, and writes in another.
+        let is_writing = operation.replicas.iter().any(|replica| {
+            matches!(replica.request_kind, ReplicaRequest::Write | ReplicaRequest::Hint)
+        });
+        let (letter, size) = if is_writing { ('W', quorum.w()) } else { ('R', quorum.r()) };
+        Self {
+            counted: voters.iter().filter_map(replica_of).map(CastVote::of).collect(),
+            surplus: surplus.into_iter().map(|(_, vote)| vote).collect(),
+            needed: needed.into(),
+            quorum_text: if matches!(operation.level, Some(Level::LocalOne | Level::LocalQuorum)) {
+                text!("{needed} local")
+            } else if needed == size {
+                format!("{letter} = {needed}")
+            } else {
+                needed.to_string()
+            },
+            asked: operation.replicas.len(),
+        }
+    }
+}
+
+/// Says what the client of an operation does or has done.
+fn verb(operation: &OperationFrame) -> &'static str {
+    let [present, past] = match operation.operation {
+        Operation::Get => [text!("reads" in "person"), text!("read" in "person")],
+        Operation::Put => [text!("writes" in "person"), text!("wrote" in "person")],
+        Operation::Delete => [text!("deletes" in "person"), text!("deleted" in "person")],
+        Operation::Add => [text!("adds" in "person"), text!("added" in "person")],
+        Operation::Subtract => [text!("subtracts" in "person"), text!("subtracted" in "person")],
+        Operation::Remove => [text!("removes" in "person"), text!("removed" in "person")],
+    };
+    match &operation.outcome {
+        None => present,
+        Some(outcome) if outcome.ok => past,
+        Some(_) => text!("got an error"),
+    }
 }
 
 impl OperationContext<'_> {
@@ -52,11 +150,6 @@ impl OperationContext<'_> {
         let is_read = operation.operation == Operation::Get;
         let outcome = operation.outcome.as_ref();
         let person = Person::of(operation.client);
-        let votes = Votes {
-            counted: operation.counted_votes.len(),
-            needed: usize::from(operation.needed),
-            asked: operation.replicas.len(),
-        };
         let missed = self.missed_write();
         let parent = self.analysis.parent_value();
         AnswerFrame {
@@ -67,28 +160,21 @@ impl OperationContext<'_> {
                     .members()
                     .into_iter()
                     .find(|node| !lab.cluster().cuts().contains(&(own, *node))),
-                coordinator => coordinator.or(operation.client.node()),
+                coordinator => coordinator
+                    .or(operation.client.node())
+                    .or_else(|| receiver_of(lab, operation.request)),
             },
             person,
-            votes: (outcome.is_none() && operation.coordinator.is_some()).then_some(votes),
-            outcome_text: outcome.map(|outcome| match (outcome.ok, is_read, person) {
-                (false, ..) => text!("failed").to_owned(),
-                (_, true, Some(person)) => text!("{who} read", who = person.name()),
-                (_, true, None) => text!("it read").to_owned(),
-                (_, false, Some(person)) if operation.operation.is_update() => {
-                    match (operation.operation, person.name()) {
-                        (Operation::Subtract, who) => text!("{who} subtracted"),
-                        (Operation::Remove, who) => text!("{who} removed"),
-                        (_, who) => text!("{who} added"),
-                    }
-                }
-                (_, false, Some(person)) => text!("{who} wrote", who = person.name()),
-                (_, false, None) => text!("written").to_owned(),
-            }),
-            values: outcome.filter(|outcome| outcome.ok).map(|outcome| {
-                let read = outcome.versions.iter().filter_map(|version| version.value.clone());
-                if is_read { read.map(Some).collect() } else { vec![operation.value.clone()] }
-            }),
+            votes: operation.coordinator.map(|_| Votes::of(lab, operation)),
+            is_waiting: outcome.is_none(),
+            verb: verb(operation),
+            values: match outcome {
+                Some(outcome) if !outcome.ok => None,
+                Some(outcome) if is_read => Some(
+                    outcome.versions.iter().filter_map(|version| version.value.clone()).collect(),
+                ),
+                _ => operation.value.clone().map(|value| vec![value]),
+            },
             is_warning: self.analysis.is_stale()
                 || missed.is_some()
                 || outcome.is_some_and(|outcome| !outcome.ok),
@@ -96,19 +182,15 @@ impl OperationContext<'_> {
                 missed.map(|write| Some(write.version.value.as_ref()?.as_str().to_owned())),
             ),
             parent: parent.map(|value| value.as_str().to_owned()),
-            detail: match (outcome, operation.anomalies.as_slice()) {
-                (None, _) => String::new(),
-                (Some(outcome), []) => {
-                    text!("It took {time}.", time = measured_duration(outcome.latency))
-                }
-                (_, [Anomaly::Stale { age, .. }]) => {
-                    text!(
-                        "A newer write was confirmed {time} earlier.",
-                        time = measured_duration(*age)
-                    )
-                }
-                (_, anomalies) => format!("{}.", capitalised(&describe_anomalies(anomalies))),
-            },
+            is_stale: self.analysis.is_stale(),
         }
     }
+}
+
+/// Returns the node to which a request is on its way.
+fn receiver_of(lab: &Lab, request: RequestId) -> Option<NodeId> {
+    lab.in_flight().filter(|flight| flight.request == request).find_map(|flight| match flight.to {
+        Endpoint::Node(node) => Some(node),
+        Endpoint::Client(_) => None,
+    })
 }

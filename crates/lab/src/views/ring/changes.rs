@@ -74,17 +74,31 @@ pub(super) fn change_caption(
     }
 }
 
-/// Returns the caption for when nothing is happening: how many nodes replicate the key, and whether they agree.
+/// Returns the caption for when nothing is happening: where the key lives, or else how its replicas disagree.
 pub(super) fn idle_caption(lab: &Lab, replica_versions: &ReplicaVersions) -> Caption {
-    let node_count = lab.members().len();
     let key = shorten(replica_versions.key.name());
-    let headline = count!(
-        replica_versions.replicas.len() as u64,
-        "# of these {nodes} nodes keeps a replica of the key \u{201c}{key}\u{201d}.",
-        "# of these {nodes} nodes keep a replica of the key \u{201c}{key}\u{201d}.",
-        nodes = node_count
-    );
-    Caption::new(headline, replica_versions.describe_agreement())
+    let cluster = lab.cluster();
+    let replicas = cluster.preference_list(&replica_versions.key);
+    let replica_count = replicas.len() as u64;
+    let nodes = list_nodes(&replicas);
+    let detail = if !replica_versions.stale().is_empty() {
+        replica_versions.describe_agreement()
+    } else if cluster.placement().is_some() {
+        text!("The walk clockwise picks its replicas by data centre and rack: {nodes}.")
+    } else if lab.tokens().len() > cluster.ring().nodes().len() {
+        count!(
+            replica_count,
+            "Nodes have several tokens. The next token clockwise belongs to {nodes}.",
+            "Nodes have several tokens. The next # distinct nodes are {nodes}."
+        )
+    } else {
+        count!(
+            replica_count,
+            "The next node clockwise is its replica: {nodes}.",
+            "The next # nodes clockwise are its replicas: {nodes}."
+        )
+    };
+    Caption::new(text!("The key \u{201c}{key}\u{201d} hashes to a point on the ring."), detail)
 }
 
 /// Describes whether the other nodes suspect a crashed node. Returns `None` if gossip is off, because nodes then
@@ -114,7 +128,14 @@ fn partition_caption(lab: &Lab, replica_versions: &ReplicaVersions) -> Caption {
     let replica_count = replica_versions.replicas.len();
     // By default the user plays two people: Ann on the first side of a partition, and Ben on the second. A scenario
     // that names its own people can put them on either side, so the caption then names nobody.
-    let headline = if lab.scenario().names.people.is_empty() {
+    let headline = if sides.len() > 2 {
+        text!(
+            "A partition into {sides} sides: no side has more than {most} of {all} replicas.",
+            sides = sides.len(),
+            most = sides.iter().map(|side| count_replicas_on(side)).fold(0, usize::max),
+            all = replica_count
+        )
+    } else if lab.scenario().names.people.is_empty() {
         text!(
             "A partition: Ann reaches {first} of {all} replicas, and Ben {second}.",
             first = count_replicas_on(first_side),
@@ -141,6 +162,7 @@ fn partition_caption(lab: &Lab, replica_versions: &ReplicaVersions) -> Caption {
     } else if lab.does_every_node_watch_all_others() {
         text!("No heartbeat gets across, so the sides suspect each other.").to_owned()
     } else if lab.scenario().names.people.is_empty()
+        && sides.len() == 2
         && replica_versions.newest.is_live()
         && Person::ANN_AND_BEN.into_iter().all(has_read_newest)
     {

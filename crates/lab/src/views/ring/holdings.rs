@@ -20,7 +20,7 @@ pub(super) struct ReplicaVersions {
 
 pub(super) fn replica_versions(lab: &Lab, key: &Key) -> ReplicaVersions {
     let cluster = lab.cluster();
-    let order = cluster.settings().versions.order;
+    let order = cluster.settings().order();
     let preferred = cluster.preference_list(key);
     let mut replicas = Vec::new();
     let mut newest = Siblings::new();

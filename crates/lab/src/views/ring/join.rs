@@ -58,8 +58,8 @@ impl Join {
         let Self { node, keys, keys_to_fetch, arrived, is_complete } = self;
         let headline = count!(
             keys,
-            "{node} takes over {taken} of # key.",
-            "{node} takes over {taken} of # keys.",
+            "{node} joins, and becomes a replica of {taken} of # key.",
+            "{node} joins, and becomes a replica of {taken} of # keys.",
             taken = keys_to_fetch
         );
         let detail = if !is_streaming_on {

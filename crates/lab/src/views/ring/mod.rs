@@ -1,4 +1,4 @@
-//! Data for the Ring view: which replicas of a key have the write, which answered the read, and the caption.
+//! Data for the Ring view: where a key lives, what its replicas hold, the votes of a request, and the caption.
 //!
 //! The view can *mark* each replica in two ways: as having the write ([`HolderFrame::has_write`]), and as having
 //! answered the read ([`HolderFrame::counted_for_read`]). The marks show whether the write quorum and the read
@@ -7,15 +7,18 @@
 mod answer;
 mod caption;
 mod changes;
+mod holders;
 mod holdings;
 mod join;
 mod messages;
 mod repairs;
 mod requests;
+mod topology;
 
-pub use answer::{AnswerFrame, Votes};
+pub use answer::{AnswerFrame, CastVote, VoteContent, Votes};
 pub(crate) use caption::list_nodes;
 pub use caption::{Caption, Narration, Topic};
+pub use holders::{Divergence, HeldVersion, HolderFrame, Role};
 pub use join::Join;
 pub use join::join_progress;
 pub use join::key_count;
@@ -25,11 +28,12 @@ pub(crate) use repairs::can_arrive;
 pub use repairs::is_repair_expected;
 pub use repairs::repair_task;
 pub use repairs::{Repair, RepairKind};
+pub use topology::{Member, RingToken, Side, StepKind, Topology, WalkStep};
 
 use ringside_language::text;
-use ringside_store::NodeId;
+use ringside_store::{NodeId, Operation};
 
-use super::frame::{Frame, KeyFrame, OperationFrame, VersionFrame, version_frames};
+use super::frame::{Frame, OperationFrame};
 use super::guarantees::Strength;
 use crate::analysis::OperationAnalysis;
 use crate::lab::Lab;
@@ -42,7 +46,11 @@ use requests::OperationContext;
 /// The data for the Ring view: the replicas of the selected key, and their roles in the selected operation.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct RingFrame {
-    /// The key's replicas in the order of their node IDs, followed by the fallbacks.
+    /// The nodes, their tokens and their sides.
+    pub topology: Topology,
+    /// The tokens from the key to its last replica or fallback.
+    pub walk: Vec<WalkStep>,
+    /// The key's replicas in the order of their node IDs, followed by its other holders.
     pub holders: Vec<HolderFrame>,
     /// Whether the marks show the worst case for a future write and read, instead of a real operation.
     pub is_worst_case: bool,
@@ -58,35 +66,13 @@ pub struct RingFrame {
     pub caption: Caption,
 }
 
-/// A node that holds the key: a replica, or a fallback with a hint.
-#[derive(Clone, Debug, PartialEq)]
-pub struct HolderFrame {
-    /// The node.
-    pub node: NodeId,
-    /// The versions that the node holds now.
-    pub versions: Vec<VersionFrame>,
-    /// The replica for which this node keeps a hint, or `None` if this node is itself a replica.
-    pub fallback_for: Option<NodeId>,
-    /// If the selected operation is a write, whether the node has that write. If the operation is a read, whether the
-    /// node had the latest write at the time of the read.
-    pub has_write: bool,
-    /// Whether the node's answer counted towards the read's quorum.
-    pub counted_for_read: bool,
-}
-
-impl HolderFrame {
-    /// Whether the node is a replica that both has the write and answered the read.
-    pub const fn is_in_both_quorums(&self) -> bool {
-        self.has_write && self.counted_for_read && self.fallback_for.is_none()
-    }
-}
-
 /// Returns the data for the Ring view of the key that `frame` has selected. `frame` must be a snapshot of the run's
 /// current moment. `narration` says whether the caption may describe repairs.
 pub fn ring_frame(lab: &Lab, frame: &Frame, narration: Narration) -> RingFrame {
+    let topology = Topology::of(lab, frame);
     let Some(key) = &frame.key else {
         let caption = Caption::new(text!("No key is selected."), "");
-        return RingFrame { is_worst_case: true, caption, ..RingFrame::default() };
+        return RingFrame { topology, is_worst_case: true, caption, ..RingFrame::default() };
     };
     let replica_versions = replica_versions(lab, &lab.key(&key.key));
     // The marks and the caption come from the journal, which keeps only the latest entries. So ignore the selected
@@ -100,7 +86,7 @@ pub fn ring_frame(lab: &Lab, frame: &Frame, narration: Narration) -> RingFrame {
     // The subject is what the caption describes: the operation, a change to the cluster, or a repair.
     let subject = choose_subject(lab, &replica_versions, operation, narration);
 
-    let mut holders = key_holders(lab, key);
+    let mut holders = holders::key_holders(lab, &replica_versions.key, subject.operation());
     let (answer, caption) = if let Some(operation) = subject.operation()
         && let Some(analysis) = OperationAnalysis::of(lab, operation.request, operation.voters())
     {
@@ -111,7 +97,15 @@ pub fn ring_frame(lab: &Lab, frame: &Frame, narration: Narration) -> RingFrame {
         mark_worst_case(frame, &replica_versions, &mut holders);
         (None, cluster_caption(lab, frame, &replica_versions, &subject))
     };
+    let is_write_running = subject.operation().is_some_and(|operation| {
+        operation.operation != Operation::Get && operation.outcome.is_none()
+    });
+    holders::mark_divergence(lab, &mut holders, is_write_running);
+    let fallbacks = holders.iter().filter(|holder| holder.role == Role::Fallback);
+    let fallbacks: Vec<NodeId> = fallbacks.map(|holder| holder.node).collect();
     RingFrame {
+        topology,
+        walk: topology::walk(lab, &replica_versions.key, &fallbacks),
         holders,
         is_worst_case: answer.is_none(),
         answer,
@@ -120,30 +114,6 @@ pub fn ring_frame(lab: &Lab, frame: &Frame, narration: Narration) -> RingFrame {
         topic: subject.topic(lab),
         caption,
     }
-}
-
-/// Lists the replicas of a key, followed by the other nodes that keep a hint for the key.
-fn key_holders(lab: &Lab, key: &KeyFrame) -> Vec<HolderFrame> {
-    let store_key = lab.key(&key.key);
-    let mut replicas = Vec::new();
-    let mut fallbacks = Vec::new();
-    for node_view in lab.run.cluster.nodes() {
-        let new_holder = |versions, fallback_for| HolderFrame {
-            node: node_view.id,
-            versions,
-            fallback_for,
-            has_write: false,
-            counted_for_read: false,
-        };
-        if let Some(replica) = key.replicas.iter().find(|replica| replica.node == node_view.id) {
-            replicas.push(new_holder(replica.versions.clone(), None));
-        } else if let Some((target, siblings, _)) = node_view.disk.hints().of_key(&store_key).next()
-        {
-            fallbacks.push(new_holder(version_frames(siblings), Some(target)));
-        }
-    }
-    replicas.append(&mut fallbacks);
-    replicas
 }
 
 /// Marks the worst case among the running replicas: W replicas have the write, R replicas answer the read, and the

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use ringside_language::{count, text};
 use ringside_sim::Endpoint;
-use ringside_store::version::Version;
+use ringside_store::version::{Siblings, Version};
 use ringside_store::{NodeId, Operation};
 
 use super::HolderFrame;
@@ -182,14 +182,13 @@ impl OperationContext<'_> {
         let Some(written) = self.analysis.operation.acknowledged_version() else {
             return Vec::new();
         };
-        let dot = written.dot.to_string();
-        let mut versions_by_holder = self.holders.iter().map(|holder| &holder.versions);
-        let versions_with_siblings = versions_by_holder.find(|versions| {
-            versions.len() > 1 && versions.iter().any(|version| version.dot == dot)
-        });
-        let others =
-            versions_with_siblings.into_iter().flatten().filter(|version| version.dot != dot);
-        others.filter_map(|version| version.value.as_deref()).collect()
+        let mut held = self.holders.iter().map(HolderFrame::siblings);
+        let siblings = held.find(|siblings| siblings.len() > 1 && siblings.contains(written.dot));
+        let others = siblings
+            .into_iter()
+            .flat_map(Siblings::iter)
+            .filter(|version| version.dot != written.dot);
+        others.filter_map(|version| Some(version.value.as_ref()?.as_str())).collect()
     }
 
     /// Describes which replicas formed the quorum of a write, and what happened to the other replicas.

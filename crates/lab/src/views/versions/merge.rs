@@ -85,15 +85,6 @@ impl States {
     }
 }
 
-/// Lists the members of a set on the first node that holds it. Any other key has none.
-pub fn elements_of_set(lab: &Lab, key: &str) -> Vec<String> {
-    let key = lab.key(key);
-    match lab.cluster().nodes().find_map(|view| view.disk.get(&key)).and_then(Siblings::state) {
-        Some(set @ State::Set(_)) => set.values(),
-        _ => Vec::new(),
-    }
-}
-
 /// Returns the states of a counter or a set, or `None` if the key is neither.
 pub fn crdt_states(lab: &Lab, key: &str) -> Option<Merge> {
     let key = lab.key(key);

@@ -11,7 +11,6 @@ mod merge;
 
 pub use last_write_wins::{Dropped, LastWriteWinsReport};
 pub use merge::crdt_states;
-pub use merge::elements_of_set;
 pub use merge::{HeldState, Merge, Relation};
 
 pub use crate::observers::metrics::TrueValue;
@@ -172,10 +171,26 @@ impl LineageVersion {
 }
 
 impl std::fmt::Display for ClockEntry {
-    /// Writes `2` for the first two writes, or `2+5` for the first two writes and the fifth.
+    /// Writes `2` for the first two writes, or `5, saw 2` for the first two writes and the fifth.
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{}", self.upto)?;
-        self.beyond.iter().try_for_each(|counter| write!(f, "+{counter}"))
+        match self.describe_gap("") {
+            Some([latest, seen]) => write!(f, "{latest} {seen}"),
+            None => write!(f, "{}", self.upto),
+        }
+    }
+}
+
+impl ClockEntry {
+    /// Describes an entry with a gap in two parts, such as `A:3,` and `saw A:1`. `prefix` stands before each counter. Returns
+    /// `None` if the entry has no gap.
+    pub fn describe_gap(&self, prefix: &str) -> Option<[String; 2]> {
+        let (latest, earlier) = self.beyond.split_last()?;
+        let counters = Some(&self.upto).filter(|upto| **upto > 0).into_iter().chain(earlier);
+        let seen: Vec<String> = counters.map(|counter| format!("{prefix}{counter}")).collect();
+        Some([
+            format!("{prefix}{latest},"),
+            crate::format::saw(&seen.join(", "), !earlier.is_empty()),
+        ])
     }
 }
 

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use ringside_lab::Scenario;
+use ringside_lab::story::View;
 use ringside_teaching::example::{
     EventDiagram, ExampleError, Script, TextKind, TextbookHistory, TypedPuzzle, Warning,
     text_only_scenario,
@@ -15,7 +16,6 @@ use super::lines::LinePlayer;
 use super::puzzle::PuzzleCheck;
 use crate::features::Snapshot;
 use crate::session::Session;
-use crate::state::view::ViewKind;
 
 /// A valid text with its parsed content.
 pub(super) struct ParsedText {
@@ -23,7 +23,7 @@ pub(super) struct ParsedText {
     pub(super) content: Content,
     pub(super) warnings: Vec<Warning>,
     /// The view that shows the text best.
-    pub(super) view: ViewKind,
+    pub(super) view: View,
 }
 
 pub(super) enum Content {
@@ -43,14 +43,14 @@ impl ParsedText {
     pub(super) fn parse(text: Rc<str>, title: &str) -> Result<(Self, Scenario), ExampleError> {
         let text_only =
             |own_title: Option<&str>| text_only_scenario(&text, own_title.unwrap_or(title));
-        let mut view = ViewKind::Messages;
+        let mut view = View::Diagram;
         let (scenario, warnings, content) = match TextKind::of(&text) {
             TextKind::Script => {
                 let script = Script::parse(&text)?;
                 let example = script.compile(title)?;
                 let scenario = example.scenario.clone();
                 if script.is_about_ring() {
-                    view = ViewKind::HashRing;
+                    view = View::Ranges;
                 }
                 let player = LinePlayer::new(&script, example);
                 (scenario, script.warnings(), Content::Example(Box::new(player)))

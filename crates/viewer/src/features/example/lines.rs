@@ -399,7 +399,8 @@ impl LinePlayer {
             (true, true) => OpenQuestions::AnswersShown,
         };
         let has_caption = frame.is_answer_hidden
-            || matches!(session.layout.view, ViewKind::Messages | ViewKind::Ring);
+            || (matches!(session.layout.view, ViewKind::Messages | ViewKind::Ring)
+                && !session.layout.shows_ranges());
         let caption = has_caption.then(|| self.caption(snapshot, frame.is_answer_hidden));
         session.guide.set_line_caption(caption);
     }

@@ -30,6 +30,7 @@ pub use crate::message::ExampleMessage;
 use std::rc::Rc;
 
 use ringside_lab::format::capitalised;
+use ringside_lab::story::View;
 use ringside_lab::{Command, Lab, Scenario};
 use ringside_language::text;
 use ringside_teaching::example::{
@@ -193,8 +194,8 @@ impl Editor {
             self.set_text(session, "");
         }
         self.set_text(session, text);
-        session.set_view(
-            self.last_valid_text.as_ref().map_or(ViewKind::Messages, |parsed| parsed.view),
+        session.set_story_view(
+            self.last_valid_text.as_ref().map_or(View::Diagram, |parsed| parsed.view),
         );
         let line = self.content().map_or(0, |content| content.initial_line());
         self.move_to(session, self.error.as_ref().map_or(line, |error| error.line));
@@ -260,7 +261,7 @@ impl Editor {
         session.guide.begin_example(false);
         // `u32::MAX` means that the run's link gave no line.
         if line == u32::MAX {
-            session.set_view(view);
+            session.set_story_view(view);
         }
         // The link carries only the last valid text. If the user had gone on to edit that text into an invalid draft,
         // restore the draft, so that reloading the app does not lose the line that was being typed.

@@ -22,6 +22,7 @@ impl Session {
 
     /// Selects the challenge's own key and value, if it has them.
     pub(super) fn select_challenge_key(&mut self, challenge: &Challenge) {
+        self.selection.hidden.clone_from(&challenge.look.hide);
         if let Some(key) = &challenge.look.key {
             self.selection.stop_following();
             self.selection.set_key(key.clone());

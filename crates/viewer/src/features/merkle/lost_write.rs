@@ -1,6 +1,6 @@
 //! A lost write among many keys, which gives anti-entropy something to find. It is made by ordinary commands.
 
-use ringside_lab::hash_ring::hash_ring_data;
+use ringside_lab::hash_ring::key_sample;
 use ringside_lab::ring::key_count;
 use ringside_lab::{
     Command, Duration, Endpoint, Focus, Lab, MessageKind, NodeId, Person, RequestId,
@@ -65,7 +65,7 @@ pub(super) fn lose_write(session: &mut Session) {
 
 /// Returns a key of the range that has the most keys, whose tree shows best what is skipped.
 fn key_in_fullest_range(lab: &Lab) -> Option<String> {
-    let keys = hash_ring_data(lab, CANDIDATES).keys;
+    let keys = key_sample(lab, CANDIDATES);
     let range = |position: f64| lab.cluster().ring().arc_of((position * u64::MAX as f64) as u64);
     let fullest = keys
         .chunk_by(|one, next| range(one.position) == range(next.position))

@@ -7,6 +7,7 @@
 mod links;
 mod sharing;
 mod stories;
+mod virtual_nodes;
 
 pub use crate::message::{RunMessage, StoryMessage};
 
@@ -88,6 +89,7 @@ impl Session {
                 let scenario = Scenario { seed, ..(*self.run.scenario).clone() };
                 self.open_with_undo(scenario, origin, is_playing);
             }
+            RunMessage::SetVirtualNodes(is_on) => self.set_virtual_nodes(is_on),
             RunMessage::ReplayOpening => {
                 if self.open_with_undo(opening::scenario(), Origin::Own, false) {
                     self.show_view(ViewKind::Ring);

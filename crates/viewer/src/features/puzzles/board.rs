@@ -1,9 +1,10 @@
 //! The board: the people with their requests, the nodes with their values, and the messages that wait.
 
 use ringside_lab::answers::holdings_of;
-use ringside_lab::format::{capitalised, client_text, list};
+use ringside_lab::format::{capitalised, client_text, list, moment};
 use ringside_lab::model_checking::{Replay, RequestState, RunStep, SentMessage, Through};
-use ringside_lab::{Contents, MessageKind, NodeId, Operation};
+use ringside_lab::settings::Order;
+use ringside_lab::{Contents, Instant, MessageKind, NodeId, Operation};
 use ringside_language::text;
 
 use crate::message::{PendingChoice, PuzzleMessage};
@@ -43,6 +44,8 @@ pub struct BoardRequest {
     pub state: RequestState,
     /// The state in a few words. It is empty if the request can begin at any node.
     pub detail: String,
+    /// The timestamp of the write, if the last write wins.
+    pub timestamp: Option<String>,
     /// The whole request in a sentence, for screen readers.
     pub description: String,
     /// Whether the player is choosing its coordinator.
@@ -60,6 +63,8 @@ pub struct BoardNode {
     pub values: Vec<String>,
     /// What it holds, in a few words.
     pub label: String,
+    /// The timestamp of its value, if the last write wins.
+    pub timestamp: Option<String>,
     /// Whether it is a replica of the key.
     pub is_replica: bool,
     /// The node in a sentence, for screen readers.
@@ -166,6 +171,21 @@ fn values_text(values: &[String]) -> String {
     list(&values.iter().map(|value| client_text(value)).collect::<Vec<_>>())
 }
 
+/// Formats the timestamp that `find` returns, if timestamps order the puzzle's versions.
+fn shown_timestamp(position: &Replay, find: &dyn Fn() -> Option<Instant>) -> Option<String> {
+    let settings = position.lab.cluster().settings();
+    let has_timestamps = settings.order() == Order::LastWriteWins && !settings.quorum.register;
+    has_timestamps.then(find)?.map(moment)
+}
+
+/// Adds a timestamp to a description for screen readers.
+fn with_timestamp(description: &str, timestamp: Option<&str>) -> String {
+    match timestamp {
+        Some(at) => format!("{description} ({})", text!("timestamp {at}")),
+        None => description.to_owned(),
+    }
+}
+
 fn board_request(position: &Replay, index: usize, controls: &Controls) -> BoardRequest {
     let puzzle = position.puzzle();
     let request = &puzzle.requests()[index];
@@ -203,8 +223,11 @@ fn board_request(position: &Replay, index: usize, controls: &Controls) -> BoardR
         RequestState::Failed => text!("failed").to_owned(),
     };
     let choice = PendingChoice::Coordinator(index);
+    let timestamp = shown_timestamp(position, &|| position.timestamp_of(index));
+    let description = format!("{}: {label} {detail}", puzzle.person(index));
     BoardRequest {
-        description: format!("{}: {label} {detail}", puzzle.person(index)).trim_end().to_owned(),
+        description: with_timestamp(description.trim_end(), timestamp.as_deref()),
+        timestamp,
         label,
         state,
         detail,
@@ -231,7 +254,12 @@ fn board_nodes(position: &Replay, controls: &Controls) -> Vec<BoardNode> {
             None => (values_text(&values), values_text(&values)),
         };
         let step = controls.move_at(node);
-        let holding = text!("{node} holds {words}.");
+        let timestamp = shown_timestamp(position, &|| {
+            let disk = position.lab.cluster().node(node)?.disk;
+            Some(disk.get(&position.lab.key(position.puzzle().key()))?.iter().next()?.written)
+        });
+        let holding =
+            text!("{node} holds {words}.", words = with_timestamp(&words, timestamp.as_deref()));
         let description = match step {
             Some(step) => format!("{} {holding}", describe_move(position, step)),
             None => holding,
@@ -240,6 +268,7 @@ fn board_nodes(position: &Replay, controls: &Controls) -> Vec<BoardNode> {
             node,
             values,
             label,
+            timestamp,
             is_replica,
             description,
             tap: step.and_then(|step| controls.tap(step)),

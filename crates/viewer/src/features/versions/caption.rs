@@ -5,6 +5,7 @@ use ringside_lab::format::list;
 use ringside_lab::ring::Caption;
 use ringside_lab::settings::Order;
 use ringside_lab::versions::Lineage;
+use ringside_lab::versions::WriteOutcome;
 use ringside_language::text;
 
 use super::{MergeStage, VersionsFrame};
@@ -78,6 +79,13 @@ fn two_siblings(lineage: &Lineage, one: usize, other: usize) -> Caption {
     match [one, other].into_iter().find(has_gap) {
         Some(blind) => {
             let (value, unseen) = if blind == one { (first, second) } else { (second, first) };
+            let unseen_version = &lineage.versions[if blind == one { other } else { one }];
+            // Even its own writer does not learn the clock of a write that failed.
+            let detail = if unseen_version.outcome == WriteOutcome::Failed {
+                text!("The write of {unseen} failed, so no reply told its writer of that version.")
+            } else {
+                detail.to_owned()
+            };
             Caption::new(
                 text!("The writer of {value} had not seen {unseen}: the writes are concurrent."),
                 detail,

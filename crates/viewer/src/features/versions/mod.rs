@@ -23,7 +23,7 @@ use ringside_lab::{ClientId, Command, Dot, NodeId, Operation, Person, RequestId}
 pub use frame::{VersionsFrame, value_name};
 pub use states::{Cell, StatesFrame, StatesRow};
 
-use crate::drawing::values::proposed_after;
+use crate::drawing::values::{proposed_after, unused_proposal};
 use crate::features::{Feature, Snapshot, ViewFrame};
 use crate::session::merge_values;
 use crate::session::{Change, Session};
@@ -252,12 +252,7 @@ fn make_conflict(session: &mut Session) {
     let is_current_value = |value: &str| {
         lineage.current.iter().any(|index| lineage.versions[*index].value.as_deref() == Some(value))
     };
-    // The request form proposes values from a fixed sequence. Take the next value in that sequence, or the one after
-    // it if the key already holds the next value.
-    let next_proposal = |value: &str| {
-        let next = proposed_after(value);
-        if is_current_value(&next) { proposed_after(&next) } else { next }
-    };
+    let next_proposal = |value: &str| unused_proposal(proposed_after(value), &is_current_value);
     let form_value = session.request_form().value;
     let ann_value =
         if is_current_value(&form_value) { next_proposal(&form_value) } else { form_value };

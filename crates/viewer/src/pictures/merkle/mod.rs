@@ -12,9 +12,9 @@ use ringside_lab::{Contents, Endpoint, Lab, MessageKind};
 use ringside_language::{count, text};
 
 use super::Point;
-use super::ring::{MessagePath, svg_point};
 use super::scene::{Align, Paint, Rect, Scene, Size, Text, TextStyle};
 use super::values::ValueMarks;
+use super::{Curve, svg_point};
 use crate::features::merkle::MerkleFrame;
 use crate::format;
 use layout::{BOX_HEIGHT, BOX_WIDTH, Below, Placed, Room};
@@ -69,13 +69,17 @@ pub(super) fn draw(frame: &MerkleFrame, lab: &Lab, marks: &ValueMarks, size: Siz
         tree_height: f64::from(row_count - 1) * room.row_height + 30.0,
     };
     trees.describe(&mut scene);
+    // The arrows come first, so that they pass behind the labels of other leaves.
+    if exchange.summary.is_some() {
+        trees.draw_repairs(&mut scene);
+    }
     for side in [0, 1] {
         trees.draw_tree(&mut scene, marks, side);
     }
     trees.draw_comparison_sign(&mut scene);
     if let Some(summary) = &exchange.summary {
         draw_bytes(&mut scene, exchange);
-        trees.draw_repairs_and_message(&mut scene, lab, marks);
+        trees.draw_message(&mut scene, lab, marks);
         scene.is_animated = lab.is_under_way(summary.id);
     }
     scene
@@ -153,7 +157,8 @@ impl Trees<'_> {
                     (0.6 * height).min(130.0)
                 };
                 scene.path(Paint::Shade, triangle(at.moved(0.0, 10.0), width, height));
-                scene.try_text(Text::note(at.moved(0.0, height + 24.0), key_count_label));
+                scene
+                    .try_text_over_lines(Text::note(at.moved(0.0, height + 24.0), key_count_label));
             }
             // A small triangle stands for any other collapsed subtree.
             _ => {
@@ -169,7 +174,7 @@ impl Trees<'_> {
                 };
                 // Do not label an empty subtree with "0 keys", unless it differs.
                 if differs || node.key_counts[side] > 0 {
-                    scene.try_text(Text::note(at.moved(0.0, 43.0), label));
+                    scene.try_text_over_lines(Text::note(at.moved(0.0, 43.0), label));
                 }
             }
         }
@@ -178,7 +183,10 @@ impl Trees<'_> {
     fn draw_key(&self, scene: &mut Scene, marks: &ValueMarks, side: usize, leaf: &Placed) {
         let at = self.position(side, leaf.at).moved(0.0, KEY_OFFSET);
         let Some(key) = self.differing_key_to_draw(leaf.node) else {
-            scene.try_text(Text::note(at, count!(leaf.node.key_counts[side], "# key", "# keys")));
+            scene.try_text_over_lines(Text::note(
+                at,
+                count!(leaf.node.key_counts[side], "# key", "# keys"),
+            ));
             return;
         };
         // Until the exchange has delivered a version of this key, show the versions as they were when compared.
@@ -191,7 +199,7 @@ impl Trees<'_> {
             0 => name,
             others => format!("{name} +{others}"),
         };
-        scene.try_text(Text::note(at.moved(0.0, 27.0), label));
+        scene.try_text_over_lines(Text::note(at.moved(0.0, 27.0), label));
     }
 
     /// Draws an "equal" or "not equal" sign between the trees, for the comparison of the roots.
@@ -211,8 +219,34 @@ impl Trees<'_> {
         TOP_MARGIN + self.nodes.iter().map(|placed| placed.at.y).fold(0.0, f64::max)
     }
 
-    /// Draws an arrow for each key that the exchange has repaired, and the exchange's message in flight.
-    fn draw_repairs_and_message(&self, scene: &mut Scene, lab: &Lab, marks: &ValueMarks) {
+    /// Returns the way of a leaf's key from one tree to the other.
+    fn repair_path(&self, leaf: &Placed, from_side: usize) -> Curve {
+        let [from, to] = [from_side, 1 - from_side]
+            .map(|side| self.position(side, leaf.at).moved(0.0, KEY_OFFSET));
+        let inset = 26.0_f64.copysign(to.x - from.x);
+        Curve([
+            from.moved(inset, 6.0),
+            from.towards(to, 0.5).moved(0.0, 64.0),
+            to.moved(-inset, 6.0),
+        ])
+    }
+
+    /// Draws an arrow for each key that the exchange has repaired.
+    fn draw_repairs(&self, scene: &mut Scene) {
+        for leaf in self.nodes.iter().filter(|placed| placed.below == Below::Keys) {
+            let Some(key) = self.differing_key_to_draw(leaf.node) else { continue };
+            for (receiver, ..) in key.deliveries.iter().filter(|(.., changed)| *changed) {
+                // The sender is side 1 if the receiver is side 0, and the other way round.
+                let path @ Curve([_, bend, to]) =
+                    self.repair_path(leaf, usize::from(*receiver == self.exchange.ends[0]));
+                scene.path(Paint::Strong, path.path());
+                scene.arrow_head(Paint::Strong, bend, to);
+            }
+        }
+    }
+
+    /// Draws the exchange's message in flight.
+    fn draw_message(&self, scene: &mut Scene, lab: &Lab, marks: &ValueMarks) {
         let ends = self.exchange.ends;
         let exchange_id = self.exchange.summary.as_ref().map(|summary| summary.id);
         let flight = lab.in_flight().find(|flight| Some(flight.request) == exchange_id);
@@ -223,28 +257,11 @@ impl Trees<'_> {
         let mut is_message_drawn = false;
         for leaf in self.nodes.iter().filter(|placed| placed.below == Below::Keys) {
             let Some(key) = self.differing_key_to_draw(leaf.node) else { continue };
-            let path_from = |from_side: usize| {
-                let [from, to] = [from_side, 1 - from_side]
-                    .map(|side| self.position(side, leaf.at).moved(0.0, KEY_OFFSET));
-                let inset = 26.0_f64.copysign(to.x - from.x);
-                MessagePath([
-                    from.moved(inset, 6.0),
-                    from.towards(to, 0.5).moved(0.0, 64.0),
-                    to.moved(-inset, 6.0),
-                ])
-            };
-            for (receiver, ..) in key.deliveries.iter().filter(|(.., changed)| *changed) {
-                // The sender is side 1 if the receiver is side 0, and the other way round.
-                let path @ MessagePath([_, bend, to]) =
-                    path_from(usize::from(*receiver == ends[0]));
-                scene.path(Paint::Strong, path.path());
-                scene.arrow_head(Paint::Strong, bend, to);
-            }
             if let Some((MessageKind::TreeVersions, from_side, progress)) = message_in_flight
                 && !key.held_now[from_side].is_empty()
                 && key.held_now[0] != key.held_now[1]
             {
-                let path = path_from(from_side);
+                let path = self.repair_path(leaf, from_side);
                 scene.path(Paint::Line, path.path());
                 scene.values(marks, &values_of(&key.held_now[from_side]), path.at(progress), 27.0);
                 is_message_drawn = true;

@@ -4,7 +4,7 @@
 use super::columns::{Column, Columns, Mark};
 use super::lanes::Lanes;
 use crate::pictures::Point;
-use crate::pictures::ring::svg_point;
+use crate::pictures::svg_point;
 
 /// The distances by which the middle of an arrow may leave the straight line, best first, in radii of a mark.
 const BENDS: [f64; 7] = [0.0, 0.8, -0.8, 1.5, -1.5, 2.2, -2.2];

@@ -83,7 +83,14 @@ fn returned_values(outcome: &OutcomeFrame) -> String {
     if values.is_empty() {
         text!("nothing").to_owned()
     } else {
-        TextStyle::Word.fit(&values.join(" | "), MAX_VALUE_WIDTH)
+        // Each sibling is shortened by itself, so that the list never loses letters from a short value.
+        let width = if values.len() == 1 { MAX_VALUE_WIDTH } else { MAX_VALUE_WIDTH / 2.0 };
+        let mut names: Vec<String> =
+            values.iter().take(3).map(|value| TextStyle::Word.fit(value, width)).collect();
+        if values.len() > 3 {
+            names[2] = format!("+{}", values.len() - 2);
+        }
+        names.join(" | ")
     }
 }
 

@@ -1,88 +1,246 @@
-//! The positions of the messages on the ring.
+//! The messages in flight on the ring, which are the only layer that changes in every frame.
 //!
-//! A moving message is exactly where the run has it. A held message stays in view for a long time, so it steps aside if
-//! it would cover a node, a client, the note beside a client, or another held message.
+//! A message is as far along its route as the run has it. If it would cover a text or another message there, it steps
+//! aside. If there is no room for that either, it goes without its word.
 
 use ringside_lab::ring::ShownMessage;
+use ringside_lab::{Contents, Endpoint, InFlight, MessageKind};
+use ringside_language::{count, text};
 
-use super::{Arrangement, MessagePath};
-use crate::pictures::Point;
+use super::space::areas_around;
+use super::{PlacedPerson, RingLayout};
+use crate::format;
+use crate::pictures::scene::{MovingLayer, Paint, Rect, Scene, Shape, TextStyle, arrow_head};
+use crate::pictures::{Curve, Point, svg_point};
+use crate::viewer::Viewer;
 
-/// The radius that a held message takes on a phone, where messages are largest in relation to the ring.
-pub const HELD_RADIUS: f64 = 23.0;
-/// Half the width and half the height of the note beside a client, such as "missed yellow".
-pub const NOTE_REACH: Point = Point::new(60.0, 24.0);
-/// The number of steps in which a path is searched for a free position.
-const PATH_STEPS: u16 = 40;
-/// The number of points that are tried around a message whose path has no free position.
-const SPIRAL_POINTS: u16 = 400;
-/// The angle between two points of the spiral. The golden angle spreads the points evenly.
-const SPIRAL_ANGLE: f64 = 0.382;
-/// The distance of the spiral's first point from its centre.
-const SPIRAL_SPACING: f64 = 14.0;
+const HEIGHT: f64 = 24.0;
+/// The width of a value's mark in a message.
+const MARK_WIDTH: f64 = 17.0;
+/// The maximum number of moving messages that say what they are.
+const MAX_WORDS: usize = 8;
+/// The distance by which a moving message may step aside.
+const MAX_SIDESTEP: f64 = 48.0;
+/// The distances by which a route may bend to get around people and nodes, in the order in which they are tried.
+const BENDS: [f64; 9] = [0.0, 40.0, -70.0, 80.0, -110.0, 130.0, -160.0, 180.0, -210.0];
 
 /// A message with its place in the picture.
-#[derive(Clone, Copy, Debug)]
-pub struct PlacedMessage<'view> {
+#[derive(Clone, Debug, PartialEq)]
+pub struct PlacedMessage {
     /// The message.
-    pub message: &'view ShownMessage,
-    /// The path from the sender to the receiver.
-    pub path: MessagePath,
-    /// The centre of the message.
-    pub position: Point,
+    pub flight: InFlight,
+    /// What the message is, such as `write` or `ack`. It is empty if there is no room for it.
+    pub word: String,
+    /// The values that it carries.
+    pub values: Vec<String>,
+    /// The area that it takes.
+    pub area: Rect,
 }
 
-impl Arrangement {
-    /// Places the messages whose sender and receiver are in the picture. `note` is the centre of the note beside a
-    /// client, if a note is shown.
-    pub fn place_messages<'view>(
-        &self,
-        messages: &'view [ShownMessage],
-        note: Option<Point>,
-    ) -> Vec<PlacedMessage<'view>> {
-        let mut placed = Vec::new();
-        let mut held_positions = Vec::new();
-        for message in messages {
-            let Some(path) = self.message_path(message.flight.from, message.flight.to) else {
+/// Returns the messages on the ring of a scene at the present moment.
+pub fn moving_layer(viewer: &Viewer, scene: &Scene) -> MovingLayer {
+    scene
+        .ring
+        .as_ref()
+        .map(|ring| ring.place_messages(&viewer.moving_messages()))
+        .unwrap_or_default()
+}
+
+impl RingLayout {
+    /// Places the messages whose sender and receiver are in the picture.
+    pub fn place_messages(&self, messages: &[ShownMessage]) -> MovingLayer {
+        let mut placed: Vec<PlacedMessage> = Vec::new();
+        let mut routes = String::new();
+        let mut heads = String::new();
+        let mut dots = String::new();
+        // Held messages come first, so that moving messages never push them around.
+        let held = messages.iter().filter(|message| message.flight.held.is_some());
+        for message in held.chain(messages.iter().filter(|message| message.flight.held.is_none())) {
+            let InFlight { from, to, .. } = message.flight;
+            let Some(contents) = &message.contents else {
+                dots.extend(self.dot(from, to, message.part));
                 continue;
             };
-            let mut position = path.at(message.part);
-            if message.flight.held.is_some() {
-                let is_free = |point: &Point| self.has_room_at(*point, &held_positions, note);
-                position = candidates(path, message.part).find(is_free).unwrap_or(position);
-                held_positions.push(position);
-            }
-            placed.push(PlacedMessage { message, path, position });
+            let Some(route) = self.route(from, to) else { continue };
+            routes += &route.path();
+            heads += &arrow_head(route.at(0.9), route.at(1.0));
+            placed.push(self.place_message(message, contents, route, &placed));
         }
-        placed
+        let paths = [(Paint::Dotted, routes), (Paint::Line, heads), (Paint::Dots, dots)];
+        MovingLayer {
+            shapes: paths.map(|(paint, path)| Shape::Path(paint, path)).into(),
+            messages: placed,
+        }
     }
 
-    /// Whether a held message at `point` would cover nothing.
-    fn has_room_at(&self, point: Point, held_positions: &[Point], note: Option<Point>) -> bool {
-        let misses = |centre: Point, radius: f64| centre.distance(point) >= radius + HELD_RADIUS;
-        let misses_note = |note: Point| {
-            (note.x - point.x).abs() >= NOTE_REACH.x + HELD_RADIUS
-                || (note.y - point.y).abs() >= NOTE_REACH.y + HELD_RADIUS
+    /// Returns the SVG path of a dot after a part of the straight way between two nodes.
+    pub(in crate::pictures) fn dot(
+        &self,
+        from: Endpoint,
+        to: Endpoint,
+        part: f64,
+    ) -> Option<String> {
+        let (Endpoint::Node(from), Endpoint::Node(to)) = (from, to) else { return None };
+        let from = self.node(from)?.disc;
+        let to = self.node(to)?.disc;
+        let start = from.centre.stepped(to.centre, from.radius);
+        let end = to.centre.stepped(from.centre, to.radius);
+        Some(format!("M{}h0.1", svg_point(start.towards(end, part))))
+    }
+
+    fn place_message(
+        &self,
+        message: &ShownMessage,
+        contents: &Contents,
+        route: Curve,
+        others: &[PlacedMessage],
+    ) -> PlacedMessage {
+        let flight = message.flight;
+        let values = match contents {
+            Contents::Value(value) => vec![value.as_str().to_owned()],
+            Contents::Siblings(one, other) => {
+                vec![one.as_str().to_owned(), other.as_str().to_owned()]
+            }
+            _ => Vec::new(),
         };
-        note.is_none_or(misses_note)
-            && held_positions.iter().all(|other| misses(*other, HELD_RADIUS))
-            && self.seats.iter().all(|seat| misses(seat.centre, seat.radius))
-            && self.spots.iter().all(|spot| misses(spot.centre, spot.radius))
+        let word = word(flight.kind, contents);
+        let bare_width = MARK_WIDTH * values.len() as f64 + 12.0;
+        let width = bare_width + TextStyle::Note.width(&word);
+        // The message begins and ends beside a node, not on top of it.
+        let direction = route.0[0].direction_to(route.0[2]);
+        let reach = f64::midpoint(direction.x.abs() * width, direction.y.abs() * HEIGHT);
+        let margin = (reach / route.0[0].distance(route.0[2]).max(1.0)).min(0.4);
+        let at = route.at(margin + (1.0 - 2.0 * margin) * message.part);
+        let side =
+            self.boundary().and_then(|boundary| boundary.side_of(Rect::square(route.0[0], 0.0)));
+        let is_free = |area: &Rect| {
+            self.space.covers_nothing(*area)
+                && !self.nodes.iter().any(|node| node.disc.overlaps(*area))
+                && !others.iter().any(|other| other.area.overlaps(area.grown(1.0)))
+        };
+        let is_on_its_side = |area: &Rect| {
+            self.boundary()
+                .zip(side)
+                .is_none_or(|(boundary, side)| (boundary.depth(area.centre) > 0.0) == (side > 0))
+        };
+        let ideal = Rect::new(at, width, HEIGHT);
+        let free_area = if flight.held.is_some() {
+            // A held message is a target for a finger, so it keeps more distance.
+            let free_areas = || {
+                areas_around(ideal, self.space.room().width)
+                    .filter(|area| is_free(&area.grown(4.0)))
+            };
+            free_areas().find(is_on_its_side).or_else(|| free_areas().next())
+        } else if others.len() < MAX_WORDS {
+            // Stepping straight to the side keeps the motion along the route even.
+            let steps = (0..16).flat_map(|step| [2 * step, -2 * step]).map(f64::from);
+            let aside =
+                steps.map(|step| ideal.moved(Point::new(-direction.y * step, direction.x * step)));
+            aside.chain(areas_around(ideal, MAX_SIDESTEP)).filter(is_on_its_side).find(is_free)
+        } else {
+            None
+        };
+        match free_area {
+            Some(area) => PlacedMessage { flight, word, values, area },
+            None => PlacedMessage {
+                flight,
+                word: String::new(),
+                values,
+                area: Rect::new(at, bare_width.max(HEIGHT), HEIGHT),
+            },
+        }
+    }
+
+    /// Returns the route of a message, or `None` if it does not lead from one thing in the picture to another.
+    pub fn route(&self, from: Endpoint, to: Endpoint) -> Option<Curve> {
+        let node_at = |endpoint| match endpoint {
+            Endpoint::Node(node) => self.node(node),
+            Endpoint::Client(_) => None,
+        };
+        let (node, other) = match (node_at(from), node_at(to)) {
+            (Some(sender), Some(receiver)) => {
+                let [start, end] = [sender.disc.centre, receiver.disc.centre];
+                // A route bends inwards, and to its right, so that a request and its reply do not overlap.
+                let along = start.direction_to(end);
+                let inwards = start.towards(end, 0.5).towards(self.ring.centre, 0.3);
+                let bend = self
+                    .clear_curve(Curve([
+                        start,
+                        inwards.moved(-along.y * 14.0, along.x * 14.0),
+                        end,
+                    ]))
+                    .0[1];
+                let [start, end] = [sender, receiver]
+                    .map(|node| node.disc.centre.stepped(bend, node.outline().radius));
+                return Some(Curve([start, bend, end]));
+            }
+            (Some(node), None) => (node, to),
+            (None, node) => (node?, from),
+        };
+        if matches!(other, Endpoint::Node(other) if other.person().is_none()) {
+            return None;
+        }
+        let person = self.people.iter().find(|person| person.side == node.side)?;
+        let at_person = person.edge_towards(node.disc.centre);
+        let at_node = node.disc.centre.stepped(person.figure().centre, node.outline().radius);
+        let [start, end] = if other == from { [at_person, at_node] } else { [at_node, at_person] };
+        Some(Curve([start, start.towards(end, 0.5), end]))
+    }
+
+    /// Bends a curve around the people and the other nodes, as far as that is possible on its own side of a partition.
+    pub(super) fn clear_curve(&self, curve: Curve) -> Curve {
+        let [start, bend, end] = curve.0;
+        let along = start.direction_to(end);
+        let is_blocked = |point: &Point| {
+            let spot = Rect::square(*point, HEIGHT);
+            let covers = |person: &PlacedPerson| person.outline.overlaps(spot);
+            let mut others = self
+                .nodes
+                .iter()
+                .filter(|node| node.has_disc() && ![start, end].contains(&node.disc.centre));
+            self.people.iter().any(covers) || others.any(|node| node.disc.overlaps(spot))
+        };
+        let is_astray = |point: &Point| {
+            !self.ring.contains(Rect::square(*point, 0.0))
+                || self
+                    .boundary()
+                    .is_some_and(|boundary| boundary.depth(*point) * boundary.depth(start) < 0.0)
+        };
+        let mut best = curve;
+        let mut least_cost = usize::MAX;
+        for distance in BENDS {
+            let candidate =
+                Curve([start, bend.moved(-along.y * distance, along.x * distance), end]);
+            let points = [0.2, 0.35, 0.5, 0.65, 0.8].map(|part| candidate.at(part));
+            let cost = points.into_iter().filter(is_blocked).count()
+                + 10 * points.into_iter().filter(is_astray).count();
+            if cost < least_cost {
+                best = candidate;
+                least_cost = cost;
+            }
+            if cost == 0 {
+                break;
+            }
+        }
+        best
     }
 }
 
-/// Lists the positions to try for a message that has travelled the fraction `progress` of its path. The positions on
-/// the path come first, nearest first. A spiral around the message follows.
-fn candidates(path: MessagePath, progress: f64) -> impl Iterator<Item = Point> {
-    let on_path = (0..2 * PATH_STEPS).map(move |index| {
-        let direction = if index % 2 == 0 { -1.0 } else { 1.0 };
-        let offset = direction * f64::from(index / 2) / f64::from(PATH_STEPS);
-        path.at((progress + offset).clamp(0.0, 1.0))
-    });
-    let centre = path.at(progress);
-    let around = (1..SPIRAL_POINTS).map(f64::from).map(move |index| {
-        let offset = Point::polar(index * SPIRAL_ANGLE, SPIRAL_SPACING * index.sqrt());
-        centre.moved(offset.x, offset.y)
-    });
-    on_path.chain(around)
+/// Says what a message is.
+fn word(kind: MessageKind, contents: &Contents) -> String {
+    let word = match (kind, contents) {
+        (_, Contents::Keys(keys)) => return count!(*keys, "# key", "# keys"),
+        (_, Contents::Acknowledgement) => text!("ack"),
+        (_, Contents::Failure) => text!("failed"),
+        (_, Contents::Hashes) if kind == MessageKind::TreeHashes => text!("hashes"),
+        (MessageKind::Request | MessageKind::Read | MessageKind::Digest, Contents::Question) => {
+            text!("read" in "card")
+        }
+        (MessageKind::Request | MessageKind::Write, _) => text!("write" in "card"),
+        (MessageKind::Reply, _) => format::kind_name(MessageKind::ReadAnswer),
+        (MessageKind::HandOff, _) => format::kind_name(MessageKind::Hint),
+        (MessageKind::TreeVersions, _) => format::kind_name(MessageKind::Repair),
+        _ => format::kind_name(kind),
+    };
+    word.to_owned()
 }

@@ -12,14 +12,14 @@ mod text;
 
 use std::rc::Rc;
 
-use ringside_lab::Contents;
+use ringside_lab::{Contents, NodeId};
 
 pub use shape::{Paint, Rect, Shape};
 pub use text::{Align, Text, TextColour, TextStyle};
 
-use super::Point;
-use super::ring::{Arrangement, svg_point};
+use super::ring::{PlacedMessage, RingLayout};
 use super::values::ValueMarks;
+use super::{Point, svg_point};
 
 /// The size of a scene.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -55,16 +55,13 @@ pub struct ShapeGroup {
     pub shapes: Vec<Shape>,
 }
 
-/// A small version of the Ring view's ring, placed within a scene. The app animates the messages in flight on top of
-/// this ring.
-#[derive(Clone, Debug, PartialEq)]
-pub struct InnerRing {
-    /// The positions of the nodes, in the ring's own units.
-    pub arrangement: Rc<Arrangement>,
-    /// The centre of the ring.
-    pub centre: Point,
-    /// The length of one ring unit, in scene units.
-    pub scale: f64,
+/// What moves on top of a scene. It is built in every animation frame, and the scene only for each snapshot.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct MovingLayer {
+    /// The shapes, from back to front.
+    pub shapes: Vec<Shape>,
+    /// The messages that can be clicked.
+    pub messages: Vec<PlacedMessage>,
 }
 
 /// An invisible button over an event of a diagram, which selects the event.
@@ -94,7 +91,9 @@ pub struct Scene {
     /// The buttons over the events of a diagram.
     pub event_buttons: Vec<EventButton>,
     /// The ring on which the app animates messages, if the scene has one.
-    pub ring: Option<InnerRing>,
+    pub ring: Option<Rc<RingLayout>>,
+    /// The bars that fill while a node's suspicion grows, each as that node and the bar's left end.
+    pub(super) suspicion_bars: Vec<(NodeId, Point)>,
     /// Whether the picture changes continuously with time, so that it has to be rebuilt in every animation frame.
     pub is_animated: bool,
     /// The areas that optional items must not overlap.
@@ -110,6 +109,7 @@ impl Scene {
             merge_button: None,
             event_buttons: Vec::new(),
             ring: None,
+            suspicion_bars: Vec::new(),
             is_animated: false,
             reserved_areas: Vec::new(),
         }
@@ -146,7 +146,9 @@ impl Scene {
     }
 
     pub(crate) fn path(&mut self, paint: Paint, path: String) {
-        self.current_group().shapes.push(Shape::Path(paint, path));
+        if !path.is_empty() {
+            self.current_group().shapes.push(Shape::Path(paint, path));
+        }
     }
 
     /// Adds an SVG path that has its own coordinate system. `origin` is where the path's point (0, 0) lies in the
@@ -161,12 +163,7 @@ impl Scene {
 
     /// Adds the head of an arrow that points from `from` to `tip`.
     pub(crate) fn arrow_head(&mut self, paint: Paint, from: Point, tip: Point) {
-        // `back` lies on the shaft, 11 units behind the tip. `across` is perpendicular to the shaft.
-        let back = tip.towards(from, 11.0 / tip.distance(from).max(1.0));
-        let across = Point::new((back.y - tip.y) * 0.55, (tip.x - back.x) * 0.55);
-        let [left, right] =
-            [1.0, -1.0].map(|side| svg_point(back.moved(side * across.x, side * across.y)));
-        self.path(paint, format!("M{left}L{}L{right}", svg_point(tip)));
+        self.path(paint, arrow_head(from, tip));
     }
 
     pub(crate) fn rect(&mut self, paint: Paint, rect: Rect, corner_radius: f64) {
@@ -211,8 +208,7 @@ impl Scene {
         }
     }
 
-    /// Adds the icon for a message's contents, unless the icon would cover something. The icons are the same as in the
-    /// Ring view.
+    /// Adds the icon for a message's contents, unless the icon would cover something.
     pub(crate) fn try_message_icon(
         &mut self,
         marks: &ValueMarks,
@@ -274,6 +270,14 @@ impl Scene {
         has_room
     }
 
+    /// Like [`Self::try_text`], but hides the lines that pass behind the text.
+    pub(crate) fn try_text_over_lines(&mut self, text: Text) {
+        if self.is_free(text.area()) {
+            self.rect(Paint::Paper, text.area().grown(1.0), 4.0);
+            self.text(text);
+        }
+    }
+
     /// Keeps optional items out of an area.
     pub(crate) fn reserve(&mut self, area: Rect) {
         let area = area.moved(self.current_group().origin);
@@ -287,4 +291,14 @@ impl Scene {
         area.is_within(self.size)
             && self.reserved_areas.iter().all(|reserved| !reserved.overlaps(area))
     }
+}
+
+/// Returns the SVG path of the head of an arrow that points from `from` to `tip`.
+pub(super) fn arrow_head(from: Point, tip: Point) -> String {
+    // `back` lies on the shaft, 11 units behind the tip. `across` is perpendicular to the shaft.
+    let back = tip.towards(from, 11.0 / tip.distance(from).max(1.0));
+    let across = Point::new((back.y - tip.y) * 0.55, (tip.x - back.x) * 0.55);
+    let [left, right] =
+        [1.0, -1.0].map(|side| svg_point(back.moved(side * across.x, side * across.y)));
+    format!("M{left}L{}L{right}", svg_point(tip))
 }

@@ -38,13 +38,13 @@ pub enum Paint {
     Written,
     /// The mark beside a replica that has answered the read.
     Read,
-    /// The wide pale band of the hash ring.
+    /// The wide pale band of tokens or ranges.
     Band,
     /// A range of that band in ink.
     MarkedBand,
     /// Dots at the points of a path.
     Dots,
-    /// A gap in the band.
+    /// A line in the colour of the ground.
     Gap,
     /// Paper with an outline in ink.
     Card,
@@ -60,6 +60,30 @@ pub enum Paint {
     Shade,
     /// A fill in ink.
     Ink,
+    /// The pale line of the ring.
+    Track,
+    /// The dark arc from a key over its replicas.
+    Walk,
+    /// The dashed arc from there on to a fallback.
+    WalkOn,
+    /// The pale arc behind the nodes of a data centre.
+    Group,
+    /// A thin dotted line.
+    Dotted,
+    /// Large dots in ink at the points of a path.
+    InkDots,
+    /// The colour of the ground, which hides what is behind it.
+    Paper,
+    /// Paper with a faint outline.
+    Sheet,
+    /// Paper with a thick outline in ink.
+    Selected,
+    /// Paper with a dashed outline in ink.
+    Fallback,
+    /// The dashed red outline of a node that does not answer.
+    Down,
+    /// A red fill.
+    BadInk,
 }
 
 impl Paint {
@@ -85,6 +109,18 @@ impl Paint {
             Self::Warning => "as-warning",
             Self::Shade => "as-shade",
             Self::Ink => "as-ink",
+            Self::Track => "as-track",
+            Self::Walk => "as-walk",
+            Self::WalkOn => "as-walk-on",
+            Self::Group => "as-group",
+            Self::Dotted => "as-dotted",
+            Self::InkDots => "as-ink-dots",
+            Self::Paper => "as-paper",
+            Self::Sheet => "as-sheet",
+            Self::Selected => "as-selected",
+            Self::Fallback => "as-fallback",
+            Self::Down => "as-down",
+            Self::BadInk => "as-bad-ink",
         }
     }
 }
@@ -116,6 +152,31 @@ impl Rect {
 
     pub(crate) fn moved(self, by: Point) -> Self {
         Self { centre: self.centre.moved(by.x, by.y), ..self }
+    }
+
+    /// Returns the rectangle with each edge moved outwards.
+    pub(crate) fn grown(self, by: f64) -> Self {
+        Self::new(self.centre, self.width + 2.0 * by, self.height + 2.0 * by)
+    }
+
+    /// Returns the smallest rectangle that contains both.
+    pub(crate) fn union(self, other: Self) -> Self {
+        let [one, two] = [self, other].map(Self::corner);
+        let corner = Point::new(one.x.min(two.x), one.y.min(two.y));
+        let width = (one.x + self.width).max(two.x + other.width) - corner.x;
+        let height = (one.y + self.height).max(two.y + other.height) - corner.y;
+        Self::new(corner.moved(width / 2.0, height / 2.0), width, height)
+    }
+
+    pub(crate) fn contains(self, other: Self) -> bool {
+        2.0 * (self.centre.x - other.centre.x).abs() + other.width <= self.width
+            && 2.0 * (self.centre.y - other.centre.y).abs() + other.height <= self.height
+    }
+
+    /// Returns the point of the rectangle that is nearest to `point`.
+    pub(crate) fn nearest_to(self, point: Point) -> Point {
+        let Point { x, y } = self.corner();
+        Point::new(point.x.max(x).min(x + self.width), point.y.max(y).min(y + self.height))
     }
 
     /// Returns the top left corner.

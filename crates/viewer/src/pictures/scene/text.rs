@@ -75,7 +75,7 @@ impl TextStyle {
         let ems = content.chars().map(|letter| match letter {
             _ if self == Self::Hash => 0.61,
             ' ' | ',' | '.' | ':' | 'i' | 'l' | 'j' => 0.3,
-            'f' | 'r' | 't' => 0.4,
+            'f' | 'r' | 't' | '[' | ']' => 0.4,
             'm' | 'w' | 'M' | 'W' | '%' | '\u{2026}' | '\u{2500}'.. => 1.0,
             'A'..='Z' => 0.74,
             _ => 0.6,

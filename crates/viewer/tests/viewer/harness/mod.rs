@@ -9,8 +9,8 @@ use std::rc::Rc;
 use ringside_viewer::features::navigation::{Navigation, RunMessage};
 use ringside_viewer::features::url::{UrlMessage, UrlWriter};
 use ringside_viewer::features::{
-    advisor, example, explanations, files, find, gossip, hash_ring, host, lessons, merkle,
-    messages, proofs, puzzles, readings, second_window, share, staleness, twins, versions,
+    advisor, example, explanations, files, find, gossip, host, lessons, merkle, messages, proofs,
+    puzzles, ranges, readings, second_window, share, staleness, twins, versions,
 };
 use ringside_viewer::state::history::HistoryEntry;
 use ringside_viewer::state::layout::{Dialog, SidePanel};
@@ -349,7 +349,7 @@ fn feature_of(part: Part) -> Option<LoadedFeature> {
         Part::View(ViewKind::Merkle) => LoadedFeature::new::<merkle::Merkle>(),
         Part::View(ViewKind::Gossip) => LoadedFeature::new::<gossip::Gossip>(),
         Part::View(ViewKind::Twins) => LoadedFeature::new::<twins::Twins>(),
-        Part::View(ViewKind::HashRing) => LoadedFeature::new::<hash_ring::HashRing>(),
+        Part::Ranges => LoadedFeature::new::<ranges::Ranges>(),
         Part::Overlays | Part::Illustration | Part::Dialog(_) | Part::Panel(_) | Part::View(_) => {
             return None;
         }

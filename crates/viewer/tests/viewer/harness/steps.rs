@@ -37,6 +37,7 @@ pub(crate) const fn at_ms(virtual_ms: u64) -> Instant {
 pub(crate) fn shown_view(model: &ViewModel) -> String {
     match (model.layout.view, model.layout.staleness_chart) {
         (ViewKind::Staleness, chart) if chart != StalenessChart::AfterWrite => format!("{chart:?}"),
+        _ if model.layout.shows_ranges() => "Ranges".to_owned(),
         (view, _) => view.name().to_owned(),
     }
 }
@@ -118,6 +119,10 @@ impl Tab {
         let mut settings = self.cluster().settings;
         change(&mut settings);
         self.send(Command::Settings(Box::new(settings)));
+    }
+
+    pub(crate) fn show_ranges(&mut self) {
+        self.send(LayoutMessage::ShowRanges(true));
     }
 
     pub(crate) fn look(&mut self, view: ViewKind) {

@@ -152,7 +152,7 @@ fn requests() -> BoxedStrategy<Action> {
     prop_oneof![
         3 => one_of([Verb::Put, Verb::Put, Verb::Get, Verb::Get, Verb::Delete].map(Message::Request)),
         1 => one_of(through),
-        2 => one_of([Verb::Put, Verb::Put, Verb::Get].map(Message::RequestAcrossPartition)),
+        2 => one_of([Verb::Put, Verb::Put, Verb::Get].map(|verb| Message::RequestAs(Person::SECOND, verb))),
         2 => any::<Index>().prop_map(Action::TakeOffer),
         1 => one_of([
             FormMessage::SetPerson(Person::FIRST),
@@ -228,6 +228,7 @@ fn views() -> BoxedStrategy<Action> {
     let panels = panels.map(Some).into_iter().chain([None]);
     prop_oneof![
         1 => one_of(StalenessChart::ALL.map(LayoutMessage::ShowChart)),
+        1 => one_of([true, false].map(LayoutMessage::ShowRanges)),
         3 => one_of(ViewKind::ALL.map(LayoutMessage::ShowView)),
         1 => one_of(panels.map(LayoutMessage::ShowPanel)),
         1 => one_of(["colour", "k1", ""].map(|key| SelectionMessage::SetKey(key.to_owned()))),
@@ -253,6 +254,7 @@ fn navigation() -> BoxedStrategy<Action> {
     prop_oneof![
         2 => select(&SCENARIOS[..]).prop_map(Action::OpenScenario),
         1 => select(&SCENARIOS[..]).prop_map(Action::EnterScenario),
+        1 => one_of([true, false].map(RunMessage::SetVirtualNodes)),
         3 => one_of([RunMessage::Reset, RunMessage::OpenTour(2), RunMessage::ReplayOpening, RunMessage::CopyLink]),
         3 => Just(Action::Reload),
         2 => select(vec![Action::Back, Action::Back, Action::Forward]),

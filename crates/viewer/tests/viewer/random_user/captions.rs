@@ -1,6 +1,6 @@
 //! The law about captions: it reads the words as a student would, and looks each claim up in the cluster.
 
-use ringside_lab::frame::{Frame, OperationFrame, VersionFrame};
+use ringside_lab::frame::{Frame, KeyFrame, OperationFrame, VersionFrame};
 use ringside_lab::{Anomaly, NodeId, Operation, Person, Status};
 use ringside_viewer::{Mechanism, ViewModel};
 
@@ -122,6 +122,38 @@ impl Claims<'_> {
         })
     }
 
+    /// Checks a sentence about where the key lives. Returns `None` for any other sentence.
+    fn of_placement(&self, text: &str, key: &KeyFrame) -> Option<bool> {
+        let replicas: Vec<NodeId> = key.replicas.iter().map(|replica| replica.node).collect();
+        Some(if text == "This database runs on five computers, called nodes." {
+            self.frame.nodes.len() == 5
+        } else if let Some([name]) =
+            parts(text, "The key \u{201c}*\u{201d} hashes to a point on the ring.")
+        {
+            name == key.key
+        } else if let Some([count, nodes]) =
+            parts(text, "The next * nodes clockwise are its replicas: *.")
+                .or(parts(text, "Nodes have several tokens. The next * distinct nodes are *."))
+        {
+            let named = items(nodes);
+            let first = &replicas[..if replicas.len() > 3 { 2 } else { replicas.len() }];
+            count == replicas.len().to_string()
+                && first.iter().all(|node| named.contains(&node.to_string()))
+        } else {
+            let numbers = parts::<3>(
+                text,
+                "A partition into * sides: no side has more than * of * replicas.",
+            )?;
+            let counts = self
+                .sides
+                .iter()
+                .map(|side| side.iter().filter(|node| replicas.contains(node)).count());
+            numbers
+                == [self.sides.len(), counts.max()?, replicas.len()]
+                    .map(|number| number.to_string())
+        })
+    }
+
     /// Checks a sentence about the cluster. Returns `None` for any other sentence.
     fn of_cluster(&self, text: &str) -> Option<bool> {
         let frame = self.frame;
@@ -131,48 +163,44 @@ impl Claims<'_> {
             key.replicas.iter().filter(|replica| self.sides[side].contains(&replica.node)).count()
         };
         let number = |digits: &str| digits.parse::<usize>().expect("a number");
-        Some(
-            if let Some([count, _, name]) =
-                parts(text, "* of these * a replica of the key \u{201c}*\u{201d}.")
-            {
-                number(count) == key.replicas.len() && name == key.key
-            } else if let Some([value]) = parts(text, "Every replica has *.") {
-                key.replicas.iter().all(|replica| names_values(value, &replica.versions))
-            } else if text.starts_with("No replica has a value for") {
-                text.contains(&key.key)
-                    && key.replicas.iter().all(|replica| names_values("nothing", &replica.versions))
-            } else if let Some([node]) = parts(text, "* is stale: it lacks the newest version.") {
-                !key.agreed && self.held(node).is_some()
-            } else if let Some(sizes) =
-                parts::<3>(text, "A write waits for * of * replicas, and a read for *.")
-            {
-                sizes.map(number) == [quorum.w(), quorum.n(), quorum.r()].map(usize::from)
-            } else if let Some([node]) = parts(text, "* is down. Its disk stays.") {
-                !self.node(node).up
-            } else if let Some([node]) = parts(text, "* is down, and its disk is empty.") {
-                !self.node(node).up && self.node(node).key_count == 0
-            } else if let Some([node]) = parts(text, "* is back.") {
-                self.node(node).up
-            } else if let Some(counts) =
-                parts::<3>(text, "A partition: Ann reaches * of * replicas, and Ben *.")
-            {
-                counts.map(number) == [on_side(0), key.replicas.len(), on_side(1)]
-            } else if text == "No heartbeat gets across, so the sides suspect each other." {
-                let is_member = |node: &NodeId| frame.nodes[node.index()].status == Status::Normal;
-                let watched = frame.cuts.iter().filter(|(from, to)| {
-                    is_member(from) && is_member(to) && frame.nodes[to.index()].up
-                });
-                watched.clone().all(|(from, to)| frame.nodes[to.index()].suspects.contains(from))
-            } else if matches!(text, "Some links are cut." | "The network is healed.") {
-                frame.cuts.is_empty() == text.ends_with("healed.")
-            } else if let Some([node, taken, all]) =
-                parts(text.trim_end_matches(['s', '.']), "* takes over * of * key")
-            {
-                self.node(node).up && number(taken) <= number(all)
-            } else {
-                return self.of_mechanism(text);
-            },
-        )
+        Some(if let Some(is_true) = self.of_placement(text, key) {
+            is_true
+        } else if let Some([value]) = parts(text, "Every replica has *.") {
+            key.replicas.iter().all(|replica| names_values(value, &replica.versions))
+        } else if text.starts_with("No replica has a value for") {
+            text.contains(&key.key)
+                && key.replicas.iter().all(|replica| names_values("nothing", &replica.versions))
+        } else if let Some([node]) = parts(text, "* is stale: it lacks the newest version.") {
+            !key.agreed && self.held(node).is_some()
+        } else if let Some(sizes) =
+            parts::<3>(text, "A write waits for * of * replicas, and a read for *.")
+        {
+            sizes.map(number) == [quorum.w(), quorum.n(), quorum.r()].map(usize::from)
+        } else if let Some([node]) = parts(text, "* is down. Its disk stays.") {
+            !self.node(node).up
+        } else if let Some([node]) = parts(text, "* is down, and its disk is empty.") {
+            !self.node(node).up && self.node(node).key_count == 0
+        } else if let Some([node]) = parts(text, "* is back.") {
+            self.node(node).up
+        } else if let Some(counts) =
+            parts::<3>(text, "A partition: Ann reaches * of * replicas, and Ben *.")
+        {
+            counts.map(number) == [on_side(0), key.replicas.len(), on_side(1)]
+        } else if text == "No heartbeat gets across, so the sides suspect each other." {
+            let is_member = |node: &NodeId| frame.nodes[node.index()].status == Status::Normal;
+            let watched = frame.cuts.iter().filter(|(from, to)| {
+                is_member(from) && is_member(to) && frame.nodes[to.index()].up
+            });
+            watched.clone().all(|(from, to)| frame.nodes[to.index()].suspects.contains(from))
+        } else if matches!(text, "Some links are cut." | "The network is healed.") {
+            frame.cuts.is_empty() == text.ends_with("healed.")
+        } else if let Some([node, taken, all]) =
+            parts(text.trim_end_matches(['s', '.']), "* joins, and becomes a replica of * of * key")
+        {
+            self.node(node).up && number(taken) <= number(all)
+        } else {
+            return self.of_mechanism(text);
+        })
     }
 
     fn of_mechanism(&self, text: &str) -> Option<bool> {

@@ -220,24 +220,24 @@ fn the_answer_shown_is_the_one_in_the_run(tab: &Tab) {
     }
     let Some(answer) = &shown.ring.answer else { return };
     // While time runs, the view may be a few frames behind, but an answer that it shows is final.
-    if model.seeking.is_some() || (!is_paused(&model) && answer.outcome_text.is_none()) {
+    if model.seeking.is_some() || (!is_paused(&model) && answer.is_waiting) {
         return;
     }
     let operation = lab.frame(&Focus { key: None, operation: Some(answer.request) }).operation;
     let Some(operation) = operation.filter(|operation| operation.request == answer.request) else {
         return assert!(!is_paused(&model), "the run has no such operation");
     };
-    assert_eq!(answer.outcome_text.is_some(), operation.outcome.is_some(), "whether it has ended");
+    assert_eq!(!answer.is_waiting, operation.outcome.is_some(), "whether it has ended");
     if let (Operation::Get, Some(values), Some(outcome)) =
         (operation.operation, &answer.values, operation.outcome)
     {
         let read: Vec<_> = outcome.versions.into_iter().map(|version| version.value).collect();
         assert!(
-            values.iter().all(|value| read.contains(value)),
+            values.iter().all(|value| read.contains(&Some(value.clone()))),
             "{values:?} is shown, and {read:?} was read"
         );
         assert!(
-            read.iter().flatten().all(|value| values.contains(&Some(value.clone()))),
+            read.iter().flatten().all(|value| values.contains(value)),
             "{values:?} lacks some of {read:?}"
         );
     }

@@ -6,9 +6,9 @@ use ringside_lab::merkle::ExchangeFrame;
 use ringside_lab::slo::Standing;
 use ringside_lab::versions::{ClockEntry, Lineage, LineageVersion};
 use ringside_viewer::features::gossip::{GossipFrame, Opinion};
-use ringside_viewer::features::hash_ring::HashRingFrame;
 use ringside_viewer::features::merkle::MerkleFrame;
 use ringside_viewer::features::messages::MessagesFrame;
+use ringside_viewer::features::ranges::RangesFrame;
 use ringside_viewer::features::twins::TwinsFrame;
 use ringside_viewer::features::versions::{StatesFrame, VersionsFrame};
 use ringside_viewer::pictures::strips::{Strip, Strips};
@@ -35,7 +35,7 @@ pub(crate) fn every_view_caption_agrees_with_its_picture(model: &ViewModel) {
         ViewFrame::Versions(frame) => of_versions(text, frame),
         ViewFrame::States(frame) => of_states(text, frame),
         ViewFrame::Gossip(frame) => of_gossip(text, frame),
-        ViewFrame::HashRing(frame) => of_hash_ring(text, frame, snapshot),
+        ViewFrame::Ranges(frame) => of_ranges(text, frame, snapshot),
         ViewFrame::Merkle(frame) => of_merkle(text, frame, snapshot),
         ViewFrame::Twins(frame) => of_twins(text, frame),
         ViewFrame::Messages(frame) => of_messages(text, frame, snapshot),
@@ -238,26 +238,24 @@ fn of_gossip(text: &str, frame: &GossipFrame) -> Option<bool> {
     })
 }
 
-fn of_hash_ring(text: &str, frame: &HashRingFrame, snapshot: &Snapshot) -> Option<bool> {
-    Some(
-        if let Some([key]) = parts(text, "The key \u{201c}*\u{201d} hashes to a point on the ring.")
-        {
-            is_named(key, &snapshot.frame.key.as_ref()?.key) && frame.handover.is_none()
-        } else if let Some([nodes]) = parts(text, "Clockwise from there, * is its replica.")
-            .or(parts(text, "Clockwise from there, * are its replicas."))
-        {
-            let taken = frame.walk.iter().filter(|(_, is_taken)| *is_taken);
-            names(nodes, taken.map(|(range, _)| range.owner))
-        } else {
-            let [node, verb, _, share] =
-                parts(text, "* * and *: *% of the ring gets a new owner.")?;
-            let handover = frame.handover.as_ref()?;
-            let moved: f64 = handover.transfers.iter().map(|range| range.end - range.start).sum();
-            node == handover.change.node.to_string()
-                && (verb == "joins") == handover.change.joins
-                && (share.parse::<f64>().ok()? - 100.0 * moved).abs() <= 0.51
-        },
-    )
+fn of_ranges(text: &str, frame: &RangesFrame, snapshot: &Snapshot) -> Option<bool> {
+    Some(if text == "A node owns each range that ends at one of its tokens." {
+        frame.handover.is_none()
+    } else if let Some([owner, name]) = parts(text, "* owns the range of \u{201c}*\u{201d}.") {
+        let key = snapshot.frame.key.as_ref()?;
+        let mut owned = frame.ranges.iter().filter(|range| range.owner.to_string() == owner);
+        is_named(name, &key.key)
+            && owned.any(|range| {
+                (key.position - range.start).rem_euclid(1.0) <= range.end - range.start
+            })
+    } else {
+        let [node, verb, _, share] = parts(text, "* * and *: *% of the ring gets a new owner.")?;
+        let handover = frame.handover.as_ref()?;
+        let moved: f64 = handover.transfers.iter().map(|range| range.end - range.start).sum();
+        node == handover.change.node.to_string()
+            && (verb == "joins") == handover.change.joins
+            && (share.parse::<f64>().ok()? - 100.0 * moved).abs() <= 0.51
+    })
 }
 
 fn of_merkle(text: &str, frame: &MerkleFrame, snapshot: &Snapshot) -> Option<bool> {

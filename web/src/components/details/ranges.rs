@@ -1,4 +1,4 @@
-//! The details of the hash ring: the shares of the nodes, the ranges that are being fetched, and the keys.
+//! The details of "Ranges": the shares of the nodes, the ranges that are being fetched, and the keys.
 
 use ringside_lab::frame::{Frame, NodeFrame};
 use ringside_lab::hash_ring::{Agreement, FetchFrame, HashRingData, HashRingNode, KeyPoint};
@@ -7,7 +7,6 @@ use ringside_language::{count, text};
 use ringside_viewer::format;
 use yew::prelude::*;
 
-use crate::components::ring::node_state;
 use crate::components::widgets::text_table;
 
 /// The most rows of the tables of ranges and of keys.
@@ -47,7 +46,7 @@ fn node_row(node: &NodeFrame, shares: &HashRingNode) -> Vec<String> {
     let otherwise = if shares.replica_share > 0.0 { text!("up") } else { text!("not in the ring") };
     vec![
         node.id.to_string(),
-        node_state(node).unwrap_or(otherwise).to_owned(),
+        format::node_state(node).unwrap_or(otherwise).to_owned(),
         format::thousands(node.key_count.into()),
         format::whole_percent(shares.primary_share),
         format::whole_percent(shares.replica_share),

@@ -1,4 +1,5 @@
-// The hash ring: the walk of a key to its replicas, what a join moves, and the state of the keys in its details.
+// The ranges of the ring: the walk of a key to its replicas, what a join moves, and the state of the keys in its details.
+import { violations } from './axe.mjs';
 import { expect, runUntilText, test } from './clock.mjs';
 import { ringside as command } from './command.mjs';
 import { Ringside } from './ringside.mjs';
@@ -10,14 +11,14 @@ const cells = (page, name) =>
 test('the walk ends at the replicas of the key, and a join is compared with hash mod N', async ({ page }) => {
   const ringside = await Ringside.open(page);
   const [first, second, third] = await ringside.replicasOfTheKey();
-  await ringside.look('Hash ring');
+  await ringside.look('Ranges');
   await expect(ringside.picture).toHaveAccessibleName(new RegExp(`Its replicas are ${first}, ${second}, ${third}`));
-  await page.getByRole('region', { name: 'Hash ring' }).getByRole('button', { name: 'Add a node' }).click();
+  await ringside.click('Add a node');
   await expect(ringside.sentence).toContainText(/F joins and takes over \d+ ranges/);
   const [onRing, modN] = (await ringside.sentence.innerText()).match(/\d+(?=%)/g).map(Number);
   expect(onRing).toBeLessThan(modN / 2);
   await expect(ringside.picture).toContainText('with hash mod N');
-  await ringside.click('Key');
+  await ringside.click('Last join');
   await expect(ringside.picture).not.toContainText('with hash mod N');
 });
 
@@ -27,7 +28,7 @@ test('the details list a key that a replica missed, until it is repaired', async
   await ringside.choose(third);
   await ringside.click('Partition');
   await ringside.ask('Write', { value: 'blue', through: first });
-  await ringside.look('Hash ring');
+  await ringside.look('Ranges');
   await ringside.click('Details');
   await ringside.playUntil(() => runUntilText(cells(page, third).last(), /^1$/));
   await expect(cells(page, 'colour').last()).toHaveText(`${third} is stale`);
@@ -43,9 +44,28 @@ test('a hundred nodes with 256 tokens each are drawn with no more detail than ca
   const changes = ['cluster.nodes=100', 'cluster.tokens=256', 'load.rate=400', 'load.keys=2000'];
   const link = await command('run', 'healthy', '--until', '300ms', '--link', ...changes.flatMap((change) => ['--set', change]));
   const ringside = await Ringside.open(page, { quiet: false, fragment: link.trim() });
-  await ringside.look('Hash ring');
-  await expect(ringside.picture).toHaveAccessibleName(/^A hash ring of 100 nodes with 25.600 ranges/);
+  await ringside.look('Ranges');
+  await expect(ringside.picture).toHaveAccessibleName(/^A ring of 100 nodes. It has 25.600 ranges/);
   expect((await ringside.picture.innerHTML()).length).toBeLessThan(120_000);
   await ringside.click('Details');
   await expect(page.getByRole('table', { name: 'Nodes' }).getByRole('row')).toHaveCount(101);
+});
+
+test('the switches work by keyboard and keep the focus, and a click on a dot selects its key', async ({ page }) => {
+  await page.goto('./');
+  const ringside = new Ringside(page);
+  await expect(ringside.ring).toHaveAccessibleName(/Its replicas are A, B, C/);
+  const dot = await ringside.ring.locator('path.as-plain').evaluate((dots) => {
+    const { x, y } = dots.getPointAtLength(0).matrixTransform(dots.getScreenCTM());
+    return { x, y };
+  });
+  await page.mouse.click(dot.x, dot.y);
+  await expect(page.getByRole('textbox', { name: 'Key', exact: true })).toHaveValue('book');
+  await expect(ringside.ring).toHaveAccessibleName(/Its replicas are B, C, D/);
+  for (const [name, ranges] of [['Ranges', 5], ['Virtual nodes', 40]]) {
+    await ringside.switch(name).press('Enter');
+    await expect(ringside.ring).toHaveAccessibleName(new RegExp(`It has ${ranges} ranges`));
+    await expect(ringside.switch(name)).toBeFocused();
+    expect(await violations(page)).toEqual([]);
+  }
 });

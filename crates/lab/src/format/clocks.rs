@@ -1,0 +1,105 @@
+//! What orders a version, in the short form of the pictures.
+
+use std::fmt::Display;
+
+use ringside_language::text;
+use ringside_store::Settings;
+use ringside_store::crdt::State;
+use ringside_store::settings::Order;
+use ringside_store::version::{Actor, Context, Dot, Version};
+
+use super::{counter_totals, moment};
+
+/// Formats what orders a version: a counter's totals, a register's rank, a timestamp under last write wins, or else a
+/// vector clock. An ellipsis stands for the entries whose actors `is_shown` rejects.
+pub fn stamp(version: &Version, settings: &Settings, is_shown: &dyn Fn(Actor) -> bool) -> String {
+    match version.state.as_deref() {
+        Some(State::Counter(counter)) => {
+            let totals =
+                counter.entries().iter().map(|(actor, count)| (*actor, counter_totals(*count)));
+            format!("[{}]", entries(totals, is_shown))
+        }
+        Some(State::Set(set)) => format!("[{}]", entries(set.clock().iter(), is_shown)),
+        None if settings.quorum.register => text!("rank {rank}", rank = version.rank),
+        None if settings.order() == Order::LastWriteWins => moment(version.written),
+        None => vector_clock(version.dot, &version.past, is_shown),
+    }
+}
+
+/// Formats the clock of the write `dot`, whose writer had seen `past`: `[A:2, C:1]`.
+///
+/// A vector cannot have a gap. If the write A3 has seen only A1, `[A:3]` would claim that it has seen A2 too, so this
+/// clock is written as `A:3, saw A:1`.
+fn vector_clock(dot: Dot, past: &Context, is_shown: &dyn Fn(Actor) -> bool) -> String {
+    let mut clock = past.clone();
+    clock.insert(dot);
+    if clock.beyond().is_empty() {
+        return format!("[{}]", entries(clock.vector().iter(), is_shown));
+    }
+    let single_writes = past.beyond().iter().map(|seen| (seen.actor, seen.counter));
+    let seen = entries(past.vector().iter().chain(single_writes), is_shown);
+    format!("{}:{}, {}", dot.actor, dot.counter, saw(&seen, !past.beyond().is_empty()))
+}
+
+/// Says which writes a writer had seen. If these have a gap too, their numbers do not stand for all earlier writes.
+pub(crate) fn saw(seen: &str, has_gap: bool) -> String {
+    if seen.is_empty() {
+        text!("saw none").to_owned()
+    } else if has_gap {
+        text!("saw only {seen}")
+    } else {
+        text!("saw {seen}")
+    }
+}
+
+fn entries(
+    all: impl Iterator<Item = (Actor, impl Display)>,
+    is_shown: &dyn Fn(Actor) -> bool,
+) -> String {
+    let mut shown = Vec::new();
+    let mut has_hidden_entry = false;
+    for (actor, counter) in all {
+        if is_shown(actor) {
+            shown.push(format!("{actor}:{counter}"));
+        } else {
+            has_hidden_entry = true;
+        }
+    }
+    if has_hidden_entry {
+        shown.push("\u{2026}".to_owned());
+    }
+    shown.join(", ")
+}
+
+#[cfg(test)]
+mod tests {
+    use ringside_store::NodeId;
+
+    use super::*;
+
+    fn dot(node: u16, counter: u64) -> Dot {
+        Dot { actor: Actor { node: NodeId(node), generation: 0 }, counter }
+    }
+
+    fn context(seen: &[Dot]) -> Context {
+        let mut context = Context::new();
+        seen.iter().for_each(|dot| context.insert(*dot));
+        context
+    }
+
+    #[test]
+    fn a_clock_with_a_gap_says_what_its_writer_saw() {
+        let clock = |write, seen: &[Dot]| vector_clock(write, &context(seen), &|_| true);
+        assert_eq!(clock(dot(2, 1), &[dot(0, 1), dot(0, 2)]), "[A:2, C:1]");
+        assert_eq!(clock(dot(0, 3), &[dot(0, 1)]), "A:3, saw A:1");
+        assert_eq!(clock(dot(0, 2), &[]), "A:2, saw none");
+        assert_eq!(clock(dot(0, 3), &[dot(0, 2)]), "A:3, saw only A:2");
+    }
+
+    #[test]
+    fn a_shortened_clock_shows_that_entries_are_missing() {
+        let past = context(&[dot(0, 1), dot(1, 1)]);
+        let clock = vector_clock(dot(2, 1), &past, &|actor| actor.node == NodeId(2));
+        assert_eq!(clock, "[C:1, \u{2026}]");
+    }
+}

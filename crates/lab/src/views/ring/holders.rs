@@ -1,0 +1,220 @@
+//! The nodes that have a part in the selected key: their roles, their versions, and whether they are up to date.
+
+use ringside_sim::NodeView;
+use ringside_store::version::{Siblings, Version};
+use ringside_store::{Key, NodeId, Status};
+
+use crate::format::stamp;
+use crate::lab::Lab;
+use crate::views::frame::OperationFrame;
+
+/// A node that holds the key, or is asked for it.
+#[derive(Clone, Debug, PartialEq)]
+pub struct HolderFrame {
+    /// The node.
+    pub node: NodeId,
+    /// Why the node holds the key.
+    pub role: Role,
+    /// The versions on the node's disk. For a fallback, they include those in its hints.
+    pub versions: Vec<HeldVersion>,
+    /// The replicas for which the node keeps a hint about the key.
+    pub hints_for: Vec<NodeId>,
+    /// How the versions compare with those of the other holders, or `None` if the node lacks nothing.
+    pub divergence: Option<Divergence>,
+    /// If the selected operation is a write, whether the node has that write. If the operation is a read, whether the
+    /// node had the latest write at the time of the read.
+    pub has_write: bool,
+    /// Whether the node's answer counted towards the read's quorum.
+    pub counted_for_read: bool,
+    siblings: Siblings,
+}
+
+/// The reason why a node holds a key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Role {
+    /// The node is in the key's preference list.
+    Replica,
+    /// The node is a replica, but this other node is about to take its place.
+    HandsOverTo(NodeId),
+    /// The node becomes a replica when a join or a leave is complete.
+    NextReplica,
+    /// The node keeps a hint, or was asked in place of a replica.
+    Fallback,
+    /// The node was asked although it is no longer a replica.
+    FormerReplica,
+}
+
+/// The way in which a node lacks a version that another node holds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Divergence {
+    /// The other node has everything that this node has.
+    Stale,
+    /// Each of the two nodes has a version that the other lacks.
+    Concurrent,
+}
+
+/// A version on a node's disk.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct HeldVersion {
+    /// The value, or `None` for a tombstone.
+    pub value: Option<String>,
+    /// What orders the version: its vector clock, timestamp, rank or totals.
+    pub stamp: String,
+    /// The stamp without the entries in which all holders agree.
+    pub short_stamp: String,
+}
+
+impl Role {
+    /// Whether the node is in the key's preference list now.
+    pub const fn is_replica(self) -> bool {
+        matches!(self, Self::Replica | Self::HandsOverTo(_))
+    }
+}
+
+impl HolderFrame {
+    /// Whether the node is a replica that both has the write and answered the read.
+    pub const fn is_in_both_quorums(&self) -> bool {
+        self.has_write && self.counted_for_read && self.role.is_replica()
+    }
+
+    /// Lists the values that the node holds. `None` is a tombstone.
+    pub fn values(&self) -> Vec<Option<&str>> {
+        self.versions.iter().map(|version| version.value.as_deref()).collect()
+    }
+
+    pub(super) const fn siblings(&self) -> &Siblings {
+        &self.siblings
+    }
+}
+
+/// A node that is about to become a replica, with the replica that it replaces, if any.
+struct Succession {
+    next: NodeId,
+    replaced: Option<NodeId>,
+}
+
+/// Lists the replicas of a key by number, followed by its other holders. `operation` is the shown operation.
+pub(super) fn key_holders(
+    lab: &Lab,
+    key: &Key,
+    operation: Option<&OperationFrame>,
+) -> Vec<HolderFrame> {
+    let cluster = lab.cluster();
+    let preference_list = cluster.preference_list(key);
+    let successions = successions(lab, key, &preference_list);
+    let mut holders = Vec::new();
+    let mut others = Vec::new();
+    for view in cluster.nodes() {
+        if preference_list.contains(&view.id) {
+            let own = successions.iter().find(|succession| succession.replaced == Some(view.id));
+            let role = own.map_or(Role::Replica, |succession| Role::HandsOverTo(succession.next));
+            holders.push(holder(lab, &view, key, role));
+        } else if successions.iter().any(|succession| succession.next == view.id) {
+            others.push(holder(lab, &view, key, Role::NextReplica));
+        } else if let Some(role) = role_of_other_node(lab, &view, key, operation) {
+            others.push(holder(lab, &view, key, role));
+        }
+    }
+    holders.append(&mut others);
+    describe_versions(lab, &mut holders);
+    holders
+}
+
+fn holder(lab: &Lab, view: &NodeView<'_>, key: &Key, role: Role) -> HolderFrame {
+    let mut siblings = view.disk.get(key).cloned().unwrap_or_default();
+    let mut hints_for = Vec::new();
+    for (target, hinted, _) in view.disk.hints().of_key(key) {
+        hints_for.push(target);
+        if role == Role::Fallback {
+            siblings.merge(hinted, lab.cluster().settings().order());
+        }
+    }
+    HolderFrame {
+        node: view.id,
+        role,
+        versions: Vec::new(),
+        hints_for,
+        divergence: None,
+        has_write: false,
+        counted_for_read: false,
+        siblings,
+    }
+}
+
+/// Returns the role of a node that is no replica and will not become one, or `None` if it has no part in the key.
+fn role_of_other_node(
+    lab: &Lab,
+    view: &NodeView<'_>,
+    key: &Key,
+    operation: Option<&OperationFrame>,
+) -> Option<Role> {
+    if view.disk.hints().of_key(key).next().is_some() {
+        return Some(Role::Fallback);
+    }
+    let operation = operation
+        .filter(|operation| operation.replicas.iter().any(|asked| asked.node == view.id))?;
+    let is_sloppy_read = lab.cluster().settings().quorum.sloppy && view.disk.get(key).is_none();
+    let is_fallback = operation.is_fallback(view.id) || is_sloppy_read;
+    Some(if is_fallback { Role::Fallback } else { Role::FormerReplica })
+}
+
+/// Lists the changes to a key's replicas that the current joins and leaves will make.
+fn successions(lab: &Lab, key: &Key, replicas: &[NodeId]) -> Vec<Succession> {
+    let cluster = lab.cluster();
+    let mut successions = Vec::new();
+    for view in cluster.nodes().filter(|view| !cluster.is_gone(view.id)) {
+        let stays = matches!(view.disk.status(), Status::Joining | Status::Normal);
+        let is_in_ring = cluster.ring().nodes().contains(&view.id);
+        let Some(node) = view.node.filter(|_| stays != is_in_ring) else { continue };
+        let future =
+            node.ring_after_transition().preference_list(key.position(), cluster.quorum().n());
+        if stays && future.contains(&view.id) {
+            let replaced = replicas.iter().copied().rfind(|replica| !future.contains(replica));
+            successions.push(Succession { next: view.id, replaced });
+        } else if replicas.contains(&view.id)
+            && let Some(next) = future.iter().copied().find(|next| !replicas.contains(next))
+        {
+            successions.push(Succession { next, replaced: Some(view.id) });
+        }
+    }
+    successions
+}
+
+/// Fills in the versions of the holders.
+fn describe_versions(lab: &Lab, holders: &mut [HolderFrame]) {
+    let settings = lab.cluster().settings();
+    let clocks: Vec<_> = holders.iter().map(|holder| holder.siblings.clock()).collect();
+    let differs = |actor| clocks.windows(2).any(|pair| pair[0].get(actor) != pair[1].get(actor));
+    let describe = |version: &Version| HeldVersion {
+        value: version.value.as_ref().map(|value| value.as_str().to_owned()),
+        stamp: stamp(version, settings, &|_| true),
+        short_stamp: stamp(version, settings, &|actor| {
+            actor == version.dot.actor || differs(actor)
+        }),
+    };
+    for holder in holders {
+        holder.versions = holder.siblings.iter().map(|version| describe(version)).collect();
+    }
+}
+
+/// Marks the holders that lack a version. While `is_write_running`, that write makes no node stale, because nobody has
+/// been told yet that it succeeded.
+pub(super) fn mark_divergence(lab: &Lab, holders: &mut [HolderFrame], is_write_running: bool) {
+    let order = lab.cluster().settings().order();
+    for index in 0..holders.len() {
+        let own = &holders[index];
+        let mut divergence = None;
+        for other in holders.iter().filter(|other| !own.siblings.covers(&other.siblings, order)) {
+            if !other.siblings.covers(&own.siblings, order) {
+                divergence = Some(Divergence::Concurrent);
+                break;
+            }
+            // A fallback and a future replica are not expected to have every version.
+            let is_expected = !matches!(own.role, Role::Fallback | Role::NextReplica);
+            if is_expected && !(is_write_running && other.has_write) {
+                divergence = Some(Divergence::Stale);
+            }
+        }
+        holders[index].divergence = divergence;
+    }
+}

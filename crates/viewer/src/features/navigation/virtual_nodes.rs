@@ -1,0 +1,58 @@
+//! The switch "Virtual nodes", which opens the same cluster with other tokens.
+
+use ringside_lab::scenario::Tokens;
+use ringside_lab::story::opening;
+use ringside_lab::{Duration, Lab, Scenario};
+
+use crate::session::Session;
+use crate::state::history::Origin;
+
+/// The number of tokens that each node gets with virtual nodes.
+const TOKENS_PER_NODE: u16 = 8;
+
+impl Session {
+    pub(super) fn set_virtual_nodes(&mut self, is_on: bool) {
+        self.complete_seek();
+        let scenario = with_other_tokens(self.lab(), is_on);
+        let is_opening = opening::is_opening_scenario(&scenario);
+        let layout = self.layout;
+        let key = self.selection.key.clone();
+        if self.open_with_undo(scenario, Origin::Own, self.is_playing() && !is_opening) {
+            self.layout = layout;
+            self.selection.set_key(key);
+            if is_opening {
+                self.advance_past_initial_write();
+            }
+        }
+    }
+}
+
+/// Returns the run's scenario with virtual nodes, or with one token for each node.
+fn with_other_tokens(lab: &Lab, has_virtual_nodes: bool) -> Scenario {
+    // A story or a typed example would name the wrong replicas.
+    let mut scenario = Scenario { story: None, example: None, ..lab.scenario().clone() };
+    let cluster = &mut scenario.cluster;
+    // The nodes and settings that the user has chosen stay, unless later events of the scenario rely on the first ones.
+    if cluster.placement.is_none() && scenario.events.iter().all(|event| event.at == Duration::ZERO)
+    {
+        let quorum = lab.cluster().quorum();
+        cluster.nodes = cluster.nodes.max(lab.members().len() as u16).max(quorum.n());
+        cluster.n = quorum.n();
+        cluster.r = quorum.r();
+        cluster.w = quorum.w();
+        scenario.store = lab.cluster().settings().clone();
+    }
+    cluster.partitions = None;
+    cluster.tokens = if has_virtual_nodes {
+        Tokens::Random(TOKENS_PER_NODE)
+    } else {
+        Tokens::evenly_spaced(cluster.nodes)
+    };
+    // Positions and replicas that were chosen by hand belong to the old tokens.
+    scenario.keys.retain_mut(|key| {
+        key.at = None;
+        key.on.clear();
+        key.data_type.is_some()
+    });
+    scenario
+}

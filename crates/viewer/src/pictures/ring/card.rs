@@ -1,0 +1,349 @@
+//! The card of a holder: its role, its values with their clocks, and whether it is stale, concurrent or down.
+
+use ringside_lab::format::list;
+use ringside_lab::ring::{Divergence, HeldVersion, HolderFrame, Role, Votes};
+use ringside_lab::{NodeId, Status};
+use ringside_language::text;
+
+use super::RingPicture;
+use crate::format;
+use crate::pictures::Point;
+use crate::pictures::scene::{Align, Paint, Rect, Text, TextStyle};
+
+pub(super) const ROW_HEIGHT: f64 = 22.0;
+/// The distance of the contents from the left and the right edge.
+pub(super) const PADDING: f64 = 9.0;
+/// The least distance between two texts in a row.
+const SPACING: f64 = 6.0;
+const MARK_SIZE: f64 = 16.0;
+
+/// The form that all cards of a picture have.
+#[derive(Clone, Copy)]
+pub(super) struct CardStyle {
+    pub(super) width: f64,
+    /// Whether a card has its name and its first value in one row where that is possible.
+    pub(super) is_compact: bool,
+    /// The number of siblings that get a row. With 1, all siblings share a row.
+    pub(super) max_versions: usize,
+    pub(super) shows_stamps: bool,
+}
+
+impl CardStyle {
+    /// Whether one row has room for a role, a value and a clock.
+    pub(super) fn is_wide(self) -> bool {
+        self.width > 400.0
+    }
+
+    pub(super) fn votes_height(self) -> f64 {
+        if self.is_wide() { 33.0 } else { 58.0 }
+    }
+
+    /// Returns the space above the first row and below the last row.
+    const fn margin(self) -> f64 {
+        if self.is_compact { 2.0 } else { 5.0 }
+    }
+}
+
+/// What one card says.
+#[derive(Clone)]
+pub(super) struct Card<'view> {
+    /// The node, or the equal holders that share the card.
+    pub(super) nodes: Vec<NodeId>,
+    /// What the node holds, or `None` for a coordinator that is no holder.
+    holder: Option<&'view HolderFrame>,
+    /// The ways to name the node's role, longest first.
+    roles: [String; 2],
+    flag: Option<&'static str>,
+    /// The coordinator and its votes, if it is one of the nodes.
+    votes: Option<(NodeId, &'view Votes)>,
+}
+
+/// The part of a row that is still empty.
+pub(super) struct Row {
+    pub(super) left: f64,
+    pub(super) right: f64,
+    pub(super) y: f64,
+}
+
+impl Row {
+    pub(super) fn width(&self) -> f64 {
+        self.right - self.left
+    }
+
+    /// Returns a text at the start or the end of the row, and takes its room.
+    pub(super) fn put(&mut self, align: Align, style: TextStyle, content: &str) -> Text {
+        let taken = style.width(content) + SPACING;
+        let x = if align == Align::End { self.right } else { self.left };
+        if align == Align::End {
+            self.right -= taken;
+        } else {
+            self.left += taken;
+        }
+        Text::new(style, Point::new(x, self.y), content).aligned(align)
+    }
+}
+
+impl Card<'_> {
+    /// Merges the cards that say the same.
+    pub(super) fn shared(cards: Vec<Self>) -> Vec<Self> {
+        let mut shared: Vec<Self> = Vec::new();
+        for card in cards {
+            let is_equal = |other: &&mut Self| {
+                other.roles == card.roles
+                    && other.flag == card.flag
+                    && other.versions() == card.versions()
+            };
+            if let Some(other) = shared.iter_mut().find(is_equal) {
+                other.nodes.extend(card.nodes);
+                other.votes = other.votes.or(card.votes);
+            } else {
+                shared.push(card);
+            }
+        }
+        shared
+    }
+
+    /// Ranks the card for when some must be left out: the votes matter most, and then what is wrong.
+    pub(super) const fn importance(&self) -> (bool, bool) {
+        (self.votes.is_some(), self.flag.is_some())
+    }
+
+    fn versions(&self) -> &[HeldVersion] {
+        self.holder.map_or(&[], |holder| &holder.versions)
+    }
+
+    /// Whether the name and the role have a row of their own.
+    fn has_heading_row(&self, style: CardStyle) -> bool {
+        let is_plain = self.nodes.len() == 1
+            && self.flag.is_none()
+            && self
+                .holder
+                .is_some_and(|holder| holder.role == Role::Replica && holder.hints_for.is_empty());
+        !(style.is_wide() || (style.is_compact && is_plain))
+    }
+
+    /// Returns the height without the votes.
+    pub(super) fn holding_height(&self, style: CardStyle) -> f64 {
+        if self.holder.is_none() {
+            return 0.0;
+        }
+        let max_rows = if style.max_versions == 1 { 1 } else { style.max_versions + 1 };
+        let rows =
+            self.versions().len().clamp(1, max_rows) + usize::from(self.has_heading_row(style));
+        rows as f64 * ROW_HEIGHT + 2.0 * style.margin()
+    }
+
+    pub(super) fn height(&self, style: CardStyle) -> f64 {
+        self.holding_height(style) + self.votes.map_or(0.0, |_| style.votes_height())
+    }
+}
+
+/// Names a value. `None` is a tombstone.
+pub(super) fn value_name(value: Option<&str>) -> String {
+    value.map_or_else(|| text!("deleted").to_owned(), format::client_text)
+}
+
+/// Lists values for a screen reader.
+pub(super) fn describe_values(values: &[Option<&str>]) -> String {
+    if values.is_empty() {
+        return text!("nothing").to_owned();
+    }
+    format::first_few(&values.iter().map(|value| value_name(*value)).collect::<Vec<_>>(), 5)
+}
+
+impl<'view> RingPicture<'view> {
+    /// Returns a card for each holder, and one for a coordinator that is no holder.
+    pub(super) fn cards(&self) -> Vec<Card<'view>> {
+        let mut votes = self.ring.answer.as_ref().and_then(|answer| {
+            let coordinator = answer.coordinator.or(answer.person.map(ringside_lab::Person::node));
+            coordinator.zip(answer.votes.as_ref())
+        });
+        let mut cards = Vec::new();
+        for holder in self.holders {
+            cards.push(Card {
+                nodes: vec![holder.node],
+                holder: Some(holder),
+                roles: self.roles(holder),
+                flag: self.flag(holder),
+                votes: votes.take_if(|(coordinator, _)| *coordinator == holder.node),
+            });
+        }
+        if let Some((coordinator, _)) = votes {
+            cards.push(Card {
+                nodes: vec![coordinator],
+                holder: None,
+                roles: Default::default(),
+                flag: None,
+                votes,
+            });
+        }
+        cards
+    }
+
+    fn roles(&self, holder: &HolderFrame) -> [String; 2] {
+        let role = match holder.role {
+            Role::Replica | Role::HandsOverTo(_) => text!("replica" in "role"),
+            Role::NextReplica
+                if self.frame.nodes[holder.node.index()].status == Status::Joining =>
+            {
+                text!("joining")
+            }
+            Role::NextReplica => text!("next replica"),
+            Role::Fallback => text!("fallback" in "role"),
+            Role::FormerReplica => text!("former replica"),
+        };
+        if !holder.hints_for.is_empty() {
+            let hint =
+                text!("hint for {replica}", replica = format::first_few(&holder.hints_for, 3));
+            return [format!("{role}: {hint}"), hint];
+        }
+        match holder.role {
+            Role::HandsOverTo(node) => [text!("hands over to {node}"), role.to_owned()],
+            _ => [role.to_owned(), role.to_owned()],
+        }
+    }
+
+    fn flag(&self, holder: &HolderFrame) -> Option<&'static str> {
+        let state = &self.frame.nodes[holder.node.index()];
+        if !state.up || state.paused {
+            return format::node_state(state);
+        }
+        Some(match holder.divergence? {
+            Divergence::Stale => text!("stale"),
+            Divergence::Concurrent => text!("concurrent"),
+        })
+    }
+
+    /// Tells a screen reader what the cards say, including those that do not fit.
+    pub(super) fn describe_holders(&mut self, shows_stamps: bool) {
+        for card in Card::shared(self.cards()) {
+            let describe = |version: &HeldVersion| match value_name(version.value.as_deref()) {
+                name if shows_stamps => format!("{name} {}", version.stamp),
+                name => name,
+            };
+            let versions: Vec<String> = card.versions().iter().map(describe).collect();
+            let held = if versions.is_empty() {
+                describe_values(&[])
+            } else {
+                format::first_few(&versions, 5)
+            };
+            let state: Vec<&str> = [card.roles[0].as_str()].into_iter().chain(card.flag).collect();
+            if card.holder.is_some() {
+                self.scene.describe(&format!(
+                    "{} ({}): {held}.",
+                    list(&card.nodes),
+                    state.join(", ")
+                ));
+            }
+            if let Some((coordinator, votes)) = card.votes {
+                self.describe_votes(coordinator, votes);
+            }
+        }
+    }
+
+    /// Draws a card whose top left corner is at `corner`.
+    pub(super) fn draw_card(&mut self, card: &Card<'_>, style: CardStyle, corner: Point) {
+        self.begin_group(&format!("card {}", format::joined(&card.nodes)), corner);
+        let height = card.height(style);
+        let paint = if card.votes.is_some() { Paint::Sign } else { Paint::Sheet };
+        self.scene.rect(
+            paint,
+            Rect::from_left(Point::new(0.0, height / 2.0), style.width, height),
+            9.0,
+        );
+        let votes_top = card.holding_height(style);
+        if card.holder.is_some() {
+            self.draw_holding(card, style);
+        }
+        if let Some((coordinator, votes)) = card.votes {
+            if card.holder.is_some() {
+                self.scene.line(
+                    Paint::Line,
+                    Point::new(0.0, votes_top),
+                    Point::new(style.width, votes_top),
+                );
+            }
+            let is_named_above = card.holder.is_some() && card.nodes.len() == 1;
+            self.draw_votes(votes, (!is_named_above).then_some(coordinator), style, votes_top);
+        }
+    }
+
+    fn draw_holding(&mut self, card: &Card<'_>, style: CardStyle) {
+        let right = style.width - PADDING;
+        let mut heading = Row { left: PADDING, right, y: style.margin() + ROW_HEIGHT / 2.0 };
+        let mut values = Row { y: heading.y + ROW_HEIGHT, ..heading };
+        if !card.has_heading_row(style) {
+            heading.right = style.width * if style.is_wide() { 0.45 } else { 0.33 };
+            values = Row { left: heading.right + SPACING, right, y: heading.y };
+        }
+        if let Some(flag) = card.flag {
+            self.scene.text(heading.put(Align::End, TextStyle::StrongNote, flag).bad_if(true));
+        }
+        let names = shared_names(&card.nodes, heading.width());
+        self.scene.text(heading.put(Align::Start, TextStyle::Word, &names));
+        if !style.is_wide() && !card.has_heading_row(style) {
+            values.left = heading.left;
+        } else if let Some(role) =
+            card.roles.iter().find(|role| TextStyle::Note.width(role) <= heading.width())
+        {
+            self.scene.text(heading.put(Align::Start, TextStyle::Note, role));
+        }
+        let versions = card.versions();
+        if versions.is_empty() {
+            return self.scene.text(values.put(Align::Start, TextStyle::Note, text!("nothing")));
+        }
+        if style.max_versions == 1 && versions.len() > 1 {
+            versions.iter().take(3).for_each(|version| self.put_mark(&mut values, version));
+            let count = TextStyle::Note
+                .fit(&text!("{number} values", number = versions.len()), values.width());
+            return self.scene.text(values.put(Align::Start, TextStyle::Note, &count));
+        }
+        for version in versions.iter().take(style.max_versions) {
+            self.draw_version(Row { ..values }, version, style.shows_stamps);
+            values.y += ROW_HEIGHT;
+        }
+        if versions.len() > style.max_versions {
+            let more = text!("+{more} more", more = versions.len() - style.max_versions);
+            self.scene.text(values.put(Align::Start, TextStyle::Note, &more));
+        }
+    }
+
+    fn put_mark(&mut self, row: &mut Row, version: &HeldVersion) {
+        let centre = Point::new(row.left + MARK_SIZE / 2.0, row.y);
+        self.scene.value(self.marks, version.value.as_deref(), centre, MARK_SIZE);
+        row.left += MARK_SIZE + 4.0;
+    }
+
+    /// Draws a value with its stamp. If both are long, the stamp loses the entries that all holders share.
+    fn draw_version(&mut self, mut row: Row, version: &HeldVersion, shows_stamp: bool) {
+        self.put_mark(&mut row, version);
+        let name = version.value.as_deref().unwrap_or(text!("deleted"));
+        if shows_stamp {
+            let name_width = TextStyle::StrongNote.width(name);
+            let room = row.width() - SPACING - name_width.min(0.33 * row.width());
+            let has_room =
+                TextStyle::Note.width(&version.stamp) + SPACING + name_width <= row.width();
+            let stamp = if has_room { &version.stamp } else { &version.short_stamp };
+            self.scene.text(row.put(
+                Align::End,
+                TextStyle::Note,
+                &TextStyle::Note.fit(stamp, room),
+            ));
+        }
+        let name = TextStyle::StrongNote.fit(name, row.width() + 0.1);
+        self.scene.text(row.put(Align::Start, TextStyle::StrongNote, &name));
+    }
+}
+
+/// Names the nodes of a card within a width: `A, B, C`, or `A, B +7`.
+fn shared_names(nodes: &[NodeId], width: f64) -> String {
+    let names = |count: usize| match nodes.len() - count {
+        0 => format::joined(nodes),
+        rest => format!("{} +{rest}", format::joined(&nodes[..count])),
+    };
+    let fitting = (1..=nodes.len().min(4))
+        .rev()
+        .map(names)
+        .find(|names| TextStyle::Word.width(names) <= width);
+    fitting.unwrap_or_else(|| TextStyle::Word.fit(&names(1), width))
+}

@@ -1,0 +1,393 @@
+//! The people who make requests: where they stand, and what they have asked and got.
+
+use ringside_lab::ring::{AnswerFrame, RingFrame};
+use ringside_lab::{Person, RequestId};
+use ringside_language::text;
+
+use super::card::{describe_values, value_name};
+use super::faults::side_badges;
+use super::{LayoutInput, RingLayout, RingPicture};
+use crate::pictures::Point;
+use crate::pictures::scene::{Align, Paint, Rect, Size, Text, TextStyle};
+
+/// The head and the shoulders of a person, as an SVG path in a square of 32 units around the origin.
+pub const PERSON_OUTLINE: &str =
+    "M0-16a7.5 7.5 0 0 1 0 15a7.5 7.5 0 0 1 0-15zM-15 16a15 15 0 0 1 30 0z";
+const FIGURE_SIZE: f64 = 32.0;
+const LINE_HEIGHT: f64 = 20.0;
+const MARK_SIZE: f64 = 17.0;
+/// The rooms that a person may get, largest first: for an answer with a note, for an answer, and for her name alone.
+const ROOMS: [Size; 3] = [
+    Size { width: 150.0, height: 74.0 },
+    Size { width: 104.0, height: 54.0 },
+    Size { width: 54.0, height: 52.0 },
+];
+/// The distance by which a text that does not fit below its person may move.
+const NOTE_REACH: f64 = 70.0;
+
+/// A person with her place.
+#[derive(Clone, Debug, PartialEq)]
+pub struct PlacedPerson {
+    /// Her name.
+    pub name: String,
+    /// The index of her side, which is zero without a partition.
+    pub side: usize,
+    /// The area of her figure and her name.
+    pub area: Rect,
+    /// The shown request, if it is hers.
+    pub request: Option<RequestId>,
+    /// The area of her figure and all her texts.
+    pub(super) outline: Rect,
+}
+
+impl PlacedPerson {
+    /// Returns the area of her head and shoulders.
+    pub fn figure(&self) -> Rect {
+        Rect::square(
+            self.area.centre.moved(0.0, (FIGURE_SIZE - self.area.height) / 2.0),
+            FIGURE_SIZE,
+        )
+    }
+
+    /// Returns the area of her name, below the figure.
+    fn name_line(&self) -> Rect {
+        let centre = self.figure().centre.moved(0.0, f64::midpoint(FIGURE_SIZE, LINE_HEIGHT) + 0.5);
+        Rect::new(centre, self.area.width, LINE_HEIGHT - 2.0)
+    }
+
+    /// Returns the point at which a line from her figure to `target` is clear of the figure and the texts.
+    pub(super) fn edge_towards(&self, target: Point) -> Point {
+        let figure = self.figure();
+        let is_clear = |point: &Point| {
+            let spot = Rect::square(*point, 8.0);
+            let is_above_texts = point.y < figure.centre.y + FIGURE_SIZE / 2.0;
+            !figure.overlaps(spot)
+                && (!self.outline.overlaps(spot) || (is_above_texts && target.y < point.y))
+        };
+        let mut points = (0..30).map(|step| figure.centre.towards(target, f64::from(step) / 30.0));
+        points.find(is_clear).unwrap_or(target)
+    }
+}
+
+/// Lists the people to draw, all at `centre`. `next` stands alone while no request is shown.
+fn cast(ring: &RingFrame, next: Person, centre: Point) -> Vec<PlacedPerson> {
+    let area = Rect::new(centre, ROOMS[2].width, ROOMS[2].height);
+    let mut by_side: Vec<Option<Person>> =
+        ring.topology.sides.iter().map(|side| side.person).collect();
+    if by_side.is_empty() {
+        by_side.push(Some(next));
+    }
+    let mut asking = None;
+    if let Some(answer) = &ring.answer {
+        let own_side =
+            by_side.iter().position(|person| person.is_some() && *person == answer.person);
+        let near_side = answer.near.and_then(|node| ring.topology.side_of(node));
+        let side = near_side.or(own_side).unwrap_or_default();
+        // A request may have begun before the partition, or a script may send it through another side.
+        by_side.swap(side, own_side.unwrap_or(side));
+        asking = Some((side, answer));
+    }
+    let person_on = |(side, person): (usize, Option<Person>)| {
+        let answer =
+            asking.filter(|(asking_side, _)| *asking_side == side).map(|(_, answer)| answer);
+        let name = match answer {
+            Some(answer) => answer.person.map_or_else(|| text!("client").to_owned(), Person::name),
+            None => person?.name(),
+        };
+        Some(PlacedPerson {
+            name,
+            side,
+            area,
+            request: answer.map(|answer| answer.request),
+            outline: area,
+        })
+    };
+    by_side.into_iter().enumerate().filter_map(person_on).collect()
+}
+
+impl RingLayout {
+    /// Gives each person a place on her side. If the line of a partition leaves no room for that, the sides are numbered.
+    pub(super) fn place_people(&mut self, input: &LayoutInput<'_>) {
+        self.people =
+            input.person.map(|next| cast(input.ring, next, self.ring.centre)).unwrap_or_default();
+        if self.boundary().is_some() && self.try_to_place_people() {
+            return;
+        }
+        self.space.boundary = None;
+        for (badge, _) in side_badges(self) {
+            self.space.take_disc(badge);
+        }
+        // On a tiny ring, the person whose request is shown is the last to go.
+        while !self.try_to_place_people() {
+            let idle = self.people.iter().rposition(|person| person.request.is_none());
+            self.people.remove(idle.unwrap_or_default());
+        }
+    }
+
+    fn try_to_place_people(&mut self) -> bool {
+        let largest = usize::from(self.has_numbered_sides());
+        let Some(rooms) = (largest..ROOMS.len()).find_map(|index| self.find_rooms(&ROOMS[index..]))
+        else {
+            return false;
+        };
+        for (person, room) in self.people.iter_mut().zip(rooms) {
+            person.area.centre = room.centre.moved(0.0, (person.area.height - room.height) / 2.0);
+            person.outline = person.area;
+        }
+        true
+    }
+
+    /// Finds a room of one of these sizes for each person, preferably inside the ring.
+    fn find_rooms(&self, sizes: &[Size]) -> Option<Vec<Rect>> {
+        let mut space = self.space.clone();
+        let mut rooms = Vec::new();
+        for person in &self.people {
+            let ideal = self.middle_of_side(person.side);
+            let find = |size: &Size, is_inside: bool| {
+                let is_wanted = |area: Rect| {
+                    self.ring.contains(area) == is_inside
+                        && self
+                            .boundary()
+                            .is_none_or(|boundary| boundary.side_of(area) == Some(person.side))
+                };
+                let reach = if is_inside {
+                    self.node_circle.radius * 0.8
+                } else {
+                    space.room().width * 0.7
+                };
+                space.nearest(Rect::new(ideal, size.width, size.height), reach, &is_wanted)
+            };
+            // An answer needs more than the smallest room, so a larger room outside the ring comes before that one.
+            let (smallest, larger) = sizes.split_last()?;
+            let room = (larger.iter().find_map(|size| find(size, true)))
+                .or_else(|| find(larger.last()?, false))
+                .or_else(|| find(smallest, true))
+                .or_else(|| find(smallest, false))?;
+            space.take(room.grown(if larger.is_empty() { 2.0 } else { 10.0 }));
+            rooms.push(room);
+        }
+        Some(rooms)
+    }
+
+    /// Returns the ideal place of the person on a side.
+    fn middle_of_side(&self, side: usize) -> Point {
+        let centre = self.ring.centre;
+        if let Some(boundary) = self.boundary() {
+            return boundary.middle_of_side(side, self.node_circle);
+        }
+        if !self.has_numbered_sides() {
+            // The opening has its replicas on the right, and their messages need room.
+            return centre.moved(if self.has_band { 0.0 } else { -0.22 * self.ring.radius }, 0.0);
+        }
+        let mut mean = centre;
+        for (node, count) in self.nodes.iter().filter(|node| node.side == side).zip(1..) {
+            mean = mean.towards(node.disc.centre, 1.0 / f64::from(count));
+        }
+        centre.towards(mean, 0.55)
+    }
+}
+
+/// A line of text that may have the marks of values in it: `Ann read ● blue`.
+struct Phrase<'view> {
+    words: String,
+    values: &'view [Option<&'view str>],
+    /// The text after the marks.
+    ending: String,
+    style: TextStyle,
+}
+
+impl Phrase<'_> {
+    fn marks_width(&self) -> f64 {
+        if self.values.is_empty() { 0.0 } else { MARK_SIZE * self.values.len() as f64 + 7.0 }
+    }
+
+    fn area(&self, centre: Point) -> Rect {
+        let width =
+            self.style.width(&self.words) + self.marks_width() + self.style.width(&self.ending);
+        Rect::new(centre, width, LINE_HEIGHT - 2.0)
+    }
+}
+
+impl RingPicture<'_> {
+    pub(super) fn draw_people(&mut self) {
+        self.begin_layer("people");
+        let mut people = std::mem::take(&mut self.layout.people);
+        for person in &people {
+            let mut figure = person.figure();
+            if self.layout.has_numbered_sides() {
+                self.draw_side_number(figure.centre.moved(17.0, -7.0), person.side);
+                self.layout.space.take(Rect::new(figure.centre, person.area.width, FIGURE_SIZE));
+                figure.centre.x -= 4.0;
+            }
+            self.scene.scaled_path(Paint::Ink, PERSON_OUTLINE.to_owned(), figure.centre, 1.0);
+            self.layout.space.take(figure);
+        }
+        // A long name may take more than its line, but not the line of another person.
+        for index in 0..people.len() {
+            let mut others: Vec<Rect> = people.iter().map(PlacedPerson::name_line).collect();
+            others.remove(index);
+            let person = &mut people[index];
+            match self.ring.answer.as_ref().filter(|_| person.request.is_some()) {
+                Some(answer) => self.draw_request(person, answer, &others),
+                None => self.draw_name(person, &others),
+            }
+        }
+        self.layout.people = people;
+    }
+
+    fn draw_name(&mut self, person: &mut PlacedPerson, others: &[Rect]) {
+        let whole = Phrase {
+            words: person.name.clone(),
+            values: &[],
+            ending: String::new(),
+            style: TextStyle::Word,
+        };
+        let line = person.name_line();
+        if !self.draw_first_fitting(
+            person,
+            &[whole],
+            Placing { at: line.centre, reach: 0.0, others, is_bad: false },
+        ) {
+            self.label(
+                Text::note(line.centre, TextStyle::StrongNote.fit(&person.name, line.width))
+                    .strong(),
+            );
+        }
+    }
+
+    /// Draws what a person asks or has got, and the line to her coordinator.
+    fn draw_request(&mut self, person: &mut PlacedPerson, answer: &AnswerFrame, others: &[Rect]) {
+        let values: Vec<Option<&str>> =
+            answer.values.iter().flatten().map(|value| Some(value.as_str())).collect();
+        let mut verb = answer.verb.to_owned();
+        if answer.values.as_ref().is_some_and(Vec::is_empty) {
+            verb = format!("{verb} {}", text!("nothing"));
+        }
+        let words = format!("{} {verb}", person.name);
+        self.scene.describe(&match values[..] {
+            [] => format!("{words}."),
+            _ => format!("{words} {}.", describe_values(&values)),
+        });
+        let is_bad = answer.is_warning && answer.values.is_none();
+        let placing = Placing { at: person.name_line().centre, reach: 8.0, others, is_bad };
+        let below = |person: &PlacedPerson| Placing {
+            at: Point::new(
+                placing.at.x,
+                person.outline.centre.y + f64::midpoint(person.outline.height, LINE_HEIGHT),
+            ),
+            reach: NOTE_REACH,
+            ..placing
+        };
+        if !self.draw_first_fitting(person, &phrases(&words, &values), placing) {
+            self.draw_name(person, others);
+            self.draw_first_fitting(person, &phrases(&verb, &values), below(person));
+        }
+        let (words, value) = match (answer.missed.first(), &answer.parent) {
+            (Some(missed), _) if answer.is_stale => {
+                (text!("stale: missed"), vec![missed.as_deref()])
+            }
+            (Some(missed), _) => (text!("missed" in "value"), vec![missed.as_deref()]),
+            _ if answer.is_stale => (text!("stale"), Vec::new()),
+            (None, Some(parent)) => (text!("parent" in "version"), vec![Some(parent.as_str())]),
+            (None, None) => ("", Vec::new()),
+        };
+        if !words.is_empty() {
+            let mut notes = phrases(words, &value);
+            if answer.is_stale {
+                notes.extend(phrases(text!("stale"), &[]));
+            }
+            self.scene
+                .describe(&format!("({}).", format!("{words} {}", notes[0].ending).trim_end()));
+            self.draw_first_fitting(
+                person,
+                &notes,
+                Placing { is_bad: answer.is_warning, ..below(person) },
+            );
+        }
+        if let Some(node) = answer.coordinator.and_then(|node| self.layout.node(node)) {
+            let start = person.edge_towards(node.disc.centre);
+            let length = start.distance(node.disc.centre) - node.outline().radius;
+            if length > 0.0 {
+                self.scene.line(Paint::Line, start, start.stepped(node.disc.centre, length));
+            }
+        }
+    }
+
+    /// Draws the first of several phrases that has room, and returns whether one had.
+    fn draw_first_fitting(
+        &mut self,
+        person: &mut PlacedPerson,
+        phrases: &[Phrase<'_>],
+        placing: Placing<'_>,
+    ) -> bool {
+        let layout = &self.layout;
+        let is_wanted = |area: Rect| {
+            !placing.others.iter().any(|other| other.overlaps(area))
+                && layout
+                    .boundary()
+                    .is_none_or(|boundary| boundary.side_of(area) == Some(person.side))
+        };
+        // A short phrase in its place is better than a long phrase far from its person.
+        let found = [placing.reach.min(12.0), placing.reach].into_iter().find_map(|reach| {
+            phrases.iter().find_map(|phrase| {
+                Some((phrase, layout.space.nearest(phrase.area(placing.at), reach, &is_wanted)?))
+            })
+        });
+        let Some((phrase, area)) = found else { return false };
+        self.layout.space.take(area);
+        person.outline = person.outline.union(area);
+        let words = Text::new(phrase.style, area.centre, &phrase.words).bad_if(placing.is_bad);
+        if phrase.values.is_empty() {
+            self.scene.text(words);
+            return true;
+        }
+        let joint = area.centre.moved(phrase.style.width(&phrase.words) - area.width / 2.0, 0.0);
+        self.scene.text(Text { at: joint, ..words }.aligned(Align::End));
+        for (value, index) in phrase.values.iter().zip(0..) {
+            let x = 4.0 + (f64::from(index) + 0.5) * MARK_SIZE;
+            self.scene.value(self.marks, *value, joint.moved(x, 0.0), MARK_SIZE);
+        }
+        if !phrase.ending.is_empty() {
+            let ending =
+                Text::new(phrase.style, joint.moved(phrase.marks_width(), 0.0), &phrase.ending);
+            self.scene.text(ending.aligned(Align::Start).bad_if(placing.is_bad));
+        }
+        true
+    }
+}
+
+/// Where a phrase may stand.
+#[derive(Clone, Copy)]
+struct Placing<'view> {
+    at: Point,
+    /// The distance by which the phrase may move.
+    reach: f64,
+    /// The lines of the other people.
+    others: &'view [Rect],
+    /// Whether the phrase is red.
+    is_bad: bool,
+}
+
+/// Lists the ways to write some words with values, longest first. The shortest has only the marks of the values.
+fn phrases<'view>(words: &str, values: &'view [Option<&'view str>]) -> Vec<Phrase<'view>> {
+    let shown = &values[..values.len().min(3)];
+    let count = if shown.len() < values.len() {
+        format!("+{}", values.len() - shown.len())
+    } else {
+        String::new()
+    };
+    let name = match values {
+        [value] => TextStyle::Word.fit(&value_name(*value), 130.0),
+        _ => count.clone(),
+    };
+    let forms =
+        [(TextStyle::Word, &name), (TextStyle::StrongNote, &name), (TextStyle::StrongNote, &count)];
+    forms
+        .map(|(style, ending)| Phrase {
+            words: words.to_owned(),
+            values: shown,
+            ending: ending.clone(),
+            style,
+        })
+        .into()
+}

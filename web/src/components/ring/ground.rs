@@ -1,0 +1,85 @@
+//! The ground of the ring, on which the pointer draws a partition or selects a key.
+
+use std::rc::Rc;
+
+use ringside_viewer::pictures::ring::{KeyDot, RingLayout};
+use ringside_viewer::pictures::{Point, svg_point};
+use ringside_viewer::{Message, SelectionMessage, format};
+use web_sys::Element;
+use yew::prelude::*;
+
+use crate::runtime::use_runtime;
+
+/// The minimum length of a dragged line that partitions the ring, in scene units. Shorter drags count as clicks.
+const MIN_LINE_LENGTH: f64 = 100.0;
+/// The distance from a key's dot within which a click selects the key, in scene units.
+const DOT_REACH: f64 = 16.0;
+
+#[derive(PartialEq, Properties)]
+pub(super) struct GroundProps {
+    pub(super) layout: Rc<RingLayout>,
+    /// The length of a scene unit, in CSS pixels.
+    pub(super) unit_px: f64,
+}
+
+/// Dragging a line across the ground partitions the network. A click closes the open menu, and selects the key there.
+#[component]
+pub(super) fn Ground(GroundProps { layout, unit_px }: &GroundProps) -> Html {
+    let runtime = use_runtime();
+    let dragged_line = use_state(|| None::<[Point; 2]>);
+    let hovered_key = use_state_eq(|| None::<String>);
+    let unit_px = *unit_px;
+    let on_pointer = {
+        let dragged_line = dragged_line.clone();
+        let hovered_key = hovered_key.setter();
+        let layout = layout.clone();
+        Callback::from(move |event: PointerEvent| {
+            let Some(ground) = event.target_dyn_into::<Element>() else { return };
+            let bounds = ground.get_bounding_client_rect();
+            let pointer = Point::new(
+                (f64::from(event.client_x()) - bounds.left()) / unit_px,
+                (f64::from(event.client_y()) - bounds.top()) / unit_px,
+            );
+            match (event.type_().as_str(), *dragged_line) {
+                ("pointerdown", _) if event.button() == 0 => {
+                    let _ = ground.set_pointer_capture(event.pointer_id());
+                    runtime.send(SelectionMessage::ClearNodes);
+                    dragged_line.set(Some([pointer; 2]));
+                }
+                ("pointermove", Some([from, _])) => dragged_line.set(Some([from, pointer])),
+                ("pointermove", None) => hovered_key.set(key_at(&layout, pointer)),
+                ("pointerup", Some([from, _])) => {
+                    dragged_line.set(None);
+                    if let Some(message) = gesture(&layout, from, pointer) {
+                        runtime.send(message);
+                    }
+                }
+                _ => dragged_line.set(None),
+            }
+        })
+    };
+    html! {
+        <div class="ring-ground" aria-hidden="true" title={hovered_key.as_deref().map(format::client_text)}
+            onpointerdown={&on_pointer} onpointermove={&on_pointer} onpointerup={&on_pointer} onpointercancel={&on_pointer}>
+            if let Some([from, to]) = *dragged_line {
+                <svg><path class="as-broken" transform={format!("scale({unit_px:.3})")}
+                    d={format!("M{}L{}", svg_point(from), svg_point(to))} /></svg>
+            }
+        </div>
+    }
+}
+
+/// Returns what a drag or a click between two points asks for.
+fn gesture(layout: &RingLayout, from: Point, to: Point) -> Option<Message> {
+    if from.distance(to) < MIN_LINE_LENGTH {
+        return Some(SelectionMessage::SetKey(key_at(layout, to)?).into());
+    }
+    let (side, line) = layout.cut_along([from, to])?;
+    Some(Message::DrawPartition(side, line))
+}
+
+fn key_at(layout: &RingLayout, point: Point) -> Option<String> {
+    let distance = |dot: &&KeyDot| dot.at.distance(point);
+    let near = layout.key_dots.iter().filter(|dot| distance(dot) <= DOT_REACH);
+    near.min_by(|one, other| distance(one).total_cmp(&distance(other))).map(|dot| dot.key.clone())
+}
