@@ -159,3 +159,20 @@ fn damaged_progress_gives_a_course_that_has_not_begun() {
     browser.storage.insert("ringside.course", "{\"lessons\": 7".to_owned());
     assert!(!learn(&mut browser.open("")).has_begun);
 }
+
+#[test]
+fn the_progress_that_b3ebeb0b_stored_opens_whole() {
+    let file = include_str!("../../../../tests/compatibility/browser.json");
+    let stored: serde_json::Value = serde_json::from_str(file).expect("valid JSON");
+    let storage = ["ringside.course", "ringside.puzzles"]
+        .map(|key| (key, stored["local_storage"][key].as_str().expect("a text").to_owned()));
+    let mut browser = Browser::default();
+    browser.storage.extend(storage);
+    let course = learn(&mut browser.open(""));
+    let cards = course.chapters.iter().flat_map(|(_, cards)| cards);
+    let results = cards.filter_map(|card| card.result.as_deref()).collect::<Vec<_>>().join(" | ");
+    for result in ["\u{2713} 4 of 5 right, challenge open", "stopped in part 2", "\u{2605} 2 moves"]
+    {
+        assert_says(&results, result);
+    }
+}
