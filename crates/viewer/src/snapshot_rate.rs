@@ -3,12 +3,13 @@
 /// The minimum time between two snapshots, in milliseconds.
 const MIN_INTERVAL_MS: f64 = 100.0;
 
-/// The maximum time between two snapshots, in milliseconds. It applies while the run is too fast to follow single
-/// messages, and leaves the user time to read a number.
-const MAX_INTERVAL_MS: f64 = 500.0;
+/// The time between two snapshots of a busy run, in milliseconds. It leaves the user time to read a number.
+const BUSY_INTERVAL_MS: f64 = 500.0;
 
-/// With more new journal entries than this, snapshots come at the maximum interval. Faster updates would be
-/// unreadable, and rendering them would take the time that the moving messages need.
+/// On a slow machine, a busy run also waits for this many frames, but for no more than twice its usual interval.
+const FRAMES_PER_BUSY_SNAPSHOT: f64 = 30.0;
+
+/// A run is busy if its messages are too fast to follow, or if it has more new journal entries than this.
 const MANY_ENTRIES: u64 = 300;
 
 /// The minimum number of frames between two snapshots.
@@ -29,14 +30,15 @@ pub(crate) struct SnapshotRate {
 impl SnapshotRate {
     /// Whether the frame at `now_ms` should build a snapshot, given the number of journal entries so far.
     pub(crate) fn is_due(&mut self, now_ms: f64, entry_count: u64, is_too_fast: bool) -> bool {
-        let frame_ms = (now_ms - self.last_frame_at_ms).clamp(0.0, MAX_INTERVAL_MS);
+        let frame_ms = (now_ms - self.last_frame_at_ms).clamp(0.0, BUSY_INTERVAL_MS);
         self.last_frame_at_ms = now_ms;
         self.average_frame_ms += (frame_ms - self.average_frame_ms) * 0.1;
         let is_crowded = entry_count.abs_diff(self.last_entry_count) > MANY_ENTRIES;
         let interval_ms = if is_too_fast || is_crowded {
-            MAX_INTERVAL_MS
+            (self.average_frame_ms * FRAMES_PER_BUSY_SNAPSHOT)
+                .clamp(BUSY_INTERVAL_MS, 2.0 * BUSY_INTERVAL_MS)
         } else {
-            (self.average_frame_ms * FRAMES_PER_SNAPSHOT).clamp(MIN_INTERVAL_MS, MAX_INTERVAL_MS)
+            (self.average_frame_ms * FRAMES_PER_SNAPSHOT).clamp(MIN_INTERVAL_MS, BUSY_INTERVAL_MS)
         };
         let is_due = now_ms - self.last_snapshot_at_ms >= interval_ms;
         if is_due {
@@ -72,6 +74,6 @@ mod tests {
     fn there_are_fewer_where_much_happens() {
         assert!((80..=100).contains(&snapshots(16.7, 40)));
         assert!((18..=20).contains(&snapshots(16.7, 60)));
-        assert!((15..=25).contains(&snapshots(90.0, 1_000)));
+        assert!((9..=10).contains(&snapshots(90.0, 1_000)));
     }
 }

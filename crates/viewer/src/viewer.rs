@@ -66,8 +66,6 @@ struct AnimationLoop {
     average_work_ms: f64,
     /// The time of the last paint, in milliseconds.
     last_paint_at_ms: f64,
-    /// Whether the last frame built a snapshot.
-    did_last_frame_build_snapshot: bool,
 }
 
 impl Viewer {
@@ -142,11 +140,10 @@ impl Viewer {
         if should_build_snapshot {
             self.rebuild_model();
         }
-        if should_advance && self.is_paint_due(now_ms) {
+        if self.is_paint_due(now_ms, should_build_snapshot) {
             self.animation.last_paint_at_ms = now_ms;
             self.paint();
         }
-        self.animation.did_last_frame_build_snapshot = should_build_snapshot;
         self.request_frame_or_timer();
     }
 
@@ -343,14 +340,12 @@ impl Viewer {
         self.session.load_required_parts();
     }
 
-    fn is_paint_due(&self, now_ms: f64) -> bool {
+    fn is_paint_due(&self, now_ms: f64, has_new_snapshot: bool) -> bool {
         if self.session.playback.is_paused() {
             return true;
         }
-        // While network messages are too fast to be drawn, only a new snapshot changes the picture. Paint only in the
-        // frame after a snapshot, so that the two costs fall into different frames.
-        let has_changed =
-            !self.session.are_messages_too_fast() || self.animation.did_last_frame_build_snapshot;
+        // While network messages are too fast to be drawn, only a new snapshot changes the picture.
+        let has_changed = has_new_snapshot || !self.session.are_messages_too_fast();
         let has_paint_interval_passed =
             now_ms - self.animation.last_paint_at_ms >= REDUCED_MOTION_PAINT_INTERVAL_MS;
         has_changed && (has_paint_interval_passed || !self.session.environment.reduced_motion)

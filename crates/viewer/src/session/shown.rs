@@ -10,7 +10,7 @@ use ringside_lab::ring::shown_messages;
 use ringside_lab::ring::{Caption, Narration, RingFrame, ShownMessage, Topic};
 use ringside_lab::story::opening::OpeningStage;
 use ringside_lab::timeline::MarkKind;
-use ringside_lab::{Lab, Refusal, RequestId};
+use ringside_lab::{ClientId, Lab, Refusal, RequestId};
 use ringside_language::text;
 
 use super::{Playback, Session};
@@ -19,6 +19,9 @@ use crate::guide::Pacer;
 use crate::state::pace::{Pace, SkippedTime};
 use crate::state::storage::StorageKey;
 use crate::state::timeline_position::TimelinePosition;
+
+/// The number of messages in flight above which the ring counts as crowded.
+const MAX_CALM_MESSAGES: usize = 60;
 
 /// Data kept from the last snapshot, so that the next snapshot can reuse the parts that have not changed.
 #[derive(Debug, Default)]
@@ -184,6 +187,11 @@ impl Session {
         }
     }
 
+    /// Whether the run plays with more messages in flight than anybody can follow.
+    fn is_crowded(&self) -> bool {
+        self.is_playing() && self.lab().in_flight().nth(MAX_CALM_MESSAGES).is_some()
+    }
+
     /// Lists the messages to draw on the ring. If they move too fast to watch, lists only those held in place.
     pub(crate) fn messages_to_draw(&self) -> Vec<ShownMessage> {
         let mut messages =
@@ -193,6 +201,18 @@ impl Session {
             || matches!(self.playback, Playback::Measuring(_))
         {
             messages.retain(|message| message.flight.held.is_some());
+        } else if self.is_crowded() {
+            // In a crowd, the requests of other clients become dots until time stops.
+            for ShownMessage { flight, contents, .. } in &mut messages {
+                let client = ClientId::of(flight.request);
+                let is_of_workload = !client.is_user() && !client.is_background();
+                if is_of_workload
+                    && flight.held.is_none()
+                    && Some(flight.request) != self.last_shown.operation
+                {
+                    *contents = None;
+                }
+            }
         }
         messages
     }
