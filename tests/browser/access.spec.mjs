@@ -22,7 +22,7 @@ async function* screens(ringside) {
   const { page } = ringside;
   for (const name of VIEWS) {
     await ringside.look(name);
-    await expect(page.getByRole('tab', { name, exact: true })).toHaveAttribute('aria-selected', 'true');
+    await expect(page.getByRole('tab', { selected: true })).toHaveText(name === 'Ranges' ? 'Ring' : name);
     await ringside.viewIsComplete();
     yield name;
   }

@@ -135,7 +135,7 @@ test('with gossip on, its messages are shown', async ({ page }) => {
   const ringside = await Ringside.open(page);
   await ringside.showMechanisms();
   await ringside.switch('Gossip').click();
-  const dots = page.locator('.background-message');
+  const dots = page.locator('.moving .as-dots[d^=M]');
   for (let step = 0; step < 40 && (await dots.count()) === 0; step += 1) await ringside.click('Step');
   await expect(dots.first()).toBeVisible();
   await ringside.look('Messages');

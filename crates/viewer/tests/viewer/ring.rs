@@ -2,9 +2,10 @@
 
 use ringside_lab::scenario::Tokens;
 use ringside_lab::settings::Order;
-use ringside_lab::{Command, NodeId, Person};
+use ringside_lab::{Command, DirectedLink, NodeId, Person};
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::pictures::moving_layer_of;
+use ringside_viewer::pictures::scene::{Paint, Shape};
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Mechanism, Message, Shortcut};
@@ -37,7 +38,7 @@ fn the_opening_says_what_this_is_and_where_the_key_lives_and_is_stale_within_20_
     assert_shows(&tab, &["key colour", "fruit", "replica", "[A:1]"]);
     tab.wait_until(|model| !model.playing);
     assert!(tab.real_time_ms() < 20_000.0, "{}", tab.real_time_ms());
-    assert_shows(&tab, &["Ben read", "stale: missed", "stale", "coordinator", "needs R = 1"]);
+    assert_shows(&tab, &["Ben read", "stale: missed", "stale", "coordinator", "has R = 1"]);
     assert_says(
         tab.scene().description,
         "A and B (replica): yellow [A:2]. C (replica, stale): blue [A:1].",
@@ -210,5 +211,19 @@ fn a_step_can_hide_the_clocks_the_walk_and_the_shares() {
             scene_texts(&scene).concat().contains(text)
         };
         assert!(shows_text(&[]) && !shows_text(&[hidden]), "{hidden}");
+    }
+}
+
+#[test]
+fn only_a_one_way_cut_has_an_arrow() {
+    let mut tab = Tab::quiet();
+    for (from, to, arrow_count) in [(A, B, 1), (B, A, 0)] {
+        tab.send(Command::Cut(vec![DirectedLink { from, to }]));
+        let scene = tab.scene();
+        let count = |wanted: Paint| {
+            let shapes = scene.groups.iter().flat_map(|group| &group.shapes);
+            shapes.filter(|shape| matches!(shape, Shape::Path(paint, path) if *paint == wanted && !path.is_empty())).count()
+        };
+        assert_eq!((count(Paint::Broken), count(Paint::Bad)), (1, arrow_count));
     }
 }

@@ -80,11 +80,11 @@ fn Requests(props: &RequestsProps) -> Html {
             </div>
             <div class="requests-below">
                 <>{ for others.map(|person| other_side(&runtime, props, person)) }</>
-                if !unusual.is_empty() {
-                    <small>{ unusual.join(" \u{b7} ") }</small>
-                }
                 { props.previous_key.as_deref().map(|key| previous_key_button(&runtime, key)) }
             </div>
+            if !unusual.is_empty() {
+                <small>{ unusual.join(" \u{b7} ") }</small>
+            }
         </section>
     }
 }

@@ -324,15 +324,22 @@ impl<'view> RingPicture<'view> {
             let has_room =
                 TextStyle::Note.width(&version.stamp) + SPACING + name_width <= row.width();
             let stamp = if has_room { &version.stamp } else { &version.short_stamp };
-            self.scene.text(row.put(
-                Align::End,
-                TextStyle::Note,
-                &TextStyle::Note.fit(stamp, room),
-            ));
+            self.scene.text(row.put(Align::End, TextStyle::Note, &fit_stamp(stamp, room)));
         }
         let name = TextStyle::StrongNote.fit(name, row.width() + 0.1);
         self.scene.text(row.put(Align::Start, TextStyle::StrongNote, &name));
     }
+}
+
+/// Shortens a stamp to a width, by whole entries if possible: `[A:12, …]`.
+fn fit_stamp(stamp: &str, width: f64) -> String {
+    let bracket = if stamp.ends_with(']') { "]" } else { "" };
+    let shorter =
+        stamp.rmatch_indices(',').map(|(end, _)| format!("{}, \u{2026}{bracket}", &stamp[..end]));
+    std::iter::once(stamp.to_owned())
+        .chain(shorter)
+        .find(|text| TextStyle::Note.width(text) <= width)
+        .unwrap_or_else(|| TextStyle::Note.fit(stamp, width))
 }
 
 /// Names the nodes of a card within a width: `A, B, C`, or `A, B +7`.

@@ -27,10 +27,11 @@ pub(super) fn side_badges(layout: &RingLayout) -> Vec<(Circle, usize)> {
     let discs = || layout.nodes.iter().filter(|node| node.has_disc());
     for node in discs().chain(layout.nodes.iter().filter(|node| !node.has_disc())) {
         let around = Circle { radius: node.disc.radius.max(7.0) + BADGE_RADIUS, ..node.disc };
+        let style = if layout.has_large_names { TextStyle::Huge } else { TextStyle::Word };
         let name = Rect::new(
             node.disc.centre.moved(0.0, -0.4 * node.disc.radius),
-            2.0 * node.disc.radius - 9.0,
-            20.0,
+            style.width(&node.node.to_string()).min(2.0 * node.disc.radius - 9.0),
+            style.size() + 2.0,
         );
         let is_free = |badge: &Circle| {
             let digits = side_number(badge.centre, node.side).area();
@@ -51,8 +52,12 @@ pub(super) fn side_badges(layout: &RingLayout) -> Vec<(Circle, usize)> {
         } else {
             &[0.5, 0.0]
         };
-        let mut candidates =
-            turns.iter().map(|turn| Circle::new(around.at(node.turn + turn), BADGE_RADIUS));
+        let other_turns = (0..40).map(|step| f64::from(step) / 40.0).filter(|_| node.has_disc());
+        let mut candidates = turns
+            .iter()
+            .copied()
+            .chain(other_turns)
+            .map(|turn| Circle::new(around.at(node.turn + turn), BADGE_RADIUS));
         let is_own = |badge: &Circle| {
             !discs().any(|other| {
                 other.node != node.node && other.disc.grown(4.0).overlaps(badge.bounds())

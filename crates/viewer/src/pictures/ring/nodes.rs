@@ -96,7 +96,10 @@ impl RingPicture<'_> {
                 && let Some(note) = self.note(model, node.node)
             {
                 note_count += usize::from(self.label_node(node, note));
-            } else if !self.ring.is_worst_case && self.holders.len() <= MAX_NOTES {
+            } else if !self.ring.is_worst_case
+                && !model.layout.shows_ranges()
+                && self.holders.len() <= MAX_NOTES
+            {
                 self.label_half_ring(node);
             }
         }

@@ -62,7 +62,12 @@ impl RingPicture<'_> {
             self.scene.text(row.put(Align::Start, TextStyle::Word, &name));
         }
         self.scene.text(row.put(Align::Start, TextStyle::StrongNote, title));
-        let needs = text!("needs {quorum}", quorum = votes.quorum_text);
+        let quorum = &votes.quorum_text;
+        let needs = if votes.counted.len() < votes.needed {
+            text!("needs {quorum}")
+        } else {
+            text!("has {quorum}")
+        };
         let room = row.width() - if style.is_wide() { 150.0 } else { 0.0 };
         let needs = if TextStyle::Note.width(&needs) <= room { &needs } else { &votes.quorum_text };
         self.scene.text(row.put(Align::End, TextStyle::Note, needs));
@@ -92,7 +97,8 @@ impl RingPicture<'_> {
             };
             match vote {
                 Some(vote) => self.draw_vote(vote, slot, is_needed),
-                None => self.scene.rect(Paint::Dashed, slot, 6.0),
+                None if is_needed => self.scene.rect(Paint::Dashed, slot, 6.0),
+                None => self.scene.rect(Paint::Sheet, slot, 6.0),
             }
         }
         let line =

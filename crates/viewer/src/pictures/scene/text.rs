@@ -66,7 +66,7 @@ impl TextStyle {
             Self::Note | Self::StrongNote | Self::Hash => 15.0,
             Self::Word => 17.0,
             Self::Big => 23.0,
-            Self::Huge => 34.0,
+            Self::Huge => 35.0,
         }
     }
 
