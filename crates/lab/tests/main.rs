@@ -8,6 +8,7 @@ mod checklist;
 mod commands;
 mod companion;
 mod diff;
+mod every_fault;
 mod exchanges;
 mod explain;
 mod guarantees;

@@ -201,7 +201,18 @@ impl Claims<'_> {
             items(nodes).iter().all(|node| self.has_earlier_line(&format!("crash {node}")))
         } else if let Some([nodes]) = parts(text, "A partition kept it from reaching *") {
             are_nodes(nodes) && self.lines.iter().any(|line| line.starts_with("partition"))
-        } else if let Some([nodes]) = parts(text, "Messages to or from * were lost") {
+        } else if let Some([nodes]) = [
+            "The request to * was lost",
+            "The requests to * were lost",
+            "The request was not handled by * in time",
+            "The hint had not reached *",
+            "The coordinator suspected *, and sent no request there",
+        ]
+        .into_iter()
+        .find_map(|form| parts(text, form))
+        {
+            are_nodes(nodes) && status == Status::Failed
+        } else if let Some([nodes, _]) = parts(text, "* replied, but *") {
             are_nodes(nodes) && status == Status::Failed
         } else if let Some([nodes, _]) = parts(text, "* ha* stored it anyway") {
             are_nodes(nodes) && status != Status::Ok

@@ -11,10 +11,10 @@ use crate::lab::Lab;
 use crate::observers::OperationRecord;
 
 /// The messages that ask a replica for its vote.
-const REQUESTS: [MessageKind; 4] =
+pub(super) const REQUESTS: [MessageKind; 4] =
     [MessageKind::Write, MessageKind::Hint, MessageKind::Read, MessageKind::Digest];
 /// The messages that carry a replica's vote.
-const VOTES: [MessageKind; 3] =
+pub(super) const VOTES: [MessageKind; 3] =
     [MessageKind::WriteAck, MessageKind::ReadAnswer, MessageKind::DigestAnswer];
 
 /// The latest state of a message, with the time at which the message reached that state.
@@ -233,7 +233,7 @@ fn fault_behind(
 }
 
 /// Returns the entry of the last intervention that `is_wanted` accepts, among the entries before `before_entry`.
-fn last_intervention<'lab>(
+pub(super) fn last_intervention<'lab>(
     lab: &'lab Lab,
     before_entry: u64,
     is_wanted: &dyn Fn(&Intervention) -> bool,

@@ -9,8 +9,9 @@
 
 pub(crate) mod delivery;
 mod surprises;
+pub(crate) mod votes;
 
-use ringside_sim::{Entry, Outcome};
+use ringside_sim::{Entry, MessageKind, Outcome};
 use ringside_store::settings::Order;
 use ringside_store::version::{Siblings, Version};
 use ringside_store::{NodeId, RequestId, Value};
@@ -98,6 +99,20 @@ impl<'run> OperationAnalysis<'run> {
     /// Whether the operation is a read that the checker found to be stale.
     pub(crate) fn is_stale(&self) -> bool {
         self.anomalies.iter().any(Anomaly::is_stale)
+    }
+
+    /// Whether the operation is an acknowledged write that is lost. The oracle sees only disks, so it also reports a write
+    /// that a message in flight brings back.
+    pub(crate) fn is_lost(&self, lab: &Lab) -> bool {
+        let OperationRecord { request, key, dot, .. } = &self.operation;
+        let is_held = |versions: &Siblings| dot.is_some_and(|dot| versions.contains(dot));
+        self.anomalies.iter().any(|anomaly| matches!(anomaly, Anomaly::Lost { .. }))
+            && !lab.cluster().nodes().any(|view| {
+                !lab.cluster().is_gone(view.id) && view.disk.get(key).is_some_and(is_held)
+            })
+            && !lab
+                .in_flight()
+                .any(|flight| flight.request == *request && flight.kind == MessageKind::Write)
     }
 
     /// Returns the write that was acknowledged last before the operation began.

@@ -4,6 +4,7 @@ use std::fmt::Display;
 
 use ringside_language::{count, text};
 use ringside_store::NodeId;
+use ringside_store::Settings;
 use ringside_store::crdt::{AddWinsSet, DataType, PnCounter, State};
 use ringside_store::settings::Order;
 use ringside_store::version::{Actor, Dot, Siblings, Version};
@@ -168,12 +169,12 @@ pub(super) fn describe_states(lab: &Lab, key: &str) -> Vec<String> {
 pub(super) fn describe_clocks(lab: &Lab, key: &str) -> Vec<String> {
     let key = lab.key(key);
     let members = lab.members();
-    let order = lab.cluster().settings().versions.order;
+    let settings = lab.cluster().settings();
     // Each entry has the nodes whose versions get the same sentence.
     let mut entries: Vec<(String, &Version, Vec<NodeId>)> = Vec::new();
     for view in lab.cluster().nodes().filter(|view| members.contains(&view.id)) {
         for version in view.disk.get(&key).into_iter().flat_map(Siblings::iter) {
-            let sentence = describe_clock(version, &name_of(version), order);
+            let sentence = describe_clock(version, &name_of(version), settings);
             match entries.iter_mut().find(|(other, ..)| *other == sentence) {
                 Some((.., nodes)) if nodes.contains(&view.id) => {}
                 Some((.., nodes)) => nodes.push(view.id),
@@ -195,7 +196,7 @@ pub(super) fn describe_clocks(lab: &Lab, key: &str) -> Vec<String> {
         if other_holders.iter().any(|node| holders.contains(node)) {
             value = format!("{value} ({})", version.dot);
         }
-        describe_clock(version, &text!("{value} on {nodes}"), order)
+        describe_clock(version, &text!("{value} on {nodes}"), settings)
     };
     entries.iter().map(describe_entry).collect()
 }
@@ -205,13 +206,15 @@ fn name_of(version: &Version) -> String {
     value.map_or_else(|| text!("the tombstone").to_owned(), |value| describe_value(value.as_str()))
 }
 
-/// Gives the vector clock or the timestamp of the version that `name` names.
-fn describe_clock(version: &Version, name: &str, order: Order) -> String {
+/// Gives the vector clock, the timestamp or the rank of the version that `name` names.
+fn describe_clock(version: &Version, name: &str, settings: &Settings) -> String {
     // The version's `dot` identifies the write that created it, and `past` holds the writes that the version
     // replaces. `past` consists of a vector, plus any dots `beyond` that vector.
     let Dot { actor, counter } = version.dot;
     let mut clock = version.past.to_vector();
-    if order == Order::LastWriteWins {
+    if settings.quorum.register {
+        text!("The rank of {name} is {rank}.", rank = version.rank)
+    } else if settings.order() == Order::LastWriteWins {
         text!("The timestamp of {name} is {time} ms.", time = version.written.as_ms())
     } else if version.past.beyond().is_empty() && clock.get(actor) + 1 >= counter {
         clock.raise(actor, counter);

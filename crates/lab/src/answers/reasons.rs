@@ -5,8 +5,9 @@ use ringside_sim::{Endpoint, Entry, EntryKind, Loss, MessageKind, Outcome};
 use ringside_store::{Response, UnavailableReason};
 
 use super::record::RecordedRequest;
+use crate::analysis::votes;
 use crate::format::{capitalised, client_name, list};
-use crate::views::explain::sentences::{lost_votes, sloppy_quorum};
+use crate::views::explain::sentences::{missing_votes, sloppy_quorum};
 
 /// Explains how a request ended. An ordinary success needs no sentence.
 pub(super) fn of_outcome(request: &RecordedRequest) -> Vec<String> {
@@ -28,7 +29,9 @@ pub(super) fn of_outcome(request: &RecordedRequest) -> Vec<String> {
                 "It needed # vote, and got {answered}.",
                 "It needed # votes, and got {answered}."
             ));
-            sentences.extend(lost_votes(&frame, list));
+            let entries: Vec<&Entry> = request.entries.iter().collect();
+            let missing = votes::missing_votes(votes::until_decided(&entries));
+            sentences.extend(missing_votes(&missing, false, list));
         }
         Some(Outcome::Silence) if has_reached_no_replica(request) => {
             sentences.push(text!(

@@ -11,8 +11,16 @@ use ringside_store::{Duration, NodeId, Settings};
 use super::{describe_levels, joined, list, setting_changes};
 
 /// Describes an intervention in a clause, such as "B restarted from its disk".
-#[expect(clippy::too_many_lines, reason = "one arm for each intervention")]
 pub fn describe_intervention(intervention: &Intervention) -> String {
+    match intervention {
+        Intervention::Settings(settings) => describe_settings(settings),
+        other => summarise_intervention(other),
+    }
+}
+
+/// Like [`describe_intervention`], but does not list settings. The code for that list is too large for the first screen.
+#[expect(clippy::too_many_lines, reason = "one arm for each intervention")]
+pub(crate) fn summarise_intervention(intervention: &Intervention) -> String {
     match intervention {
         Intervention::Crash(node) => text!("{node} crashed: its memory is lost, its disk stays"),
         Intervention::Restart(node) => text!("{node} restarted from its disk"),
@@ -134,7 +142,7 @@ pub fn describe_intervention(intervention: &Intervention) -> String {
         Intervention::Coordinator(choice) => {
             text!("clients ask {node}", node = describe_coordinator_choice(*choice))
         }
-        Intervention::Settings(settings) => describe_settings(settings),
+        Intervention::Settings(_) => text!("the store\u{2019}s settings have changed").to_owned(),
         Intervention::Planned { at, what } => {
             text!("scheduled for {at}: {what}", at = number(&at.to_string()))
         }

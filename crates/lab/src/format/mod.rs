@@ -33,7 +33,9 @@ mod slo;
 pub(crate) use clocks::saw;
 pub use clocks::stamp;
 pub use interventions::describe_intervention;
-pub(crate) use interventions::{describe_coordinator_choice, describe_links, signed_duration};
+pub(crate) use interventions::{
+    describe_coordinator_choice, describe_links, signed_duration, summarise_intervention,
+};
 pub use people::Person;
 pub use phrases::{
     client_name, client_text, counter_totals, describe_levels, endpoint_name, kind_name,

@@ -2,12 +2,25 @@
 
 use std::cmp::Reverse;
 
+use ringside_language::text;
 use ringside_sorted::sort_by_key;
 use ringside_store::{Node, NodeId};
 
 use crate::lab::Lab;
 
+/// The number of waiting messages from which a running node counts as overloaded.
+const OVERLOAD_MESSAGES: u32 = 10;
+
 impl Lab {
+    /// Says which node is overloaded, if one is. Of several, it names the node with the fullest mailbox.
+    pub fn describe_overload(&self) -> Option<String> {
+        let running = self.cluster().nodes().filter(|view| !view.paused);
+        let fullest = running.max_by_key(|view| view.waiting)?;
+        (fullest.waiting >= OVERLOAD_MESSAGES).then(|| {
+            text!("{node} is overloaded: messages queue up in its mailbox.", node = fullest.id)
+        })
+    }
+
     /// Returns the nodes on the ring, by number. A node that joins is among them before it owns any token.
     pub fn members(&self) -> Vec<NodeId> {
         let cluster = self.cluster();

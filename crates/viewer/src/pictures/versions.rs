@@ -314,15 +314,20 @@ impl<'frame> Cards<'frame> {
         text!("vector clock {entries}", entries = descriptions.join(", "))
     }
 
-    /// Draws the timestamp of a version, and returns its description for screen readers.
+    /// Draws the timestamp or the rank of a version, and returns its description for screen readers.
     fn draw_timestamp(&self, scene: &mut Scene, version_index: usize) -> String {
-        let wall_time = self.frame.lineage.versions[version_index].wall_time;
-        let timestamp = wall_time.map_or_else(|| "?".to_owned(), format::moment);
+        let version = &self.frame.lineage.versions[version_index];
+        let (name, stamp) = if self.frame.lineage.is_register {
+            (text!("rank"), version.rank.map(|rank| rank.to_string()))
+        } else {
+            (text!("timestamp"), version.wall_time.map(format::moment))
+        };
+        let stamp = stamp.unwrap_or_else(|| "?".to_owned());
         let centre = Point::new(self.value_width - self.width() / 2.0 + TIMESTAMP_WIDTH / 2.0, 0.0);
         scene.rect(Paint::Shade, Rect::new(centre, TIMESTAMP_WIDTH, 54.0), 8.0);
-        scene.text(Text::note(centre.moved(0.0, -14.0), text!("timestamp")));
-        scene.text(Text::big(centre.moved(0.0, 10.0), &timestamp));
-        text!("timestamp {at}", at = timestamp)
+        scene.text(Text::note(centre.moved(0.0, -14.0), name));
+        scene.text(Text::big(centre.moved(0.0, 10.0), &stamp));
+        format!("{name} {stamp}")
     }
 
     /// Draws labels for the versions that did not fit into the picture: "+2 more" for newest versions, and "3 earlier"

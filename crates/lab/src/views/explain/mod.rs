@@ -80,14 +80,15 @@ impl Explainer<'_> {
             return text!("Why did {who} read {value}?", value = result_name(&record.key, result));
         }
         let operation = operation_title(record);
-        let is_lost = |anomaly: &Anomaly| {
-            matches!(anomaly, Anomaly::Lost { .. } | Anomaly::Overwritten { .. })
-        };
+        let is_overwritten = |anomaly: &Anomaly| matches!(anomaly, Anomaly::Overwritten { .. });
         match record.outcome() {
             None => text!("Why is {who} still waiting?"),
             Some(Outcome::Silence) => text!("Why did {who} get no answer?"),
             Some(outcome) if !outcome.is_ok() => text!("Why did {operation} fail?"),
-            Some(_) if self.analysis.anomalies.iter().any(is_lost) => {
+            Some(_)
+                if self.analysis.is_lost(self.lab)
+                    || self.analysis.anomalies.iter().any(is_overwritten) =>
+            {
                 text!("Why was {operation} lost?")
             }
             Some(_) => text!("Why did {operation} succeed?"),

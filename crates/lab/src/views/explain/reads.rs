@@ -60,7 +60,7 @@ impl Explainer<'_> {
         let write = missed.record;
         let write_frame = operation_frame(entries_of(self.lab, write.request));
         let mut reasons = vec![match write_frame {
-            Some(frame) => describe_write_quorum(write, &frame),
+            Some(frame) => describe_write_quorum(self.lab, write, &frame),
             None => {
                 text!("Before the read began, {write} had succeeded.", write = write_name(write))
             }

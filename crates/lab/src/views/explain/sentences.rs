@@ -1,14 +1,15 @@
-//! The sentences that "Why?" shares with the reasons of typed examples.
+//! The sentences that "Why?" shares with the caption, and with the reasons of typed examples.
 
 use ringside_language::{count, text};
 use ringside_sim::Loss;
 use ringside_store::NodeId;
 use ringside_store::version::Siblings;
 
+use crate::analysis::votes::{CoordinatorFault, MissingVote, has_pending_replicas};
 use crate::analysis::{Disagreement, DroppedWrite, Tiebreak, Unconfirmed};
 use crate::format::capitalised;
+use crate::lab::Lab;
 use crate::observers::OperationRecord;
-use crate::views::frame::{OperationFrame, Vote};
 
 /// Says that a read returned the version of a write without an acknowledgement. `write_name` names that write.
 pub(crate) fn unconfirmed_write(write_name: &str, why: Unconfirmed) -> String {
@@ -88,31 +89,95 @@ pub(crate) fn lost_disks(
     )
 }
 
-/// Says which votes were lost, with a sentence for each cause. `list_nodes` lists nodes for a sentence.
-pub(crate) fn lost_votes(
-    frame: &OperationFrame,
+/// Says why votes are missing, with a sentence for each cause. `is_waiting` says whether they can still count, and
+/// `list_nodes` lists nodes for a sentence.
+pub(crate) fn missing_votes(
+    missing: &[(NodeId, MissingVote)],
+    is_waiting: bool,
     list_nodes: fn(&[NodeId]) -> String,
 ) -> Vec<String> {
-    let lost = |causes: &[Loss]| {
-        frame.nodes_with_vote(
-            &|vote| matches!(vote, Vote::Lost { why, .. } if causes.contains(&why)),
-        )
+    let describe = |(cause, group): (MissingVote, Vec<NodeId>)| {
+        let number = group.len() as u64;
+        let nodes = list_nodes(&group);
+        match cause {
+            MissingVote::Suspected => {
+                text!("The coordinator suspected {nodes}, and sent no request there.")
+            }
+            MissingVote::LateRequest if is_waiting => text!("No vote has come from {nodes} yet."),
+            MissingVote::LateRequest => text!("The request was not handled by {nodes} in time."),
+            MissingVote::LostRequest(Loss::Down) => {
+                count!(number, "{nodes} was down.", "{nodes} were down.")
+            }
+            MissingVote::LostRequest(Loss::Cut) => {
+                text!("A partition kept it from reaching {nodes}.")
+            }
+            MissingVote::LostRequest(_) => count!(
+                number,
+                "The request to {nodes} was lost.",
+                "The requests to {nodes} were lost."
+            ),
+            MissingVote::UndeliveredHint => text!("The hint had not reached {nodes}."),
+            MissingVote::LateReply if is_waiting => count!(
+                number,
+                "{nodes} replied, but the reply is still under way.",
+                "{nodes} replied, but the replies are still under way."
+            ),
+            MissingVote::LateReply => count!(
+                number,
+                "{nodes} replied, but the reply was late.",
+                "{nodes} replied, but the replies were late."
+            ),
+            MissingVote::LostReply(Loss::Down) => count!(
+                number,
+                "{nodes} replied, but no coordinator was left to count the vote.",
+                "{nodes} replied, but no coordinator was left to count the votes."
+            ),
+            MissingVote::LostReply(Loss::Cut) => count!(
+                number,
+                "{nodes} replied, but a partition blocked the reply.",
+                "{nodes} replied, but a partition blocked the replies."
+            ),
+            MissingVote::LostReply(_) => count!(
+                number,
+                "{nodes} replied, but the reply was lost.",
+                "{nodes} replied, but the replies were lost."
+            ),
+        }
     };
-    let mut sentences = Vec::new();
-    let down = lost(&[Loss::Down]);
-    if !down.is_empty() {
-        let nodes = list_nodes(&down);
-        sentences.push(count!(down.len() as u64, "{nodes} was down.", "{nodes} were down."));
+    group_by_cause(missing.iter().copied()).into_iter().map(describe).collect()
+}
+
+/// Groups nodes by their causes, in the order in which the causes first occur.
+pub(super) fn group_by_cause<Cause: PartialEq>(
+    causes: impl Iterator<Item = (NodeId, Cause)>,
+) -> Vec<(Cause, Vec<NodeId>)> {
+    let mut groups: Vec<(Cause, Vec<NodeId>)> = Vec::new();
+    for (node, cause) in causes {
+        match groups.iter_mut().find(|(other, _)| *other == cause) {
+            Some((_, nodes)) => nodes.push(node),
+            None => groups.push((cause, vec![node])),
+        }
     }
-    let cut = lost(&[Loss::Cut]);
-    if !cut.is_empty() {
-        let nodes = list_nodes(&cut);
-        sentences.push(text!("A partition kept it from reaching {nodes}."));
+    groups
+}
+
+pub(crate) fn coordinator_fault(fault: CoordinatorFault) -> String {
+    match fault {
+        CoordinatorFault::Crashed(node) => {
+            text!("The coordinator {node} crashed before it had a quorum.")
+        }
+        CoordinatorFault::Paused(node) => {
+            text!("The coordinator {node} was paused before it had a quorum.")
+        }
     }
-    let unlucky = lost(&[Loss::Dropped, Loss::Chance, Loss::Full]);
-    if !unlucky.is_empty() {
-        let nodes = list_nodes(&unlucky);
-        sentences.push(text!("Messages to or from {nodes} were lost."));
-    }
-    sentences
+}
+
+/// Says why a write needed more than W votes, if a join or a leave was the reason.
+pub(crate) fn raised_quorum(lab: &Lab, write: &OperationRecord, needed: u16) -> Option<String> {
+    let w = lab.cluster().quorum().w();
+    has_pending_replicas(lab, write, needed).then(|| {
+        text!(
+            "While the key moves to a new replica, a write needs {needed} votes instead of W = {w}."
+        )
+    })
 }

@@ -4,16 +4,20 @@
 //! counted towards the quorum. An [`Arrival`] says what became of a write at one node, even if it never got there.
 
 use ringside_language::{count, text};
-use ringside_sim::{ClientId, Loss, Outcome};
+use ringside_sim::{ClientId, Endpoint, EntryKind, Loss, Outcome};
 use ringside_store::settings::Order;
 use ringside_store::{NodeId, Operation, Response, UnavailableReason};
 
 use super::names::{operation_title, payload_name, write_name};
 use super::{Explainer, Explanation, sentences};
 use crate::analysis::delivery::{Arrival, Delivery, DeliveryState, arrivals};
+use crate::analysis::votes::{
+    CoordinatorFault, MissingVote, has_pending_replicas, missing_votes, until_decided,
+};
 use crate::format::{capitalised, client_name};
+use crate::lab::Lab;
 use crate::observers::{Anomaly, OperationRecord};
-use crate::views::frame::{OperationFrame, Vote};
+use crate::views::frame::OperationFrame;
 use crate::views::ring::list_nodes;
 
 /// A journal entry number that lies after every entry so far.
@@ -23,7 +27,8 @@ impl Explainer<'_> {
     /// Lists the reasons for a successful write, the most important first.
     pub(super) fn write_reasons(&self) -> Vec<String> {
         let write = &self.analysis.operation;
-        let mut reasons = vec![describe_write_quorum(write, &self.frame)];
+        let mut reasons = vec![describe_write_quorum(self.lab, write, &self.frame)];
+        reasons.extend(sentences::raised_quorum(self.lab, write, self.frame.needed));
         reasons.extend(self.lost_write_reasons());
         let (unreached, not_awaited): (Vec<_>, Vec<_>) =
             self.arrivals_at_other_replicas().into_iter().partition(|(_, arrival)| {
@@ -34,8 +39,12 @@ impl Explainer<'_> {
                 )
             });
         reasons.extend(describe_arrivals(&unreached, write));
-        if !not_awaited.is_empty() {
-            let nodes: Vec<NodeId> = not_awaited.iter().map(|(node, _)| *node).collect();
+        let mut lost_replies = missing_votes(&self.entries);
+        lost_replies.retain(|(_, cause)| matches!(cause, MissingVote::LostReply(_)));
+        reasons.extend(sentences::missing_votes(&lost_replies, false, list_nodes));
+        let mut nodes: Vec<NodeId> = not_awaited.iter().map(|(node, _)| *node).collect();
+        nodes.retain(|node| lost_replies.iter().all(|(other, _)| other != node));
+        if !nodes.is_empty() {
             let nodes = list_nodes(&nodes);
             reasons.push(text!("The coordinator did not wait for {nodes}."));
         }
@@ -70,7 +79,7 @@ impl Explainer<'_> {
                         .to_owned(),
                 ])
             }
-            Anomaly::Lost { .. } => {
+            Anomaly::Lost { .. } if self.analysis.is_lost(self.lab) => {
                 let mut reasons =
                     vec![text!("In the end, no replica kept {what}.")];
                 if write.rule.order == Order::LastWriteWins {
@@ -88,7 +97,10 @@ impl Explainer<'_> {
     /// Lists the reasons why an operation has failed, has got no answer, or is still in progress.
     pub(super) fn failure_reasons(&self) -> Vec<String> {
         let record = &self.analysis.operation;
-        let mut reasons = vec![self.describe_failure()];
+        let fault = self.analysis.coordinator_fault(self.lab);
+        let mut reasons =
+            vec![fault.map_or_else(|| self.describe_failure(), sentences::coordinator_fault)];
+        reasons.extend(self.describe_lost_request());
         let lacks_votes = match record.outcome() {
             Some(Outcome::Answered(Response::Unavailable { cause, .. })) => {
                 *cause == UnavailableReason::Timeout
@@ -96,20 +108,20 @@ impl Explainer<'_> {
             _ => self.analysis.voters.len() < usize::from(self.frame.needed),
         };
         if lacks_votes {
-            reasons.extend(sentences::lost_votes(&self.frame, list_nodes));
-            let slow = self.frame.nodes_with_vote(&|vote| {
-                matches!(vote, Vote::Waiting | Vote::NoAnswerComing | Vote::Late(_))
-            });
-            let nodes = list_nodes(&slow);
-            if !slow.is_empty() {
-                reasons.push(if record.returned.is_some() {
-                    text!("No vote came from {nodes} in time.")
-                } else {
-                    text!("No vote has come from {nodes} yet.")
-                });
+            let mut missing = missing_votes(until_decided(&self.entries));
+            // Even after a restart, a coordinator has forgotten its operations.
+            if matches!(fault, Some(CoordinatorFault::Crashed(_))) {
+                for (_, cause) in
+                    missing.iter_mut().filter(|(_, cause)| *cause == MissingVote::LateReply)
+                {
+                    *cause = MissingVote::LostReply(Loss::Down);
+                }
             }
+            let is_waiting = record.returned.is_none() && self.frame.decided_at.is_none();
+            reasons.extend(sentences::missing_votes(&missing, is_waiting, list_nodes));
+            reasons.extend(sentences::raised_quorum(self.lab, record, self.frame.needed));
         }
-        let storing_nodes = record.replicas_stored_before(AFTER_ALL_ENTRIES);
+        let storing_nodes = self.analysis.surviving_copies(self.lab);
         if record.returned.is_some() && !storing_nodes.is_empty() {
             reasons.truncate(Explanation::MAX_REASONS - 1);
             reasons.push(text!(
@@ -121,15 +133,27 @@ impl Explainer<'_> {
         reasons
     }
 
+    /// Names the nodes at which the client's request was lost, if no node has accepted it.
+    fn describe_lost_request(&self) -> Option<String> {
+        let mut nodes = Vec::new();
+        for entry in self.entries.iter().filter(|_| self.frame.coordinator.is_none()) {
+            if let EntryKind::Lost { message, .. } = entry.kind
+                && let Endpoint::Node(node) = message.to
+                && !nodes.contains(&node)
+            {
+                nodes.push(node);
+            }
+        }
+        (!nodes.is_empty()).then(|| {
+            text!("The request did not get through to {nodes}.", nodes = list_nodes(&nodes))
+        })
+    }
+
     fn describe_failure(&self) -> String {
         let record = &self.analysis.operation;
         let operation = capitalised(&operation_title(record));
-        // This is zero until a node begins to coordinate the request.
         let needed = self.frame.needed;
-        let votes = self.frame.counted_votes.iter();
-        // Votes can still arrive after the client has given up.
-        let ended_at = self.frame.outcome.as_ref().map_or(self.lab.now(), |outcome| outcome.at);
-        let got = votes.filter(|vote| vote.at <= ended_at).count();
+        let got = self.analysis.voters.len();
         let too_few = |needed: u16, got: usize| {
             count!(
                 needed,
@@ -155,13 +179,15 @@ impl Explainer<'_> {
             Some(Outcome::Refused) => {
                 text!("No node accepted it, so no replica was asked.").to_owned()
             }
-            Some(_) if needed == 0 => text!("No node began to coordinate it in time.").to_owned(),
+            Some(_) if !self.analysis.was_accepted(self.lab) => {
+                text!("No node began to coordinate it in time.").to_owned()
+            }
             Some(_) if got < usize::from(needed) => too_few(needed, got),
             Some(_) => text!(
                 "{operation} reached its quorum, but no reply reached {who} in time.",
                 who = client_name(record.client())
             ),
-            None if needed == 0 => {
+            None if !self.analysis.was_accepted(self.lab) => {
                 text!("No node has begun to coordinate the request yet.").to_owned()
             }
             None if got < usize::from(needed) => count!(
@@ -175,7 +201,11 @@ impl Explainer<'_> {
 }
 
 /// Says which votes made a write succeed.
-pub(super) fn describe_write_quorum(record: &OperationRecord, frame: &OperationFrame) -> String {
+pub(super) fn describe_write_quorum(
+    lab: &Lab,
+    record: &OperationRecord,
+    frame: &OperationFrame,
+) -> String {
     let fallbacks = frame.voting_fallbacks();
     if !fallbacks.is_empty() {
         let write = capitalised(&write_name(record));
@@ -190,6 +220,9 @@ pub(super) fn describe_write_quorum(record: &OperationRecord, frame: &OperationF
     let what = payload_name(record);
     let write = operation_title(record);
     match frame.level {
+        _ if has_pending_replicas(lab, record, frame.needed) => {
+            text!("{nodes} stored {what}, so {write} succeeded.")
+        }
         // A delete or an update has no value to name.
         _ if record.operation != Operation::Put => text!(
             "{write} needed W = {needed}, and {nodes} stored it.",
@@ -212,14 +245,9 @@ pub(super) fn describe_arrivals(
     write: &OperationRecord,
 ) -> Vec<String> {
     let what = payload_name(write);
-    let mut groups: Vec<(Cause, Vec<NodeId>)> = Vec::new();
-    for &(node, arrival) in arrivals {
-        let cause = Cause::of(arrival);
-        match groups.iter_mut().find(|(other, _)| *other == cause) {
-            Some((_, nodes)) => nodes.push(node),
-            None => groups.push((cause, vec![node])),
-        }
-    }
+    let groups = sentences::group_by_cause(
+        arrivals.iter().map(|&(node, arrival)| (node, Cause::of(arrival))),
+    );
     groups.iter().map(|(cause, nodes)| cause.describe(nodes, &what)).collect()
 }
 

@@ -307,10 +307,10 @@ impl OperationFrame {
         }
     }
 
-    /// Records a replica's vote. The vote can count until the outcome is decided, and is late after that.
+    /// Records a replica's vote. The vote is late once the outcome is decided, or the client has given up.
     /// `is_countable` is false if the consistency level needs no more votes from the replica's data centre.
     fn record_vote(&mut self, at: Instant, from: NodeId, is_countable: bool) {
-        let is_undecided = self.decided_at.is_none();
+        let is_undecided = self.decided_at.is_none() && self.outcome.is_none();
         if is_undecided && is_countable && self.counted_votes.len() < usize::from(self.needed) {
             self.counted_votes.push(CountedVote { node: from, at });
         }

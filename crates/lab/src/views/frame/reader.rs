@@ -25,7 +25,7 @@ pub struct ClientReads {
 /// Returns what one of the user's clients knows of a key.
 pub fn client_reads(lab: &Lab, key: &str, client: ClientId) -> ClientReads {
     let key = lab.key(key);
-    let order = lab.run.cluster.settings().versions.order;
+    let order = lab.run.cluster.settings().order();
     let mut present = Siblings::new();
     for view in lab.run.cluster.nodes() {
         let kept = view.disk.hints().of_key(&key).map(|(_, siblings, _)| siblings);

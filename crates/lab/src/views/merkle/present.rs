@@ -113,7 +113,7 @@ pub(super) fn trees_at(
     range: Range,
     depth: u8,
 ) -> [Cow<'_, Tree>; 2] {
-    let order = lab.cluster().settings().versions.order;
+    let order = lab.cluster().settings().order();
     ends.map(|end| {
         let view = node_view(lab, end);
         match view.node.and_then(|node| node.tree(range)) {

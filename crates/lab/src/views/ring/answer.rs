@@ -33,7 +33,7 @@ pub struct AnswerFrame {
     pub missed: Vec<Option<String>>,
     /// The value that all siblings of a read have replaced, if the journal still has it.
     pub parent: Option<String>,
-    /// Whether it has failed or has missed a write.
+    /// Whether the figures count it as failed or stale.
     pub is_warning: bool,
     /// Whether it is a read that the figures count as stale.
     pub is_stale: bool,
@@ -167,7 +167,7 @@ impl OperationContext<'_> {
             person,
             votes: operation.coordinator.map(|_| Votes::of(lab, operation)),
             is_waiting: outcome.is_none(),
-            verb: verb(operation),
+            verb: if self.got_no_answer() { text!("got no answer") } else { verb(operation) },
             values: match outcome {
                 Some(outcome) if !outcome.ok => None,
                 Some(outcome) if is_read => Some(
@@ -175,9 +175,7 @@ impl OperationContext<'_> {
                 ),
                 _ => operation.value.clone().map(|value| vec![value]),
             },
-            is_warning: self.analysis.is_stale()
-                || missed.is_some()
-                || outcome.is_some_and(|outcome| !outcome.ok),
+            is_warning: self.analysis.is_stale() || outcome.is_some_and(|outcome| !outcome.ok),
             missed: Vec::from_iter(
                 missed.map(|write| Some(write.version.value.as_ref()?.as_str().to_owned())),
             ),

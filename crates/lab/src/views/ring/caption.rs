@@ -10,6 +10,7 @@ use ringside_store::{Instant, NodeId};
 use super::changes::change_caption;
 use super::changes::has_caption;
 use super::changes::idle_caption;
+use super::handled::describe_handled_message;
 use super::holdings::ReplicaVersions;
 use super::join::Join;
 use super::join::join_progress;
@@ -173,6 +174,23 @@ fn last_change(lab: &Lab, since: Instant) -> Option<(&Entry, &Intervention)> {
     })
 }
 
+/// Describes what was done to a message or to the cluster since the last vote or the end of an operation.
+pub(super) fn news_during(
+    lab: &Lab,
+    frame: &Frame,
+    replica_versions: &ReplicaVersions,
+    operation: &OperationFrame,
+) -> Option<String> {
+    let last_vote = operation.counted_votes.last().map_or(operation.invoked, |vote| vote.at);
+    let since = operation.outcome.as_ref().map_or(last_vote, |outcome| outcome.at);
+    describe_handled_message(lab, since).or_else(|| {
+        let invoked = lab.observers.operation_log.get(operation.request)?.invoked.number;
+        let (entry, change) =
+            last_change(lab, since).filter(|(entry, _)| entry.number > invoked)?;
+        Some(change_caption(lab, frame, replica_versions, entry, change).headline)
+    })
+}
+
 /// Returns the caption for a repair, a join, a change or an idle cluster. The caller passes an operation only if it
 /// could not analyse that operation, and then gets the idle caption.
 pub(super) fn cluster_caption(
@@ -181,13 +199,17 @@ pub(super) fn cluster_caption(
     replica_versions: &ReplicaVersions,
     subject: &CaptionSubject<'_>,
 ) -> Caption {
-    match subject {
+    let caption = match subject {
         CaptionSubject::Repair(repair) => repair.caption(lab, &replica_versions.key),
         CaptionSubject::Join(join) => join.caption(frame.settings.streaming.on),
         CaptionSubject::Change(entry, change) => {
             change_caption(lab, frame, replica_versions, entry, change)
         }
         CaptionSubject::Idle | CaptionSubject::Operation(..) => idle_caption(lab, replica_versions),
+    };
+    Caption {
+        detail: describe_handled_message(lab, lab.now()).unwrap_or(caption.detail),
+        ..caption
     }
 }
 

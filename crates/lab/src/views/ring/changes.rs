@@ -1,31 +1,37 @@
-//! Captions for changes to the cluster: new quorums, faults, and settings that are switched on or off.
+//! Captions for changes to the cluster: new quorums, faults, and nodes that leave.
 //!
 //! The captions are about the selected key, and `replica_versions` holds the versions that each replica has of that
 //! key.
 
 use ringside_language::{count, text};
-use ringside_sim::{Entry, EntryKind, Intervention};
-use ringside_store::settings::ReadRepair;
-use ringside_store::{NodeId, Settings};
+use ringside_sim::{Entry, Intervention};
+use ringside_store::settings::Order;
+use ringside_store::{Duration, NodeId};
 
 use super::caption::{Caption, list_nodes, list_sibling_values, shorten};
 use super::holdings::ReplicaVersions;
-use crate::format::Person;
+use super::settings::settings_caption;
+use crate::format::{Person, capitalised, configured_duration, summarise_intervention};
 use crate::lab::Lab;
+use crate::views::explain::names::payload_name;
 use crate::views::frame::Frame;
 
 /// Whether a change gets a caption of its own. `entry` is the change's journal entry.
 pub(super) fn has_caption(lab: &Lab, entry: &Entry, change: &Intervention) -> bool {
     match change {
         Intervention::Settings(settings) => settings_caption(lab, entry, settings).is_some(),
-        Intervention::Quorum(_)
-        | Intervention::Crash(_)
-        | Intervention::Wipe(_)
-        | Intervention::Restart(_)
-        | Intervention::Cut(_)
-        | Intervention::Heal
-        | Intervention::Join(_) => true,
-        _ => false,
+        // These change one message or the schedule, or start a repair, which has its own caption.
+        Intervention::Hold(_)
+        | Intervention::Release(..)
+        | Intervention::Duplicate { .. }
+        | Intervention::Delay { .. }
+        | Intervention::Planned { .. }
+        | Intervention::Cancelled(_)
+        | Intervention::Refused(_)
+        | Intervention::HoldHints
+        | Intervention::DeliverHints
+        | Intervention::Sync(..) => false,
+        _ => true,
     }
 }
 
@@ -56,12 +62,17 @@ pub(super) fn change_caption(
         ),
         Intervention::Wipe(node) => Caption::new(
             text!("{node} is down, and its disk is empty."),
-            quorum_warning().unwrap_or_else(|| replica_versions.describe_agreement()),
+            describe_destroyed_write(lab, replica_versions, *node)
+                .or_else(quorum_warning)
+                .unwrap_or_else(|| replica_versions.describe_agreement()),
         ),
         Intervention::Restart(node) => {
             Caption::new(text!("{node} is back."), replica_versions.describe_agreement())
         }
-        Intervention::Cut(_) if !frame.cuts.is_empty() => partition_caption(lab, replica_versions),
+        Intervention::Cut(links) if !frame.cuts.is_empty() => {
+            partition_caption(lab, replica_versions)
+                .unwrap_or_else(|| links_caption(frame, replica_versions, links))
+        }
         Intervention::Heal => {
             Caption::new(text!("The network is healed."), replica_versions.describe_agreement())
         }
@@ -70,8 +81,115 @@ pub(super) fn change_caption(
         {
             caption
         }
-        _ => idle_caption(lab, replica_versions),
+        Intervention::Slow { node, by } if *by > Duration::ZERO => Caption::new(
+            text!("{node} takes {time} longer for each message.", time = configured_duration(*by)),
+            lab.describe_overload().unwrap_or_else(|| describe_slowness(frame, replica_versions)),
+        ),
+        Intervention::Clock { node, skew } if skew.skew_us != 0 && skew.drift_ppm == 0 => {
+            clock_caption(frame, *node, skew.skew_us)
+        }
+        Intervention::Leave(node) if frame.nodes[node.index()].status.is_gone() => {
+            departure_caption(text!("{node} has left the ring."), *node, replica_versions)
+        }
+        Intervention::Leave(node) => departure_caption(
+            text!("{node} is leaving, and hands over its keys."),
+            *node,
+            replica_versions,
+        ),
+        Intervention::Remove { node, .. } => departure_caption(
+            text!("{node} is removed from the ring, with its disk."),
+            *node,
+            replica_versions,
+        ),
+        _ => Caption::new(
+            format!("{}.", capitalised(&summarise_intervention(change))),
+            lab.describe_overload().unwrap_or_else(|| replica_versions.describe_agreement()),
+        ),
     }
+}
+
+/// Says that the key's last write is gone with a node's disk, if no other disk has that write or a later one.
+fn describe_destroyed_write(
+    lab: &Lab,
+    replica_versions: &ReplicaVersions,
+    wiped: NodeId,
+) -> Option<String> {
+    let key = &replica_versions.key;
+    let mut records = lab.observers.operation_log.records().iter();
+    let write =
+        records.rfind(|record| record.key == *key && record.had_reached(wiped, u64::MAX))?;
+    let dot = write.dot?;
+    let survives = lab.cluster().nodes().any(|view| {
+        let hinted = view.disk.hints().of_key(key).map(|(_, versions, _)| versions);
+        hinted.chain(view.disk.get(key)).any(|versions| versions.context().contains(dot))
+    });
+    // Under last write wins, a write can also vanish because it lost against a later one.
+    let was_alone =
+        write.stored.iter().all(|stored| stored.node == wiped) || write.rule.is_only(Order::Dotted);
+    (!survives && was_alone)
+        .then(|| text!("It was the only node that held {value}.", value = payload_name(write)))
+}
+
+/// Says that the fast replicas are enough for a quorum, if they are.
+fn describe_slowness(frame: &Frame, replica_versions: &ReplicaVersions) -> String {
+    let replicas = replica_versions.replicas.iter().map(|(node, _)| &frame.nodes[node.index()]);
+    let fast_count =
+        replicas.filter(|node| node.up && !node.paused && node.slow_by == Duration::ZERO).count();
+    if frame.cuts.is_empty() && fast_count >= usize::from(frame.quorum.r().max(frame.quorum.w())) {
+        text!("A quorum does not wait for a slow replica.").to_owned()
+    } else {
+        replica_versions.describe_agreement()
+    }
+}
+
+fn clock_caption(frame: &Frame, node: NodeId, skew_us: i64) -> Caption {
+    let time = configured_duration(Duration::from_us(skew_us.unsigned_abs()));
+    let headline = if skew_us > 0 {
+        text!("The clock of {node} is {time} ahead.")
+    } else {
+        text!("The clock of {node} is {time} behind.")
+    };
+    let detail = if frame.settings.order() == Order::LastWriteWins {
+        text!("The writes that it coordinates get wrong timestamps.")
+    } else {
+        text!("Vector clocks do not use the time of day.")
+    };
+    Caption::new(headline, detail)
+}
+
+/// Returns the caption for a node that leaves or is removed, which names the key's replicas.
+fn departure_caption(
+    headline: String,
+    node: NodeId,
+    replica_versions: &ReplicaVersions,
+) -> Caption {
+    let replicas: Vec<NodeId> =
+        replica_versions.replicas.iter().map(|(replica, _)| *replica).collect();
+    let key = shorten(replica_versions.key.name());
+    let nodes = list_nodes(&replicas);
+    let detail = if replicas.contains(&node) {
+        text!("The replicas of \u{201c}{key}\u{201d} are still {nodes}.")
+    } else {
+        text!("The replicas of \u{201c}{key}\u{201d} are now {nodes}.")
+    };
+    Caption::new(headline, detail)
+}
+
+/// Returns the caption for cut links that do not split the cluster. `links` are those that were cut last.
+fn links_caption(
+    frame: &Frame,
+    replica_versions: &ReplicaVersions,
+    links: &[(NodeId, NodeId)],
+) -> Caption {
+    let [(from, to)] = *links else {
+        return Caption::new(text!("Some links are cut."), replica_versions.describe_agreement());
+    };
+    let detail = if frame.cuts.contains(&(to, from)) || frame.clogs.contains(&(to, from)) {
+        replica_versions.describe_agreement()
+    } else {
+        text!("The link from {to} to {from} still works.")
+    };
+    Caption::new(text!("The link from {from} to {to} is cut."), detail)
 }
 
 /// Returns the caption for when nothing is happening: where the key lives, or else how its replicas disagree.
@@ -115,13 +233,10 @@ fn describe_suspicion(lab: &Lab, node: NodeId) -> Option<String> {
     })
 }
 
-/// Returns the caption for cut links. If the cuts split the cluster, the caption says how many replicas each side
-/// has.
-fn partition_caption(lab: &Lab, replica_versions: &ReplicaVersions) -> Caption {
+/// Says how many replicas each side has, or returns `None` if the cut links do not split the cluster.
+fn partition_caption(lab: &Lab, replica_versions: &ReplicaVersions) -> Option<Caption> {
     let sides = lab.sides();
-    let [first_side, second_side, ..] = sides.as_slice() else {
-        return Caption::new(text!("Some links are cut."), replica_versions.describe_agreement());
-    };
+    let [first_side, second_side, ..] = sides.as_slice() else { return None };
     let count_replicas_on = |side: &[NodeId]| {
         replica_versions.replicas.iter().filter(|(replica, _)| side.contains(replica)).count()
     };
@@ -169,56 +284,6 @@ fn partition_caption(lab: &Lab, replica_versions: &ReplicaVersions) -> Caption {
         text!("Both have read {value}.", value = list_sibling_values(&replica_versions.newest))
     } else {
         replica_versions.describe_agreement()
-    };
-    Caption::new(headline, detail)
-}
-
-/// Returns the caption for a settings change that switched the sloppy quorum, hinted handoff, anti-entropy or read
-/// repair on or off. Returns `None` for any other settings change.
-fn settings_caption(lab: &Lab, entry: &Entry, settings: &Settings) -> Option<Caption> {
-    // The journal entry holds only the new settings. Compare them with the settings of the previous change. If
-    // there was no previous change, compare them with the scenario's initial settings.
-    let mut earlier_changes =
-        lab.interventions().rev().skip_while(|other| other.number >= entry.number);
-    let previous = earlier_changes.find_map(|other| match &other.kind {
-        EntryKind::Intervention(Intervention::Settings(previous)) => Some(&**previous),
-        _ => None,
-    });
-    let previous = previous.unwrap_or(&lab.scenario().store);
-    let has_read_repair = |settings: &Settings| settings.read_repair != ReadRepair::Off;
-    let (headline, detail) = if settings.quorum.sloppy != previous.quorum.sloppy {
-        if settings.quorum.sloppy {
-            (
-                text!("The quorum is sloppy."),
-                text!("A fallback node votes in place of a suspected replica."),
-            )
-        } else {
-            (text!("The quorum is strict."), text!("Only the replicas of a key can vote."))
-        }
-    } else if settings.hints.on != previous.hints.on {
-        if settings.hints.on {
-            (
-                text!("Hinted handoff is on."),
-                text!("If a replica misses a write, another node keeps it as a hint."),
-            )
-        } else {
-            (text!("Hinted handoff is off."), text!("No node delivers a write later."))
-        }
-    } else if settings.anti_entropy.on != previous.anti_entropy.on {
-        if settings.anti_entropy.on {
-            (
-                text!("Anti-entropy is on."),
-                text!("Replicas compare their Merkle trees in the background."),
-            )
-        } else {
-            (text!("Anti-entropy is off."), text!("Replicas do not compare their keys."))
-        }
-    } else if has_read_repair(settings) == has_read_repair(previous) {
-        return None;
-    } else if has_read_repair(settings) {
-        (text!("Read repair is on."), text!("A read updates the stale replicas that it finds."))
-    } else {
-        (text!("Read repair is off."), text!("A read leaves stale replicas as they are."))
     };
     Some(Caption::new(headline, detail))
 }

@@ -7,12 +7,14 @@
 mod answer;
 mod caption;
 mod changes;
+mod handled;
 mod holders;
 mod holdings;
 mod join;
 mod messages;
 mod repairs;
 mod requests;
+mod settings;
 mod topology;
 
 pub use answer::{AnswerFrame, CastVote, VoteContent, Votes};
@@ -38,7 +40,7 @@ use super::guarantees::Strength;
 use crate::analysis::OperationAnalysis;
 use crate::lab::Lab;
 use caption::choose_subject;
-use caption::cluster_caption;
+use caption::{cluster_caption, news_during};
 use holdings::ReplicaVersions;
 use holdings::replica_versions;
 use requests::OperationContext;
@@ -92,7 +94,8 @@ pub fn ring_frame(lab: &Lab, frame: &Frame, narration: Narration) -> RingFrame {
     {
         mark_operation(operation, &analysis, &mut holders);
         let context = OperationContext { operation, analysis: &analysis, holders: &holders };
-        (Some(context.answer(lab)), context.caption(lab, subject.caused_repair().as_ref()))
+        let news = news_during(lab, frame, &replica_versions, operation);
+        (Some(context.answer(lab)), context.caption(lab, subject.caused_repair().as_ref(), news))
     } else {
         mark_worst_case(frame, &replica_versions, &mut holders);
         (None, cluster_caption(lab, frame, &replica_versions, &subject))

@@ -42,6 +42,8 @@ pub enum RepairKind {
     HandoffSent,
     /// Hinted handoff: the replica has received the hint.
     HandedOff,
+    /// Hinted handoff: the replica has received a hint for a write that it already had.
+    NeedlessHandoff,
     /// Anti-entropy: two replicas that disagree about the key compare their Merkle trees.
     TreesCompared,
     /// Anti-entropy: the versions of the key are on their way.
@@ -173,6 +175,7 @@ pub(super) fn last_repair(
     is_recent: &dyn Fn(&Entry) -> bool,
     is_relevant: &dyn Fn(&Repair) -> bool,
 ) -> Option<Repair> {
+    let mut delivered_hints = Vec::new();
     for entry in lab.journal(0..u64::MAX).rev().take_while(|entry| is_recent(entry)) {
         let EntryKind::Node { node, event } = &entry.kind else { continue };
         let (kind, from, to) = match event {
@@ -184,16 +187,21 @@ pub(super) fn last_repair(
             {
                 (RepairKind::HintKept, *node, *target)
             }
-            // The replica has stored the hint, so the handoff counts as done. The same event occurs when a key
-            // moves to a new owner, so check that the sender has a hint. This check works because the sender keeps
-            // its hint until the acknowledgement arrives.
-            Event::AcceptedHandoff { key: event_key, from, .. }
-                if event_key == key && keeps_hint(lab, *from, *node, key) =>
+            // The same event occurs when a key moves to a new owner, so check that it was a hint. The sender keeps
+            // a hint until the acknowledgement arrives.
+            Event::AcceptedHandoff { key: event_key, from, cause, changed }
+                if event_key == key
+                    && (keeps_hint(lab, *from, *node, key) || delivered_hints.contains(cause)) =>
             {
-                (RepairKind::HandedOff, *from, *node)
+                (
+                    if *changed { RepairKind::HandedOff } else { RepairKind::NeedlessHandoff },
+                    *from,
+                    *node,
+                )
             }
-            Event::HandedOff { key: event_key, target, hint: true, .. } if event_key == key => {
-                (RepairKind::HandedOff, *node, *target)
+            Event::HandedOff { key: event_key, cause, hint: true, .. } if event_key == key => {
+                delivered_hints.push(*cause);
+                continue;
             }
             Event::Exchanged { key: event_key, peer, changed: true, .. } if event_key == key => {
                 (RepairKind::Reconciled, *peer, *node)
@@ -245,6 +253,9 @@ impl Repair {
             RepairKind::HandedOff => {
                 text!("Hinted handoff has updated {to}, which now has {value}.")
             }
+            RepairKind::NeedlessHandoff => {
+                text!("Hinted handoff: {to} has received a hint that it did not need.")
+            }
             RepairKind::TreesCompared => text!(
                 "Anti-entropy: {one} and {other} compare their Merkle trees.",
                 one = from.min(to),
@@ -272,8 +283,8 @@ impl Repair {
             RepairKind::HintSent | RepairKind::HintKept => {
                 text!("The hint is delivered once its replica can be reached.").to_owned()
             }
-            RepairKind::HandoffSent | RepairKind::HandedOff => {
-                text!("{from} has kept a write that had not reached {to}.")
+            RepairKind::HandoffSent | RepairKind::HandedOff | RepairKind::NeedlessHandoff => {
+                text!("{from} has kept a write that {to} had not confirmed.")
             }
             RepairKind::TreesCompared => {
                 text!("They exchange only hashes, until they find the keys that differ.").to_owned()

@@ -6,18 +6,18 @@
 use std::sync::Arc;
 
 use ringside_language::{count, text};
-use ringside_sim::Endpoint;
+use ringside_sim::{Endpoint, Outcome};
 use ringside_store::version::{Siblings, Version};
 use ringside_store::{NodeId, Operation};
 
 use super::HolderFrame;
 use super::caption::{Caption, list_nodes, list_sibling_values, list_values, shorten};
-use super::repairs::Repair;
+use super::repairs::{Repair, can_arrive};
 use crate::analysis::{AcknowledgedWrite, OperationAnalysis, Unconfirmed};
 use crate::format::{Person, capitalised, failed_write_rule, update_clause};
 use crate::lab::Lab;
-use crate::observers::{Anomaly, describe_anomalies};
-use crate::views::explain::sentences::sloppy_quorum;
+use crate::observers::describe_anomalies;
+use crate::views::explain::sentences::{coordinator_fault, raised_quorum, sloppy_quorum};
 use crate::views::frame::{OperationFrame, OutcomeFrame, Vote};
 
 /// An operation, with the context needed to write its caption.
@@ -36,15 +36,20 @@ impl OperationContext<'_> {
     }
 
     /// Returns the caption. If the operation caused a `repair`, the caption's second line (`detail`) describes that
-    /// repair.
-    pub(super) fn caption(&self, lab: &Lab, repair: Option<&Repair>) -> Caption {
+    /// repair. `news` is a sentence about a change that came after the operation's last step, and takes that line too.
+    pub(super) fn caption(
+        &self,
+        lab: &Lab,
+        repair: Option<&Repair>,
+        news: Option<String>,
+    ) -> Caption {
         let mut caption = match &self.operation.outcome {
             None => self.in_progress_caption(lab),
-            Some(outcome) if !outcome.ok => self.failure_caption(),
+            Some(outcome) if !outcome.ok => self.failure_caption(lab),
             Some(outcome) if self.operation.operation == Operation::Get => {
                 self.read_caption(lab, outcome)
             }
-            Some(_) => self.write_caption(),
+            Some(_) => self.write_caption(lab),
         };
         // If a fallback's vote counted, keep the `detail` that says so. The `repair` would only add that the fallback
         // stored a hint.
@@ -53,7 +58,16 @@ impl OperationContext<'_> {
         {
             caption.detail = repair.describe(lab, &lab.key(&self.operation.key));
         }
+        let fault = self.analysis.coordinator_fault(lab).map(coordinator_fault);
+        if let Some(sentence) = fault.or(news) {
+            caption.detail = sentence;
+        }
         caption
+    }
+
+    /// Whether the client gave up, and so does not know the outcome.
+    pub(super) fn got_no_answer(&self) -> bool {
+        matches!(self.analysis.operation.outcome(), Some(Outcome::Silence))
     }
 
     fn client_name(&self) -> String {
@@ -97,22 +111,25 @@ impl OperationContext<'_> {
         Caption { headline, detail }
     }
 
-    fn failure_caption(&self) -> Caption {
+    fn failure_caption(&self, lab: &Lab) -> Caption {
         let operation = self.operation;
         let is_read = operation.operation == Operation::Get;
         let headline = match Person::of(operation.client).map(Person::name) {
+            _ if self.got_no_answer() => text!("{who} gets no answer.", who = self.client_name()),
             Some(who) if is_read => text!("{who}\u{2019}s read fails."),
             Some(who) => text!("{who}\u{2019}s write fails."),
             None if is_read => text!("The read fails.").to_owned(),
             None => text!("The write fails.").to_owned(),
         };
-        let nodes_with_write =
-            self.holders.iter().filter(|holder| holder.has_write).map(|holder| holder.node);
-        let nodes_with_write: Vec<NodeId> = nodes_with_write.collect();
+        let nodes_with_write = self.analysis.surviving_copies(lab);
         // `needed` is still 0 if no node ever began to coordinate the operation.
         let detail = match (operation.counted_votes.len(), usize::from(operation.needed)) {
+            _ if let Some(overload) = lab.describe_overload() => overload,
             (_, 0) if operation.operation.is_update() => {
                 text!("No replica has applied it.").to_owned()
+            }
+            _ if self.got_no_answer() && !self.analysis.was_accepted(lab) => {
+                text!("No node began to coordinate it in time.").to_owned()
             }
             (_, 0) => text!("No node accepted it, so no replica was asked.").to_owned(),
             (got, needed) if got >= needed => {
@@ -129,9 +146,9 @@ impl OperationContext<'_> {
         Caption { headline, detail }
     }
 
-    fn write_caption(&self) -> Caption {
+    fn write_caption(&self, lab: &Lab) -> Caption {
         let operation = self.operation;
-        if operation.anomalies.iter().any(|anomaly| matches!(anomaly, Anomaly::Lost { .. })) {
+        if self.analysis.is_lost(lab) {
             return Caption::new(
                 text!("The write was confirmed, and is lost."),
                 text!("No replica has it any more."),
@@ -153,6 +170,9 @@ impl OperationContext<'_> {
                     value = shorten(value.as_str())
                 )
             }
+            Some(who) if operation.operation == Operation::Delete => {
+                text!("{who}\u{2019}s delete succeeds, and leaves a tombstone.")
+            }
             Some(who) => text!("{who}\u{2019}s write succeeds."),
             None => text!("The write succeeds.").to_owned(),
         };
@@ -172,7 +192,8 @@ impl OperationContext<'_> {
                     value = list_sibling_values(previous_result)
                 )
             } else {
-                self.describe_write_votes()
+                raised_quorum(lab, &self.analysis.operation, operation.needed)
+                    .unwrap_or_else(|| self.describe_write_votes())
             };
         Caption { headline, detail }
     }
@@ -254,6 +275,12 @@ impl OperationContext<'_> {
             && write.value.is_some()
             && value_count > 0
         {
+            if why == Unconfirmed::NoReply {
+                return Caption::new(
+                    text!("The read gets {value}, from the write that got no answer."),
+                    text!("A write without an answer can still take effect."),
+                );
+            }
             return Caption::new(
                 text!("The read gets {value}, from the write that failed."),
                 format!("{}.", failed_write_rule()),
@@ -313,7 +340,7 @@ impl OperationContext<'_> {
         let is_on_its_way = |request| {
             voters.iter().all(|node| {
                 lab.in_flight()
-                    .any(|flight| flight.request == request && flight.to == Endpoint::Node(*node))
+                    .any(|flight| flight.request == request && flight.to == Endpoint::Node(*node) && matches!(flight.from, Endpoint::Node(from) if can_arrive(lab, from, *node)))
             })
         };
         let detail = if let Some(write) = missed_write

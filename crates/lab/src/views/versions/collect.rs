@@ -145,7 +145,7 @@ fn collect_node_states<'lab>(lab: &'lab Lab, key: &Key) -> Vec<NodeKeyState<'lab
 
 /// Builds the lineage of a key, including which of its current versions `client` has not seen.
 pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
-    let order = lab.run.cluster.settings().versions.order;
+    let order = lab.run.cluster.settings().order();
     // Old events may have been dropped. `complete_since` is then the time from which all events are still recorded.
     let (complete_since, events) = lab.observers.lineages.history_of(key);
     let mut catalog = VersionCatalog::default();
@@ -200,6 +200,7 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
     Lineage {
         key: key.name().to_owned(),
         order,
+        is_register: lab.cluster().settings().quorum.register,
         complete_since,
         omitted_count,
         actors: actors.iter().map(ToString::to_string).collect(),
@@ -294,6 +295,7 @@ fn describe_version(
         generation,
         writer: facts.writer,
         wall_time: version.map(|version| version.written),
+        rank: version.map(|version| version.rank),
         outcome: facts.outcome,
     }
 }

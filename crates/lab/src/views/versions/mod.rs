@@ -34,6 +34,8 @@ pub struct Lineage {
     pub key: String,
     /// The rule by which one version replaces another.
     pub order: Order,
+    /// Whether the key is a linearizable register, whose versions are ordered by their ranks.
+    pub is_register: bool,
     /// The time from which all events of the key are still on record, or `None` if no event has been dropped.
     pub complete_since: Option<Instant>,
     /// The number of known versions that are not listed because there are too many.
@@ -81,6 +83,8 @@ pub struct LineageVersion {
     pub writer: Option<VersionWriter>,
     /// The time of the write by its coordinator's wall clock, or `None` if only the version's dot was recorded.
     pub wall_time: Option<Instant>,
+    /// The rank of the version in a register, if the version is known.
+    pub rank: Option<u64>,
     /// The outcome of the write for its client.
     pub outcome: WriteOutcome,
 }

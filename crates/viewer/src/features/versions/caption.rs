@@ -21,6 +21,14 @@ pub(super) fn of_versions(frame: &VersionsFrame) -> Caption {
             text!("No replica has a version of \u{201c}{key}\u{201d}."),
             text!("Each write makes a version."),
         ),
+        ([winner], Some(loser)) if lineage.is_register => Caption::new(
+            text!(
+                "A register has one version: {winner} replaces {loser}.",
+                winner = name(lineage, *winner),
+                loser = name(lineage, *loser)
+            ),
+            rank_rule(),
+        ),
         ([winner, ..], Some(loser)) if lineage.order != Order::Dotted => {
             lost_write(lineage, *winner, *loser)
         }
@@ -31,6 +39,10 @@ pub(super) fn of_versions(frame: &VersionsFrame) -> Caption {
             text!("The store keeps them side by side until a write replaces them."),
         ),
     }
+}
+
+fn rank_rule() -> &'static str {
+    text!("The higher rank decides, and a tie-break if the ranks are equal.")
 }
 
 /// Names a version within a sentence.
@@ -52,6 +64,7 @@ fn one_version(lineage: &Lineage, version: usize) -> Caption {
         many => text!("The write of {value} replaces {number} siblings.", number = many.len()),
     };
     let detail = match parents.len() {
+        _ if lineage.is_register => rank_rule(),
         _ if lineage.order == Order::LastWriteWins => {
             text!("Last write wins: the later timestamp decides.")
         }

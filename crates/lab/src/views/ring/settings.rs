@@ -1,0 +1,105 @@
+//! Captions for a change of the store's settings.
+
+use ringside_language::text;
+use ringside_sim::{Entry, EntryKind, Intervention};
+use ringside_store::Settings;
+use ringside_store::settings::{Order, ReadRepair};
+
+use super::caption::Caption;
+use crate::lab::Lab;
+
+/// Returns the caption for new settings, or `None` if they equal the old ones.
+pub(super) fn settings_caption(lab: &Lab, entry: &Entry, settings: &Settings) -> Option<Caption> {
+    // The journal entry holds only the new settings. Compare them with the settings of the previous change. If
+    // there was no previous change, compare them with the scenario's initial settings.
+    let mut earlier_changes =
+        lab.interventions().rev().skip_while(|other| other.number >= entry.number);
+    let previous = earlier_changes.find_map(|other| match &other.kind {
+        EntryKind::Intervention(Intervention::Settings(previous)) => Some(&**previous),
+        _ => None,
+    });
+    let previous = previous.unwrap_or(&lab.scenario().store);
+    let has_read_repair = |settings: &Settings| settings.read_repair != ReadRepair::Off;
+    let (headline, detail) = if settings.quorum.sloppy != previous.quorum.sloppy {
+        if settings.quorum.sloppy {
+            (
+                text!("The quorum is sloppy."),
+                text!("A fallback node votes in place of a suspected replica."),
+            )
+        } else {
+            (text!("The quorum is strict."), text!("Only the replicas of a key can vote."))
+        }
+    } else if settings.hints.on != previous.hints.on {
+        if settings.hints.on {
+            (
+                text!("Hinted handoff is on."),
+                text!("If a replica misses a write, another node keeps it as a hint."),
+            )
+        } else {
+            (text!("Hinted handoff is off."), text!("No node delivers a write later."))
+        }
+    } else if settings.anti_entropy.on != previous.anti_entropy.on {
+        if settings.anti_entropy.on {
+            (
+                text!("Anti-entropy is on."),
+                text!("Replicas compare their Merkle trees in the background."),
+            )
+        } else {
+            (text!("Anti-entropy is off."), text!("Replicas do not compare their keys."))
+        }
+    } else if has_read_repair(settings) == has_read_repair(previous) {
+        return other_caption(previous, settings);
+    } else if has_read_repair(settings) {
+        (text!("Read repair is on."), text!("A read updates the stale replicas that it finds."))
+    } else {
+        (text!("Read repair is off."), text!("A read leaves stale replicas as they are."))
+    };
+    Some(Caption::new(headline, detail))
+}
+
+/// Returns the caption for a change that none of the four main switches makes.
+fn other_caption(previous: &Settings, settings: &Settings) -> Option<Caption> {
+    if settings.order() != previous.order() || settings.quorum.register != previous.quorum.register
+    {
+        return Some(match settings.order() {
+            _ if settings.quorum.register => Caption::new(
+                text!("Each key is a linearizable register."),
+                text!("Of two versions, the one with the higher rank stays."),
+            ),
+            Order::LastWriteWins => Caption::new(
+                text!("The last write wins."),
+                text!("Of two versions, the one with the later timestamp stays."),
+            ),
+            Order::Dotted => Caption::new(
+                text!("Vector clocks order the versions."),
+                text!("The store keeps concurrent writes as siblings."),
+            ),
+            Order::Plain => Caption::new(
+                text!("Plain version vectors order the versions."),
+                text!("Two concurrent writes through one node can look ordered."),
+            ),
+        });
+    }
+    if settings.gossip.on != previous.gossip.on {
+        return Some(if settings.gossip.on {
+            Caption::new(
+                text!("Gossip is on."),
+                text!("Nodes exchange heartbeats, and suspect a node that falls silent."),
+            )
+        } else {
+            Caption::new(text!("Gossip is off."), text!("No node notices a failure."))
+        });
+    }
+    let groups = [
+        (settings.versions != previous.versions, text!("Versions")),
+        (settings.quorum != previous.quorum, text!("Quorum")),
+        (settings.read_repair != previous.read_repair, text!("Read repair")),
+        (settings.hints != previous.hints, text!("Hinted handoff")),
+        (settings.anti_entropy != previous.anti_entropy, text!("Anti-entropy")),
+        (settings.gossip != previous.gossip, text!("Gossip")),
+        (settings.streaming != previous.streaming, text!("Streaming")),
+        (settings.deletes != previous.deletes, text!("Deletes")),
+    ];
+    let (_, group) = groups.into_iter().find(|(has_changed, _)| *has_changed)?;
+    Some(Caption::new(text!("{group}: a setting has changed."), text!("It applies from now on.")))
+}
