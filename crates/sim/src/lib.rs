@@ -70,7 +70,7 @@ pub use error::ClusterError;
 pub use journal::{
     Digest, Entry, EntryKind, Envelope, Intervention, Journal, Loss, MessageCounts, Outcome,
 };
-pub use message::{ClientId, Contents, Endpoint, InFlight, MessageId};
+pub use message::{ClientId, Contents, Endpoint, InFlight, MessageId, Payload};
 pub use network::{Channels, Legs, LinkImpairment, LinkModel, Regions};
 pub use ringside_store::MessageKind;
 #[expect(deprecated, reason = "the former name stays available")]

@@ -168,7 +168,7 @@ impl Endpoint {
 
 /// The data that a message carries.
 #[derive(Clone, Debug)]
-pub(crate) enum Payload {
+pub enum Payload {
     /// A client's request. It is boxed because a put, which carries a vector clock, is far larger than any other
     /// message.
     Request(Box<Request>),

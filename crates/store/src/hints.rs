@@ -188,6 +188,13 @@ impl HintStore {
         }
     }
 
+    /// Iterates over all hints. Each item has the hint's target, its key and its versions.
+    pub fn iter(&self) -> impl Iterator<Item = (NodeId, &Key, &Siblings)> {
+        self.by_target.iter().flat_map(|(target, hints)| {
+            hints.iter().map(|(key, hint)| (*target, key, &hint.siblings))
+        })
+    }
+
     /// Iterates over the hints for a replica, by key.
     pub(crate) fn for_target(&self, target: NodeId) -> impl Iterator<Item = (&Key, &Hint)> {
         self.by_target.get(&target).into_iter().flatten()

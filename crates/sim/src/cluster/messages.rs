@@ -5,9 +5,31 @@ use ringside_store::{Duration, MessageKind};
 use super::transmit::Packet;
 use super::{Cluster, QueuedEvent};
 use crate::journal::{Intervention, Loss};
-use crate::{ClusterError, MessageId};
+use crate::{ClusterError, MessageId, Payload};
 
 impl Cluster {
+    /// Keeps the payload of a message that is still to be sent, in place of the last watched message. The journal has no
+    /// payloads, so a past message is read by replaying the run with a watch. The run itself does not change.
+    pub fn watch_message(&mut self, id: MessageId) {
+        self.watched_message = Some((id, None));
+    }
+
+    /// Returns the payload of a message that is in flight, held or watched.
+    pub fn payload(&self, id: MessageId) -> Option<&Payload> {
+        match &self.watched_message {
+            Some((watched, Some(payload))) if *watched == id => Some(payload),
+            _ => self.packet(id).map(|packet| &packet.payload),
+        }
+    }
+
+    pub(super) fn keep_if_watched(&mut self, id: MessageId, payload: &Payload) {
+        if let Some((watched, kept)) = &mut self.watched_message
+            && *watched == id
+        {
+            *kept = Some(payload.clone());
+        }
+    }
+
     /// Holds a message in flight where it is.
     ///
     /// # Errors
@@ -83,6 +105,7 @@ impl Cluster {
         let message = copy.envelope;
         let arrives = copy.arrives;
         self.record_intervention(Intervention::Duplicate { message: id, copy: message.id });
+        self.keep_if_watched(message.id, &copy.payload);
         self.journal.write_sent(self.now, message, arrives);
         if self.network.is_cut(message.from, message.to) {
             self.lose(message, Loss::Cut);

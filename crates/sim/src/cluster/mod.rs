@@ -36,7 +36,7 @@ use crate::queue::Queue;
 use crate::workload::{Arrivals, InsertedKeys};
 use crate::{
     Channels, ClientId, ClockSkew, Config, Contents, CoordinatorChoice, Endpoint, InFlight,
-    Intervention, MessageId, Service, Workload,
+    Intervention, MessageId, Payload, Service, Workload,
 };
 use chaos::Chaos;
 use host::{Host, Hosts, State};
@@ -117,6 +117,8 @@ pub struct Cluster {
     /// The messages that are held back, either by an intervention or because their link is clogged (blocked without
     /// loss).
     held_messages: SortedMap<MessageId, Packet>,
+    /// The message of [`Cluster::watch_message`], with its payload once it is sent.
+    watched_message: Option<(MessageId, Option<Payload>)>,
     /// The special settings of individual requests, such as a request's own quorum size or a scripted message loss.
     request_handlings: SortedMap<RequestId, Handling>,
     /// The number of messages sent so far, which is also the id of the next message.
@@ -193,6 +195,7 @@ impl Cluster {
             service: config.service,
             network: Network::new(config.channels, seed.child(purpose::CHANNELS)),
             held_messages: SortedMap::new(),
+            watched_message: None,
             request_handlings: SortedMap::new(),
             messages_sent: 0,
             swizzles: Swizzles::default(),

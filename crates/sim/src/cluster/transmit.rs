@@ -208,6 +208,7 @@ impl Cluster {
         if let (Payload::Node(content), false) = (&payload, is_duplicate) {
             self.observe_message(envelope, content);
         }
+        self.keep_if_watched(id, &payload);
         self.journal.write_sent(self.now, envelope, arrives);
         if self.network.is_cut(from, to) {
             return self.lose(envelope, Loss::Cut);

@@ -55,6 +55,11 @@ impl<'a, S: StoreModel> KeyStatus<'a, S> {
         if whole { Agreement::Behind } else { Agreement::Apart }
     }
 
+    /// Lists the intended replicas, in the ring's order.
+    pub fn replicas(&self) -> impl Iterator<Item = S::Node> {
+        self.state.replicas().map(|(node, ..)| node)
+    }
+
     /// Lists the intended replicas that lack something that another one has, in the ring's order.
     pub fn lacking(&self) -> impl Iterator<Item = S::Node> {
         let lacks = |(node, versions, _): (S::Node, &S::Copy, _)| {
