@@ -245,8 +245,8 @@ fn a_failed_operation_names_the_missing_votes_and_their_causes() {
         &[
             "Why did the write fail?",
             "The write needed 3 votes, and got 1.",
+            "C replied, but a partition blocked the reply.",
             "B was down.",
-            "A partition kept it from reaching C.",
             "A and C stored bread anyway, so a later read may see it.",
         ],
     );

@@ -80,7 +80,7 @@ fn observe_event(missing: &mut Vec<(NodeId, MissingVote)>, emitter: NodeId, even
             *missing = others.map(|node| (*node, MissingVote::LateRequest)).collect();
         }
         Event::DigestMismatch { asked, .. } => {
-            asked.iter().for_each(|node| add(*node, MissingVote::LateRequest))
+            asked.iter().for_each(|node| add(*node, MissingVote::LateRequest));
         }
         Event::Speculating { replica, .. } => add(*replica, MissingVote::LateRequest),
         Event::Hinting { target, holder, why: HintCause::Suspected, .. } => {

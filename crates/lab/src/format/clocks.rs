@@ -36,9 +36,13 @@ fn vector_clock(dot: Dot, past: &Context, is_shown: &dyn Fn(Actor) -> bool) -> S
     if clock.beyond().is_empty() {
         return format!("[{}]", entries(clock.vector().iter(), is_shown));
     }
+    format!("{}:{}, {}", dot.actor, dot.counter, describe_context(past, is_shown))
+}
+
+/// Says which writes a context has: `saw A:2, C:1`.
+pub(crate) fn describe_context(past: &Context, is_shown: &dyn Fn(Actor) -> bool) -> String {
     let single_writes = past.beyond().iter().map(|seen| (seen.actor, seen.counter));
-    let seen = entries(past.vector().iter().chain(single_writes), is_shown);
-    format!("{}:{}, {}", dot.actor, dot.counter, saw(&seen, !past.beyond().is_empty()))
+    saw(&entries(past.vector().iter().chain(single_writes), is_shown), !past.beyond().is_empty())
 }
 
 /// Says which writes a writer had seen. If these have a gap too, their numbers do not stand for all earlier writes.

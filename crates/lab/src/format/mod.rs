@@ -30,8 +30,8 @@ mod quantities;
 mod reasons;
 mod slo;
 
-pub(crate) use clocks::saw;
 pub use clocks::stamp;
+pub(crate) use clocks::{describe_context, saw};
 pub use interventions::describe_intervention;
 pub(crate) use interventions::{
     describe_coordinator_choice, describe_links, signed_duration, summarise_intervention,

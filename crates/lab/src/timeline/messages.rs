@@ -5,7 +5,8 @@ use ringside_store::{Duration, Event, RequestId};
 
 use super::Timeline;
 use crate::lab::Lab;
-use crate::views::messages::{MessagesData, Page, PagePosition, build, page_of};
+use crate::views::inspect::MessageContents;
+use crate::views::messages::{Arrow, MessagesData, Page, PagePosition, build, page_of};
 
 /// The maximum number of journal entries that a copy of the run writes while it looks for the end of the operations.
 const MAX_LOOKAHEAD_ENTRIES: u64 = 30_000;
@@ -64,6 +65,16 @@ impl Timeline {
         });
         tasks.extend(background_entries(self.lab(), background.collect()));
         self.foresee(tasks, start, self.lab().entries_written())
+    }
+
+    /// Returns what the message of an arrow carries, by replaying the run up to its sending. Returns `None` if that moment
+    /// is not known.
+    pub fn message_contents(&self, arrow: &Arrow) -> Option<MessageContents> {
+        let (entry_number, sent_at) = arrow.sent?;
+        let mut lab = self.lab_before(entry_number);
+        lab.run.cluster.watch_message(arrow.id);
+        lab.advance_to(sent_at);
+        MessageContents::of(&lab, arrow.id, arrow.request)
     }
 
     /// Returns a page of the messages whose kinds `is_wanted` accepts, together with the faults among them.

@@ -7,6 +7,7 @@ pub mod frame;
 pub mod gossip;
 pub mod guarantees;
 pub mod hash_ring;
+pub mod inspect;
 pub mod merkle;
 pub mod messages;
 pub mod ring;

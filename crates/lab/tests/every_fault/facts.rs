@@ -74,10 +74,10 @@ impl<'lab> Facts<'lab> {
                         facts.needed = usize::from(*needed);
                     }
                     Event::Acknowledged { from, .. } | Event::Answered { from, .. } => {
-                        facts.voters.push(*from)
+                        facts.voters.push(*from);
                     }
                     Event::QuorumMet { .. } | Event::QuorumFailed { .. } => {
-                        facts.end = entry.number
+                        facts.end = entry.number;
                     }
                     _ => {}
                 },

@@ -38,6 +38,8 @@ pub struct KeyPoint {
     pub key: String,
     /// The key's position, as a fraction of a full turn clockwise from the top: 0 to 1.
     pub position: f64,
+    /// The key's replicas, in ring order.
+    pub replicas: Vec<NodeId>,
     /// Whether the key's replicas agree.
     pub agreement: Agreement,
     /// The replicas that lack a version that another replica has, in ring order.
@@ -164,6 +166,7 @@ fn key_point(status: &KeyStatus<'_, RingsideStore>) -> KeyPoint {
     KeyPoint {
         key: key.name().to_owned(),
         position: key.position() as f64 / FULL_TURN,
+        replicas: status.replicas().collect(),
         agreement,
         lacking,
         request_count: status.asked(),

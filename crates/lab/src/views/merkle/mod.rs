@@ -10,7 +10,7 @@ mod trees;
 pub use crate::observers::merkle::{ExchangeEnding, Fate};
 pub use present::current_merkle_trees;
 pub use present::repairing_exchange;
-pub use trees::{TreeNode, TreesFrame};
+pub use trees::{LeafKey, SMALL_TREE_DEPTH, TreeNode, TreesFrame};
 
 use ringside_sim::{MessageKind, NodeView};
 use ringside_store::merkle::Tree;
@@ -64,6 +64,15 @@ pub struct ExchangeFrame {
     pub bytes: BytesFrame,
     /// The number of keys that were deferred to a later exchange because of anti-entropy's rate limit.
     pub deferred_key_count: u32,
+}
+
+impl ExchangeFrame {
+    /// Returns the number of tree hashes that the exchange has compared so far, in all its ranges.
+    pub fn compared_hash_count(&self) -> u32 {
+        let with_hashes =
+            self.messages.iter().filter(|message| message.kind == MessageKind::TreeHashes);
+        with_hashes.filter_map(|message| message.match_counts).flatten().sum()
+    }
 }
 
 /// A range that two nodes compare.
@@ -182,6 +191,7 @@ pub fn exchange(
             &compared_hashes,
             selected_bucket_sizes,
             [&current_trees[0], &current_trees[1]],
+            header.ends.map(|end| present::node_view(lab, end).disk),
         )
     });
     Some(ExchangeFrame {

@@ -49,7 +49,14 @@ pub fn current_merkle_trees(
         let held = [&holdings[0][index][..], &holdings[1][index][..]];
         let [one, other] = trees_at(lab, ends, shared[index], depth);
         let trees = [&*one, &*other];
-        TreesFrame::new(index, depth, &compare(trees, depth), held, trees)
+        TreesFrame::new(
+            index,
+            depth,
+            &compare(trees, depth),
+            held,
+            trees,
+            ends.map(|end| node_view(lab, end).disk),
+        )
     });
     Some(ExchangeFrame {
         summary: None,
@@ -87,7 +94,7 @@ fn is_repairing(lab: &Lab, record: &ExchangeRecord) -> bool {
     overdue[one.index()] + overdue[other.index()] > 0
 }
 
-fn node_view(lab: &Lab, node: NodeId) -> NodeView<'_> {
+pub(super) fn node_view(lab: &Lab, node: NodeId) -> NodeView<'_> {
     let Some(view) = lab.cluster().nodes().nth(node.index()) else {
         unreachable!("the ends of an exchange are nodes of the cluster");
     };

@@ -2,9 +2,15 @@
 
 use ringside_sorted::SortedMap;
 use ringside_store::merkle::Tree;
-use ringside_store::{BucketSize, HashPair, Range};
+use ringside_store::{BucketSize, Disk, HashPair, Range};
 
 use crate::observers::merkle::ExchangeRecord;
+use crate::views::frame::{VersionFrame, version_frames};
+
+/// The greatest depth of a tree that is drawn whole. Such a tree has eight leaves.
+pub const SMALL_TREE_DEPTH: u8 = 3;
+/// The maximum number of keys that are listed for a leaf.
+const MAX_LEAF_KEYS: usize = 4;
 
 /// The compared parts of both ends' trees of one range.
 #[derive(Clone, Debug, PartialEq)]
@@ -16,6 +22,19 @@ pub struct TreesFrame {
     /// The compared nodes in depth-first order, each before its children, clockwise. The nodes under an equal
     /// node were not compared.
     pub nodes: Vec<TreeNode>,
+    /// In a tree of up to eight leaves, the nodes that were not compared, with their present hashes.
+    pub other_nodes: Vec<TreeNode>,
+    /// In a tree of up to eight leaves, the first keys of each leaf at each end. A larger tree has none.
+    pub leaf_keys: Vec<[Vec<LeafKey>; 2]>,
+}
+
+/// A key under a leaf, as one node holds it now.
+#[derive(Clone, Debug, PartialEq)]
+pub struct LeafKey {
+    /// The key.
+    pub key: String,
+    /// Its versions.
+    pub versions: Vec<VersionFrame>,
 }
 
 /// A compared node of both trees.
@@ -53,33 +72,49 @@ impl TreesFrame {
         compared: &Compared,
         holdings: [&[BucketSize]; 2],
         trees_now: [&Tree; 2],
+        disks: [&Disk; 2],
     ) -> Self {
+        let tree_node = |number: u32| {
+            let level = level(number);
+            let below = depth.saturating_sub(level);
+            let key_counts = holdings.map(|held| {
+                held.iter()
+                    .filter(|bucket| bucket.leaf >> below == number)
+                    .map(|bucket| bucket.keys)
+                    .sum()
+            });
+            let hashes_now = trees_now.map(|tree| tree.hash(number));
+            let hashes = compared.get(&number).copied().unwrap_or(hashes_now);
+            TreeNode { number, level, hashes, hashes_now, leaves: 1 << below, key_counts }
+        };
         let mut nodes = Vec::with_capacity(compared.len());
         let mut waiting = vec![1_u32];
         while let Some(node) = waiting.pop() {
-            let Some(hashes) = compared.get(&node) else { continue };
-            let level = level(node);
-            let below = depth.saturating_sub(level);
-            let is_under = |leaf: u32| leaf >> below == node;
-            let keys = holdings.map(|held| {
-                held.iter()
-                    .filter(|bucket| is_under(bucket.leaf))
-                    .map(|bucket| bucket.keys)
-                    .sum::<u32>()
-            });
-            let hashes_now = trees_now.map(|tree| tree.hash(node));
-            nodes.push(TreeNode {
-                number: node,
-                level,
-                hashes: *hashes,
-                hashes_now,
-                leaves: 1 << below,
-                key_counts: keys,
-            });
-            waiting.extend([node.saturating_mul(2).saturating_add(1), node.saturating_mul(2)]);
+            if compared.contains_key(&node) {
+                nodes.push(tree_node(node));
+                waiting.extend([node.saturating_mul(2).saturating_add(1), node.saturating_mul(2)]);
+            }
         }
-        Self { index, depth, nodes }
+        let leaves = if depth <= SMALL_TREE_DEPTH { 1 << depth..2 << depth } else { 0..0 };
+        let others = (1..leaves.end).filter(|node| !compared.contains_key(node));
+        let leaf_keys =
+            leaves.map(|leaf| disks.map(|disk| keys_in(disk, trees_now[0].leaf_range(leaf))));
+        Self {
+            index,
+            depth,
+            nodes,
+            other_nodes: others.map(tree_node).collect(),
+            leaf_keys: leaf_keys.collect(),
+        }
     }
+}
+
+fn keys_in(disk: &Disk, bucket: Option<Range>) -> Vec<LeafKey> {
+    let keys = bucket.into_iter().flat_map(|bucket| disk.keys_in(bucket)).take(MAX_LEAF_KEYS);
+    keys.filter_map(|key| {
+        Some(LeafKey { key: key.name().to_owned(), versions: version_frames(disk.get(key)?) })
+    })
+    .collect()
 }
 
 /// Returns the level of a node, from 0 for the root.

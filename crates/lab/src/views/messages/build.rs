@@ -68,8 +68,8 @@ impl Task<'_> {
             EntryKind::Delivered { message } => {
                 self.message_step(entry, message, MessageEnding::Delivered)
             }
-            EntryKind::Lost { message, .. } => {
-                self.message_step(entry, message, MessageEnding::Lost)
+            EntryKind::Lost { message, why } => {
+                self.message_step(entry, message, MessageEnding::Lost(*why))
             }
             EntryKind::Sent { message, .. } if !self.has_ended(message) => {
                 self.message_step(entry, message, MessageEnding::Stalled)
@@ -127,6 +127,7 @@ impl Task<'_> {
         };
         (from != to).then(|| {
             StepKind::Message(Arrow {
+                id: message.id,
                 request: message.request,
                 kind: message.kind,
                 from,

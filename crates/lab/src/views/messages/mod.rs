@@ -8,7 +8,7 @@ mod faults;
 mod page;
 mod related;
 
-use ringside_sim::{Contents, Endpoint, Entry, MessageKind};
+use ringside_sim::{Contents, Endpoint, Entry, Loss, MessageId, MessageKind};
 use ringside_store::{Duration, Instant, NodeId, RequestId};
 
 use crate::lab::Lab;
@@ -116,6 +116,8 @@ pub enum StepKind {
 /// A message, which the view draws as an arrow.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Arrow {
+    /// The message.
+    pub id: MessageId,
     /// The task that the message belongs to.
     pub request: RequestId,
     /// The kind of message.
@@ -140,7 +142,7 @@ pub enum MessageEnding {
     /// The receiver handles the message.
     Delivered,
     /// The message is lost.
-    Lost,
+    Lost(Loss),
     /// The message is still held, or still waiting at its receiver, at the end of the recorded time.
     Stalled,
 }
