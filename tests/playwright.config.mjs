@@ -21,7 +21,7 @@ export default defineConfig({
   // engines/ is the smoke test. It has its own drivers for Firefox and WebKit, beside this Chromium.
   projects: [
     { name: 'chromium', testMatch: ['browser/*.spec.mjs', 'engines/*.spec.mjs'] },
-    { name: 'wide-font', testMatch: 'browser/{first,layout,stage,views}.spec.mjs', use: { hasWideFont: true } },
+    { name: 'wide-font', testMatch: 'browser/{first,layout,stage,views,windows}.spec.mjs', use: { hasWideFont: true } },
     { name: 'download', testMatch: 'download/*.spec.mjs' },
     { name: 'firefox', testMatch: 'engines/*.spec.mjs' },
     { name: 'webkit', testMatch: 'engines/*.spec.mjs' },

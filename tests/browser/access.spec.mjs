@@ -11,7 +11,7 @@ async function lively(page) {
   await ringside.stepToTheEnd();
   await ringside.choose('A');
   await ringside.click('Partition');
-  await ringside.click('Crash');
+  await ringside.actOn('A', 'Crash');
   await ringside.ask('Write', { value: 'red', through: 'B' });
   await ringside.stepToTheEnd();
   return ringside;
@@ -26,17 +26,23 @@ async function* screens(ringside) {
     await ringside.viewIsComplete();
     yield name;
   }
-  const panels = ['Request options', 'Guarantees', 'SLOs and alerts', 'Workload', 'Network', 'Log'];
+  const panels = ['Request options', 'Guarantees', 'SLOs and alerts', 'Log'];
   for (const name of panels) {
     await show(page, name);
     yield name;
   }
-  await show(page, 'Nodes and links');
-  await ringside.click('More faults');
-  yield 'More faults';
+  await show(page, 'Network and workload');
+  await ringside.click('Rare faults');
+  yield 'Network and workload';
+  await ringside.node('B').click();
+  await ringside.click('Set clock');
+  yield 'a node';
   await ringside.explain();
   await ringside.viewIsComplete();
   yield 'Why';
+  await page.getByRole('button', { name: /^Message from/ }).first().click();
+  await expect(page.getByRole('group', { name: /^Message from/ })).toBeFocused();
+  yield 'a message';
   await ringside.click('Learn');
   await ringside.click('Things to try');
   await expect(page.getByRole('region', { name: 'Things to try' })).toBeVisible();
@@ -83,7 +89,7 @@ const unspeakable = (page) =>
     // What lies behind an open dialog has no name.
     const within = document.querySelector('dialog[open]') ?? document;
     for (const control of within.querySelectorAll('button, [role=tab], a[href]')) {
-      if (!control.checkVisibility()) continue;
+      if (!control.checkVisibility({ visibilityProperty: true })) continue;
       const name = globalThis.axe.commons.text.accessibleText(control).toLowerCase();
       const texts = document.createTreeWalker(control, NodeFilter.SHOW_TEXT);
       while (texts.nextNode()) {
@@ -112,7 +118,12 @@ const tooSmall = (page) =>
       if (hidden || (!modal && control.closest('dialog')) || control.closest('.visually-hidden')) continue;
       // The label of a control is part of its target.
       const target = control.closest('label') ?? control;
-      const { width, height } = target.getBoundingClientRect();
+      let { width, height } = target.getBoundingClientRect();
+      if (control.matches('.message')) {
+        // The target of a moving message is its pseudo-element.
+        const style = getComputedStyle(control, '::before');
+        [width, height] = [style.width, style.height].map(Number.parseFloat);
+      }
       if (width < 23.9 || height < 23.9) {
         found.push(`${Math.round(width)}x${Math.round(height)} ${control.outerHTML.slice(0, 140)}`);
       }
@@ -237,7 +248,7 @@ test('steps are announced politely, and nothing is while time runs', async ({ pa
     });
   });
   const announcements = () => page.evaluate(() => globalThis.announcements.length);
-  await show(page, 'Workload');
+  await show(page, 'Network and workload');
   await ringside.workload.click();
   await ringside.click('Play');
   await runFor(page, 1_500);
@@ -285,15 +296,15 @@ test('forced colours leave every state distinguishable', async ({ page }) => {
   expect(await style(tab('Ring'), 'borderBottomWidth')).not.toBe(await style(tab('Messages'), 'borderBottomWidth'));
 
   // Tracks and bars are painted: the browser would drop a background that is a gradient.
-  await show(page, 'Workload');
+  await show(page, 'Network and workload');
   await ringside.workload.click();
   await show(page, 'SLOs and alerts');
   await ringside.playUntil(() => runUntilVisible(page.locator('.budget').first(), { timeout: 20_000 }));
   for (const [what, panel, locator] of [
     ['the timeline', null, ringside.timeline],
-    ['a slider', 'Workload', page.getByRole('slider', { name: 'Rate' })],
+    ['a slider', 'Network and workload', page.getByRole('slider', { name: 'Rate' })],
     ['a budget', 'SLOs and alerts', page.locator('.budget').first()],
-    ['a switch', 'Workload', page.locator('.switch-track').first()],
+    ['a switch', 'Network and workload', page.locator('.switch-track').first()],
   ]) {
     await show(page, panel);
     const colours = await colourCount(page, await locator.screenshot());

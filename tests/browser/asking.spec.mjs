@@ -18,8 +18,7 @@ test('Space pauses after a click on Write, and writes nothing', async ({ page })
   await page.keyboard.press('Space');
   await expect(time.log.getByRole('listitem').filter({ hasText: 'Ann: write colour' })).toHaveCount(1);
   // A node that was clicked, and a list that the mouse has used.
-  await show(page, 'Nodes and links');
-  await time.node('B').click();
+  await time.choose('B');
   await page.keyboard.press('Space');
   await expect(time.button('Pause')).toBeVisible();
   await expect(time.node('B')).toHaveAttribute('aria-pressed', 'true');
@@ -35,7 +34,7 @@ test('Space pauses after a click on Write, and writes nothing', async ({ page })
   await page.keyboard.press('Space');
   await expect(time.button('Pause')).toBeVisible();
   await page.keyboard.press('Space');
-  await show(page, 'Workload');
+  await show(page, 'Network and workload');
   await time.workload.focus();
   await page.keyboard.press('Shift+Tab');
   await page.keyboard.press('Tab');

@@ -36,18 +36,18 @@ test('crash, restart and wipe act on the selected node', async ({ page }) => {
   const [first] = await ringside.replicasOfTheKey();
   const node = ringside.node(first);
   await expect(node).toHaveAccessibleName(/up, 1 key/);
-  await show(page, 'Nodes and links');
-  await expect(ringside.button('Crash')).toBeDisabled();
   await node.click();
-  await expect(node).toHaveAttribute('aria-pressed', 'true');
+  const keys = page.getByRole('table', { name: 'Keys' });
+  await expect(keys).toHaveText(/^colour\s*blue \[[A-E]:1\]$/);
   await ringside.click('Crash');
   await expect(node).toHaveAccessibleName(/down, 1 key/);
-  await expect(ringside.button('Crash')).toBeDisabled();
   await ringside.click('Restart');
   await expect(node).toHaveAccessibleName(/up, 1 key/);
   await ringside.click('Wipe');
   await expect(node).toHaveAccessibleName(/down, 0 keys/);
+  await expect(keys.getByRole('row')).toHaveCount(0);
   await ringside.click('Restart');
+  await show(page, null);
   await ringside.ask('Read', { through: first });
   await ringside.stepToTheEnd();
   expect(await ringside.outcome()).toContain('one version');
@@ -56,7 +56,7 @@ test('crash, restart and wipe act on the selected node', async ({ page }) => {
 
 test('a preset sets the mix of the workload, and another mix is no longer that preset', async ({ page }) => {
   const ringside = await Ringside.open(page);
-  await show(page, 'Workload');
+  await show(page, 'Network and workload');
   const panel = page.getByRole('region', { name: 'Workload', exact: true });
   const preset = panel.getByRole('combobox', { name: 'Preset' });
   const slider = (name) => panel.getByRole('slider', { name });
@@ -67,7 +67,7 @@ test('a preset sets the mix of the workload, and another mix is no longer that p
   await expect(slider('Reads')).toHaveAttribute('aria-valuetext', /^95\s?%$/);
   await expect(slider('Rate')).toHaveAttribute('aria-valuetext', rate);
   await expect(panel.getByRole('combobox', { name: 'Popularity' })).toHaveValue('zipf');
-  await show(page, 'Workload');
+  await show(page, 'Network and workload');
   await expect(ringside.workload).toHaveAttribute('aria-checked', 'true');
 
   await slider('Working set').press('ArrowLeft');
@@ -82,12 +82,12 @@ test('a message can be held, dropped and delivered by keyboard', async ({ page }
   await ringside.pause();
   const moving = page.getByRole('button', { name: /^Hold the message .*: write$/ });
   const held = page.getByRole('button', { name: /^Held message .*: write$/ });
-  const menu = page.getByRole('group', { name: /^Held message/ });
+  const menu = page.getByRole('group', { name: /^Message from/ });
   for (let step = 0; step < 12 && (await moving.count()) < 2; step += 1) await ringside.click('Step');
 
   await moving.first().press('Enter');
   await expect(menu).toBeFocused();
-  await expect(menu.getByRole('button')).toHaveText(['Deliver', 'Drop', 'Duplicate', 'Delay 100 ms']);
+  await expect(menu.locator('.actions button')).toHaveText(['Deliver', 'Drop', 'Delay 100 ms', 'Duplicate']);
   await page.keyboard.press('Escape');
   await expect(held).toBeFocused();
 

@@ -9,9 +9,7 @@ test('the app and the command line see the same run, to the last byte', async ({
   const ringside = await Ringside.open(page, { quiet: false });
   await ringside.ask('Write', { value: 'blue' });
   await ringside.step(15);
-  await show(page, 'Nodes and links');
-  await ringside.node('C').click();
-  await ringside.click('Wipe');
+  await ringside.actOn('C', 'Wipe');
   await ringside.step(15);
   await ringside.click('Share');
   await expect(page.getByRole('status').filter({ hasText: 'link' })).toBeVisible();

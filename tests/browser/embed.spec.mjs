@@ -23,7 +23,7 @@ for (const [name, sandbox] of [['plain', ''], ['sandboxed', ' sandbox="allow-scr
       await page.goto(host.address);
       const inner = page.frameLocator('iframe');
       await inner.getByRole('button', { name: 'Write', exact: true }).click();
-      const holder = inner.getByRole('button', { name: /^Node [A-E], up, .*holds yellow/ });
+      const holder = inner.getByRole('button', { name: /^Node [A-E], up, .*holds green/ });
       await runUntilVisible(holder.first(), { timeout: 20_000 });
     } finally {
       host.close();

@@ -19,8 +19,18 @@ async function openExport(page) {
 async function save(page, name) {
   const dialog = page.getByRole('dialog', { name: 'Export' });
   if (!(await dialog.isVisible())) await openExport(page);
-  const downloading = page.waitForEvent('download', { timeout: 60_000 });
-  await dialog.getByRole('button', { name, exact: true }).click();
+  return savedBy(dialog.getByRole('button', { name, exact: true }));
+}
+
+async function saveScenario(page) {
+  if (await page.getByRole('dialog').isVisible()) await page.keyboard.press('Escape');
+  await show(page, 'This run');
+  return savedBy(page.getByRole('button', { name: 'Save scenario' }));
+}
+
+async function savedBy(button) {
+  const downloading = button.page().waitForEvent('download', { timeout: 60_000 });
+  await button.click();
   const download = await downloading;
   const path = await download.path();
   return { name: download.suggestedFilename(), path, bytes: readFileSync(path) };
@@ -32,9 +42,7 @@ async function aRunByHand(page) {
   await ringside.step(30);
   await ringside.ask('Write', { value: 'blue' });
   await ringside.step(30);
-  await show(page, 'Nodes and links');
-  await ringside.node('B').click();
-  await ringside.click('Crash');
+  await ringside.actOn('B', 'Crash');
   await ringside.step(40);
   return ringside;
 }
@@ -45,12 +53,10 @@ test('a scenario that is saved and dropped on the app leads to the same digest a
   test.slow();
   const ringside = await aRunByHand(page);
   const [digest, clock] = [await ringside.digestText(), await ringside.clock.innerText()];
-  const file = await save(page, 'Save scenario');
+  const file = await saveScenario(page);
   expect(file.name).toMatch(/^ringside-.*\.json$/);
   const scenario = JSON.parse(file.bytes);
   expect(scenario.events.map((event) => Object.keys(event.do)[0])).toEqual(['ask', 'crash']);
-  await page.keyboard.press('Escape');
-  await expect(page.getByRole('dialog')).toHaveCount(0);
 
   await dropFile(page, file.name, file.bytes.toString());
   await expect(page.getByRole('status').filter({ hasText: 'is open' })).toBeVisible();
@@ -78,8 +84,7 @@ test('a scenario that is saved and dropped on the app leads to the same digest a
 test('files are refused with the place of the error, and opened by a drop and by a button', async ({ page }) => {
   const ringside = await aRunByHand(page);
   const digest = await ringside.digestText();
-  const scenario = JSON.parse((await save(page, 'Save scenario')).bytes);
-  await page.keyboard.press('Escape');
+  const scenario = JSON.parse((await saveScenario(page)).bytes);
   await test.step('a file that is no scenario leaves the run as it is', async () => {
     await dropFile(page, 'odd.json', '{"format": 2,\n "title": oops}');
     const notice = page.getByRole('status').filter({ hasText: 'odd.json was not opened' });
@@ -100,9 +105,9 @@ test('files are refused with the place of the error, and opened by a drop and by
     await expect(notice).toContainText('gossip, which is off');
   });
   await test.step('a button opens one as well', async () => {
-    const dialog = await openExport(page);
+    await show(page, 'This run');
     const choosing = page.waitForEvent('filechooser');
-    await dialog.getByRole('button', { name: 'Open a scenario file' }).click();
+    await page.getByRole('button', { name: 'Open a scenario file' }).click();
     const buffer = Buffer.from(JSON.stringify({ ...scenario, title: 'From my desk', seed: 77 }));
     await (await choosing).setFiles({ name: 'mine.json', mimeType: 'application/json', buffer });
     await expect(page.getByTitle('This run', { exact: true })).toContainText('From my desk');
@@ -165,7 +170,7 @@ test('a run is saved as pictures, a series, a history, a log, reports and rules'
   });
 
   await test.step('the alert rules are those of the command line, in each format and for each store', async () => {
-    const scenario = await save(page, 'Save scenario');
+    const scenario = await saveScenario(page);
     const rules = await save(page, 'Save rules');
     expect(rules.name).toMatch(/-prometheus-cassandra\.yml$/);
     expect(rules.bytes.toString()).toContain('- alert: Cassandra');

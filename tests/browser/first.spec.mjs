@@ -113,11 +113,11 @@ test('Write, Read, N, R, W, the faults and the switches are in sight at once, am
   await expectNoViolations(page);
 });
 
-test('a line partitions the ring, a second click crashes a node, and a click holds a message', async ({ page }) => {
+test('a line partitions the ring, and a click opens a node or holds a message', async ({ page }) => {
   const ringside = await atFirstAnswer(page);
   const write = page.getByRole('button', { name: 'Hold the message from A to C: write' });
   await write.click();
-  const menu = page.getByRole('group', { name: 'Held message from A to C: write' });
+  const menu = page.getByRole('group', { name: 'Message from A to C: write' });
   await expect(menu).toBeFocused();
   await expect(ringside.button('Why?')).toBeVisible();
   expect(await violations(page)).toEqual([]);
@@ -128,13 +128,12 @@ test('a line partitions the ring, a second click crashes a node, and a click hol
 
   await settle(page);
   const node = await ringside.node('B').boundingBox();
-  const clickNode = () => page.mouse.click(node.x + node.width / 2, node.y + node.height / 2);
-  await clickNode();
-  await expect(page.getByRole('group', { name: 'Node B' })).toBeFocused();
+  await page.mouse.click(node.x + node.width / 2, node.y + node.height / 2);
+  await expect(page.getByRole('group', { name: 'Node', exact: true })).toBeFocused();
   expect(await violations(page)).toEqual([]);
-  await clickNode();
+  await ringside.click('Crash');
   await expect(ringside.node('B')).toHaveAccessibleName(/^Node B, down/);
-  await expect(ringside.node('B')).toBeFocused();
+  await expect(ringside.button('Restart')).toBeFocused();
 
   const { x, y, width, height } = await ringside.ring.boundingBox();
   const pane = await page.getByRole('region', { name: 'The ring' }).boundingBox();

@@ -16,8 +16,7 @@ test('a partition makes the others suspect a running node, and phi crosses the t
   await ringside.pause();
 
   await ringside.look('Ring');
-  await ringside.choose('E');
-  await ringside.click('Partition');
+  await ringside.actOn('E', 'Cut off');
   await ringside.look('Gossip');
   await playUntil('All other running nodes suspect E.');
   await expect(ringside.sentence).toContainText('E is running');

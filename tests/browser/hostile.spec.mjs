@@ -11,11 +11,11 @@ const MARKUP = '<img src=x onerror="globalThis.attacked=1"><script>globalThis.at
 /** Returns a file of this repository as JSON. */
 const json = (path) => JSON.parse(readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8'));
 
-/** Opens a file as a user does who chooses it in the export dialog. */
+/** Opens a file as a user does who chooses it in the panel "This run". */
 async function open(time, name, value) {
-  await time.click('Export');
+  await show(time.page, 'This run');
   const file = { name, mimeType: 'application/json', buffer: Buffer.from(JSON.stringify(value)) };
-  await time.page.locator('.export-dialog input[type=file]').setInputFiles(file);
+  await time.page.getByLabel('Scenario file').setInputFiles(file);
 }
 
 const attacked = (page) => page.evaluate(() => globalThis.attacked);

@@ -10,8 +10,8 @@ async function logSays(ringside, words) {
 
 /** Opens the less common faults. */
 async function moreFaults(ringside) {
-  await show(ringside.page, 'Nodes and links');
-  const more = ringside.button('More faults');
+  await show(ringside.page, 'Network and workload');
+  const more = ringside.button('Rare faults');
   if ((await more.getAttribute('aria-expanded')) === 'false') await more.click();
   return ringside.page.getByRole('region', { name: 'One direction of a link' });
 }
@@ -25,27 +25,20 @@ async function slide(slider, stops) {
 
 test('a link can be cut, slowed and made lossy in one direction, and healed', async ({ page }) => {
   const ringside = await Ringside.open(page);
-  await ringside.choose('A', 'B');
   const link = await moreFaults(ringside);
   await slide(link.getByRole('slider', { name: 'Slower by' }), 4);
   await slide(link.getByRole('slider', { name: 'Loses' }), 12);
-  const listed = page.getByRole('list', { name: 'Slow and lossy links' });
-  await expect(listed).toHaveText(/A → B: 50 ms slower, loses 50%/);
-  await link.getByRole('button', { name: 'Cut' }).click();
-  await expect(link.getByRole('button', { name: 'Cut' })).toBeDisabled();
+  await ringside.actOn('A', 'Cut a link', 'Cut A → B');
+  await expect(ringside.ring).toContainText('cut: A ↛ B');
   await logSays(ringside, 'the link from A to B takes 50ms longer');
   await show(page, 'Log');
   await expect(ringside.log).toContainText('the link from A to B loses 50.0% of its messages');
   await expect(ringside.log).toContainText('the network was cut: A to B blocked');
   await moreFaults(ringside);
-  await link.getByRole('button', { name: 'Restore link' }).click();
-  await expect(listed.getByRole('listitem')).toHaveCount(0);
-  await slide(link.getByRole('slider', { name: 'Slower by' }), 3);
-  await expect(listed.getByRole('listitem')).toHaveCount(1);
+  await expect(link).toContainText('50%');
   await ringside.click('Heal');
-  await expect(listed.getByRole('listitem')).toHaveCount(0);
-  await show(page, 'Nodes and links');
-  await expect(ringside.button('Heal')).toBeDisabled();
+  await expect(link).not.toContainText('50%');
+  await expect(ringside.ring).not.toContainText('cut:');
 });
 
 test('the schedule of a scenario is listed and can be cancelled', async ({ page }) => {
@@ -83,7 +76,7 @@ test.describe('the scenario editor', () => {
     await expect(dialog).toBeHidden();
     await expect(ringside.node('G')).toHaveAccessibleName(/up/);
     await expect(ringside.title).toHaveText('Mine');
-    await show(page, 'Nodes and links');
+    await show(page, 'This run');
     await expect(page.getByRole('region', { name: 'Scheduled' })).toContainText('Crash G');
   });
 
@@ -139,11 +132,8 @@ test.describe('the scenario editor', () => {
 
 test('axe finds nothing in the faults and the editor', async ({ page }) => {
   const ringside = await Ringside.open(page);
-  await ringside.choose('A', 'B');
   const link = await moreFaults(ringside);
   await slide(link.getByRole('slider', { name: 'Loses' }), 12);
-  await page.getByRole('combobox', { name: 'Takes effect' }).selectOption({ index: 4 });
-  await ringside.click('Crash');
   await expectNoViolations(page, 'the faults');
   await ringside.click('Edit scenario');
   const dialog = page.getByRole('dialog', { name: 'Edit scenario' });

@@ -16,6 +16,7 @@ test('a search uses model checking before any seed, and the invariants quote its
   const entry = (name) => page.getByRole('listitem').filter({ hasText: name });
   await expect(entry('Read your writes')).toContainText('the guarantee holds in every interleaving of one write and one read');
   await expect(entry('Monotonic reads')).toContainText('It can break. The shortest such run takes 7 steps.');
+  await entry('Monotonic reads').getByText('Monotonic reads', { exact: true }).click();
   await time.button('Find a run that breaks it: Monotonic reads').click();
   await page.getByRole('dialog', { name: 'Find a run' }).getByRole('button', { name: 'Find', exact: true }).click();
   await expect(page).toHaveTitle(/the new value, then the old one: N 3, R 2, W 2/);

@@ -8,9 +8,7 @@ async function aRunByHand(page) {
   const time = await Time.open(page, { quiet: false });
   await time.ask('Write', { key: 'note', value: 'blue' });
   await time.stepToTheEnd();
-  await show(page, 'Nodes and links');
-  await time.node('B').click();
-  await time.click('Crash');
+  await time.actOn('B', 'Crash');
   await expect(time.node('B')).toHaveAccessibleName(/down/);
   await time.step(9);
   return time;

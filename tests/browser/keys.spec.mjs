@@ -115,7 +115,7 @@ test('a presenter’s remote steps, on request also where the app can scroll', a
   await page.keyboard.press('PageUp');
   await expect(ringside.digest).toHaveText(first);
 
-  await page.setViewportSize({ width: 1024, height: 500 });
+  await page.setViewportSize({ width: 1024, height: 480 });
   await page.keyboard.press('PageDown');
   await expect.poll(() => page.evaluate(() => scrollY)).toBeGreaterThan(0);
   await expect(ringside.digest).toHaveText(first);
@@ -167,8 +167,8 @@ test('every control can be reached by Tab, and shows its focus', async ({ page }
   const ringside = await Ringside.open(page);
   await ringside.ask('Write', { value: 'blue' });
   await ringside.stepToTheEnd();
-  await show(page, 'Nodes and links');
-  await ringside.click('More faults');
+  await show(page, 'Network and workload');
+  await ringside.click('Rare faults');
   const tabs = await page.getByRole('tablist', { name: 'View' }).getByRole('tab').allInnerTexts();
   for (const tab of tabs) {
     await ringside.look(tab);

@@ -38,10 +38,6 @@ const MECHANISMS = {
     ['slider', 'Per message'],
     ['slider', 'Mailbox'],
   ],
-  'Duplication and reordering': [
-    ['slider', 'Duplication'],
-    ['slider', 'Reordering'],
-  ],
 };
 
 /** The sliders without a sentence of their own, by group. */
@@ -125,10 +121,14 @@ test('each change is one command, and in force at once', async ({ page }) => {
   await says('deletes.default_ttl');
   await slide(page.getByRole('slider', { name: 'Per message' }), 'End');
   await says('a node takes 100.0 ms per message');
+  await show(page, 'Network and workload');
+  await ringside.click('Rare faults');
   await slide(page.getByRole('slider', { name: 'Duplication' }), 'End');
   await says('100.0% of messages between nodes arrive twice');
   await slide(page.getByRole('slider', { name: 'Reordering' }), 'End');
   await says('100.0% of messages between nodes are delayed a second time');
+  await slide(page.getByRole('slider', { name: 'Chaos' }), 'End');
+  await says('chaos is at 1');
 });
 
 test('with gossip on, its messages are shown', async ({ page }) => {
@@ -137,7 +137,7 @@ test('with gossip on, its messages are shown', async ({ page }) => {
   await ringside.switch('Gossip').click();
   const dots = page.locator('.moving .as-dots[d^=M]');
   for (let step = 0; step < 40 && (await dots.count()) === 0; step += 1) await ringside.click('Step');
-  await expect(dots.first()).toBeVisible();
+  await expect(dots.first()).toBeInViewport();
   await ringside.look('Messages');
   await ringside.click('All messages');
   const family = ringside.button('gossip');
@@ -148,45 +148,19 @@ test('with gossip on, its messages are shown', async ({ page }) => {
 
 test('nodes show that they are paused or slow, or that their clock is wrong', async ({ page }) => {
   const ringside = await Ringside.open(page);
-  await show(page, 'Nodes and links');
-  await ringside.click('More faults');
-  await ringside.choose('C');
+  await ringside.node('C').click();
   await ringside.click('Pause node');
   await expect(ringside.node('C')).toHaveAccessibleName(/paused/);
   await expect(ringside.ring).toContainText('paused');
   await ringside.click('Resume');
   await expect(ringside.node('C')).not.toHaveAccessibleName(/paused/);
-  await ringside.click('Slow down');
-  await expect(ringside.node('C')).toHaveAccessibleName(/slower by 50 ms/);
+  await ringside.click('Slow');
+  await expect(ringside.node('C')).toHaveAccessibleName(/slow/);
   await ringside.click('Full speed');
-  await expect(ringside.node('C')).not.toHaveAccessibleName(/slower/);
+  await expect(ringside.node('C')).not.toHaveAccessibleName(/slow/);
   await ringside.click('Set clock');
-  await expect(ringside.node('C')).toHaveAccessibleName(/clock 500 ms ahead/);
-  await slide(page.getByRole('slider', { name: 'Chaos' }), 'End');
-  await show(page, 'Log');
-  await expect(ringside.log).toContainText('chaos is at 1');
-  await show(page, 'Nodes and links');
-  await ringside.choose('A', 'B');
-  await ringside.click('Swizzle');
-  await show(page, 'Log');
-  await expect(ringside.log).toContainText('a swizzle begins: A, B');
-});
-
-test('one-way cuts and clogged links are distinguished, and healed', async ({ page }) => {
-  const ringside = await Ringside.open(page);
-  const ring = page.getByRole('region', { name: 'The ring' });
-  await show(page, 'Nodes and links');
-  await ringside.click('More faults');
-  await ringside.choose('B', 'D');
-  await ringside.click('Cut');
-  await expect(ring).toContainText('cut: B ↛ D');
-  await page.getByRole('combobox', { name: 'From' }).selectOption('D');
-  await page.getByRole('combobox', { name: 'To', exact: true }).selectOption('A');
-  await ringside.click('Clog');
-  await expect(ring).toContainText('clogged: D → A');
-  await expect(ringside.button('Unclog')).toBeEnabled();
-  await ringside.click('Heal');
-  await expect(ring).not.toContainText(/cut:|clogged:/);
+  await ringside.click('Clock 1 s ahead');
+  await expect(page.getByRole('region', { name: 'Node C' })).toContainText('· clock 1 s ahead');
 });
 
 test('a key opens the panel, Escape closes it, and the focus follows', async ({ page }) => {
@@ -211,11 +185,9 @@ test('a key opens the panel, Escape closes it, and the focus follows', async ({ 
 
 test('axe finds nothing where everything is open', async ({ page }) => {
   const ringside = await Ringside.open(page);
-  await show(page, 'Nodes and links');
-  await ringside.click('More faults');
-  await ringside.choose('A');
-  await ringside.click('Pause node');
-  await ringside.click('Clog');
+  await show(page, 'Network and workload');
+  await ringside.click('Rare faults');
+  await ringside.actOn('A', 'Pause node');
   await expectNoViolations(page);
   for (const name of Object.keys(MECHANISMS)) await ringside.openGroup(name);
   for (const name of ['Clock truncation', 'Gossip']) await ringside.switch(name).click();

@@ -1,7 +1,5 @@
-// Presenting: a second window of the browser shows the run in step, without any control.
-import { expect, runFor, runUntilText, runUntilVisible, test } from './clock.mjs';
-import { show } from './ringside.mjs';
-import { Time } from './time.mjs';
+// Presenting: a second window of the browser shows what the first shows, without any control.
+import { expect, runFor, runUntilText, runUntilVisible, settle, test } from './clock.mjs';
 
 /** Opens the second window from the menu. */
 async function present(page) {
@@ -14,39 +12,81 @@ async function present(page) {
   return screen;
 }
 
-/** Waits for an element of the second window. Messages reach that window in real time, and its clock then draws them. */
-async function screenShows(locator, timeout) {
-  const isShown = async () => {
-    await runFor(locator.page(), 100);
-    return locator.isVisible();
+const screenShows = (locator) => expect(locator).toBeVisible();
+
+/** Returns what a class should see: the caption, the picture with its charts, N, R and W, and the open explanation. */
+function picture() {
+  const visible = (selector) => [...document.querySelectorAll(selector)].filter((element) => element.checkVisibility());
+  const sum = (canvas) => {
+    const { data } = canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height);
+    return data.reduce((total, byte, index) => (index % 4 === 3 ? total + byte : total), 0);
   };
-  await expect.poll(isShown, { timeout, message: `${locator}` }).toBe(true);
+  const attributes = (shape) => [...shape.attributes].map(({ name, value }) => `${name}=${value}`).sort().join();
+  return {
+    texts: visible('.caption-text p, .view-body, .board, .why-reasons, .contents, .example-text ol').map((part) => part.textContent),
+    shapes: visible('.scene > svg').flatMap((scene) => [...scene.querySelectorAll('*')].map(attributes)),
+    charts: visible('.view-body canvas').map(sum),
+    fields: visible('.stepper input, .example textarea').map((field) => field.value),
+  };
 }
 
-const digest = (page) => page.getByRole('status', { name: 'Digest' });
+/** The controls that the random user chooses from: first one of these groups, and then one of its buttons. */
+const GROUPS = [
+  '[role=tab], #more-menu div:first-child button',
+  '.view-tools button',
+  '.sends button',
+  '.offers button, .story-arrow, #lesson-next, .example-buttons > :first-child',
+  '.hands button, .switches button, .stepper button',
+  '.scene button, .board button',
+  '.actions button',
+];
 
-test('the second window shows the same run, also after commands and in the past', async ({ page }) => {
-  const time = await Time.open(page, { quiet: false });
-  const screen = await present(page);
-  await expect(screen.getByRole('main')).toBeVisible();
-  const same = async () => {
-    const { digest: expected } = await time.now();
-    await screenShows(digest(screen).filter({ hasText: new RegExp(`^${expected}$`) }), 15_000);
-  };
-  await same();
-  await time.ask('Write', { key: 'note', value: 'blue' });
-  await time.stepToTheEnd();
-  await same();
-  await time.playTo(2);
-  await same();
-  await show(page, 'Nodes and links');
-  await time.node('B').click();
-  await time.click('Crash');
-  await screenShows(screen.getByRole('button', { name: /^Node B, down/, disabled: true }));
-  await time.rewindTo(0.5);
-  await same();
-  await expect(screen.getByRole('button', { disabled: false })).toHaveCount(0);
-});
+/** Clicks the button that a number chooses, and returns its name. */
+function clickAny([groups, number]) {
+  const lists = groups.map((group) => [...document.querySelectorAll(`:is(${group}):enabled`)]).filter((list) => list.length > 0);
+  const list = lists[number % lists.length];
+  const button = list?.[(number >> 8) % list.length];
+  button?.click();
+  return button?.ariaLabel ?? button?.textContent;
+}
+
+const type = (text) => async (page) => {
+  await page.getByRole('button', { name: 'Runs', exact: true }).click();
+  await page.getByRole('link', { name: 'My example' }).click();
+  await page.locator('.example textarea').fill(text);
+};
+const goTo = (fragment) => (page) => page.evaluate((fragment) => (location.hash = fragment), fragment);
+
+for (const [mode, actions, begin] of [
+  ['free play', 70, () => {}],
+  ['a story', 25, goTo('?scenario=latency-alone')],
+  ['a lesson', 15, goTo('?lesson=quorums')],
+  ['a puzzle', 8, goTo('?puzzle=old-news')],
+  ['a typed example', 10, type('Ann writes x = 1, lost to B\nBen reads x')],
+  ['a diagram of events', 6, type('P1: a b\nP2: c d\nb -> c')],
+]) {
+  test(`in ${mode}, both windows show the same after each action of a random user`, async ({ page }) => {
+    await page.goto('./');
+    const screen = await present(page);
+    await begin(page);
+    let number = actions;
+    const clicked = [];
+    for (let action = 0; action < actions; action += 1) {
+      await runFor(page, 400);
+      await settle(page);
+      // A worker can still change the first window, so both are read again until they agree.
+      await expect(async () => {
+        const shown = await page.evaluate(picture);
+        expect(shown.texts.length).toBeGreaterThan(0);
+        expect(await screen.evaluate(picture), clicked.join(', ')).toEqual(shown);
+      }).toPass({ timeout: 15_000 });
+      number = (number * 48_271) % 2_147_483_647;
+      clicked.push(await page.evaluate(clickAny, [GROUPS, number]));
+    }
+    await expect(screen.getByRole('button', { disabled: false })).toHaveCount(0);
+    await screen.close();
+  });
+}
 
 test('the room sees the question, the choices and the hands, and the teacher sees the notes', async ({ page }) => {
   await page.goto('./#?lesson=stale&speed=auto~4');
@@ -58,6 +98,7 @@ test('the room sees the question, the choices and the hands, and the teacher see
   await expect(screen.getByRole('main')).toBeVisible();
   const panel = page.locator('.lesson');
   await expect(panel).toContainText('Ask for a show of hands before the first read is answered.');
+  await expect(screen.getByRole('main')).not.toContainText('Ask for a show of hands');
   const next = page.locator('#lesson-next');
   await next.click();
   await runUntilVisible(page.locator('#lesson-question'), { timeout: 30_000 });

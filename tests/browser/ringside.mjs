@@ -14,8 +14,7 @@ export const VIEWS = ['Messages', 'Versions', 'Merkle trees', 'Staleness', 'Comp
 
 /** The panels that have these buttons. */
 const PANELS = {
-  'Nodes and links': /^(Crash|Restart|Wipe|Partition|Heal|More faults|Deselect all|Join \w+|Leave|Remove)$/,
-  'This run': /^(Export|Edit scenario|Tell the story)$/,
+  'This run': /^(Export|Edit scenario|Tell the story|Save scenario)$/,
 };
 
 /** The buttons whose names an offer under the caption can have too. */
@@ -177,13 +176,19 @@ export class Ringside {
     return this.group(name);
   }
 
-  /** Selects exactly these nodes on the ring. */
+  /** Selects exactly these nodes for the next partition. */
   async choose(...letters) {
-    await within(this.page, 'Nodes and links', async () => {
-      const clear = this.button('Deselect all');
-      if (await clear.isVisible()) await clear.click();
-      for (const letter of letters) await this.node(letter).click();
-    });
+    const selected = this.page.getByRole('button', { name: /^Node /, pressed: true });
+    while ((await selected.count()) > 0) await selected.first().click({ modifiers: ['Shift'] });
+    for (const letter of letters) await this.node(letter).click({ modifiers: ['Shift'] });
+  }
+
+  /** Clicks a node and then some buttons of its panel, and returns to the panel that was open. */
+  async actOn(letter, ...buttons) {
+    const before = await show(this.page, null);
+    await this.node(letter).click();
+    for (const name of buttons) await this.click(name);
+    await show(this.page, before);
   }
 
   /** Opens the menu at the clock, clicks one of its buttons so many times, and closes the menu. */

@@ -173,26 +173,6 @@ test('the prediction follows R, and the curve is read out in a sentence', async 
   await expect(figure(page, 'After a write')).toContainText(`dots: ${seen} reads of this run`);
 });
 
-test('a row of Compare is applied, marked, and filled while it is in force', async ({ page }) => {
-  const ringside = await openScenario(page, 'Stale reads without any failure');
-  await ringside.look('Compare');
-  await ringside.click('Details');
-  const row = (name) =>
-    page.getByRole('row').filter({ has: page.getByRole('button', { name, exact: true }) });
-  const [first, other] = [row('Apply 3, 1, 1 as N, R, W'), row('Apply 3, 2, 2 as N, R, W')];
-  await expect(first).toHaveAttribute('aria-current', 'true');
-  await expect(other.getByRole('cell').nth(1)).toHaveText('0%');
-  await ringside.click('Apply 3, 2, 2 as N, R, W');
-  for (const name of ['R', 'W']) {
-    await expect(page.getByRole('spinbutton', { name, exact: true })).toHaveValue('2');
-  }
-  await expect(other).toHaveAttribute('aria-current', 'true');
-  await expect(first).not.toHaveAttribute('aria-current', 'true');
-  await expect(other).not.toContainText('of all reads');
-  await runTo(page, 5);
-  await expect(other).toContainText(/of all reads: 0.*measured \d/);
-});
-
 test('Compare predicts the time that a client waits, and a click on a row applies it', async ({ page }) => {
   const ringside = await Ringside.open(page, { quiet: false });
   await ringside.look('Compare');
@@ -230,7 +210,7 @@ test('PBS predicts below a path as well, and with a preset of the paper', async 
   const curve = figure(page, 'After a write').getByRole('img');
   await expect(curve).toHaveAccessibleName(/PBS predicts|according to PBS/);
   await ringside.click('Decrease W');
-  await show(page, 'Network');
+  await show(page, 'Network and workload');
   const latency = page.getByRole('combobox', { name: 'Latency' });
   await latency.selectOption({ label: 'PBS: WAN' });
   await expect(curve).toHaveAccessibleName(/ [1-9]\d(\.\d)?%/);
@@ -254,6 +234,8 @@ test('axe finds nothing about the staleness of a run in trouble', async ({ page 
   const ringside = await openScenario(page, 'Stale reads without any failure');
   await runTo(page, 6);
   await openDetails(ringside, 'After a write');
+  await expectNoViolations(page);
+  await ringside.click('Over time');
   await ringside.click('Table of Latency');
   await expectNoViolations(page);
   await ringside.click('SLOs');

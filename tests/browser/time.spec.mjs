@@ -13,8 +13,7 @@ test('commands in the past begin one branch, and none while nothing lies ahead',
   await expect(others).toHaveCount(0);
   const last = await time.now();
   await time.rewindTo(0);
-  await time.choose('A', 'B');
-  await time.click('Crash');
+  for (const node of 'AB') await time.actOn(node, 'Crash');
   for (const letter of 'AB') await expect(time.node(letter)).toHaveAccessibleName(/down/);
   await expect(page.getByText('You started a new branch. Click the thin line to return to Run 1.')).toBeVisible();
   await expect(others).toHaveText(['Run 1']);
@@ -30,8 +29,7 @@ test('keys go back and forth as well, but not while typing', async ({ page }) =>
   const time = await Time.open(page);
   await time.ask('Write', { value: 'blue' });
   await time.stepToTheEnd();
-  await time.choose('E');
-  await time.click('Crash');
+  await time.actOn('E', 'Crash');
   await expect(time.node('E')).toHaveAccessibleName(/down/);
   await page.getByRole('status', { name: 'What happens' }).click();
   const last = await time.now();
@@ -67,15 +65,14 @@ test('axe finds nothing in a jump, an explanation and a branch', async ({ page }
   await time.explain();
   await expectNoViolations(page, 'the explanation');
   await show(page, null);
-  await time.choose('E');
-  await time.click('Crash');
+  await time.actOn('E', 'Crash');
   await time.rewindTo(0);
   await page.keyboard.press('Shift+ArrowRight');
   await expect(page.getByText(/^Fault at/)).toBeVisible();
   await expectNoViolations(page, 'the jump');
   await time.rewindTo(0);
   await expect(time.node('E')).toHaveAccessibleName(/up/);
-  await time.click('Crash');
+  await time.actOn('E', 'Crash');
   await expect(time.button('Run 1')).toBeVisible();
   await expectNoViolations(page, 'the branch');
 });

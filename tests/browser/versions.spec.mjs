@@ -38,3 +38,14 @@ test('the details list all versions, and merge siblings by hand', async ({ page 
   await expect(ringside.picture).toContainText('both of them');
   await expect(field).toBeHidden();
 });
+
+test('the view switches to last write wins, and back', async ({ page }) => {
+  const ringside = await Ringside.open(page);
+  await ringside.ask('Write', { value: 'blue' });
+  await ringside.stepToTheEnd();
+  await ringside.look('Versions');
+  for (const [choice, stamp] of [['Last write wins', /timestamp/], ['Vector clocks', /vector clock/]]) {
+    await ringside.click(choice);
+    await expect(ringside.picture).toHaveAccessibleName(stamp);
+  }
+});

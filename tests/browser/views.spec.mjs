@@ -93,14 +93,17 @@ test('axe finds nothing in any view or its details, and nothing sticks out', asy
   await ringside.pause();
   for (const view of OTHER_VIEWS) {
     await openView(page, view);
-    await ringside.click('Details');
-    await expect(page.locator('.side-panel[role=group] > .panel')).toBeVisible();
+    const hasDetails = !['Messages', 'Compare'].includes(view);
+    if (hasDetails) {
+      await ringside.click('Details');
+      await expect(page.locator('.side-panel[role=group] > .panel')).toBeVisible();
+    }
     await page.setViewportSize(WIDTHS[0]);
     expect(await violationsInBothThemes(page, { part: 'main' }), view).toEqual([]);
     await page.setViewportSize(WIDTHS[1]);
     expect(await violations(page, { part: 'main' }), `${view} on a phone`).toEqual([]);
     expect(await page.evaluate(() => document.documentElement.scrollWidth), view).toBe(WIDTHS[1].width);
-    await ringside.click('Details');
+    if (hasDetails) await ringside.click('Details');
   }
 });
 

@@ -48,6 +48,7 @@ export async function play(driver, address) {
   await driver.click('button', { starts: 'Node B,' });
   await driver.click('button', 'Cut off');
   for (let step = 0; step < STEPS_AFTER_PARTITION; step += 1) await driver.click('button', 'Step');
+  await app.more('Log');
   const log = await app.shows('log', 'Event log', /cut/);
   const partition = await app.moment();
   moments.push({ log: compact(log), ...partition });

@@ -31,8 +31,9 @@ pub(crate) fn App(AppProps { runtime }: &AppProps) -> Html {
         move |runtime| runtime.subscribe((*model).clone(), model.setter().to_callback())
     });
     use_shortcuts(runtime);
-    let look = (runtime.clone(), model.layout.theme, model.presentation);
-    use_effect_with(look, |(runtime, theme, presentation)| {
+    let look =
+        (runtime.clone(), model.layout.theme, model.presentation, model.snapshot.has_second_window);
+    use_effect_with(look, |(runtime, theme, presentation, _)| {
         let root = gloo::utils::document_element();
         _ = root.set_attribute("data-theme", theme.name());
         _ = root.set_attribute("data-layout", presentation.name());
@@ -48,6 +49,7 @@ pub(crate) fn App(AppProps { runtime }: &AppProps) -> Html {
             { view::view(runtime, &model) }
             { loaded(Part::Overlays) }
             { loaded(Part::Host) }
+            if model.embedding.is_none() { { loaded(Part::SecondWindow) } }
             { loaded(Part::Dialog(Dialog::Find)) }
             { loaded(Part::Dialog(Dialog::Help)) }
             if let Some(dialog) = model.layout.dialog {

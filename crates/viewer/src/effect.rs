@@ -38,10 +38,8 @@ pub enum Effect {
     SendToWorker(WorkerKind, Vec<u8>),
     /// Ends a worker.
     StopWorker(WorkerKind),
-    /// Opens the second window at this URL, and the channel to it.
+    /// Opens the second window at this URL.
     OpenSecondWindow(String),
-    /// Sends texts to the other window. The channel is opened if necessary.
-    PostToWindow(Vec<String>),
 }
 
 /// A change of the tab's history. If the browser refuses a URL, the runtime sends

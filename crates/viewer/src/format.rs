@@ -1,7 +1,7 @@
 //! Formats of numbers, times and names: the lab's vocabulary, and the formats that only the app uses.
 
 use ringside_lab::frame::NodeFrame;
-use ringside_lab::{Duration, Instant, Quorum, Status};
+use ringside_lab::{Duration, Endpoint, Instant, MessageKind, Quorum, Status};
 use ringside_language::{number, text};
 
 pub use ringside_lab::format::{
@@ -60,6 +60,16 @@ pub fn node_state(node: &NodeFrame) -> Option<&'static str> {
         Status::Leaving => Some(text!("leaving")),
         _ => (node.slow_by > Duration::ZERO).then_some(text!("slow")),
     }
+}
+
+/// Names a message by its sender, its receiver and its kind.
+pub fn message_name(kind: MessageKind, from: Endpoint, to: Endpoint) -> String {
+    text!(
+        "Message from {from} to {to}: {kind}",
+        from = endpoint_name(from),
+        to = endpoint_name(to),
+        kind = kind_name(kind)
+    )
 }
 
 /// Formats a position in a list: `1st`.

@@ -48,7 +48,7 @@ pub use environment::{Clock, Deadline, Environment};
 pub use features::{Feature, LoadedFeature, Snapshot, ViewFrame};
 pub use message::{
     BrowserMessage, FeatureMessage, FormMessage, LayoutMessage, Message, SelectionMessage,
-    Shortcut, TimeMessage,
+    Shortcut, TimeMessage, WindowMessage,
 };
 pub use part::Part;
 pub use session::{Change, Session};

@@ -37,6 +37,8 @@ pub enum Part {
     Share,
     /// The cooperation of an embedded app with the web page around it.
     Host,
+    /// The look inside a node or a message.
+    Inspector,
     /// The ranges of the ring.
     Ranges,
     /// A dialog.
@@ -51,9 +53,9 @@ impl Part {
     /// Returns the parts whose data this part shows.
     pub(crate) const fn dependencies(self) -> &'static [Self] {
         match self {
-            Self::View(ViewKind::Staleness) => &[Self::Staleness],
+            Self::Panel(SidePanel::Node) => &[Self::Inspector],
+            Self::View(ViewKind::Staleness | ViewKind::Compare) => &[Self::Staleness],
             Self::Panel(SidePanel::Measurements) => &[Self::Staleness, Self::Readings],
-            Self::View(ViewKind::Compare) => &[Self::Staleness, Self::ModelCheckingResults],
             Self::Panel(SidePanel::Guarantees) => &[Self::Readings, Self::ModelCheckingResults],
             Self::Panel(_) | Self::Overlays => &[Self::Readings],
             _ => &[],

@@ -6,7 +6,7 @@ const MIN_INTERVAL_MS: f64 = 100.0;
 /// The time between two snapshots of a busy run, in milliseconds. It leaves the user time to read a number.
 const BUSY_INTERVAL_MS: f64 = 500.0;
 
-/// On a slow machine, a busy run also waits for this many frames, but for no more than twice its usual interval.
+/// On a slow machine, a run with many moving messages also waits for this many frames, up to twice the busy interval.
 const FRAMES_PER_BUSY_SNAPSHOT: f64 = 30.0;
 
 /// A run is busy if its messages are too fast to follow, or if it has more new journal entries than this.
@@ -34,7 +34,9 @@ impl SnapshotRate {
         self.last_frame_at_ms = now_ms;
         self.average_frame_ms += (frame_ms - self.average_frame_ms) * 0.1;
         let is_crowded = entry_count.abs_diff(self.last_entry_count) > MANY_ENTRIES;
-        let interval_ms = if is_too_fast || is_crowded {
+        let interval_ms = if is_too_fast {
+            BUSY_INTERVAL_MS
+        } else if is_crowded {
             (self.average_frame_ms * FRAMES_PER_BUSY_SNAPSHOT)
                 .clamp(BUSY_INTERVAL_MS, 2.0 * BUSY_INTERVAL_MS)
         } else {

@@ -24,7 +24,6 @@ use crate::message::{BrowserMessage, Message, RunMessage};
 use crate::part::{Loading, Part};
 use crate::session::{Cause, Playback, Session};
 use crate::snapshot_rate::SnapshotRate;
-use crate::state::embedding::Embedding;
 use crate::state::notice::Notice;
 use crate::view_model::ViewModel;
 
@@ -37,10 +36,6 @@ const MAX_WORK_WITH_SNAPSHOT_MS: f64 = 1.5;
 
 /// The minimum time between two paints if the user's system asks for reduced motion, in milliseconds.
 const REDUCED_MOTION_PAINT_INTERVAL_MS: f64 = 400.0;
-
-/// The minimum time between two view models in the app's second window, in milliseconds. That window gets a message
-/// from the main window in every frame, and building a view model for each message would be too slow.
-const SECOND_WINDOW_REFRESH_MS: u32 = 100;
 
 /// The whole app as a state machine, without a browser.
 ///
@@ -89,23 +84,14 @@ impl Viewer {
 
     /// Handles a message, and builds one new view model.
     pub fn handle(&mut self, message: Message) {
-        let timer = match message {
-            Message::Browser(BrowserMessage::Timer(timer)) => Some(timer),
-            _ => None,
-        };
+        let is_work_due = matches!(message, Message::Browser(BrowserMessage::Timer(Timer::Work)));
         self.session.post(message);
         self.dispatch();
-        match timer {
-            Some(Timer::Work) => self.work_in_background(),
-            // The second window builds its view models on a timer, and not for each message.
-            None if self.session.embedding() == Some(Embedding::SecondWindow) => {
-                self.session.start_timer(Timer::Refresh, SECOND_WINDOW_REFRESH_MS);
-                self.paint();
-            }
-            _ => {
-                self.rebuild_model();
-                self.paint();
-            }
+        if is_work_due {
+            self.work_in_background();
+        } else {
+            self.rebuild_model();
+            self.paint();
         }
         self.request_frame_or_timer();
     }
@@ -332,9 +318,6 @@ impl Viewer {
         };
         self.session.drop_outdated_notice();
         self.model = Rc::new(ViewModel::new(&self.session, snapshot));
-        for (_, feature) in &mut self.features {
-            feature.state.on_caption(&mut self.session, &self.model.caption);
-        }
         self.session.is_view_model_outdated = false;
         self.session.schedule_url_save();
         self.session.load_required_parts();

@@ -8,9 +8,7 @@ use ringside_viewer::state::layout::DisplayMode;
 use yew::prelude::*;
 
 use crate::components::checklist::ChecklistPanel;
-use crate::components::controls::{
-    FaultsPanel, MechanismsPanel, NetworkPanel, RequestOptions, WorkloadPanel,
-};
+use crate::components::controls::{MechanismsPanel, NetworkPanel, RequestOptions, WorkloadPanel};
 use crate::components::invariants::InvariantsPanel;
 use crate::components::lessons::lesson_panel;
 use crate::components::log::LogPanel;
@@ -50,20 +48,13 @@ pub(super) fn log(_: &Runtime, model: &ViewModel) -> Html {
     html! { <LogPanel snapshot={model.snapshot.clone()} /> }
 }
 
-pub(super) fn faults(_: &Runtime, model: &ViewModel) -> Html {
-    html! {
-        <FaultsPanel chosen={model.selection.nodes.clone()} snapshot={model.snapshot.clone()}
-            more={model.layout.disclosures.is_open(Disclosure::MoreFaults)} />
-    }
-}
-
-pub(super) fn workload(_: &Runtime, model: &ViewModel) -> Html {
-    html! { <WorkloadPanel workload={model.snapshot.frame.workload.clone()} /> }
-}
-
 pub(super) fn network(_: &Runtime, model: &ViewModel) -> Html {
-    let frame = &model.snapshot.frame;
-    html! { <NetworkPanel latency={frame.latency.clone()} legs={frame.legs.clone()} loss={frame.loss} /> }
+    html! {
+        <>
+            <NetworkPanel snapshot={model.snapshot.clone()} shows_rare_faults={model.layout.disclosures.is_open(Disclosure::MoreFaults)} />
+            <WorkloadPanel workload={model.snapshot.frame.workload.clone()} />
+        </>
+    }
 }
 
 pub(super) fn mechanisms(_: &Runtime, model: &ViewModel) -> Html {
@@ -71,7 +62,7 @@ pub(super) fn mechanisms(_: &Runtime, model: &ViewModel) -> Html {
 }
 
 pub(super) fn run(_: &Runtime, model: &ViewModel) -> Html {
-    html! { <RunPanel scenario={model.scenario.clone()} view={model.layout.view} /> }
+    html! { <RunPanel scenario={model.scenario.clone()} snapshot={model.snapshot.clone()} view={model.layout.view} /> }
 }
 
 pub(super) fn checklist(_: &Runtime, model: &ViewModel) -> Html {

@@ -7,6 +7,7 @@ use ringside_viewer::features::files::Files;
 use ringside_viewer::features::find::Find;
 use ringside_viewer::features::gossip::Gossip;
 use ringside_viewer::features::host::Host;
+use ringside_viewer::features::inspector::Inspector;
 use ringside_viewer::features::lessons::Lessons;
 use ringside_viewer::features::merkle::Merkle;
 use ringside_viewer::features::messages::Messages;
@@ -15,7 +16,6 @@ use ringside_viewer::features::proofs::Proofs;
 use ringside_viewer::features::puzzles::Puzzles;
 use ringside_viewer::features::ranges::Ranges;
 use ringside_viewer::features::readings::Readings;
-use ringside_viewer::features::second_window::SecondWindow;
 use ringside_viewer::features::share::Share;
 use ringside_viewer::features::staleness::Staleness;
 use ringside_viewer::features::twins::Twins;
@@ -29,9 +29,11 @@ use super::{compare, dialogs, panels};
 use crate::components::details::details_panel;
 use crate::components::example::example_panel;
 use crate::components::host::host_listeners;
+use crate::components::inspector::{message_card, node_panel};
 use crate::components::picture::{illustration, scene_view};
 use crate::components::puzzles::puzzles_screen;
 use crate::components::ring::ring_with_ranges;
+use crate::components::second_window::second_window;
 use crate::components::share::share_menu;
 use crate::components::staleness::{measurements_panel, staleness_view};
 use crate::lazy::{Loading, lazy};
@@ -45,7 +47,8 @@ pub(crate) fn load(part: Part) -> Loading<PartCode> {
         Part::Readings => lazy!(input: PartCode = feature::<Readings>()),
         Part::ModelCheckingResults => lazy!(input: PartCode = both::<Proofs>(panels::proof)),
         Part::Navigation => lazy!(navigation: PartCode = feature::<Navigation>()),
-        Part::SecondWindow => lazy!(navigation: PartCode = feature::<SecondWindow>()),
+        Part::SecondWindow => lazy!(share: PartCode = components(second_window)),
+        Part::Inspector => lazy!(operation: PartCode = both::<Inspector>(message_card)),
         Part::Share => lazy!(share: PartCode = both::<Share>(share_menu)),
         Part::Host => lazy!(navigation: PartCode = both::<Host>(host_listeners)),
         Part::Staleness => lazy!(staleness: PartCode = feature::<Staleness>()),
@@ -76,8 +79,7 @@ fn load_panel(panel: SidePanel) -> Loading<PartCode> {
         SidePanel::Measurements => lazy!(staleness: PartCode = components(measurements_panel)),
         SidePanel::Details => lazy!(details: PartCode = components(details_panel)),
         SidePanel::Log => lazy!(panels: PartCode = components(panels::log)),
-        SidePanel::Faults => lazy!(panels: PartCode = components(panels::faults)),
-        SidePanel::Workload => lazy!(panels: PartCode = components(panels::workload)),
+        SidePanel::Node => lazy!(operation: PartCode = components(node_panel)),
         SidePanel::Network => lazy!(panels: PartCode = components(panels::network)),
         SidePanel::Mechanisms => lazy!(panels: PartCode = components(panels::mechanisms)),
         SidePanel::Run => lazy!(run: PartCode = components(panels::run)),

@@ -1,10 +1,11 @@
 //! The main layout: the caption, the picture, the requests, N, R and W, and the timeline.
 //!
-//! Stage has the same layout with larger text. An embedded run and the second window show part of it.
+//! Stage has the same layout with larger text. An embedded run shows part of it.
 
 use ringside_lab::Command;
 use ringside_language::text;
 use ringside_viewer::state::embedding::Embedding;
+use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Message, Part, ViewModel};
@@ -22,6 +23,9 @@ use crate::runtime::Runtime;
 
 pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
     set_marks(&model.snapshot.value_marks);
+    if model.embedding == Some(Embedding::SecondWindow) {
+        return part(runtime, model, Part::SecondWindow);
+    }
     if model.guide.is_in_puzzle() {
         return part(runtime, model, Part::Puzzles);
     }
@@ -31,11 +35,13 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
     let story = model.guide.standalone_story();
     let story_bar = story.map(|story| story_bar(runtime, story)).unwrap_or_default();
     let view = model.layout.view;
+    let has_store = !model.guide.shows_figure();
     let class = classes!(
         "screen",
         (view != ViewKind::Ring).then_some("has-view"),
         (model.layout.panel.is_some() || model.guide.lesson().is_some()).then_some("has-panel"),
         model.is_lesson_shown().then_some("has-lesson"),
+        model.snapshot.has_second_window.then_some("has-second-window"),
         (!model.has_picture()).then_some("has-no-picture"),
     );
     html! {
@@ -44,12 +50,12 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
             <main>
                 { sentence(runtime, model, story_bar) }
                 { side(runtime, model) }
-                <ViewTabs {view} />
-                <div id={VIEW_BODY} class="view-body" role="tabpanel" tabindex="-1" aria-labelledby={view.tab_id()}>
+                if has_store { <ViewTabs {view} /> }
+                <div id={VIEW_BODY} class="view-body" role="tabpanel" tabindex="-1" aria-label={view.title()}>
                     { picture(runtime, model) }
                 </div>
             </main>
-            { time_line(runtime, model) }
+            if has_store { { time_line(runtime, model) } }
         </div>
     }
 }
@@ -61,22 +67,21 @@ fn embedded(runtime: &Runtime, model: &ViewModel, embedding: Embedding) -> Html 
             <h1 class="visually-hidden">{ "Ringside" }</h1>
             { sentence(runtime, model, Html::default()) }
             <div class="view-body">{ picture(runtime, model) }</div>
-            if embedding == Embedding::SecondWindow {
-                <output class="visually-hidden" aria-label={text!("Digest")}>{ &model.snapshot.frame.digest }</output>
-            } else {
-                <div class="embedded-bar">
-                    if model.snapshot.example.is_some() {
-                        { part(runtime, model, Part::Example) }
-                    } else {
-                        if embedding == Embedding::Interactive {
-                            { requests(model) }
-                        }
-                        { time_line(runtime, model) }
+            <div class="embedded-bar">
+                if model.snapshot.example.is_some() {
+                    { part(runtime, model, Part::Example) }
+                } else {
+                    if embedding == Embedding::Interactive {
+                        { requests(model) }
                     }
-                    <a href={url::without_parameters()} target="_blank" rel="noopener"
-                        title={text!("Open this run with all controls")}>{ "Ringside" }</a>
-                </div>
-                { notices(runtime, model) }
+                    { time_line(runtime, model) }
+                }
+                <a href={url::without_parameters()} target="_blank" rel="noopener"
+                    title={text!("Open this run with all controls")}>{ "Ringside" }</a>
+            </div>
+            { notices(runtime, model) }
+            if let Some(panel @ SidePanel::Node) = model.layout.panel {
+                <PanelFrame {panel}>{ part(runtime, model, Part::Panel(panel)) }</PanelFrame>
             }
         </main>
     }
@@ -115,12 +120,12 @@ fn side(runtime: &Runtime, model: &ViewModel) -> Html {
                 nodes={snapshot.members.len().max(1)} {is_locked}>
                 { runtime.render(Part::ModelCheckingResults, model) }
             </QuorumPanel>
-            if panel.is_none() && !model.is_lesson_shown() {
-                { fault_buttons(runtime, frame, snapshot.partition_command.clone()) }
-                { switches(runtime, &frame.settings) }
+            if !model.is_lesson_shown() {
+                { fault_buttons(runtime, snapshot) }
+                if panel != Some(SidePanel::Mechanisms) { { switches(runtime, &frame.settings) } }
             }
             if model.guide.lesson().is_some() {
-                <div class="card side-panel" hidden={panel.is_some()}>{ part(runtime, model, Part::Lessons) }</div>
+                <div class="card side-panel lesson-card" hidden={panel.is_some()}>{ part(runtime, model, Part::Lessons) }</div>
             }
             if let Some(panel) = panel {
                 <PanelFrame {panel}>{ part(runtime, model, Part::Panel(panel)) }</PanelFrame>

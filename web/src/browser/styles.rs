@@ -13,9 +13,16 @@ thread_local! {
     static ADDED: RefCell<Vec<&'static str>> = const { RefCell::new(Vec::new()) };
 }
 
+/// Lists the stylesheets that were added, in their order.
+pub(crate) fn added() -> Vec<&'static str> {
+    ADDED.with_borrow(Clone::clone)
+}
+
 /// Adds a stylesheet to the document, unless it was added before.
 pub(crate) fn add(styles: &'static str) {
-    if ADDED.with_borrow(|added| added.iter().any(|sheet| std::ptr::eq(*sheet, styles))) {
+    if ADDED.with_borrow(|added| {
+        added.iter().any(|sheet| std::ptr::eq(*sheet, styles) || *sheet == styles)
+    }) {
         return;
     }
     ADDED.with_borrow_mut(|added| added.push(styles));

@@ -1,9 +1,12 @@
 //! The second window, and the channel between the two windows.
 
-use gloo::events::EventListener;
-use js_sys::{Array, JsString};
-use wasm_bindgen::JsCast;
-use web_sys::{BroadcastChannel, MessageEvent};
+use std::rc::{Rc, Weak};
+
+use gloo::events::{EventListener, EventListenerOptions};
+use js_sys::Array;
+use wasm_bindgen::closure::Closure;
+use wasm_bindgen::{JsCast, JsValue};
+use web_sys::{BroadcastChannel, ImageData, MessageEvent, MutationObserver, MutationObserverInit};
 
 use super::url;
 
@@ -18,26 +21,123 @@ pub(crate) fn open(url: &str) -> bool {
     matches!(gloo::utils::window().open_with_url_and_target(url, &name()), Ok(Some(_)))
 }
 
-/// This window's end of the channel.
-pub(crate) struct Channel {
-    channel: BroadcastChannel,
-    _on_message: EventListener,
+/// A copy of the first window's screen.
+#[derive(Default)]
+pub(crate) struct Screen {
+    pub(crate) html: String,
+    /// The language and the theme.
+    pub(crate) attributes: Vec<String>,
+    /// The stylesheets that came with lazily loaded parts.
+    pub(crate) styles: Vec<String>,
+    /// The pixels of each canvas.
+    pub(crate) pictures: Vec<ImageData>,
 }
 
-impl Channel {
-    /// Opens the channel, or returns `None` if the browser has none.
-    pub(crate) fn open(on_texts: impl Fn(Vec<String>) + 'static) -> Option<Self> {
-        let channel = BroadcastChannel::new(&name()).ok()?;
-        let on_message = EventListener::new(&channel, "message", move |event| {
-            let data = event.unchecked_ref::<MessageEvent>().data();
-            on_texts(Array::from(&data).iter().filter_map(|text| text.as_string()).collect());
-        });
-        Some(Self { channel, _on_message: on_message })
+/// A message between the windows. The first window is the sender.
+pub(crate) enum Signal {
+    ReceiverOpened,
+    ReceiverClosed,
+    SenderClosed,
+    Screen(Screen),
+}
+
+impl Signal {
+    fn encode(&self) -> JsValue {
+        let texts = |texts: &[String]| texts.iter().map(JsValue::from).collect::<Array>();
+        match self {
+            Self::ReceiverOpened => "receiver opened".into(),
+            Self::ReceiverClosed => "receiver closed".into(),
+            Self::SenderClosed => "sender closed".into(),
+            Self::Screen(Screen { html, attributes, styles, pictures }) => Array::of4(
+                &html.into(),
+                &texts(attributes),
+                &texts(styles),
+                &pictures.iter().collect::<Array>(),
+            )
+            .into(),
+        }
     }
 
-    /// Sends texts to the other window, if it is still there.
-    pub(crate) fn post(&self, texts: &[String]) {
-        let texts: Array = texts.iter().map(|text| JsString::from(text.as_str())).collect();
-        _ = self.channel.post_message(&texts);
+    /// Returns `None` for a message from another version of the app.
+    fn decode(data: &JsValue) -> Option<Self> {
+        let part = |index| Some(data.dyn_ref::<Array>()?.get(index));
+        let list = |index| part(index)?.dyn_into::<Array>().ok();
+        let texts = |index| list(index)?.iter().map(|text| text.as_string()).collect::<Option<_>>();
+        Some(match data.as_string().as_deref() {
+            Some("receiver opened") => Self::ReceiverOpened,
+            Some("receiver closed") => Self::ReceiverClosed,
+            Some("sender closed") => Self::SenderClosed,
+            _ => Self::Screen(Screen {
+                html: part(0)?.as_string()?,
+                attributes: texts(1)?,
+                styles: texts(2)?,
+                pictures: list(3)?.iter().map(JsCast::unchecked_into).collect(),
+            }),
+        })
+    }
+}
+
+/// This window's end of the channel. It carries nothing if the browser allows no channel.
+pub(crate) struct Channel(Option<(BroadcastChannel, EventListener)>);
+
+impl Channel {
+    pub(crate) fn open(on_signal: impl Fn(&Self, Signal) + 'static) -> Rc<Self> {
+        Rc::new_cyclic(|own: &Weak<Self>| {
+            let own = own.clone();
+            Self(BroadcastChannel::new(&name()).ok().map(|channel| {
+                let listener = EventListener::new(&channel, "message", move |event| {
+                    let signal = Signal::decode(&event.unchecked_ref::<MessageEvent>().data());
+                    if let Some((own, signal)) = own.upgrade().zip(signal) {
+                        on_signal(&own, signal);
+                    }
+                });
+                (channel, listener)
+            }))
+        })
+    }
+
+    /// Sends a signal to the other window, if it is still there.
+    pub(crate) fn post(&self, signal: &Signal) {
+        if let Some((channel, _)) = &self.0 {
+            _ = channel.post_message(&signal.encode());
+        }
+    }
+}
+
+/// Calls a function whenever anything in the document changes or scrolls, until it is dropped.
+pub(crate) struct ChangeWatcher {
+    observer: MutationObserver,
+    _on_change: Closure<dyn Fn()>,
+    _listeners: [EventListener; 2],
+}
+
+impl ChangeWatcher {
+    pub(crate) fn watch(on_change: impl Fn() + Clone + 'static) -> Self {
+        let document = gloo::utils::document();
+        let listeners = ["scroll", "input"].map(|name| {
+            let on_change = on_change.clone();
+            EventListener::new_with_options(
+                &document,
+                name,
+                EventListenerOptions::run_in_capture_phase(),
+                move |_| on_change(),
+            )
+        });
+        let on_change = Closure::<dyn Fn()>::new(on_change);
+        let observer =
+            MutationObserver::new(on_change.as_ref().unchecked_ref()).expect("a function");
+        let everything = MutationObserverInit::new();
+        everything.set_subtree(true);
+        everything.set_child_list(true);
+        everything.set_attributes(true);
+        everything.set_character_data(true);
+        observer.observe_with_options(&document, &everything).expect("the options are valid");
+        Self { observer, _on_change: on_change, _listeners: listeners }
+    }
+}
+
+impl Drop for ChangeWatcher {
+    fn drop(&mut self) {
+        self.observer.disconnect();
     }
 }

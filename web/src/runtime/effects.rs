@@ -1,16 +1,14 @@
 //! Carrying out the viewer's effects in the browser.
 
 use gloo::timers::callback::Timeout;
-use ringside_viewer::features::second_window::WindowMessage;
 use ringside_viewer::workers::WorkerKind;
-use ringside_viewer::{BrowserMessage, Effect, Message, Part};
+use ringside_viewer::{BrowserMessage, Effect, Message, Part, WindowMessage};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen_futures::spawn_local;
 
 use super::{PartCode, Runtime};
-use crate::browser::windows::{self, Channel};
-use crate::browser::{history, storage, url, workers};
+use crate::browser::{history, storage, url, windows, workers};
 
 /// The budget of the simulation in one frame, in milliseconds.
 const FRAME_BUDGET_MS: f64 = 8.0;
@@ -45,13 +43,8 @@ impl Runtime {
             Effect::SendToWorker(kind, order) => self.send_to_worker(kind, order),
             Effect::StopWorker(kind) => self.0.workers.borrow_mut()[kind as usize] = None,
             Effect::OpenSecondWindow(url) => {
-                if self.channel().is_none() || !windows::open(&url) {
+                if !windows::open(&url) {
                     self.send(WindowMessage::Blocked);
-                }
-            }
-            Effect::PostToWindow(texts) => {
-                if let Some(channel) = self.channel() {
-                    channel.post(&texts);
                 }
             }
         }
@@ -89,12 +82,5 @@ impl Runtime {
             })
         });
         bridge.send(order);
-    }
-
-    /// Returns the channel to the other window, which is opened at its first use.
-    fn channel(&self) -> Option<&Channel> {
-        let runtime = self.clone();
-        let open = || Channel::open(move |texts| runtime.send(WindowMessage::Received(texts)));
-        self.0.channel.get_or_init(open).as_ref()
     }
 }

@@ -14,7 +14,6 @@ use ringside_viewer::{LoadedFeature, Message, Part, Timer, ViewModel, Viewer};
 use wasm_bindgen::closure::Closure;
 use yew::{Callback, Html, hook, use_context};
 
-use crate::browser::windows::Channel;
 use crate::browser::workers::Bridge;
 use crate::lazy::Loading;
 
@@ -61,9 +60,6 @@ struct RuntimeState {
     timers: RefCell<[Option<Timeout>; Timer::COUNT]>,
     /// One slot for each kind of web worker, which holds the connection to that worker once it has started.
     workers: RefCell<[Option<Bridge>; WorkerKind::ALL.len()]>,
-    /// The channel between the app's first and second window. It is opened on first use, and is `None` if the browser
-    /// does not support it.
-    channel: OnceCell<Option<Channel>>,
 }
 
 impl PartialEq for Runtime {

@@ -5,9 +5,7 @@ use std::rc::Rc;
 
 use gloo::events::EventListener;
 use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::features::second_window::WindowMessage;
 use ringside_viewer::features::url::UrlMessage;
-use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::language::Language;
 use ringside_viewer::state::storage::{Storage, StorageKey};
 use ringside_viewer::{BrowserMessage, Environment, Message, Part, Viewer};
@@ -50,7 +48,6 @@ impl Runtime {
             paint_ms: Cell::default(),
             timers: RefCell::default(),
             workers: RefCell::default(),
-            channel: OnceCell::new(),
         }));
         if let Some(navigation) = navigation {
             runtime.install(Part::Navigation, navigation);
@@ -68,10 +65,7 @@ impl Runtime {
         // Not every browser has both events for a link that is entered into the address bar.
         on("popstate", Self::report_url);
         on("hashchange", Self::report_url);
-        on("pagehide", |runtime| match runtime.model().embedding {
-            Some(Embedding::SecondWindow) => runtime.send(WindowMessage::Closing),
-            _ => runtime.send(UrlMessage::LeavePage),
-        });
+        on("pagehide", |runtime| runtime.send(UrlMessage::LeavePage));
         on("storage", |runtime| {
             for key in [StorageKey::Puzzles, StorageKey::Course] {
                 runtime.send(Message::Stored(key, storage::load(key).unwrap_or_default()));

@@ -12,6 +12,9 @@ pub const SPAN: Duration = Duration::from_secs(60);
 /// The distance between two ticks of the time axis, in seconds.
 const TICK_S: u64 = 20;
 
+/// The least distance between two labels of a vertical axis, as a share of its height.
+const LEAST_LABEL_DISTANCE: f64 = 0.3;
+
 /// A chart of the last minute.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Strips {
@@ -28,7 +31,7 @@ pub struct Strips {
 /// One quantity over time.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Strip {
-    /// The vertical axis, which has the name of the quantity. It does not depend on the values, so it holds still.
+    /// The vertical axis, which has the name of the quantity. It holds still, unless a value exceeds it.
     pub axis: Axis,
     /// The end of each second in milliseconds, with its value or `None` if nothing was measured in it.
     pub values: Vec<(f64, Option<f64>)>,
@@ -89,17 +92,35 @@ pub(crate) fn time_axis(now: Instant) -> Axis {
 
 /// Returns a vertical axis from zero, with one tick at its top.
 pub(crate) fn value_axis(name: impl Into<String>, unit: Unit, scale: Scale, to: f64) -> Axis {
-    let text = if unit == Unit::Ms {
-        configured_duration_ms(to)
-    } else {
-        ringside_lab::axis::format_value(unit, to)
-    };
+    let text = tick_text(unit, to);
     Axis { name: name.into(), scale, unit, from: 0.0, to, ticks: vec![Tick { value: to, text }] }
+}
+
+fn tick_text(unit: Unit, value: f64) -> String {
+    if unit == Unit::Ms {
+        configured_duration_ms(value)
+    } else {
+        ringside_lab::axis::format_value(unit, value)
+    }
+}
+
+/// Returns the axis of a share. It is logarithmic above a thousandth, so that a few stale reads are visible.
+pub(crate) fn share_axis(name: &str) -> Axis {
+    let mut axis = value_axis(name, Unit::Share, Scale::LinearThenLog(0.001), 1.0);
+    axis.ticks.extend(
+        [0.1, 0.01].map(|value| Tick { value, text: ringside_lab::format::percent(value) }),
+    );
+    axis
 }
 
 impl Strip {
     /// Creates a strip without an SLO, whose figure is the value of the last second.
-    pub(crate) fn new(axis: Axis, values: Vec<(f64, Option<f64>)>, is_harm: bool) -> Self {
+    pub(crate) fn new(mut axis: Axis, values: Vec<(f64, Option<f64>)>, is_harm: bool) -> Self {
+        let highest = values.iter().filter_map(|(_, value)| *value).fold(0.0, f64::max);
+        // The top grows in large steps, so that the axis rarely changes.
+        while axis.to < highest {
+            axis = value_axis(axis.name, axis.unit, axis.scale, 5.0 * axis.to.max(1.0));
+        }
         let last = values.last().and_then(|(_, value)| *value);
         let strip = Self {
             current_value: None,
@@ -126,6 +147,23 @@ impl Strip {
         };
         let current_value = value.map(write);
         Self { current_value, period_ms, is_alarming: self.is_harm && value > Some(0.0), ..self }
+    }
+
+    /// Lists the labels of the axis, each with its height from 0 to 1. In a chart of SLOs, the target has a label too.
+    pub fn axis_labels(&self) -> Vec<(f64, String)> {
+        let target = self
+            .threshold
+            .filter(|_| self.standing.is_some())
+            .map(|value| (self.axis.position(value), tick_text(self.axis.unit, value)));
+        let ticks =
+            self.axis.ticks.iter().map(|tick| (self.axis.position(tick.value), tick.text.clone()));
+        let mut labels = Vec::from_iter(target);
+        for (height, text) in ticks {
+            if labels.iter().all(|(other, _)| (other - height).abs() >= LEAST_LABEL_DISTANCE) {
+                labels.push((height, text));
+            }
+        }
+        labels
     }
 
     /// Names the period that the figure covers: `last 5 s`.

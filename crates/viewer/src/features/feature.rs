@@ -4,7 +4,6 @@ use std::any::Any;
 
 use super::Snapshot;
 use crate::environment::Deadline;
-use crate::guide::ShownCaption;
 use crate::message::{FeatureMessage, Message};
 use crate::session::{Change, Session};
 
@@ -45,9 +44,6 @@ pub trait Feature: Any {
 
     /// Adds the feature's data to a snapshot.
     fn show(&mut self, _session: &mut Session, _snapshot: &mut Snapshot) {}
-
-    /// Receives the caption of each new view model.
-    fn on_caption(&mut self, _session: &mut Session, _caption: &ShownCaption) {}
 }
 
 /// A feature whose code has loaded, in a form that lets the viewer keep features of different types in one list.

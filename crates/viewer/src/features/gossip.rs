@@ -148,7 +148,7 @@ impl Gossip {
         let story_node =
             session.selection.highlighted.first().filter(|_| session.guide.is_in_control());
         let preferred_nodes =
-            [self.chosen_subject.as_ref(), session.selection.nodes.first(), story_node];
+            [self.chosen_subject.as_ref(), session.selection.inspected.as_ref(), story_node];
         if let Some(node) =
             preferred_nodes.into_iter().flatten().find(|node| members.contains(node))
         {

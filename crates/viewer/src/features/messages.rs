@@ -7,13 +7,17 @@ use std::rc::Rc;
 
 use ringside_lab::answers::{KeyHoldings, holdings_of};
 use ringside_lab::frame::OperationFrame;
+use ringside_lab::inspect::MessageContents;
 use ringside_lab::messages::{
     MessagesData, Page, PagePosition, Step, StepKind, related_operations,
 };
 use ringside_lab::ring::Caption;
-use ringside_lab::{ClientId, Contents, Instant, Lab, MessageKind, NodeId, Operation, RequestId};
+use ringside_lab::{
+    ClientId, Contents, Instant, Lab, MessageId, MessageKind, NodeId, Operation, RequestId,
+};
 use ringside_language::text;
 
+use super::inspector::MessageCard;
 use super::{Feature, Snapshot, ViewFrame};
 use crate::format;
 use crate::guide::ExamplePosition;
@@ -21,6 +25,7 @@ use crate::session::{Change, Session};
 use crate::state::family::{Family, FamilySet};
 use crate::state::layout::SidePanel;
 use crate::state::offer::Offer;
+use crate::state::selection::MenuSubject;
 use crate::state::view::ViewKind;
 
 /// The minimum real time between two updates of the latest page while the run plays, in milliseconds.
@@ -97,6 +102,8 @@ pub struct Messages {
     /// The shown page of "All messages", or `None` while the view shows operations.
     page_position: Option<PagePosition>,
     cached_page: Option<ShownPage>,
+    /// The contents of the last opened arrow. Reading them replays a part of the run.
+    cached_contents: Option<(MessageId, MessageContents)>,
     families: FamilySet,
     /// Whether the "Why?" card was open at the last snapshot.
     was_why_open: bool,
@@ -190,6 +197,23 @@ impl Messages {
         snapshot.view_frame = ViewFrame::Messages(page.frame.clone());
     }
 
+    /// Returns the card of a message, if the picture has its arrow.
+    fn arrow_card(
+        &mut self,
+        session: &Session,
+        view: &ViewFrame,
+        message: MessageId,
+    ) -> Option<MessageCard> {
+        let ViewFrame::Messages(frame) = view else { return None };
+        let mut arrows = frame.sequence.steps.iter().filter_map(|step| Some((step, step.arrow()?)));
+        let (step, arrow) = arrows.find(|(_, arrow)| arrow.id == message)?;
+        self.cached_contents.take_if(|(cached, _)| *cached != message);
+        let (_, contents) = self.cached_contents.get_or_insert_with(|| {
+            (message, session.run.timeline.message_contents(arrow).unwrap_or_default())
+        });
+        Some(MessageCard::of_arrow(step, arrow, contents.clone(), session.lab().now()))
+    }
+
     /// Shows the selected operation, or else the latest operation that was answered.
     fn show_operation(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
         let latest_answered_operation =
@@ -248,6 +272,7 @@ impl Feature for Messages {
 
     fn on_change(&mut self, _session: &mut Session, change: Change) {
         self.cached_sequence = None;
+        self.cached_contents = None;
         self.cached_example_sequence = None;
         self.cached_page = None;
         let keeps_paging = self.page_position.is_some() && change != Change::Run;
@@ -269,6 +294,10 @@ impl Feature for Messages {
             (Some(position), _) => self.show_example(session, snapshot, position),
             (None, Some(position)) => self.show_page(session, snapshot, position),
             (None, None) => self.show_operation(session, snapshot),
+        }
+        if let Some(MenuSubject::Arrow(message)) = session.selection.menu {
+            snapshot.message = self.arrow_card(session, &snapshot.view_frame, message).map(Rc::new);
+            session.selection.menu.take_if(|_| snapshot.message.is_none());
         }
     }
 }

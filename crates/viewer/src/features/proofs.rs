@@ -11,13 +11,8 @@ use ringside_lab::model_checking::{ModelCheckResult, ModelSetup, Question};
 use super::{Feature, Snapshot};
 use crate::effect::Effect;
 use crate::session::Session;
-use crate::state::compare;
 use crate::state::layout::{DisplayMode, SidePanel};
-use crate::state::view::ViewKind;
 use crate::workers::{WorkerKind, decode, encode};
-
-/// The questions that each row of Compare answers.
-pub const COMPARED_QUESTIONS: [Question; 2] = [Question::StaleRead, Question::BackwardRead];
 
 /// The most questions that are remembered.
 const REMEMBERED: usize = 100;
@@ -116,13 +111,6 @@ fn shown_questions(session: &Session, in_force: Quorum) -> Vec<(Quorum, Question
     if session.layout.panel == Some(SidePanel::Guarantees) {
         for question in Invariant::ALL.into_iter().filter_map(Question::of_invariant) {
             add((in_force, question));
-        }
-    }
-    if session.layout.view == ViewKind::Compare && !session.layout.is_advisor_open {
-        for row in compare::quorums_to_compare(in_force) {
-            for question in COMPARED_QUESTIONS {
-                add((row, question));
-            }
         }
     }
     questions

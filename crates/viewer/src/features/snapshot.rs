@@ -17,6 +17,7 @@ use super::example::{DiagramFrame, ExampleFrame, HistoryFrame};
 use super::explanations::Why;
 use super::find::FindState;
 use super::gossip::GossipFrame;
+use super::inspector::{MessageCard, NodeCard};
 use super::lessons::LessonFrame;
 use super::merkle::MerkleFrame;
 use super::messages::MessagesFrame;
@@ -88,6 +89,10 @@ pub struct Snapshot {
     pub slo_status: Rc<SloStatus>,
     /// The checkers' verdict on the selected key.
     pub verdict: KeyVerdict,
+    /// The node whose panel is open.
+    pub node: Option<Rc<NodeCard>>,
+    /// The message whose card is open.
+    pub message: Option<Rc<MessageCard>>,
     /// The explanation of the selected operation, while the card "Why?" is open.
     pub why: Option<Rc<Why>>,
     /// The status of each invariant in this run, while the panel "Guarantees", which lists them, is open.
@@ -197,6 +202,8 @@ impl Snapshot {
             log: Rc::default(),
             slo_status: Rc::default(),
             verdict: KeyVerdict::unchecked(session.selection.shown_key()),
+            node: None,
+            message: None,
             why: None,
             invariant_statuses: None,
             staleness_readings: Rc::default(),
@@ -209,7 +216,7 @@ impl Snapshot {
             find_dialog: None,
             advisor: None,
             share: None,
-            has_second_window: false,
+            has_second_window: session.has_second_window,
         }
     }
 }

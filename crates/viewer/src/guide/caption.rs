@@ -30,7 +30,7 @@ pub enum ShownCaption {
         /// Something to try next.
         suggestion: String,
     },
-    /// A lesson's question, or any text in the second window.
+    /// A lesson's question.
     Question {
         /// The sentences that lead to the question, with a space at their end. It may be empty.
         context: String,
@@ -56,7 +56,7 @@ impl fmt::Display for ShownCaption {
 impl Guide {
     /// Returns the caption to show. `view_caption` describes the open view, and `title` is the scenario's title.
     pub(crate) fn caption(&self, view_caption: &Caption, title: &str) -> ShownCaption {
-        if let Some(slide) = self.slide() {
+        if let Some(slide) = self.question() {
             return slide_caption(slide);
         }
         match (&self.state, self.story()) {
@@ -85,19 +85,7 @@ impl Guide {
 
     /// Whether the caption may be a question, whose answer a picture must not give away.
     pub(crate) const fn hides_answers(&self) -> bool {
-        self.is_asking() || self.slide().is_some()
-    }
-
-    /// In the second window, shows the text that the first window has sent.
-    pub(crate) fn mirror(&mut self, slide: Slide) {
-        self.state = State::Mirror(slide);
-    }
-
-    const fn slide(&self) -> Option<&Slide> {
-        match &self.state {
-            State::Mirror(slide) => Some(slide),
-            _ => self.question(),
-        }
+        self.is_asking() || self.question().is_some()
     }
 }
 

@@ -6,7 +6,7 @@ use ringside_lab::{Command, Instant, Operation};
 use ringside_language::text;
 
 use super::{Guide, StoryState};
-use crate::message::Message;
+use crate::message::{Departure, Message};
 use crate::state::notice::Notice;
 use crate::state::request_form::Verb;
 
@@ -46,10 +46,10 @@ impl Guide {
     pub fn allows(&self, message: &Message) -> bool {
         let Some(challenge) = self.challenge() else { return true };
         match message {
-            Message::Command(command) => challenge.allows(command),
-            Message::Request(verb)
-            | Message::RequestThrough(verb, _)
-            | Message::RequestAs(_, verb) => {
+            Message::Command(command) | Message::Depart(Departure(command)) => {
+                challenge.allows(command)
+            }
+            Message::Request(verb) | Message::RequestAs(_, verb) => {
                 let names: &[&str] = match verb {
                     Verb::Get => &["get"],
                     Verb::Delete => &["delete", "remove", "subtract"],
@@ -111,9 +111,10 @@ impl Guide {
             || (self.is_lesson_shown() && command.request().is_none());
         // The ring shows at once that a message is held or dropped, so these commands need no time.
         let needs_time = !matches!(command, Command::Hold(_) | Command::Drop(_));
-        // The opening pauses at the answer of its first read. Any command resumes it from there.
-        self.opening_stage(timeline) == Some(OpeningStage::Answered)
-            || (is_pace_automatic && !stays_paused && needs_time)
+        // The opening pauses at the answer of its first read. Any other command resumes it from there.
+        needs_time
+            && (self.opening_stage(timeline) == Some(OpeningStage::Answered)
+                || (is_pace_automatic && !stays_paused))
     }
 }
 

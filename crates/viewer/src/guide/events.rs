@@ -69,14 +69,13 @@ impl Guide {
     }
 
     /// Ends the mode, because another run replaces its run. A lesson's challenge continues if the same scenario
-    /// starts again, and the second window keeps following the first.
+    /// starts again.
     pub(crate) fn leave_run(&mut self, is_same_scenario: bool) -> ChoicesToRestore {
         self.end_puzzle();
         let restores_view = self.story().is_some();
         let speed = self.end_story();
         let continues = match self.state {
             State::Lesson(_) => is_same_scenario && !self.is_lesson_shown(),
-            State::Mirror(_) => true,
             _ => false,
         };
         if !continues {

@@ -14,6 +14,7 @@ pub(crate) struct ExamplePosition {
     is_presenting: bool,
     requests: Option<Rc<[RequestId]>>,
     hidden_requests: Vec<(Instant, RequestId)>,
+    is_figure: bool,
 }
 
 impl ExamplePosition {
@@ -48,11 +49,27 @@ impl Guide {
         }
     }
 
+    /// Whether the editor shows a history or a diagram of events, in which the store takes no part.
+    pub fn shows_figure(&self) -> bool {
+        self.example().is_some_and(|position| position.is_figure)
+    }
+
+    pub(crate) const fn set_figure(&mut self) {
+        if let State::Example(position, _) = &mut self.state {
+            position.is_figure = true;
+        }
+    }
+
     /// Opens a typed example before its first line. Any story must have been closed.
     pub(crate) fn begin_example(&mut self, is_presenting: bool) {
         debug_assert!(self.story().is_none(), "the story would not give the speed back");
-        let position =
-            ExamplePosition { line: 0, is_presenting, requests: None, hidden_requests: Vec::new() };
+        let position = ExamplePosition {
+            line: 0,
+            is_presenting,
+            requests: None,
+            hidden_requests: Vec::new(),
+            is_figure: false,
+        };
         self.state = State::Example(position, None);
     }
 

@@ -48,7 +48,6 @@ impl Guide {
         let story = self.story().cloned();
         self.state = match (&self.state, position) {
             // The lesson runs in the first window.
-            (State::Mirror(_), _) => return,
             (_, Some(position)) => {
                 State::Lesson(OpenLesson { position, story, exercise: None, caption: None })
             }

@@ -62,8 +62,6 @@ enum State {
     Example(ExamplePosition, Option<Caption>),
     /// The puzzles fill the screen, and the run waits behind them.
     Puzzle(Box<OpenPuzzle>),
-    /// This is the second window, which shows the text that the first window has sent.
-    Mirror(Slide),
 }
 
 /// A mode that the keys of a presenter's remote lead through, step by step.
@@ -86,7 +84,7 @@ impl Guide {
     /// lesson does during its challenge.
     pub(crate) fn leading_mode(&self, timeline: &Timeline) -> Option<Mode> {
         match &self.state {
-            State::Free | State::Puzzle(_) | State::Mirror(_) => None,
+            State::Free | State::Puzzle(_) => None,
             State::Opening(_) => {
                 let stage = self.opening_stage(timeline)?;
                 (stage != OpeningStage::LaterRounds).then_some(Mode::Opening)

@@ -21,13 +21,11 @@ impl Guide {
         if let State::Puzzle(puzzle) = &self.state { puzzle.address.as_deref() } else { None }
     }
 
-    /// Covers the run, which must be paused. The second window keeps following the first.
+    /// Covers the run, which must be paused.
     pub(crate) fn begin_puzzle(&mut self, address: Option<String>) {
         self.end_puzzle();
-        if !matches!(self.state, State::Mirror(_)) {
-            let covered = std::mem::take(&mut self.state);
-            self.state = State::Puzzle(Box::new(OpenPuzzle { address, covered }));
-        }
+        let covered = std::mem::take(&mut self.state);
+        self.state = State::Puzzle(Box::new(OpenPuzzle { address, covered }));
     }
 
     /// Uncovers the run.

@@ -53,8 +53,6 @@ use crate::workers::WorkerKind;
 pub enum Message {
     /// Sends the request that the request form describes. The `Verb` says whether to write or read, for example.
     Request(Verb),
-    /// Like `Request`, but through this coordinator.
-    RequestThrough(Verb, NodeId),
     /// Like `Request`, but as this person, on her side of a partition.
     RequestAs(Person, Verb),
     /// Executes a command. If the run was rewound, the command starts a new branch. Time then starts, unless the
@@ -62,8 +60,6 @@ pub enum Message {
     Command(Command),
     /// Partitions these nodes from the others. The two points define the line that the user has drawn across the ring.
     DrawPartition(Vec<NodeId>, [Point; 2]),
-    /// Executes a command after a delay, or immediately if the delay is `None`.
-    ScheduleCommand(Command, Option<Duration>),
     /// Releases a held network message, and delays its arrival.
     DeliverLate(MessageId, Duration),
     /// Switches a mechanism of the store on or off. Switching it on also switches on its prerequisites.
@@ -71,6 +67,8 @@ pub enum Message {
     /// Adds a node to the cluster. If necessary, the viewer first switches gossip on and adds keys, so that the join
     /// has something to show. The viewer skips these preparations in a challenge, which is a lesson's graded task.
     AddNode,
+    /// Lets a node leave, or removes it.
+    Depart(Departure),
     /// Performs an action that the caption offers.
     TakeOffer(Offer),
     /// Undoes the last action, or returns to the previous run if the current run has no action to undo.
@@ -151,6 +149,7 @@ macro_rules! impl_from_for_message {
 
 impl_from_for_message!(
     Command(Command),
+    Depart(Departure),
     TakeOffer(Offer),
     Shortcut(Shortcut),
     Notify(Notice),
@@ -214,7 +213,7 @@ impl_feature_message!(
     File(FileMessage),
     Find(FindMessage),
     Advisor(AdvisorMessage),
-    Window(WindowMessage),
+    Depart(Departure),
     Share(ShareMessage),
     Host(HostMessage),
     AllMessages(AllMessagesMessage),
@@ -225,6 +224,10 @@ impl_feature_message!(
     Ranges(RangesMessage),
 );
 
+/// A [`Command::Leave`] or a [`Command::Remove`], which switches on what it needs.
+#[derive(Clone, Debug)]
+pub struct Departure(pub Command);
+
 /// A change to the request form.
 #[derive(Clone, Debug)]
 pub enum FormMessage {
@@ -232,8 +235,10 @@ pub enum FormMessage {
     SetValue(String),
     /// Sets the person who makes the next request.
     SetPerson(Person),
-    /// Sets the coordinator of the next request. With `None`, the cluster chooses it.
+    /// Sets the coordinator of all further requests. With `None`, the cluster chooses it.
     SetCoordinator(Option<NodeId>),
+    /// Like `SetCoordinator`, but only for the next request.
+    CoordinateNext(Option<NodeId>),
     /// Sets the time to live of the next value.
     SetTtl(Option<Duration>),
 }
@@ -247,12 +252,14 @@ pub enum SelectionMessage {
     SelectOperation(RequestId),
     /// Opens the menu of a network message and holds the message, or closes that menu if it is open.
     ToggleMessageMenu(MessageId),
-    /// Closes the menu of a node or a message.
+    /// Stops time, and opens the card of an arrow in the Messages view, or closes that card if it is open.
+    ToggleArrow(MessageId),
+    /// Closes the card of a message.
     CloseMenu,
-    /// Selects or deselects a node.
+    /// Selects or deselects a node for the next partition.
     ToggleNode(NodeId),
-    /// Selects one node and opens its menu.
-    OpenNodeMenu(NodeId),
+    /// Opens the panel of a node.
+    InspectNode(NodeId),
     /// Deselects all nodes, and closes the open menu.
     ClearNodes,
 }

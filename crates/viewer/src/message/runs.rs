@@ -36,6 +36,8 @@ pub enum RunMessage {
     SetSeed(u64),
     /// Opens the same cluster with eight tokens for each node (`true`), or with one.
     SetVirtualNodes(bool),
+    /// Opens the same cluster with this many nodes.
+    SetNodeCount(u16),
     /// Plays the opening again.
     ReplayOpening,
     /// Opens the shortest run that the model checker found for a `Question`, such as whether a read can be stale, and
@@ -100,18 +102,14 @@ pub enum FindMessage {
 }
 
 /// An action or an event that concerns the second window.
-#[derive(Clone, Debug)]
+#[derive(Clone, Copy, Debug)]
 pub enum WindowMessage {
     /// Opens the second window.
     Open,
     /// Reports that the browser has blocked the second window.
     Blocked,
-    /// In the second window: asks the first window to start sending its run.
-    RequestRun,
-    /// In the second window: tells the first window that this window is being closed.
-    Closing,
-    /// Delivers the strings that the other window has sent with [`Effect::PostToWindow`](crate::Effect::PostToWindow).
-    Received(Vec<String>),
+    /// Reports that the second window has opened (`true`) or closed.
+    Connected(bool),
 }
 
 /// A way to share the run or the puzzle.

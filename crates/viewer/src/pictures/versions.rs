@@ -162,12 +162,16 @@ impl<'frame> Cards<'frame> {
     fn place_in_rows(&mut self, size: Size) {
         self.value_width = self.value_width.min(size.width - 80.0 - self.clock_width);
         let versions: Vec<usize> = self.frame.generations.concat();
-        let max_cards = MAX_ROWS - usize::from(self.frame.can_merge);
+        // Siblings need room for their comparison, so older versions give way to them.
+        let pitch = if self.frame.newest().len() > 1 { 125.0 } else { 100.0 };
+        let max_rows = (((size.height - 105.0) / pitch) as usize + 1).min(MAX_ROWS);
+        let max_cards =
+            (max_rows - usize::from(self.frame.can_merge)).max(self.frame.newest().len());
         let versions = &versions[versions.len().saturating_sub(max_cards)..];
         let row_count = (versions.len() + usize::from(self.frame.can_merge)) as f64;
-        let row_pitch = ((size.height - 130.0) / (row_count - 1.0).max(1.0)).min(150.0);
+        let row_pitch = ((size.height - 105.0) / (row_count - 1.0).max(1.0)).min(150.0);
         let centre = |row: usize| {
-            size.centre().moved(10.0, (row as f64 - (row_count - 1.0) / 2.0) * row_pitch)
+            size.centre().moved(10.0, 12.0 + (row as f64 - (row_count - 1.0) / 2.0) * row_pitch)
         };
         self.positions =
             versions.iter().enumerate().map(|(row, version)| (*version, centre(row))).collect();
@@ -236,7 +240,7 @@ impl<'frame> Cards<'frame> {
         scene.value(marks, version.value.as_deref(), value_centre.moved(0.0, -13.0), 27.0);
         scene.text(Text::word(
             value_centre.moved(0.0, 18.0),
-            TextStyle::Word.fit(&name, self.value_width - 12.0),
+            TextStyle::Word.fit(&name, self.value_width - 20.0),
         ));
         let clock_description = if lineage.order == Order::LastWriteWins {
             self.draw_timestamp(scene, version_index)
@@ -336,9 +340,10 @@ impl<'frame> Cards<'frame> {
         let VersionsFrame { lineage, hidden_newest_count, .. } = self.frame;
         if let Some((_, last)) = self.positions.last().filter(|_| *hidden_newest_count > 0) {
             let more = text!("+{more} more", more = hidden_newest_count);
-            let below = last.moved(self.width() / 2.0, CARD_HEIGHT / 2.0 + 15.0);
+            let side = if scene.size.is_narrow() { -1.0 } else { 1.0 };
+            let beside = last.moved(self.width() / 2.0, side * (CARD_HEIGHT / 2.0 + 12.0));
             scene.describe(&format!("{more}."));
-            scene.text(Text::word(below, more).aligned(Align::End));
+            scene.text(Text::word(beside, more).aligned(Align::End));
         }
         // `context` lists the writes that a version replaces. If it is `None`, only the version's ID (its dot) is
         // known, and the version is not counted.
@@ -371,7 +376,9 @@ impl<'frame> Cards<'frame> {
         if lineage.order == Order::LastWriteWins {
             return;
         }
-        let middle = top.towards(bottom, 0.5);
+        // In a narrow picture, the nodes that hold a version are named just above its card.
+        let middle =
+            top.towards(bottom, 0.5).moved(0.0, if scene.size.is_narrow() { -10.0 } else { 0.0 });
         let mut comparisons = Vec::new();
         for (column, entry) in self.entry_indices.iter().enumerate() {
             let [one, other] =

@@ -8,7 +8,7 @@ use ringside_lab::frame::is_writing;
 use ringside_lab::frame::planned_request_numbers;
 use ringside_lab::ring::shown_messages;
 use ringside_lab::{
-    Command, CommandError, Duration, NodeId, Operation, Person, Planned, RequestId, UserRequest,
+    Command, CommandError, Duration, NodeId, Operation, Person, RequestId, UserRequest,
 };
 use ringside_language::text;
 
@@ -26,6 +26,8 @@ pub(super) struct Form {
     person: Person,
     /// The coordinator that the user has chosen, if any.
     pub(super) chosen_coordinator: Option<NodeId>,
+    /// Whether that choice holds only for the next request.
+    is_coordinator_for_once: bool,
     ttl: Option<Duration>,
 }
 
@@ -34,7 +36,10 @@ impl Form {
         match message {
             FormMessage::SetValue(value) => self.value = ValueField::typed(value),
             FormMessage::SetPerson(person) => self.person = person,
-            FormMessage::SetCoordinator(through) => self.chosen_coordinator = through,
+            FormMessage::SetCoordinator(through) | FormMessage::CoordinateNext(through) => {
+                self.chosen_coordinator = through;
+                self.is_coordinator_for_once = matches!(message, FormMessage::CoordinateNext(_));
+            }
             FormMessage::SetTtl(ttl) => self.ttl = ttl,
         }
     }
@@ -68,6 +73,7 @@ impl Session {
         let mut form = self.request_form();
         form.through = through.or(form.through);
         self.send_form(&form, verb);
+        self.form.chosen_coordinator.take_if(|_| self.form.is_coordinator_for_once);
     }
 
     /// Sends the request in the form as a person, through a node on her side of the partition.
@@ -91,13 +97,6 @@ impl Session {
         self.run.timeline.advance_to(self.run.timeline.now());
     }
 
-    /// Schedules a command to be executed after `delay`.
-    pub(super) fn schedule_command(&mut self, command: Command, delay: Duration) {
-        self.complete_seek();
-        let at = (self.run.timeline.now() + delay).since_start();
-        _ = self.execute_user_command(Command::Plan(Planned { at, command: Box::new(command) }));
-    }
-
     /// Executes a command of the user. If the run was rewound, the command starts a branch. Returns the request's id if
     /// the command is a write, a read or a delete.
     ///
@@ -109,7 +108,7 @@ impl Session {
         mut command: Command,
     ) -> Result<Option<RequestId>, Notice> {
         self.process_due_events();
-        self.selection.close_menu();
+        self.selection.menu = None;
         let permission = self
             .permit(&command)
             .inspect_err(|refusal| self.notify_while(refusal.clone(), Cause::Refusal))?;

@@ -8,9 +8,9 @@ use crate::state::selection::MenuSubject;
 impl Session {
     /// Holds a message and opens its menu, or closes that menu if it is open. A refused hold opens no menu.
     pub(super) fn toggle_message_menu(&mut self, message: MessageId) {
-        let menu = Some(MenuSubject::Message(message));
+        let menu = Some(MenuSubject::Held(message));
         let was_open = self.selection.menu == menu;
-        self.selection.close_menu();
+        self.selection.menu = None;
         if was_open {
             return;
         }
@@ -21,10 +21,10 @@ impl Session {
 
     /// Closes the menu of a message that is no longer held, for example because a story has released the message.
     pub(super) fn close_outdated_menu(&mut self) {
-        if let Some(MenuSubject::Message(message)) = self.selection.menu
+        if let Some(MenuSubject::Held(message)) = self.selection.menu
             && !self.is_held(message)
         {
-            self.selection.close_menu();
+            self.selection.menu = None;
         }
     }
 

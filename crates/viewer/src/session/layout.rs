@@ -76,6 +76,7 @@ impl Session {
         if self.is_other_picture(view, is_ranges_on) && is_panel_about_view {
             self.show_panel(None);
         }
+        self.selection.menu.take_if(|_| view != self.layout.view);
         self.layout.view = view;
         self.layout.is_ranges_on = is_ranges_on;
     }
@@ -109,6 +110,7 @@ impl Session {
         }
         self.layout.panel = panel;
         self.selection.menu = None;
+        self.selection.inspected = None;
     }
 
     fn toggle_disclosure(&mut self, disclosure: Disclosure) {
@@ -147,6 +149,9 @@ impl Session {
 
     /// Lists the parts that the open view, panel and dialog need, and the parts to preload.
     fn required_parts(&self) -> Vec<Part> {
+        if self.embedding() == Some(Embedding::SecondWindow) {
+            return vec![Part::SecondWindow];
+        }
         let layout = &self.layout;
         let mut parts = Vec::from_iter(self.guide.is_in_puzzle().then_some(Part::Puzzles));
         if layout.view != ViewKind::Ring {
@@ -156,9 +161,11 @@ impl Session {
         if layout.view == ViewKind::Compare && layout.is_advisor_open {
             parts.push(Part::Advisor);
         }
-        // An embedded app shows only the view.
+        parts.extend(self.selection.menu.map(|_| Part::Inspector));
+        parts.extend(self.selection.inspected.map(|_| Part::Panel(SidePanel::Node)));
+        // An embedded app shows no other panel.
         if self.embedding().is_some() {
-            parts.extend((self.presentation() == DisplayMode::Embedded).then_some(Part::Host));
+            parts.push(Part::Host);
             return parts;
         }
         // Once the user has moved the pointer or pressed a key, preload the parts that are likely to be needed soon.

@@ -16,6 +16,7 @@ mod offers;
 mod opening;
 mod playback;
 mod run;
+mod second_window;
 mod seek;
 mod selection;
 mod shortcuts;
@@ -43,9 +44,7 @@ pub(crate) use url::{PreviousRun, UrlState};
 use crate::effect::{Effect, Timer};
 use crate::environment::{Clock, Deadline, Environment};
 use crate::guide::Guide;
-use crate::message::{
-    BrowserMessage, CompareWith, Message, PuzzleMessage, RunMessage, UrlMessage, WindowMessage,
-};
+use crate::message::{BrowserMessage, CompareWith, Message, PuzzleMessage, RunMessage, UrlMessage};
 use crate::part::{Loading, Part, Parts};
 use crate::state::checklist::Checklist;
 use crate::state::embedding::Embedding;
@@ -159,7 +158,7 @@ impl Session {
             session.report_startup_problems();
         }
         if session.embedding() == Some(Embedding::SecondWindow) {
-            session.post(WindowMessage::RequestRun);
+            session.set_playing(false);
         }
         // Initialise the state that is derived from the run, such as the checklist.
         session.observe_run();
@@ -172,11 +171,9 @@ impl Session {
     pub(crate) fn handle(&mut self, message: Message) -> Option<(Part, Message)> {
         match message {
             Message::Request(verb) => self.send_request(verb, None),
-            Message::RequestThrough(verb, node) => self.send_request(verb, Some(node)),
-            Message::Command(command) | Message::ScheduleCommand(command, None) => {
+            Message::Command(command) => {
                 _ = self.execute_user_command(command);
             }
-            Message::ScheduleCommand(command, Some(delay)) => self.schedule_command(command, delay),
             Message::RequestAs(person, verb) => self.send_request_as(person, verb),
             Message::DrawPartition(side, line) => self.draw_partition(side, line),
             Message::SwitchMechanism(mechanism, on) => self.switch_mechanism(mechanism, on),
@@ -195,6 +192,7 @@ impl Session {
             Message::Layout(message) => self.handle_layout(message),
             Message::Time(message) => self.handle_time(message),
             Message::Browser(message) => self.handle_browser(message),
+            Message::Window(message) => self.handle_window(message),
             Message::Explain(_) => return Some((Part::Panel(SidePanel::Why), message)),
             Message::Url(_) => return Some((Part::Url, message)),
             Message::Run(_) | Message::Story(_) => return Some((Part::Navigation, message)),
@@ -216,7 +214,7 @@ impl Session {
             }
             Message::Share(_) => return Some((Part::Share, message)),
             Message::Host(_) => return Some((Part::Host, message)),
-            Message::Window(_) => return Some((Part::SecondWindow, message)),
+            Message::Depart(_) => return Some((Part::Inspector, message)),
             Message::AllMessages(_) => return Some((Part::View(ViewKind::Messages), message)),
             Message::Versions(_) => return Some((Part::View(ViewKind::Versions), message)),
             Message::Merkle(_) => return Some((Part::View(ViewKind::Merkle), message)),

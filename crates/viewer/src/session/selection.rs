@@ -1,13 +1,12 @@
 //! Changes of the selection, by the user or by a view that follows the run.
 
-use std::rc::Rc;
-
 use ringside_lab::RequestId;
 use ringside_lab::frame::{Frame, OperationFrame};
 use ringside_language::text;
 
 use super::Session;
 use crate::message::SelectionMessage;
+use crate::state::layout::SidePanel;
 use crate::state::selection::MenuSubject;
 
 impl Session {
@@ -26,11 +25,16 @@ impl Session {
                 }
             }
             SelectionMessage::ToggleMessageMenu(message) => self.toggle_message_menu(message),
-            SelectionMessage::CloseMenu => self.selection.close_menu(),
+            SelectionMessage::CloseMenu => self.selection.menu = None,
             SelectionMessage::ToggleNode(node) => self.selection.toggle_node(node),
-            SelectionMessage::OpenNodeMenu(node) => {
-                self.selection.nodes = Rc::new(vec![node]);
-                self.selection.menu = Some(MenuSubject::Node(node));
+            SelectionMessage::InspectNode(node) => {
+                self.show_panel(Some(SidePanel::Node));
+                self.selection.inspected = Some(node);
+            }
+            SelectionMessage::ToggleArrow(message) => {
+                self.set_playing(false);
+                let subject = MenuSubject::Arrow(message);
+                self.selection.menu = (self.selection.menu != Some(subject)).then_some(subject);
             }
             SelectionMessage::ClearNodes => self.selection.clear_nodes(),
         }

@@ -19,9 +19,12 @@ impl Session {
             }
             // The other keys act on the run, which is covered.
             _ if self.guide.is_in_puzzle() => {}
+            Shortcut::RemoteKey { forward } => self.press_remote_key(forward),
+            Shortcut::ToggleStage => self.post(LayoutMessage::ToggleStage),
+            // The store takes no part in a figure.
+            _ if self.guide.shows_figure() => {}
             Shortcut::PlayOrPause => self.set_playing(!self.is_playing()),
             Shortcut::Step { forward } => self.step(forward),
-            Shortcut::RemoteKey { forward } => self.press_remote_key(forward),
             Shortcut::ToMark { forward } => self.seek_adjacent_mark(forward),
             Shortcut::ToStart => self.post(TimeMessage::ToMoment(Instant::ZERO)),
             Shortcut::ToEnd => self.post(TimeMessage::ToEnd),
@@ -44,7 +47,6 @@ impl Session {
                 self.selection.clear_nodes();
                 self.show_panel(None);
             }
-            Shortcut::ToggleStage => self.post(LayoutMessage::ToggleStage),
             Shortcut::TellStory => self.post(self.guide.replay_message(&self.run.timeline)),
         }
     }

@@ -71,7 +71,7 @@ impl Session {
     ///
     /// - records the finished tasks in the checklist of things to try;
     /// - reports a scheduled command that was refused;
-    /// - closes a message's menu if the menu is out of date;
+    /// - closes the card of a message, or the panel of a node, that is gone;
     /// - updates whether messages are too fast to draw.
     pub(crate) fn observe_run(&mut self) {
         let lab = self.run.timeline.lab();
@@ -88,6 +88,9 @@ impl Session {
         }
         self.last_shown.refusal = refusal;
         self.close_outdated_menu();
+        if self.selection.inspected.is_some_and(|node| self.lab().cluster().node(node).is_none()) {
+            self.show_panel(None);
+        }
         self.update_is_too_fast();
     }
 

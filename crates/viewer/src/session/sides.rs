@@ -36,7 +36,7 @@ impl Session {
     ) -> (Person, Option<NodeId>) {
         let sides = self.lab().sides();
         if sides.is_empty() {
-            return (person, through);
+            return (person, through.or_else(|| self.fast_replica(key)));
         }
         if let Some(node) = through {
             let side = sides.iter().position(|side| side.contains(&node));
@@ -50,6 +50,17 @@ impl Session {
         candidates.extend(side);
         let running_node = candidates.iter().find(|node| frame.nodes[node.index()].up);
         (person, running_node.or(candidates.first()).copied())
+    }
+
+    /// If a replica of `key` is slow or paused, returns one that is not. A slow coordinator would hide that a quorum does
+    /// not wait for a slow replica.
+    fn fast_replica(&self, key: &str) -> Option<NodeId> {
+        let cluster = self.lab().cluster();
+        let replicas = cluster.preference_list(&self.lab().key(key));
+        let running = replicas.iter().filter_map(|node| cluster.node(*node)).filter(|view| view.up);
+        let (slow, fast): (Vec<_>, Vec<_>) =
+            running.partition(|view| view.paused || view.slow_by > Duration::ZERO);
+        fast.first().filter(|_| !slow.is_empty()).map(|view| view.id)
     }
 
     /// Returns the command that partitions the selected nodes from the others, or `None` if one side would be empty.

@@ -67,14 +67,13 @@ impl Session {
         }
     }
 
-    /// Whether the timeline shows SLO alerts. It does while the SLOs are on screen, and while a workload runs outside a
-    /// story or lesson. Anywhere else, an alert would have nothing to do with what the user is looking at.
+    /// Whether the timeline shows SLO alerts. It does while the SLOs are on screen.
+    /// Anywhere else, an alert would have nothing to do with what the user is looking at.
     pub(super) fn shows_alerts(&self) -> bool {
         let layout = &self.layout;
         let shows_slo_chart =
             layout.view == ViewKind::Staleness && layout.staleness_chart == StalenessChart::Slos;
-        let shows_slos = shows_slo_chart || layout.panel == Some(SidePanel::Slos);
-        shows_slos || (self.lab().workload().on && self.leading_mode().is_none())
+        shows_slo_chart || layout.panel == Some(SidePanel::Slos)
     }
 
     /// Seeks to the next or the previous mark, and selects its operation.

@@ -40,7 +40,7 @@ impl Session {
     }
 
     /// Takes back the last action, and stops time at the moment before it.
-    pub(super) fn undo(&mut self) {
+    pub(crate) fn undo(&mut self) {
         let Some(point) = self.run.undo_points.pop() else {
             return self.post(RunMessage::Undo);
         };

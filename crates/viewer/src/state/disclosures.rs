@@ -34,8 +34,6 @@ pub enum MechanismGroup {
     Deletes,
     /// Service time and mailbox of a node.
     Service,
-    /// Loss, duplication and reordering on channels.
-    Network,
 }
 
 impl Disclosure {
@@ -47,6 +45,9 @@ impl Disclosure {
         }
     }
 }
+
+/// The bit with which earlier releases stored "Duplication and reordering". Both are among the rare faults.
+const NETWORK_GROUP_BIT: u16 = 1 << 12;
 
 /// The set of open disclosures.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -66,7 +67,12 @@ impl Disclosures {
 
     /// Reads the form that [`Self::encode`] returns; bits without a meaning do nothing.
     pub fn read(text: &str) -> Self {
-        Self(text.parse().unwrap_or_default())
+        let bits: u16 = text.parse().unwrap_or_default();
+        if bits & NETWORK_GROUP_BIT == 0 {
+            Self(bits)
+        } else {
+            Self(bits & !NETWORK_GROUP_BIT | Disclosure::MoreFaults.bit())
+        }
     }
 
     /// The form that the browser stores.
@@ -84,7 +90,7 @@ mod tests {
         let all = [Disclosure::Mechanisms, Disclosure::MoreFaults];
         let groups = [
             Disclosure::Group(MechanismGroup::Versions),
-            Disclosure::Group(MechanismGroup::Network),
+            Disclosure::Group(MechanismGroup::Service),
         ];
         let all = all.into_iter().chain(groups);
         let mut open = Disclosures::default();

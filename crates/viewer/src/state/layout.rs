@@ -165,15 +165,13 @@ pub enum SidePanel {
     Details,
     /// The event log.
     Log,
-    /// The faults of nodes and links.
-    Faults,
-    /// The workload.
-    Workload,
-    /// The latency and the loss of the network.
+    /// The contents and the actions of one node.
+    Node,
+    /// The latency, the loss and the rare faults of the network, and the workload.
     Network,
     /// The settings of all mechanisms.
     Mechanisms,
-    /// The scenario, its seed and its files.
+    /// The scenario, its seed, its schedule and its files.
     Run,
     /// The checklist of things to try.
     Checklist,
@@ -189,9 +187,8 @@ impl SidePanel {
             Self::Slos => text!("SLOs and alerts"),
             Self::Measurements | Self::Details => text!("Details"),
             Self::Log => text!("Log"),
-            Self::Faults => text!("Nodes and links"),
-            Self::Workload => text!("Workload"),
-            Self::Network => text!("Network"),
+            Self::Node => text!("Node"),
+            Self::Network => text!("Network and workload"),
             Self::Mechanisms => text!("Mechanisms"),
             Self::Run => text!("This run"),
             Self::Checklist => text!("Things to try"),

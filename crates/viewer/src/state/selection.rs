@@ -8,13 +8,13 @@ use ringside_lab::{Focus, MessageId, NodeId, RequestId};
 /// The key that is selected at first.
 pub(crate) const DEFAULT_KEY: &str = "colour";
 
-/// The node or message on the ring whose menu is open.
+/// The message whose card is open.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MenuSubject {
-    /// A node, which is then also the only selected node.
-    Node(NodeId),
-    /// A held message.
-    Message(MessageId),
+    /// A held message on the ring.
+    Held(MessageId),
+    /// An arrow in the Messages view.
+    Arrow(MessageId),
 }
 
 /// What is selected.
@@ -28,8 +28,10 @@ pub struct Selection {
     pub operation: Option<RequestId>,
     /// The user's last operation, if it is not shown unless she selects it.
     pub(crate) dismissed: Option<RequestId>,
-    /// The nodes that the fault buttons act on, in order.
+    /// The nodes that Partition cuts off, in order.
     pub nodes: Rc<Vec<NodeId>>,
+    /// The node whose panel is open.
+    pub inspected: Option<NodeId>,
     /// The subject of the open menu, if any.
     pub menu: Option<MenuSubject>,
     /// The nodes that the caption of a story names.
@@ -50,6 +52,7 @@ impl Default for Selection {
             operation: None,
             dismissed: None,
             nodes: Rc::default(),
+            inspected: None,
             menu: None,
             highlighted: Rc::default(),
             hidden: Vec::new(),
@@ -106,13 +109,6 @@ impl Selection {
         match nodes.binary_search(&node) {
             Ok(index) => _ = nodes.remove(index),
             Err(index) => nodes.insert(index, node),
-        }
-    }
-
-    /// Closes the open menu. If the menu belongs to a node, this also deselects the node.
-    pub(crate) fn close_menu(&mut self) {
-        if let Some(MenuSubject::Node(_)) = self.menu.take() {
-            self.nodes = Rc::default();
         }
     }
 

@@ -59,9 +59,11 @@ fn a_jump_passes_over_an_alert_that_is_not_shown() {
 }
 
 #[test]
-fn a_workload_shows_its_alerts() {
+fn a_workload_shows_its_alerts_only_beside_the_slos() {
     let mut tab = Tab::scenario("partition");
     tab.play_to(at_ms(8_000));
+    assert!(!shows_alert(&tab));
+    open_slo_chart(&mut tab);
     assert!(shows_alert(&tab));
 }
 

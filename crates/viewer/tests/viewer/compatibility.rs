@@ -130,7 +130,7 @@ const DISCLOSURES: [(&str, Disclosure); 13] = [
     ("512", Disclosure::Group(MechanismGroup::Streaming)),
     ("1024", Disclosure::Group(MechanismGroup::Deletes)),
     ("2048", Disclosure::Group(MechanismGroup::Service)),
-    ("4096", Disclosure::Group(MechanismGroup::Network)),
+    ("4096", Disclosure::MoreFaults),
 ];
 
 /// Returns the view of a URL.

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use ringside_teaching::example::STARTERS;
 use ringside_teaching::ordering::Consistency;
+use ringside_viewer::Shortcut;
 use ringside_viewer::ViewFrame;
 use ringside_viewer::features::example::{ExampleFrame, ExampleMessage, OpenQuestions};
 use ringside_viewer::state::layout::SidePanel;
@@ -169,7 +170,7 @@ fn every_view_and_panel_shows_every_line_and_the_run_goes_on_by_hand() {
             SidePanel::Guarantees,
             SidePanel::Slos,
             SidePanel::Log,
-            SidePanel::Faults,
+            SidePanel::Network,
             SidePanel::Run,
         ] {
             tab.open_panel(panel);
@@ -294,4 +295,30 @@ fn the_editor_shows_its_reading_and_marks_an_unexpected_answer() {
     assert!(editor(&tab).answers[0].is_warning);
     tab.send(ExampleMessage::MoveTo(2));
     assert_says(tab.caption(), "This differs from the expected answer, 1.");
+}
+
+#[test]
+fn the_keys_of_the_store_leave_a_diagram_alone() {
+    let mut tab = typed(DIAGRAM);
+    let before = tab.scene();
+    for shortcut in
+        [Shortcut::ShowView(ViewKind::Versions), Shortcut::Partition, Shortcut::ToggleRanges]
+    {
+        tab.send(shortcut);
+        assert!(tab.model().guide.shows_figure() && tab.scene() == before);
+    }
+    type_in(&mut tab, "Ann writes x = 1");
+    assert!(!tab.model().guide.shows_figure());
+}
+
+#[test]
+fn a_register_shows_ranks_and_no_conflict() {
+    let mut tab = typed(
+        "N=3 R=2 W=2\nwith linearizable registers\nAnn writes x = a via A, lost to C\n\
+        meanwhile Ben writes x = b via C, lost to A\nshow clocks of x",
+    );
+    assert_says(tab.caption(), "The rank of a is 1.");
+    tab.look(ViewKind::Versions);
+    let texts = scene_texts(&tab.scene()).join(" ");
+    assert!(texts.contains("rank") && !texts.contains("concurrent"), "{texts}");
 }

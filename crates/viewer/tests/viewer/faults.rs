@@ -1,15 +1,14 @@
 //! Faults of nodes, links and messages, now and on schedule.
 
-use ringside_lab::{Command, Duration, InFlight, MessageKind};
+use ringside_lab::{Command, Duration, InFlight, MessageKind, Planned};
 use ringside_viewer::state::request_form::Verb;
-use ringside_viewer::{Message, SelectionMessage};
 
-use crate::harness::{A, B, C, Tab, assert_says, at_ms};
+use crate::harness::{A, C, Tab, assert_says, at_ms};
 
 /// Starts a write, and steps until its two messages to the other replicas are in flight.
 fn with_write_in_flight() -> (Tab, [InFlight; 2]) {
     let mut tab = Tab::quiet();
-    tab.send(Message::RequestThrough(Verb::Put, C));
+    tab.request_through(C, Verb::Put);
     loop {
         tab.step();
         let mut writes: Vec<InFlight> = tab.viewer.lab().in_flight().collect();
@@ -18,6 +17,10 @@ fn with_write_in_flight() -> (Tab, [InFlight; 2]) {
             return (tab, writes);
         }
     }
+}
+
+fn plan(command: Command, at_ms: u64) -> Command {
+    Command::Plan(Planned { at: Duration::from_ms(at_ms), command: Box::new(command) })
 }
 
 #[test]
@@ -35,14 +38,6 @@ fn a_crash_keeps_the_disk_and_a_wipe_does_not() {
     assert_says(tab.read_at(C).description, "one version");
     tab.play_for_ms(100);
     assert_eq!(state(&tab), (true, 1), "read repair has brought the value back");
-}
-
-#[test]
-fn a_command_closes_the_menu_of_its_node() {
-    let mut tab = Tab::quiet();
-    tab.send(SelectionMessage::OpenNodeMenu(B));
-    tab.send(Command::Crash(B));
-    assert!(tab.model().selection.menu.is_none() && tab.model().selection.nodes.is_empty());
 }
 
 #[test]
@@ -92,7 +87,7 @@ fn planned_faults_take_effect_in_time_also_after_a_reload_unless_they_are_cancel
     for (command, after_ms) in
         [(Command::Crash(A), 500), (Command::Restart(A), 10_000), (Command::Wipe(A), 11_000)]
     {
-        tab.send(Message::ScheduleCommand(command, Some(Duration::from_ms(after_ms))));
+        tab.send(plan(command, after_ms));
     }
     tab.send(Command::Cancel(tab.cluster().planned_commands[2].number));
     tab.reload();
@@ -114,7 +109,7 @@ fn an_event_of_the_scenario_can_be_cancelled() {
 #[test]
 fn a_refused_event_of_the_schedule_is_reported_until_the_run_goes_back() {
     let mut tab = Tab::quiet();
-    tab.send(Message::ScheduleCommand(Command::Restart(A), Some(Duration::from_ms(500))));
+    tab.send(plan(Command::Restart(A), 500));
     tab.play_to(at_ms(1_000));
     assert_says(tab.notice(), "The scheduled command \u{201c}restart A\u{201d} at 0.500");
     tab.scrub_to(at_ms(100));

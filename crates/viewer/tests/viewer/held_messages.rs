@@ -19,7 +19,7 @@ use crate::harness::{A, C, E, Tab, assert_says};
 fn with_write_on_its_way() -> (Tab, ShownMessage) {
     let mut tab = Tab::quiet();
     tab.set_quorum(3, 1, 1);
-    tab.send(Message::RequestThrough(Verb::Put, C));
+    tab.request_through(C, Verb::Put);
     loop {
         tab.step();
         let write = tab.viewer.moving_messages().into_iter().find(|shown| {
@@ -75,7 +75,7 @@ fn ring_of(node_count: u16, split: u16) -> Scene {
 fn a_click_holds_a_message_and_opens_its_menu_and_a_second_click_closes_the_menu() {
     let (mut tab, write) = with_write_on_its_way();
     click(&mut tab, &write);
-    assert_eq!(tab.model().selection.menu, Some(MenuSubject::Message(write.flight.id)));
+    assert_eq!(tab.model().selection.menu, Some(MenuSubject::Held(write.flight.id)));
     assert_eq!((held(&tab).len(), tab.model().layout.panel, tab.model().playing), (1, None, false));
     click(&mut tab, &write);
     assert_eq!((held(&tab).len(), tab.model().selection.menu), (1, None));

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use ringside_lab::{Command, Instant};
 use ringside_viewer::features::merkle::{MerkleFrame, MerkleMessage};
+use ringside_viewer::pictures::scene::TextStyle;
 use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::view::ViewKind;
@@ -170,4 +171,24 @@ fn an_exchange_that_is_chosen_in_the_details_is_shown_until_they_close() {
     assert_says(tab.caption(), "found no key that differs");
     tab.open_panel(SidePanel::Log);
     assert_says(tab.caption(), "The roots are equal");
+}
+
+#[test]
+fn a_small_tree_is_drawn_whole_with_its_keys_and_each_node_keeps_its_side() {
+    let mut tab = crate::ring::free_play();
+    tab.change_settings(|settings| settings.anti_entropy.depth = 3);
+    tab.look(ViewKind::Merkle);
+    crate::ring::assert_shows(&tab, &["score"]);
+    tab.take(Offer::AddKeysAndLoseWrite);
+    for _ in 0..60 {
+        tab.wait_ms(300);
+        let scene = tab.scene();
+        let in_style =
+            |style| scene.texts().map(|(text, _)| text).filter(move |text| text.style == style);
+        assert_eq!(in_style(TextStyle::Hash).count(), 2 * 15);
+        let names: Vec<_> = in_style(TextStyle::Big).collect();
+        assert_eq!(names[0].content < names[1].content, names[0].at.x < names[1].at.x);
+        crate::pictures::assert_no_text_is_hidden(&scene, "a whole tree");
+    }
+    assert_says(tab.scene().description, "hashes compared");
 }

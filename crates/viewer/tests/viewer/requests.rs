@@ -79,8 +79,8 @@ fn a_request_without_a_key_asks_for_one_until_it_is_typed() {
 #[test]
 fn a_write_beside_the_own_last_one_says_so_until_both_have_ended() {
     let mut tab = Tab::quiet();
-    tab.send(Message::RequestThrough(Verb::Put, C));
-    tab.send(Message::RequestThrough(Verb::Put, A));
+    tab.request_through(C, Verb::Put);
+    tab.request_through(A, Verb::Put);
     assert_says(tab.notice(), "The last write is still on its way");
     tab.play_for_ms(200);
     assert_eq!(tab.notice(), "");

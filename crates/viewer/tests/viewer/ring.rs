@@ -14,7 +14,7 @@ use crate::harness::{A, B, Browser, C, D, E, Tab, assert_says};
 use crate::pictures::scene_texts;
 
 /// Returns the cluster of a first visit at rest, with blue on A, B and C.
-fn free_play() -> Tab {
+pub(crate) fn free_play() -> Tab {
     let mut tab = Tab::first_visit();
     tab.send(RunMessage::Reset);
     tab
@@ -22,7 +22,7 @@ fn free_play() -> Tab {
 
 /// Asserts that the picture has each of these texts.
 #[track_caller]
-fn assert_shows(tab: &Tab, expected: &[&str]) {
+pub(crate) fn assert_shows(tab: &Tab, expected: &[&str]) {
     let texts = scene_texts(&tab.scene());
     for text in expected {
         assert!(texts.iter().any(|shown| shown == text), "{text:?} is not among {texts:?}");
@@ -111,7 +111,7 @@ fn a_card_shows_what_orders_the_versions() {
     tab.change_settings(|settings| settings.quorum.register = true);
     assert_shows(&tab, &["rank 0"]);
     let mut tab = Tab::scenario("counter-merges");
-    tab.send(Message::RequestThrough(Verb::Put, A));
+    tab.request_through(A, Verb::Put);
     tab.outcome();
     assert_shows(&tab, &["[A:+1]"]);
 }

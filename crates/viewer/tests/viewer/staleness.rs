@@ -2,7 +2,9 @@
 
 use std::rc::Rc;
 
+use ringside_lab::Command;
 use ringside_lab::axis::Axis;
+use ringside_lab::scenario::Workload;
 use ringside_viewer::pictures::strips::{Strip, Strips};
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::offer::Offer;
@@ -170,4 +172,20 @@ fn the_axis_of_stale_replicas_has_room_for_all_replicas() {
     let stale_replicas = last(&tab, BEHIND);
     assert!(stale_replicas > 2.0 * tab.cluster().workload.keys as f64, "{stale_replicas}");
     assert!(stale_replicas <= axes(&tab)[BEHIND].to);
+}
+
+#[test]
+fn a_small_share_is_visible_and_no_line_is_cut_off() {
+    let mut tab = with_traffic();
+    let workload = Workload { keys: 300, ..tab.cluster().workload };
+    tab.set_quorum(3, 1, 1);
+    tab.send(Command::Workload(workload.clone()));
+    tab.click_partition();
+    tab.wait_ms(8_000);
+    tab.send(Command::Workload(Workload { keys: 5, ..workload }));
+    tab.wait_ms(2_000);
+    assert!(last(&tab, BEHIND) > 60.0 && chart(&tab).strips[STALE].axis.position(0.02) > 0.3);
+    for strip in &chart(&tab).strips {
+        assert!(strip.values.iter().all(|(_, value)| *value <= Some(strip.axis.to)), "{strip:?}");
+    }
 }

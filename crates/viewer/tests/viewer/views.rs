@@ -239,13 +239,4 @@ fn readings_are_spaced_while_time_runs_and_up_to_date_in_a_pause() {
     tab.wait_ms(4_000);
     tab.pause();
     assert!((5..=12).contains(&(number(&tab) - before)), "{}", number(&tab) - before);
-    tab.set_quorum(3, 2, 2);
-    tab.play_for_ms(2_000);
-    let details =
-        tab.model().snapshot.staleness_readings.details.clone().expect("the lens is open");
-    let in_force = details.by_quorum.iter().find(|figures| figures.quorum == tab.cluster().quorum);
-    assert_eq!(
-        in_force.map(|figures| figures.reads),
-        Some(tab.model().snapshot.stale_and_total_reads.1)
-    );
 }

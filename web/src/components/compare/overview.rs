@@ -1,47 +1,46 @@
-//! The table that Compare opens with: for each R and W, the stale reads, the faults that it survives and its latencies.
+//! The table of Compare: for each R and W, the stale reads, the faults that it survives and its latencies.
 
 use ringside_lab::guarantees::{ReadGuarantee, Strength};
+use ringside_lab::pbs::Quantile;
 use ringside_lab::{Command, Quorum};
 use ringside_language::text;
 use ringside_viewer::state::compare::{level_names, quorums_to_compare};
 use ringside_viewer::{ViewModel, format};
 use yew::prelude::*;
 
-use super::columns::{Figures, Span};
-use super::of_run::predicted_figures;
 use crate::runtime::Runtime;
 
 pub(super) fn overview(runtime: &Runtime, model: &ViewModel) -> Html {
     let in_force = model.snapshot.frame.quorum;
-    let choices: Vec<(Quorum, Figures<'_>)> = quorums_to_compare(in_force)
-        .into_iter()
-        .map(|quorum| (quorum, predicted_figures(model, quorum)))
-        .collect();
-    let latencies = choices.iter().flat_map(|(_, figures)| figures.p99_ms).flatten();
-    let longest_ms = latencies.map(|(_, high)| high).fold(0.0, f64::max);
-    let row = |(quorum, figures): &(Quorum, Figures<'_>)| {
+    let choices = quorums_to_compare(in_force);
+    let longest_ms =
+        choices.iter().flat_map(|quorum| p99_ms(model, *quorum)).flatten().fold(0.0, f64::max);
+    let row = |quorum: &Quorum| {
         let [n, r, w] = [quorum.n(), quorum.r(), quorum.w()];
         let details = model.snapshot.staleness_readings.details.as_ref();
-        let strength = details
-            .and_then(|details| details.guarantee(*quorum))
-            .map(ReadGuarantee::strength_for_new_writes);
-        let stale = match (strength, figures.stale_share) {
+        let guarantee = details.and_then(|details| details.guarantee(*quorum));
+        let strength = guarantee.map(ReadGuarantee::strength_for_new_writes);
+        // The first point of a forecast is for reads that begin right after the write.
+        let first_point =
+            model.snapshot.predictions.row(*quorum).and_then(|forecast| forecast.fresh.first());
+        let stale = match (strength, first_point.map(|(_, fresh)| 1.0 - fresh.value)) {
             (Some(Strength::Kept), _) => text!("never").to_owned(),
             (Some(Strength::Broken), _) => text!("possible").to_owned(),
-            (_, Some((share, _))) if share < 0.005 => format!("< {}", format::percent(0.01)),
-            (_, Some((share, _))) => format::whole_percent(share),
+            (_, Some(share)) if share < 0.005 => format!("< {}", format::percent(0.01)),
+            (_, Some(share)) => format::whole_percent(share),
             (_, None) => "\u{2013}".to_owned(),
         };
         let is_bad = strength.is_some_and(|strength| strength != Strength::Kept);
         html! {
             <tr aria-current={(*quorum == in_force).then_some("true")} onclick={runtime.send_callback(Command::Quorum { n, r, w })}>
                 <th scope="row">
-                    <button type="button" aria-label={text!("Apply R {r}, W {w}")}>{ format!("R {r}, W {w}") }</button>
+                    <button type="button" title={guarantee.map(|guarantee| guarantee.effect(*quorum))}
+                        aria-label={text!("Apply R {r}, W {w}")}>{ format!("R {r}, W {w}") }</button>
                 </th>
                 <td class="overview-levels">{ level_names(*quorum) }</td>
                 <td class={is_bad.then_some("is-bad")}>{ stale }</td>
                 <td>{ n - r.max(w) }</td>
-                { for figures.p99_ms.map(|span| latency(span, longest_ms)) }
+                { for p99_ms(model, *quorum).map(|ms| latency(ms, longest_ms)) }
             </tr>
         }
     };
@@ -62,8 +61,18 @@ pub(super) fn overview(runtime: &Runtime, model: &ViewModel) -> Html {
     }
 }
 
-fn latency(span: Option<Span>, longest_ms: f64) -> Html {
-    let Some((_, latency_ms)) = span else { return html! { <td>{ "\u{2013}" }</td> } };
+/// Returns the predicted 99th percentiles of reads and of writes.
+fn p99_ms(model: &ViewModel, quorum: Quorum) -> [Option<f64>; 2] {
+    let Some(forecast) = model.snapshot.predictions.row(quorum) else { return [None; 2] };
+    // PBS predicts latency at the coordinator, but the run measures it at the client, so add the client's round trip.
+    let round_trip_ms = 2.0 * model.scenario.network.client_latency.mean_ms().unwrap_or_default();
+    let is_p99 = |quantile: &&Quantile| (quantile.quantile - 0.99).abs() < 1e-9;
+    [&forecast.read_ms, &forecast.write_ms]
+        .map(|quantiles| Some(quantiles.iter().find(is_p99)?.value_ms + round_trip_ms))
+}
+
+fn latency(latency_ms: Option<f64>, longest_ms: f64) -> Html {
+    let Some(latency_ms) = latency_ms else { return html! { <td>{ "\u{2013}" }</td> } };
     let style = format!("--part:{:.3}", latency_ms / longest_ms.max(f64::MIN_POSITIVE));
     html! { <td><i {style} />{ format::measured_duration_ms(latency_ms) }</td> }
 }

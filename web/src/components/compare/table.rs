@@ -23,12 +23,10 @@ pub(crate) struct ChoiceTableProps {
     pub(crate) heads: Vec<Head>,
     pub(crate) rows: Vec<ChoiceRow>,
     /// The number of rows that are shown at first, beside the one in force and the selected one.
-    #[prop_or(usize::MAX)]
     pub(crate) first: usize,
     /// The N, R and W in force.
     pub(crate) in_force: Quorum,
-    /// The selected row, if a press selects a row and does not apply it.
-    #[prop_or_default]
+    /// The selected row.
     pub(crate) selected: Option<Quorum>,
     pub(crate) on_press: Callback<Quorum>,
 }
@@ -106,9 +104,6 @@ fn head(head: &Head, sorting: &UseStateHandle<Sorting>) -> Html {
 
 fn row(props: &ChoiceTableProps, row: &ChoiceRow) -> Html {
     let quorum = row.quorum;
-    let n = quorum.n();
-    let r = quorum.r();
-    let w = quorum.w();
     let cell = |cell: &Cell| {
         html! { <td>{ &cell.text }if let Some(measured) = &cell.measured { { " " }<small>{ measured }</small> }</td> }
     };
@@ -116,7 +111,6 @@ fn row(props: &ChoiceTableProps, row: &ChoiceRow) -> Html {
         <tr key={sizes(quorum)} aria-current={(quorum == props.in_force).then_some("true")}>
             <th scope="row">
                 <button type="button" title={row.title.clone()} onclick={props.on_press.reform(move |_| quorum)}
-                    aria-label={props.selected.is_none().then(|| text!("Apply {n}, {r}, {w} as N, R, W"))}
                     aria-pressed={props.selected.map(|selected| (selected == quorum).to_string())}>
                     { sizes(quorum) }
                 </button>

@@ -1,16 +1,15 @@
 //! The buttons that are always visible: partition, crash a node, and add a node.
 
 use ringside_lab::Command;
-use ringside_lab::frame::Frame;
 use ringside_language::text;
-use ringside_viewer::Message;
+use ringside_viewer::{Message, Snapshot};
 use yew::prelude::*;
 
 use crate::runtime::Runtime;
 
 /// Renders the buttons that partition the network and crash a replica, or undo that, and the one that adds a node.
-/// `partition` is the command of the Partition button, if a partition is possible.
-pub(crate) fn fault_buttons(runtime: &Runtime, frame: &Frame, partition: Option<Command>) -> Html {
+pub(crate) fn fault_buttons(runtime: &Runtime, snapshot: &Snapshot) -> Html {
+    let frame = &snapshot.frame;
     let button =
         |label: String, message: Option<Message>, hint_if_disabled: Option<&'static str>| {
             if message.as_ref().is_some_and(|message| !runtime.allows(message)) {
@@ -21,24 +20,30 @@ pub(crate) fn fault_buttons(runtime: &Runtime, frame: &Frame, partition: Option<
             let onclick = message.map(|message| runtime.send_callback(message));
             html! { <button type="button" {disabled} {title} {onclick}>{ label }</button> }
         };
-    let network = if frame.cuts.is_empty() {
+    let network = if frame.cuts.is_empty() && frame.clogs.is_empty() && frame.impairments.is_empty()
+    {
         let hint = text!("A partition needs nodes on both sides.");
-        button(text!("Partition").to_owned(), partition.map(Message::from), Some(hint))
+        button(
+            text!("Partition").to_owned(),
+            snapshot.partition_command.clone().map(Message::from),
+            Some(hint),
+        )
     } else {
         button(text!("Heal").to_owned(), Some(Command::Heal.into()), None)
     };
-    let node =
-        if let Some(down) = frame.nodes.iter().find(|node| !node.up && !node.status.is_gone()) {
-            button(
-                text!("Restart {node}", node = down.id),
-                Some(Command::Restart(down.id).into()),
-                None,
-            )
-        } else {
-            let replica = frame.key.as_ref().and_then(|key| key.replicas.first());
-            let command = replica.map(|replica| Command::Crash(replica.node).into());
-            button(text!("Crash a node").to_owned(), command, Some(text!("Type a key first.")))
-        };
+    let node = if let Some(down) =
+        frame.nodes.iter().find(|node| !node.up && snapshot.members.contains(&node.id))
+    {
+        button(
+            text!("Restart {node}", node = down.id),
+            Some(Command::Restart(down.id).into()),
+            None,
+        )
+    } else {
+        let replica = frame.key.as_ref().and_then(|key| key.replicas.first());
+        let command = replica.map(|replica| Command::Crash(replica.node).into());
+        button(text!("Crash a node").to_owned(), command, Some(text!("Type a key first.")))
+    };
     html! {
         <div class="hands">{ network }{ node }{ button(text!("Add a node").to_owned(), Some(Message::AddNode), None) }</div>
     }

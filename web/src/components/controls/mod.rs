@@ -1,12 +1,12 @@
 //! Controls of the cluster: the request form, N/R/W, workload, network, faults and mechanisms.
 
 mod fault_buttons;
-mod faults;
 mod latency;
 mod mechanisms;
 mod need_note;
 mod network;
 mod quorum;
+mod rare_faults;
 mod request_options;
 mod requests;
 mod seats;
@@ -16,7 +16,6 @@ mod workload;
 mod writer;
 
 pub(crate) use fault_buttons::fault_buttons;
-pub(crate) use faults::FaultsPanel;
 pub(crate) use mechanisms::MechanismsPanel;
 pub(crate) use network::NetworkPanel;
 pub(crate) use quorum::QuorumPanel;

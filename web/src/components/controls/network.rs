@@ -1,13 +1,18 @@
 //! The panel of the channels between nodes.
 
+use std::rc::Rc;
+
 use ringside_lab::Command;
+use ringside_lab::frame::Frame;
 use ringside_lab::pbs::Preset;
-use ringside_lab::scenario::{LatencyModel, Legs};
+use ringside_lab::scenario::Legs;
 use ringside_language::text;
-use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::state::disclosures::Disclosure;
+use ringside_viewer::{LayoutMessage, Snapshot};
 use yew::prelude::*;
 
 use super::latency::{LatencyForm, mean_ms, scaled_to};
+use super::rare_faults::RareFaults;
 use crate::components::widgets::glossary::Term;
 use crate::components::widgets::{
     Choice, DetentSlider, MEAN_DELAY, MESSAGE_FAULT_SHARE, Panel, Select,
@@ -17,12 +22,8 @@ use crate::runtime::use_runtime;
 /// The settings that the panel shows.
 #[derive(PartialEq, Properties)]
 pub(crate) struct NetworkPanelProps {
-    /// The latency model in force.
-    pub(crate) latency: LatencyModel,
-    /// The latencies of the four legs of writes and reads, if they differ from the rest.
-    pub(crate) legs: Option<Legs>,
-    /// The share of messages that are lost.
-    pub(crate) loss: f64,
+    pub(crate) snapshot: Rc<Snapshot>,
+    pub(crate) shows_rare_faults: bool,
 }
 
 /// The value of the choice that stands for legs that only a scenario file can define.
@@ -34,7 +35,8 @@ const OWN_LEGS: &str = "legs";
 #[component]
 pub(crate) fn NetworkPanel(props: &NetworkPanelProps) -> Html {
     let runtime = use_runtime();
-    let NetworkPanelProps { latency, legs, loss } = props;
+    let Frame { latency, legs, loss, .. } = &props.snapshot.frame;
+    let on_toggle = runtime.send_callback(LayoutMessage::ToggleDisclosure(Disclosure::MoreFaults));
     let form = LatencyForm::of(latency);
     let mean = mean_ms(latency);
     let choice = |form: LatencyForm| Choice::new(form.name().english(), form.name().text());
@@ -80,13 +82,15 @@ pub(crate) fn NetworkPanel(props: &NetworkPanelProps) -> Html {
         Some(legs) => (text!("Others"), legs.describe()),
     };
     html! {
-        <Panel name="network" title={SidePanel::Network.title()}>
+        <Panel name="network" title={text!("Network")}>
             <Select label={text!("Latency")} term={Term::Latency} {choices} {value} {on_choose} />
             if !of_legs.is_empty() {
                 <p class="sentence">{ of_legs }</p>
             }
             <DetentSlider label={mean_of} scale={&MEAN_DELAY} value={mean} on_set={on_mean} />
             <DetentSlider label={text!("Loss")} term={Term::LossRate} scale={&MESSAGE_FAULT_SHARE} value={*loss} on_set={on_loss} />
+            <button type="button" class="link" aria-expanded={props.shows_rare_faults.to_string()} onclick={on_toggle}>{ text!("Rare faults") }</button>
+            if props.shows_rare_faults { <RareFaults snapshot={props.snapshot.clone()} /> }
         </Panel>
     }
 }

@@ -5,7 +5,6 @@ use ringside_lab::scenario::{Distribution, Workload};
 use ringside_language::{number, text};
 use ringside_planning::workload;
 use ringside_planning::workload::{PRESETS, Preset};
-use ringside_viewer::state::layout::SidePanel;
 use yew::prelude::*;
 
 use crate::components::widgets::glossary::Term;
@@ -71,7 +70,7 @@ pub(crate) fn WorkloadPanel(props: &WorkloadPanelProps) -> Html {
             on_switch={Callback::from(change(&runtime, workload, |workload, on: bool| workload.on = on))} />
     };
     html! {
-        <Panel name="workload" title={SidePanel::Workload.title()} term={Term::Workload} aside={switch}>
+        <Panel name="workload" title={text!("Workload")} term={Term::Workload} aside={switch}>
             { workloads(&runtime, workload) }
             <DetentSlider label={text!("Rate")} scale={&WORKLOAD_RATE} value={workload.rate}
                 on_set={Callback::from(change(&runtime, workload, |workload, rate: f64| workload.rate = rate))} />

@@ -2,18 +2,17 @@
 
 mod gossip;
 mod merkle;
-mod messages;
 mod ranges;
 mod twins;
 mod versions;
 
+pub(crate) use twins::comparison_selects;
+
 use ringside_viewer::state::layout::SidePanel;
-use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{Message, ViewFrame, ViewModel};
 use yew::prelude::*;
 
 use crate::browser::styles;
-use crate::components::compare::compare_details;
 use crate::components::widgets::{Choice, Panel, Select};
 use crate::runtime::Runtime;
 
@@ -22,15 +21,14 @@ const STYLES: &str = include_str!("../../../../static/styles/details.css");
 pub(crate) fn details_panel(runtime: &Runtime, model: &ViewModel) -> Html {
     styles::add(STYLES);
     let contents = match &model.snapshot.view_frame {
-        ViewFrame::Messages(frame) => messages::details(frame, model.snapshot.frame.now),
         ViewFrame::Versions(frame) => versions::details(runtime, frame),
         ViewFrame::States(frame) => versions::state_details(frame),
         ViewFrame::Merkle(frame) => merkle::details(runtime, frame),
         ViewFrame::Ranges(frame) => ranges::details(&frame.data, &model.snapshot.frame),
         ViewFrame::Gossip(frame) => gossip::details(runtime, model, frame),
-        ViewFrame::Twins(frame) => twins::details(runtime, frame, &model.snapshot.position),
-        _ if model.layout.view == ViewKind::Compare => compare_details(model),
+        ViewFrame::Twins(frame) => twins::details(runtime, frame),
         ViewFrame::Nothing
+        | ViewFrame::Messages(_)
         | ViewFrame::Strips(_)
         | ViewFrame::History(_)
         | ViewFrame::Diagram(_) => Html::default(),

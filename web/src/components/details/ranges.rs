@@ -37,7 +37,7 @@ pub(super) fn details(ring: &HashRingData, frame: &Frame) -> Html {
             if !ring.fetches.is_empty() {
                 { text_table(text!("Ranges being handed over"), &fetch_heads, ring.fetches.iter().take(MAX_ROWS).map(fetch_row).collect()) }
             }
-            { text_table(&title, &[text!("Key"), text!("Position"), text!("Replicas")], keys.into_iter().map(key_row).collect()) }
+            { text_table(&title, &[text!("Key"), text!("Position"), text!("Replicas"), text!("State")], keys.into_iter().map(key_row).collect()) }
         </>
     }
 }
@@ -65,7 +65,12 @@ fn fetch_row(fetch: &FetchFrame) -> Vec<String> {
 }
 
 fn key_row(key: &KeyPoint) -> Vec<String> {
-    vec![format::client_text(&key.key), format::percent(key.position), agreement(key)]
+    vec![
+        format::client_text(&key.key),
+        format::percent(key.position),
+        format::first_few(&key.replicas, 5),
+        agreement(key),
+    ]
 }
 
 /// Describes whether the replicas of a key agree.

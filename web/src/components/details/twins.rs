@@ -1,5 +1,5 @@
 //! The details panel of the Twins view, which compares the shown run with a second run, its *twin*. The twin differs in
-//! one setting, or is another branch of the timeline. The panel has selectors that choose the twin. Below them, it
+//! one setting, or is another branch of the timeline. Selectors above the picture choose the twin. The panel
 //! shows the first operation whose results differ, and the metrics of both runs.
 
 use ringside_lab::guarantees::{DependentSetting, unmet_dependencies};
@@ -64,7 +64,7 @@ fn format_ms(value: Option<f64>) -> String {
     value.map_or("\u{2013}".to_owned(), format::measured_duration_ms)
 }
 
-pub(super) fn details(runtime: &Runtime, twins: &TwinsFrame, position: &TimelinePosition) -> Html {
+pub(super) fn details(runtime: &Runtime, twins: &TwinsFrame) -> Html {
     let [shown_name, twin_name] = twins.names();
     let table = |title, metrics: &[TwinMetric]| {
         let [shown, twin] = twins.runs.as_ref()?;
@@ -81,7 +81,6 @@ pub(super) fn details(runtime: &Runtime, twins: &TwinsFrame, position: &Timeline
     let difference = twins.first_answer_difference.as_ref().or(twins.first_difference.as_ref());
     html! {
         <>
-            <div class="details-row">{ comparison_selects(runtime, twins, position) }</div>
             <p>{ describe_comparison(twins) }{ describe_unpaired(twins.unpaired, &twin_name) }</p>
             { difference.map(|difference| difference_paragraph(runtime, twins, difference)) }
             { table(text!("Operations that both runs have answered"), &OPERATION_METRICS) }
@@ -92,7 +91,11 @@ pub(super) fn details(runtime: &Runtime, twins: &TwinsFrame, position: &Timeline
 
 /// Renders a selector for the setting or branch to compare with. If a setting is chosen, a second selector chooses the
 /// value that this setting has in the twin.
-fn comparison_selects(runtime: &Runtime, twins: &TwinsFrame, position: &TimelinePosition) -> Html {
+pub(crate) fn comparison_selects(
+    runtime: &Runtime,
+    twins: &TwinsFrame,
+    position: &TimelinePosition,
+) -> Html {
     let option =
         |name: String, compare_with| (name, Message::from(TwinsMessage::Compare(compare_with)));
     // Each entry of `twins.alternative_settings` lists the alternative values of one setting. Choosing a setting picks

@@ -5,17 +5,14 @@ use std::rc::Rc;
 use ringside_lab::Scenario;
 use ringside_lab::export::csv;
 use ringside_language::{Label, label, text};
-use ringside_viewer::state::notice::Notice;
 use ringside_viewer::state::view::ViewKind;
-use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
 use super::alert_rules::AlertRules;
 use super::documents::report_buttons;
+use super::notify_of_download;
 use super::pictures::PictureExport;
 use super::record::HistoryExport;
-use super::{drop, notify_of_download};
 use crate::browser::files;
 use crate::components::widgets::{Picture, icon, use_modal};
 use crate::runtime::{Runtime, use_runtime};
@@ -50,10 +47,6 @@ pub(crate) fn ExportDialog(props: &ExportDialogProps) -> Html {
             close();
         })
     };
-    let on_close = Callback::from({
-        let close = is_open_setter(false);
-        move |()| close()
-    });
     html! {
         <>
             <button type="button" aria-haspopup="dialog" onclick={Callback::from(move |_: MouseEvent| open_dialog())}>
@@ -68,19 +61,17 @@ pub(crate) fn ExportDialog(props: &ExportDialogProps) -> Html {
                             { icon(Picture::Close) }
                         </button>
                     </div>
-                    { body(&runtime, props, &on_close) }
+                    { body(&runtime, props) }
                 }
             </dialog>
         </>
     }
 }
 
-fn body(runtime: &Runtime, props: &ExportDialogProps, on_close: &Callback<()>) -> Html {
+fn body(runtime: &Runtime, props: &ExportDialogProps) -> Html {
     let ExportDialogProps { scenario, view } = props;
     html! {
         <div class="export-parts">
-            { section(label!("Scenario"), text!("The run as a file, with your commands in its schedule. To open a scenario file, \
-                 you can also drag it onto the app."), scenario_buttons(runtime, scenario, on_close)) }
             { section(label!("Picture"), text!("The current view, or one of its charts."),
                 html! { <PictureExport scenario={scenario.clone()} view={*view} /> }) }
             { section(label!("Report"), text!("Settings, predictions, measurements, charts and verdicts in one document, in \
@@ -105,64 +96,6 @@ fn section(name: Label, description: &'static str, body: Html) -> Html {
             <p>{ description }</p>
             { body }
         </section>
-    }
-}
-
-/// Renders the buttons that save the run's scenario and open a scenario file.
-fn scenario_buttons(runtime: &Runtime, scenario: &Rc<Scenario>, on_close: &Callback<()>) -> Html {
-    let on_save = {
-        let runtime = runtime.clone();
-        let scenario = scenario.clone();
-        Callback::from(move |_: MouseEvent| {
-            let name = files::name(&scenario, ".json");
-            // Let any pending jump in time finish first, so that the whole run is saved.
-            let saved_scenario = runtime.read_when_finished(|viewer| viewer.lab().to_scenario());
-            match saved_scenario.check().map(|()| saved_scenario.to_json()) {
-                Ok(text) => {
-                    // `save_text` starts the download, and returns whether the browser allowed it.
-                    notify_of_download(
-                        &runtime,
-                        &name,
-                        files::save_text(&name, "application/json", &text),
-                    );
-                }
-                Err(reason) => runtime.send(Notice::refused(text!(
-                    "This run can\u{2019}t be saved as a scenario: {reason}."
-                ))),
-            }
-        })
-    };
-    let on_open_file_chooser = Callback::from(|event: MouseEvent| {
-        // A file input looks different in each browser, so it is hidden and this button clicks it.
-        let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-        let section = target.and_then(|element| element.closest(".export-part").ok().flatten());
-        let input =
-            section.and_then(|element| element.query_selector("input[type=file]").ok().flatten());
-        if let Some(input) = input.and_then(|element| element.dyn_into::<HtmlInputElement>().ok()) {
-            input.click();
-        }
-    });
-    let on_file_chosen = {
-        let runtime = runtime.clone();
-        let on_close = on_close.clone();
-        Callback::from(move |event: Event| {
-            let input =
-                event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
-            let file = input.and_then(|input| input.files()).and_then(|files| files.get(0));
-            if let Some(file) = file {
-                // Open the file as if the user had dragged and dropped it onto the app.
-                drop::open(runtime.clone(), file);
-                on_close.emit(());
-            }
-        })
-    };
-    html! {
-        <div class="export-row">
-            <button type="button" onclick={on_save}>{ text!("Save scenario") }</button>
-            <button type="button" onclick={on_open_file_chooser}>{ text!("Open a scenario file") }</button>
-            <input type="file" hidden={true} accept=".json,.txt,application/json,text/plain" aria-label={text!("Scenario file")}
-                onchange={on_file_chosen} />
-        </div>
     }
 }
 

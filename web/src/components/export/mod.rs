@@ -6,10 +6,12 @@ mod documents;
 mod drop;
 mod pictures;
 mod record;
+mod scenario;
 
 pub(crate) use dialog::ExportDialog;
 pub(crate) use drop::DropTarget;
 pub(crate) use pictures::{has_picture, save_view, save_view_as_png};
+pub(crate) use scenario::scenario_buttons;
 
 use ringside_language::text;
 use ringside_viewer::state::notice::Notice;

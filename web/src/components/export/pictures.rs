@@ -180,7 +180,7 @@ fn shown(view: ViewKind) -> Vec<Subject> {
         element,
     });
     let alone =
-        find(&format!("#{VIEW_BODY} :is(.view-frame .scene > svg, #{VIEW_BODY} > .scene > svg, .curve canvas, .live)")).map(|element| {
+        find(&format!("#{VIEW_BODY} :is(.view-frame > .scene > svg, #{VIEW_BODY} > .scene > svg, .curve canvas, .live)")).map(|element| {
             Subject {
                 name: format!("{} picture", view.name()),
                 title: text!("The picture alone").to_owned(),

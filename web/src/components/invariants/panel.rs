@@ -101,11 +101,11 @@ fn row(runtime: &Runtime, status: &InvariantStatus, props: &InvariantsPanelProps
     };
     html! {
         <li key={invariant.id()} class="invariant">
-            <span class={classes!("invariant-sign", class)}>
-                { icon(picture) }<span class="visually-hidden">{ sign }{ ": " }</span>
-            </span>
-            <div>
-                <p class="invariant-name" title={invariant.meaning()}>{ invariant.name() }</p>
+            <span class={classes!("invariant-sign", class)}>{ icon(picture) }</span>
+            // Only a broken guarantee is unfolded at first.
+            <details open={status.outcome() == Outcome::Broken}>
+                <summary><b>{ invariant.name() }</b>{ " " }<small>{ sign }</small></summary>
+                <p class="invariant-reason">{ invariant.meaning() }</p>
                 <p>{ finding(runtime, status) }</p>
                 if status.outcome() != Outcome::Kept {
                     <p class="invariant-reason">{ status.describe_guarantee() }</p>
@@ -123,7 +123,7 @@ fn row(runtime: &Runtime, status: &InvariantStatus, props: &InvariantsPanelProps
                         { text!("Find a run that breaks it") }
                     </button>
                 }
-            </div>
+            </details>
         </li>
     }
 }

@@ -119,7 +119,7 @@ fn tools(runtime: &Runtime, allowed: &[String]) -> Html {
     html! {
         <>
             if has(&["leave", "remove", "clock", "slow"]) {
-                { panel(SidePanel::Faults) }
+                <small>{ text!("Click a node for its actions.") }</small>
             }
             if has(&["settings", "coordinator"]) {
                 { panel(SidePanel::Mechanisms) }

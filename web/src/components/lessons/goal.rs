@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use ringside_language::{count, text, translated};
 use ringside_teaching::lesson::Lesson;
+use ringside_viewer::WindowMessage;
 use ringside_viewer::features::lessons::LessonMessage;
-use ringside_viewer::features::second_window::WindowMessage;
 use yew::prelude::*;
 
 use super::panel::NEXT_ID;

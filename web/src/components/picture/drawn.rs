@@ -5,14 +5,14 @@ use std::rc::Rc;
 
 use ringside_viewer::pictures::scene::{MovingLayer, Rect, Scene, Size, TextStyle};
 use ringside_viewer::pictures::{moving_layer_of, ring, scene_of, svg_number};
-use ringside_viewer::{Snapshot, Viewer};
+use ringside_viewer::{Part, Snapshot, Viewer};
 use web_sys::Element;
 use yew::prelude::*;
 
 use super::shapes::Group;
 use crate::browser::resize_observer::ResizeWatcher;
 use crate::graphics::css_number;
-use crate::runtime::{Painter, use_runtime};
+use crate::runtime::{Painter, Runtime, use_runtime};
 
 /// The size from which a scene grows with its room, and the least size that it is laid out for.
 const USUAL: Size = Size { width: 900.0, height: 470.0 };
@@ -79,6 +79,18 @@ impl DrawnScene {
         )
     }
 
+    /// Renders the card of the open message beside an area. On the ring, the card opens to the left, away from the
+    /// votes. Elsewhere it opens towards the middle of the scene.
+    pub(crate) fn message_card(&self, runtime: &Runtime, area: Rect) -> Html {
+        let Scene { size, ring, .. } = &*self.scene;
+        let at = area.centre;
+        let side = if ring.is_some() { -1.0 } else { (size.width / 2.0 - at.x).signum() };
+        let [x, y, side] =
+            [(at.x + side * area.width / 2.0) * self.unit_px, 100.0 * at.y / size.height, side]
+                .map(svg_number);
+        html! { <div style={format!("--x:{x}px;--y:{y}%;--side:{side}")}>{ runtime.render(Part::Inspector, &runtime.model()) }</div> }
+    }
+
     /// Returns the style that gives an element the scene's smallest letters.
     pub(crate) fn font_style(&self) -> String {
         format!("font-size:{}px", svg_number(TextStyle::Note.size() * self.unit_px))
@@ -98,6 +110,7 @@ pub(crate) fn use_scene(source: SceneSource, is_strip: bool) -> (NodeRef, Option
             source: *source,
             room: room.cast(),
             is_strip,
+            is_hidden: Cell::default(),
             fit: Cell::default(),
             last: RefCell::default(),
             setter,
@@ -118,6 +131,8 @@ struct ScenePainter {
     source: SceneSource,
     room: Option<Element>,
     is_strip: bool,
+    /// Whether the styles hide the room, as they do beside a narrow chart.
+    is_hidden: Cell<bool>,
     /// The size of the scene, and the length of its unit in CSS pixels.
     fit: Cell<(Size, f64)>,
     /// The scene that is shown, and the snapshot that it was made from.
@@ -132,6 +147,7 @@ impl ScenePainter {
         let style = gloo::utils::window().get_computed_style(room).ok().flatten();
         let least_px =
             style.and_then(|style| css_number(&style.get_property_value("font-size").ok()?));
+        self.is_hidden.set(room.client_width() == 0);
         let width = f64::from(room.client_width().max(1));
         let height = f64::from(room.client_height().max(1));
         let to_fit = |size: Size| (width / size.width).min(height / size.height);
@@ -153,7 +169,9 @@ impl Painter for ScenePainter {
     fn paint(&self, viewer: &Viewer) {
         let snapshot = viewer.model().snapshot.clone();
         let mut last = self.last.borrow_mut();
-        if last.as_ref().is_some_and(|(known, scene)| *known == snapshot && !scene.is_animated) {
+        if self.is_hidden.get()
+            || last.as_ref().is_some_and(|(known, scene)| *known == snapshot && !scene.is_animated)
+        {
             return;
         }
         let (size, unit_px) = self.fit.get();

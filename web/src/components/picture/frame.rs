@@ -40,18 +40,20 @@ pub(crate) fn buttons(runtime: &Runtime, tools: Vec<Tool>) -> Html {
     tools.into_iter().map(button).collect()
 }
 
-/// Renders a view with its buttons. "Details" opens and closes a panel.
+/// Renders a view with its buttons. "Details" opens and closes a panel, if the view has one.
 pub(crate) fn view_frame(
     runtime: &Runtime,
     model: &ViewModel,
-    tools: Vec<Tool>,
-    details: SidePanel,
+    tools: Html,
+    details: Option<SidePanel>,
     picture: Html,
 ) -> Html {
     let on_key = {
         let runtime = runtime.clone();
         Callback::from(move |event: KeyboardEvent| {
-            if keys::scoped_action(KeyScope::Panel, &event.key()) == Some(ScopedAction::Leave) {
+            if keys::scoped_action(KeyScope::Panel, &event.key()) == Some(ScopedAction::Leave)
+                && !runtime.model().guide.shows_figure()
+            {
                 // Elsewhere this key deselects the selected nodes.
                 event.stop_propagation();
                 back_to_ring(&runtime);
@@ -62,10 +64,10 @@ pub(crate) fn view_frame(
         <section class="view-frame" aria-labelledby="view-heading" onkeydown={on_key}>
             <h2 id="view-heading" class="visually-hidden">{ model.layout.view.title() }</h2>
             <div class="view-tools">
-                { buttons(runtime, tools) }
+                { tools }
                 // An embedded run has no panels, and a lesson needs their place.
                 if model.embedding.is_none() && !model.is_lesson_shown() {
-                    { details_button(runtime, model, details) }
+                    { details.map(|details| details_button(runtime, model, details)) }
                 }
             </div>
             { picture }

@@ -1,9 +1,13 @@
 //! The scene of the open view, with the buttons that lie over it.
 
+use std::rc::Rc;
+
 use ringside_language::text;
 use ringside_viewer::features::example::ExampleMessage;
-use ringside_viewer::pictures::scene::{EventButton, Rect};
+use ringside_viewer::pictures::scene::{ArrowButton, EventButton, Rect};
 use ringside_viewer::state::offer::Offer;
+use ringside_viewer::state::selection::MenuSubject;
+use ringside_viewer::{SelectionMessage, Snapshot};
 use yew::prelude::*;
 
 use super::{DrawnScene, SceneSource, use_scene};
@@ -18,11 +22,16 @@ pub(crate) struct ScenePictureProps {
     /// Whether the picture is a low strip, which takes its scale from its width and its font alone.
     #[prop_or_default]
     pub(crate) is_strip: bool,
+    /// The message whose card is open, with the snapshot that has the card.
+    #[prop_or_default]
+    pub(crate) menu: Option<(MenuSubject, Rc<Snapshot>)>,
 }
 
 /// The picture of the open view.
 #[component]
-pub(crate) fn ScenePicture(ScenePictureProps { playing, is_strip }: &ScenePictureProps) -> Html {
+pub(crate) fn ScenePicture(
+    ScenePictureProps { playing, is_strip, menu }: &ScenePictureProps,
+) -> Html {
     let runtime = use_runtime();
     let source = SceneSource::ANY_VIEW;
     let (room, drawn) = use_scene(source, *is_strip);
@@ -33,9 +42,32 @@ pub(crate) fn ScenePicture(ScenePictureProps { playing, is_strip }: &ScenePictur
                 if drawn.scene.ring.is_some() {
                     <FlyingMessages {source} drawn={drawn.clone()} playing={*playing} />
                 }
+                if !drawn.scene.arrow_buttons.is_empty() {
+                    { arrow_buttons(&runtime, drawn, menu.as_ref().map(|(subject, _)| *subject)) }
+                }
                 { drawn.scene.merge_button.map(|bounds| merge_button(&runtime, bounds, drawn)) }
                 <>{ for drawn.scene.event_buttons.iter().map(|button| event_button(&runtime, button, drawn)) }</>
             }
+        </div>
+    }
+}
+
+/// Renders what opens the card of a message: its arrow, and a button at the arrow's end.
+fn arrow_buttons(runtime: &Runtime, drawn: &DrawnScene, open: Option<MenuSubject>) -> Html {
+    let arrows = &drawn.scene.arrow_buttons;
+    let is_open = |arrow: &ArrowButton| open == Some(MenuSubject::Arrow(arrow.message));
+    let toggle =
+        |arrow: &ArrowButton| runtime.send_callback(SelectionMessage::ToggleArrow(arrow.message));
+    html! {
+        <div>
+            <svg class="arrows" viewBox={drawn.view_box()} aria-hidden="true">
+                { for arrows.iter().map(|arrow| html! { <path d={arrow.path.clone()} class={is_open(arrow).then_some("is-open")} onclick={toggle(arrow)} /> }) }
+            </svg>
+            <>{ for arrows.iter().map(|arrow| html! {
+                <button key={arrow.message.0} type="button" class="over handle" style={drawn.style_over(arrow.area)}
+                    aria-label={arrow.label.clone()} aria-expanded={is_open(arrow).to_string()} onclick={toggle(arrow)} />
+            }) }</>
+            { arrows.iter().find(|arrow| is_open(arrow)).map(|arrow| drawn.message_card(runtime, arrow.area)) }
         </div>
     }
 }

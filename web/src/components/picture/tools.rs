@@ -1,6 +1,9 @@
 //! The views that are a scene, each with its buttons.
 
+use ringside_lab::merkle::SMALL_TREE_DEPTH;
 use ringside_lab::messages::PagePosition;
+use ringside_lab::settings::Order;
+use ringside_lab::{Command, Settings};
 use ringside_language::text;
 use ringside_teaching::ordering::Consistency;
 use ringside_viewer::features::example::{ExampleMessage, Subject};
@@ -9,11 +12,13 @@ use ringside_viewer::features::messages::{AllMessagesMessage, MessagesFrame, Pag
 use ringside_viewer::features::twins::TwinsMessage;
 use ringside_viewer::state::family::Family;
 use ringside_viewer::state::layout::SidePanel;
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{SelectionMessage, ViewFrame, ViewModel};
 use yew::prelude::*;
 
 use super::frame::{Tool, buttons, view_frame};
 use super::scene::ScenePicture;
+use crate::components::details::comparison_selects;
 use crate::runtime::Runtime;
 
 /// Renders the open view.
@@ -28,7 +33,8 @@ pub(crate) fn scene_view(runtime: &Runtime, model: &ViewModel) -> Html {
         }
         ViewFrame::Messages(_) if model.snapshot.example.is_some() => Vec::new(),
         ViewFrame::Messages(frame) => messages_tools(frame),
-        ViewFrame::Merkle(frame) => merkle_tools(frame),
+        ViewFrame::Merkle(frame) => merkle_tools(model, frame),
+        ViewFrame::Versions(frame) if !frame.lineage.is_register => versions_tools(model),
         ViewFrame::Twins(frame) => {
             let next = frame.runs.is_some().then(|| TwinsMessage::ToNextDifference.into());
             vec![Tool::action(text!("Next difference"), next)]
@@ -41,11 +47,48 @@ pub(crate) fn scene_view(runtime: &Runtime, model: &ViewModel) -> Html {
     };
     let picture = html! {
         <>
-            <ScenePicture playing={model.playing} />
+            <ScenePicture playing={model.playing} menu={model.selection.menu.map(|subject| (subject, model.snapshot.clone()))} />
             { paging.map(|paging| paging_buttons(runtime, paging)) }
         </>
     };
-    view_frame(runtime, model, tools, SidePanel::Details, picture)
+    let selects = match &model.snapshot.view_frame {
+        ViewFrame::Twins(frame) if !tools.is_empty() => {
+            comparison_selects(runtime, frame, &model.snapshot.position)
+        }
+        _ => Html::default(),
+    };
+    let details = (model.layout.view != ViewKind::Messages).then_some(SidePanel::Details);
+    view_frame(
+        runtime,
+        model,
+        html! { <>{ selects }{ buttons(runtime, tools) }</> },
+        details,
+        picture,
+    )
+}
+
+/// Returns a button that changes a setting of the store, unless a challenge or a typed example fixes the settings.
+fn setting_tool(
+    model: &ViewModel,
+    label: &str,
+    is_chosen: bool,
+    change: &dyn Fn(&mut Settings),
+) -> Option<Tool> {
+    let mut settings = model.snapshot.frame.settings.clone();
+    change(&mut settings);
+    let message = Command::Settings(Box::new(settings)).into();
+    (model.guide.allows(&message) && model.snapshot.example.is_none())
+        .then(|| Tool::choice(label, message, is_chosen))
+}
+
+fn versions_tools(model: &ViewModel) -> Vec<Tool> {
+    let in_force = model.snapshot.frame.settings.order();
+    let orders =
+        [(text!("Vector clocks"), Order::Dotted), (text!("Last write wins"), Order::LastWriteWins)];
+    let tool = |(label, order)| {
+        setting_tool(model, label, order == in_force, &|settings| settings.versions.order = order)
+    };
+    orders.into_iter().filter_map(tool).collect()
 }
 
 fn model_tool(model: Consistency, is_shown: bool) -> Tool {
@@ -94,9 +137,17 @@ fn paging_buttons(runtime: &Runtime, paging: Paging) -> Html {
     }
 }
 
-fn merkle_tools(frame: &MerkleFrame) -> Vec<Tool> {
+fn merkle_tools(model: &ViewModel, frame: &MerkleFrame) -> Vec<Tool> {
     let Some(line) = frame.exchange_frame.as_ref().and_then(|shown| shown.summary.as_ref()) else {
-        return Vec::new();
+        let is_small = model.snapshot.frame.settings.anti_entropy.depth == SMALL_TREE_DEPTH;
+        let depth = if is_small {
+            model.scenario.store.anti_entropy.depth.max(SMALL_TREE_DEPTH + 1)
+        } else {
+            SMALL_TREE_DEPTH
+        };
+        return Vec::from_iter(setting_tool(model, text!("Eight leaves"), is_small, &|settings| {
+            settings.anti_entropy.depth = depth;
+        }));
     };
     let is_over = line.ended.is_some() && (line.has_repaired || line.differing_key_count == 0);
     vec![

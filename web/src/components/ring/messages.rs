@@ -8,11 +8,10 @@ use ringside_language::text;
 use ringside_viewer::pictures::ring::PlacedMessage;
 use ringside_viewer::pictures::scene::{MovingLayer, Scene};
 use ringside_viewer::state::selection::MenuSubject;
-use ringside_viewer::{SelectionMessage, Viewer, format};
+use ringside_viewer::{SelectionMessage, Snapshot, Viewer, format};
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::menu::{held_message_name, message_menu};
 use crate::components::picture::{DrawnScene, SceneSource, shapes};
 use crate::components::widgets::value_mark;
 use crate::runtime::{Painter, Runtime, use_runtime};
@@ -25,16 +24,16 @@ pub(crate) struct FlyingMessagesProps {
     pub(crate) drawn: DrawnScene,
     /// Whether time runs. Only in a pause does Tab lead to the messages that are not held.
     pub(crate) playing: bool,
-    /// Whether the messages can only be watched, as in the second window.
+    /// Whether the messages can only be watched.
     #[prop_or_default]
     pub(crate) is_read_only: bool,
 }
 
-/// The moving layer of one frame, and the subject of the open menu.
+/// The moving layer of one frame, and the message whose card is open, with the snapshot that has the card.
 #[derive(Default, PartialEq)]
 struct MovingFrame {
     layer: MovingLayer,
-    menu: Option<MenuSubject>,
+    menu: Option<(MenuSubject, Rc<Snapshot>)>,
 }
 
 /// Each message on its way, with what it carries. A click holds a message and opens its menu.
@@ -58,8 +57,7 @@ pub(crate) fn FlyingMessages(props: &FlyingMessagesProps) -> Html {
         }
     });
     let messages = &frame.layer.messages;
-    let has_menu =
-        |placed: &PlacedMessage| frame.menu == Some(MenuSubject::Message(placed.flight.id));
+    let has_menu = |placed: &PlacedMessage| matches!(frame.menu, Some((MenuSubject::Held(id), _)) if id == placed.flight.id);
     html! {
         <>
             <svg class="moving" viewBox={drawn.view_box()} aria-hidden="true">{ shapes(&frame.layer.shapes) }</svg>
@@ -67,7 +65,7 @@ pub(crate) fn FlyingMessages(props: &FlyingMessagesProps) -> Html {
                 { for messages.iter().map(|placed| message(&runtime, placed, props, has_menu(placed))) }
             </div>
             if let Some(placed) = messages.iter().find(|placed| has_menu(placed)) {
-                { message_menu(&runtime, &placed.flight, drawn, placed.area.centre) }
+                { drawn.message_card(&runtime, placed.area) }
             }
         </>
     }
@@ -84,7 +82,9 @@ struct Mover {
 impl Painter for Mover {
     fn paint(&self, viewer: &Viewer) {
         let layer = (self.source.moving_layer)(viewer, &self.scene);
-        let frame = Rc::new(MovingFrame { layer, menu: viewer.model().selection.menu });
+        let model = viewer.model();
+        let menu = model.selection.menu.map(|subject| (subject, model.snapshot.clone()));
+        let frame = Rc::new(MovingFrame { layer, menu });
         if self.shown.replace(frame.clone()) != frame {
             self.setter.set(frame);
         }
@@ -101,15 +101,16 @@ fn message(
     let id = flight.id;
     let is_held = flight.held.is_some();
     let style = props.drawn.style_over(placed.area);
+    let [from, to] = [flight.from, flight.to].map(format::endpoint_name);
+    // Voice control finds a button by the word on its face.
+    let kind = match format::kind_name(flight.kind) {
+        kind if kind.contains(&placed.word) => kind.to_owned(),
+        kind => format!("{kind} ({})", placed.word),
+    };
     let name = if is_held {
-        held_message_name(&flight)
+        text!("Held message from {from} to {to}: {kind}")
     } else {
-        text!(
-            "Hold the message from {from} to {to}: {kind}",
-            from = format::endpoint_name(flight.from),
-            to = format::endpoint_name(flight.to),
-            kind = format::kind_name(flight.kind)
-        )
+        text!("Hold the message from {from} to {to}: {kind}")
     };
     // The message could move on before the click ends, so it is held as soon as the pointer goes down. Capturing the
     // pointer keeps the click on this button if the held message steps aside.

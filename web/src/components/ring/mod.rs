@@ -1,10 +1,9 @@
-//! The Ring view: its scene, and the buttons, menus and messages on top of it.
+//! The Ring view: its scene, and the buttons and messages on top of it.
 
 mod ground;
-mod menu;
 mod messages;
 mod node_name;
 mod picture;
 
 pub(crate) use messages::FlyingMessages;
-pub(crate) use picture::{ring, ring_with_ranges};
+pub(crate) use picture::{ring, ring_alone, ring_with_ranges};

@@ -2,25 +2,24 @@
 
 use std::rc::Rc;
 
-use ringside_lab::NodeId;
+use ringside_lab::{MAX_NODES, NodeId};
 use ringside_language::text;
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::features::ranges::RangesMessage;
 use ringside_viewer::pictures::ring::{PlacedNode, RingLayout};
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::SidePanel;
-use ringside_viewer::state::selection::MenuSubject;
+use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, Message, SelectionMessage, Snapshot, ViewFrame, ViewModel};
 use yew::prelude::*;
 
 use super::FlyingMessages;
 use super::ground::Ground;
-use super::menu::node_menu;
 use super::node_name::describe_node;
 use crate::components::picture::{
     DrawnScene, SceneSource, Tool, buttons, details_button, use_scene,
 };
-use crate::components::widgets::named_switch;
+use crate::components::widgets::{Choice, Select, named_switch};
 use crate::runtime::{Runtime, use_runtime};
 
 /// Renders the Ring view without its ranges.
@@ -42,6 +41,27 @@ pub(crate) fn ring_with_ranges(runtime: &Runtime, model: &ViewModel) -> Html {
     ring_view(runtime, model, SceneSource::ANY_VIEW, tools)
 }
 
+/// Renders the ring without its switches, for the place beside a chart.
+pub(crate) fn ring_alone(model: &ViewModel) -> Html {
+    html! { <div class="ring"><RingScene source={SceneSource::RING} snapshot={model.snapshot.clone()} /></div> }
+}
+
+/// Renders the number of nodes, as a list of the usual numbers.
+fn node_count(runtime: &Runtime, count: usize) -> Html {
+    let is_listed = |number: &usize| {
+        matches!(number, 1..=10 | 12 | 15 | 20 | 30 | 50 | 100) || *number == count
+    };
+    let choices: Vec<Choice> = (1..=usize::from(MAX_NODES))
+        .filter(is_listed)
+        .map(|number| Choice::new(number.to_string(), number.to_string()))
+        .collect();
+    let runtime = runtime.clone();
+    let on_choose = move |number: String| {
+        runtime.send(RunMessage::SetNodeCount(number.parse().expect("each choice is a number")));
+    };
+    html! { <Select label={text!("Nodes")} {choices} value={count.to_string()} {on_choose} /> }
+}
+
 fn ring_view(runtime: &Runtime, model: &ViewModel, source: SceneSource, more_tools: Html) -> Html {
     let topology = &model.snapshot.ring.topology;
     let shows_ranges = model.layout.shows_ranges();
@@ -55,6 +75,9 @@ fn ring_view(runtime: &Runtime, model: &ViewModel, source: SceneSource, more_too
                     // A challenge and a typed example are tied to their tokens.
                     if model.guide.lesson().is_none() && model.snapshot.example.is_none() {
                         { named_switch(text!("Virtual nodes"), has_virtual_nodes, runtime.send_callback(RunMessage::SetVirtualNodes(!has_virtual_nodes))) }
+                        if !shows_ranges && model.snapshot.frame.placement.is_none() {
+                            { node_count(runtime, topology.members.len()) }
+                        }
                     }
                     { more_tools }
                     if !shows_ranges && !model.guide.is_narrating() {
@@ -94,24 +117,19 @@ fn layers(
     layout: &Rc<RingLayout>,
 ) -> Html {
     let model = runtime.model();
-    let is_read_only =
-        matches!(model.embedding, Some(Embedding::ReadOnly | Embedding::SecondWindow));
+    let is_read_only = model.embedding == Some(Embedding::ReadOnly);
     let asking = layout.people.iter().find_map(|person| Some((person.area, person.request?)));
     // The scene can be one snapshot behind the model.
     let state_of = |node: NodeId| model.snapshot.frame.nodes.get(node.index());
     let node_button = |placed: &PlacedNode| {
         let node = placed.node;
-        let name = describe_node(&model.snapshot, state_of(node)?);
+        let name = describe_node(&model.snapshot.frame, state_of(node)?);
         Some(html! {
             <NodeButton key={node.0} {node} {name} style={drawn.style_over(placed.disc.bounds())}
                 is_selected={model.selection.nodes.contains(&node)} {is_read_only} />
         })
     };
     let by_number = model.snapshot.members.iter().filter_map(|node| layout.node(*node));
-    let menu = match model.selection.menu {
-        Some(MenuSubject::Node(node)) => state_of(node).zip(layout.node(node)),
-        _ => None,
-    };
     html! {
         <>
             { drawn.svg() }
@@ -124,9 +142,9 @@ fn layers(
                     aria-label={text!("Explain the answer")} title={text!("Why?")}
                     onclick={runtime.send_callback(Message::Explain(request))} />
             }
-            <FlyingMessages {source} drawn={drawn.clone()} playing={model.playing} {is_read_only} />
-            if let Some((node, placed)) = menu {
-                { node_menu(runtime, &model, node, drawn, placed.disc.centre) }
+            // Beside a chart, time runs too fast for messages.
+            if model.layout.view == ViewKind::Ring {
+                <FlyingMessages {source} drawn={drawn.clone()} playing={model.playing} {is_read_only} />
             }
         </>
     }
@@ -141,18 +159,17 @@ struct NodeButtonProps {
     is_read_only: bool,
 }
 
-/// The invisible button that covers a node. A click opens the node's menu. If Shift is held or the Faults panel is open, the
-/// click selects or deselects the node instead.
+/// The invisible button that covers a node. A click opens the node's panel. With Shift, it selects the node
+/// for the next partition instead.
 #[component]
 fn NodeButton(props: &NodeButtonProps) -> Html {
     let runtime = use_runtime();
     let node = props.node;
     let onclick = move |event: MouseEvent| {
-        if event.shift_key() || runtime.model().layout.panel == Some(SidePanel::Faults) {
+        if event.shift_key() {
             runtime.send(SelectionMessage::ToggleNode(node));
-            runtime.send(LayoutMessage::ShowPanel(Some(SidePanel::Faults)));
         } else {
-            runtime.send(SelectionMessage::OpenNodeMenu(node));
+            runtime.send(SelectionMessage::InspectNode(node));
         }
     };
     html! {

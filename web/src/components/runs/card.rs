@@ -3,6 +3,7 @@
 use ringside_lab::{BUILT_IN, BuiltIn};
 use ringside_language::{text, translated};
 use ringside_teaching::gallery::themes;
+use ringside_teaching::keywords::Keywords;
 use ringside_viewer::LayoutMessage;
 use ringside_viewer::features::example::ExampleMessage;
 use ringside_viewer::features::navigation::RunMessage;
@@ -25,8 +26,7 @@ pub(super) struct Card {
     name: &'static str,
     title: String,
     note: String,
-    /// The text that a search is matched against, in lower case.
-    search_text: String,
+    keywords: Keywords,
     opens: Opens,
     has_picture: bool,
 }
@@ -54,23 +54,16 @@ impl Card {
     fn of_example() -> Self {
         let title = text!("My example").to_owned();
         let note = text!("Type the example from your slide, and the store answers it.").to_owned();
-        let search_text = format!("example editor history {title} {note}").to_lowercase();
-        Self {
-            name: "example",
-            title,
-            note,
-            search_text,
-            opens: Opens::Example,
-            has_picture: false,
-        }
+        let keywords = Keywords::new(&format!("example editor history {title} {note}"));
+        Self { name: "example", title, note, keywords, opens: Opens::Example, has_picture: false }
     }
 
     fn of_tour() -> Self {
         let title = text!("The ten-minute tour").to_owned();
         let note =
             text!("Votes, CAP, a conflict, three repairs, a sloppy quorum and a join.").to_owned();
-        let search_text = format!("tour demo {title} {note}").to_lowercase();
-        Self { name: "tour", title, note, search_text, opens: Opens::Tour, has_picture: false }
+        let keywords = Keywords::new(&format!("tour demo {title} {note}"));
+        Self { name: "tour", title, note, keywords, opens: Opens::Tour, has_picture: false }
     }
 
     /// Returns the card of a scenario; `shows` is what its picture shows, if it has one.
@@ -80,20 +73,20 @@ impl Card {
         let title = translated(&scenario.title).to_owned();
         let about = translated(&scenario.description);
         let note = shows.map(translated).or_else(|| about.split_inclusive(". ").next())?.to_owned();
-        let search_text = format!("{name} {title} {note} {about}").to_lowercase();
+        let keywords = Keywords::of_scenario(&scenario, &format!("{name} {title} {note} {about}"));
         Some(Self {
             name,
             title,
             note,
-            search_text,
+            keywords,
             opens: Opens::Scenario(built_in),
             has_picture: shows.is_some(),
         })
     }
 
-    /// Whether it has all words of a search in lower case.
+    /// Whether it has all words of a search.
     pub(super) fn has(&self, search: &str) -> bool {
-        search.split_whitespace().all(|word| self.search_text.contains(word))
+        self.keywords.has(search)
     }
 
     /// Renders the card as a link, which another tab can open as well.

@@ -26,9 +26,10 @@ pub(crate) fn RunsDialog() -> Html {
         // This fails only for a dialog that is not in the document.
         let _ = dialog.cast::<HtmlDialogElement>().map(|dialog| dialog.show_modal());
     });
-    let oninput = search.setter().to_callback().reform(|event: InputEvent| {
-        event.target_unchecked_into::<HtmlInputElement>().value().to_lowercase()
-    });
+    let oninput = search
+        .setter()
+        .to_callback()
+        .reform(|event: InputEvent| event.target_unchecked_into::<HtmlInputElement>().value());
     let on_find = runtime.callback(|runtime| {
         runtime.send(LayoutMessage::ShowDialog(None));
         runtime.send(FindMessage::Open(None));

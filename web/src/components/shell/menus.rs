@@ -2,7 +2,6 @@
 
 use ringside_language::text;
 use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::features::second_window::WindowMessage;
 use ringside_viewer::features::share::ShareMessage;
 use ringside_viewer::features::url::UrlMessage;
 use ringside_viewer::state::language::Language;
@@ -10,7 +9,7 @@ use ringside_viewer::state::layout::{Dialog, SidePanel};
 use ringside_viewer::state::notice::Notice;
 use ringside_viewer::state::theme::Theme;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{LayoutMessage, Message, Part, ViewModel};
+use ringside_viewer::{LayoutMessage, Message, Part, ViewModel, WindowMessage};
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
@@ -34,7 +33,7 @@ fn entry(menu: &'static str, label: &'static str, onclick: Callback<MouseEvent>)
 
 /// Renders the further views, and the panels that inspect and change the cluster.
 pub(super) fn more(runtime: &Runtime) -> Html {
-    use SidePanel::{Faults, Guarantees, Log, Mechanisms, Network, Slos, Workload};
+    use SidePanel::{Guarantees, Log, Mechanisms, Network, Slos};
     let view_entry = |view: &ViewKind| {
         entry(MORE_MENU, view.title(), runtime.send_callback(LayoutMessage::ShowView(*view)))
     };
@@ -57,7 +56,7 @@ pub(super) fn more(runtime: &Runtime) -> Html {
             </div>
             <div>
                 <small>{ text!("Change") }</small>
-                { for [Faults, Workload, Network, Mechanisms].map(panel) }
+                { for [Network, Mechanisms].map(panel) }
             </div>
         </>
     };

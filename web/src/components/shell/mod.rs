@@ -4,6 +4,7 @@ mod bar;
 mod help;
 mod menus;
 mod notice_bar;
+mod plans;
 mod run_panel;
 mod sentence;
 mod side_panel;

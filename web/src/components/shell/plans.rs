@@ -1,29 +1,16 @@
 //! The list of scheduled commands.
 
-use ringside_lab::frame::PlannedCommandFrame;
-use ringside_lab::{Command, Instant};
+use ringside_lab::Command;
+use ringside_lab::frame::{Frame, PlannedCommandFrame};
 use ringside_language::text;
 use ringside_viewer::format;
 use yew::prelude::*;
 
-use crate::runtime::use_runtime;
+use crate::runtime::Runtime;
 
-/// The scheduled commands.
-#[derive(PartialEq, Properties)]
-pub(super) struct PlansProps {
-    /// The next commands, the earliest first.
-    pub(super) plans: Vec<PlannedCommandFrame>,
-    /// The number of all scheduled commands.
-    pub(super) planned: usize,
-    /// The virtual time.
-    pub(super) now: Instant,
-}
-
-/// A list of the commands that the scenario or the user has scheduled, each with a button to cancel it.
-#[component]
-pub(super) fn Plans(props: &PlansProps) -> Html {
-    let runtime = use_runtime();
-    let PlansProps { plans, planned, now } = props;
+/// Renders the commands that are scheduled, each with a button to cancel it.
+pub(super) fn plans(runtime: &Runtime, frame: &Frame) -> Html {
+    let Frame { planned_commands: plans, planned_command_count: planned, now, .. } = frame;
     let more = planned.saturating_sub(plans.len());
     let row = |plan: &PlannedCommandFrame| {
         let PlannedCommandFrame { number, at, description } = plan.clone();

@@ -1,16 +1,18 @@
-//! The panel "This run": what it is about, its seed, and its files.
+//! The panel "This run": what it is about, its seed, its schedule, and its files.
 
 use std::rc::Rc;
 
 use ringside_lab::Scenario;
 use ringside_language::{text, translated};
+use ringside_viewer::Snapshot;
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::state::notice::Notice;
 use ringside_viewer::state::view::ViewKind;
 use yew::prelude::*;
 
+use super::plans::plans;
 use crate::components::editor::{ScenarioEditor, SeedField};
-use crate::components::export::ExportDialog;
+use crate::components::export::{ExportDialog, scenario_buttons};
 use crate::components::story::TellButton;
 use crate::components::widgets::Panel;
 use crate::runtime::use_runtime;
@@ -19,6 +21,7 @@ use crate::runtime::use_runtime;
 #[derive(PartialEq, Properties)]
 pub(crate) struct RunPanelProps {
     pub(crate) scenario: Rc<Scenario>,
+    pub(crate) snapshot: Rc<Snapshot>,
     /// The open view.
     pub(crate) view: ViewKind,
 }
@@ -27,14 +30,15 @@ pub(crate) struct RunPanelProps {
 #[component]
 pub(crate) fn RunPanel(props: &RunPanelProps) -> Html {
     let runtime = use_runtime();
-    let &RunPanelProps { ref scenario, view } = props;
-    let on_set = {
+    let &RunPanelProps { ref scenario, ref snapshot, view } = props;
+    // With new callbacks, each snapshot would render the seed's field again, and so undo the user's typing.
+    let on_set = use_callback((), {
         let runtime = runtime.clone();
-        Callback::from(move |seed: u64| {
-            runtime.send(RunMessage::SetSeed(seed));
-        })
-    };
-    let on_refuse = Callback::from(move |typed: String| {
+        move |seed: u64, ()| runtime.send(RunMessage::SetSeed(seed))
+    });
+    let file_buttons = scenario_buttons(&runtime, scenario);
+    let plans = plans(&runtime, &snapshot.frame);
+    let on_refuse = use_callback((), move |typed: String, ()| {
         let most = u64::MAX;
         runtime.send(Notice::refused(text!(
             "Seed: \u{201c}{typed}\u{201d} is not a whole number from 0 to {most}."
@@ -45,8 +49,10 @@ pub(crate) fn RunPanel(props: &RunPanelProps) -> Html {
             <div class="run-buttons">
                 <TellButton scenario={scenario.clone()} />
                 <ScenarioEditor scenario={scenario.clone()} />
+                { file_buttons }
                 <ExportDialog scenario={scenario.clone()} {view} />
             </div>
+            { plans }
             <p class="description">{ translated(&scenario.description) }</p>
             <SeedField seed={scenario.seed} {on_set} {on_refuse} />
         </Panel>

@@ -60,8 +60,8 @@ fn caption_content(model: &ViewModel) -> Html {
         ShownCaption::Question { context, question, choices } => html! {
             <>
                 <p><small>{ context }</small><b>{ question }</b></p>
-                // In the first window, the lesson renders the choices as buttons.
-                if model.embedding == Some(Embedding::SecondWindow) {
+                // Only the second window shows this list. The first has the lesson's buttons.
+                if model.snapshot.has_second_window {
                     { choice_list(choices) }
                 }
             </>
@@ -83,7 +83,7 @@ fn choice_list(choices: &[(String, u32)]) -> Html {
             </li>
         }
     };
-    html! { <ol>{ for choices.iter().map(item) }</ol> }
+    html! { <ol class="room-choices">{ for choices.iter().map(item) }</ol> }
 }
 
 /// Renders the actions that the caption offers, with the words that lead to them.

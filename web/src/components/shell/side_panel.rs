@@ -18,8 +18,11 @@ pub(crate) struct PanelFrameProps {
 /// A card that scrolls. It takes the focus when it opens, and its cross or Escape closes it.
 #[component]
 pub(crate) fn PanelFrame(PanelFrameProps { panel, children }: &PanelFrameProps) -> Html {
-    let close = use_runtime().send_callback(LayoutMessage::ShowPanel(None));
-    let (frame, onkeydown) = use_focus_inside(*panel as u64, close.clone());
+    let runtime = use_runtime();
+    // The panel of each node is a subject of its own.
+    let node = runtime.model().selection.inspected.map_or(0, |node| u64::from(node.0));
+    let close = runtime.send_callback(LayoutMessage::ShowPanel(None));
+    let (frame, onkeydown) = use_focus_inside(node << 8 | *panel as u64, close.clone());
     html! {
         <div ref={frame} class="card side-panel" role="group" aria-label={panel.title()} tabindex="-1" {onkeydown}>
             <button type="button" class="icon-button panel-close" aria-label={text!("Close the panel")}

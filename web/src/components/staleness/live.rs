@@ -45,19 +45,19 @@ pub(super) fn LiveChart(props: &LiveChartProps) -> Html {
         .iter()
         .zip(ends)
         .map(|(mark, end)| label(strips, &mark.label, mark.at_ms, end));
-    let partitions = strips
-        .partitions
-        .iter()
-        .map(|band| label(strips, text!("partition"), band.from_ms, Some(band.to_ms)));
+    let partitions = strips.partitions.iter().enumerate().map(|(index, band)| {
+        let next = strips.partitions.get(index + 1);
+        label(strips, text!("partition"), band.from_ms, next.map(|next| next.from_ms))
+    });
     let ticks = time.ticks.iter().map(|tick| label(strips, &tick.text, tick.value, None));
     html! {
-        <figure class="live" aria-label={*title}>
+        <figure class="live" aria-label={*title}><div>
             <div class="live-marks" aria-hidden="true">{ for marks }</div>
             <canvas ref={canvas} role="img" aria-label={summary(strips)} />
             <div class="live-partitions" aria-hidden="true">{ for partitions }</div>
             <dl class="live-values">{ for strips.strips.iter().map(present_value) }</dl>
             <div class="live-ticks" aria-hidden="true">{ for ticks }</div>
-        </figure>
+        </div></figure>
     }
 }
 
@@ -81,6 +81,9 @@ fn present_value(strip: &Strip) -> Html {
                     <small>{ strip.period_label() }</small>
                 }
                 { strip.standing.map(badge) }
+            </dd>
+            <dd class="live-axis" aria-hidden="true">
+                { for strip.axis_labels().iter().map(|(height, text)| html! { <span style={format!("bottom:{:.1}%", height * 100.0)}>{ text }</span> }) }
             </dd>
         </div>
     }

@@ -103,10 +103,9 @@ fn slo_target(index: usize, status: &TargetStatus, compression: f64) -> Html {
             </div>
             <p class="slo-value">
                 if let Some(value) = value(status) {
-                    <b>{ value }</b>{ text!(" of {limit} allowed") }
-                } else {
-                    { text!("{limit} allowed") }
+                    <b>{ value }</b>{ " " }
                 }
+                { text!("(limit: {limit})") }
                 <span class="slo-since">
                     { text!("{alert} since {time}", time = moment_ms(status.since_ms)) }
                 </span>

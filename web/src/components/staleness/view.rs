@@ -7,7 +7,8 @@ use yew::prelude::*;
 use super::charts::Charts;
 use super::curve::{CurveDetails, curve};
 use super::live::LiveChart;
-use crate::components::picture::{Tool, view_frame};
+use crate::components::picture::{Tool, buttons, view_frame};
+use crate::components::ring::ring_alone;
 use crate::components::widgets::Panel;
 use crate::runtime::Runtime;
 
@@ -23,20 +24,32 @@ pub(crate) fn staleness_view(runtime: &Runtime, model: &ViewModel) -> Html {
         if shown == StalenessChart::AfterWrite {
             { curve(model) }
         } else if let ViewFrame::Strips(strips) = &model.snapshot.view_frame {
-            <LiveChart title={shown.title()} strips={strips.clone()} theme={model.layout.theme} />
+            <div class="live-room">
+                { ring_alone(model) }
+                <LiveChart title={shown.title()} strips={strips.clone()} theme={model.layout.theme} />
+            </div>
         }
     };
-    view_frame(runtime, model, StalenessChart::ALL.map(choice).into(), details, chart)
+    view_frame(
+        runtime,
+        model,
+        buttons(runtime, StalenessChart::ALL.map(choice).into()),
+        Some(details),
+        chart,
+    )
 }
 
-/// Renders the figures of the curve, and the charts of the whole run.
+/// Renders the details of the open chart: the figures of the curve, or the charts of the whole run.
 pub(crate) fn measurements_panel(_: &Runtime, model: &ViewModel) -> Html {
     let snapshot = &model.snapshot;
     html! {
         <Panel name="measurements" title={SidePanel::Measurements.title()}>
-            <CurveDetails readings={snapshot.staleness_readings.clone()} predictions={snapshot.predictions.clone()}
-                read_out_ms={model.layout.selected_curve_time_ms} quorum={snapshot.frame.quorum} />
-            <Charts readings={snapshot.staleness_readings.clone()} theme={model.layout.theme} playing={model.playing} />
+            if model.layout.staleness_chart == StalenessChart::AfterWrite {
+                <CurveDetails readings={snapshot.staleness_readings.clone()} predictions={snapshot.predictions.clone()}
+                    read_out_ms={model.layout.selected_curve_time_ms} quorum={snapshot.frame.quorum} />
+            } else {
+                <Charts readings={snapshot.staleness_readings.clone()} theme={model.layout.theme} playing={model.playing} />
+            }
         </Panel>
     }
 }

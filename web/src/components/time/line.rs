@@ -98,7 +98,7 @@ fn plans(runtime: &Runtime, frame: &Frame) -> Html {
         text!("Next: {what} at {at}", what = next.description, at = format::seconds(next.at));
     html! {
         <button type="button" class="line-plans" aria-label={name.clone()} title={name}
-            onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(SidePanel::Faults)))}>
+            onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(SidePanel::Run)))}>
             { for (0..frame.planned_command_count.min(PLANS_MAX)).map(|_| html! { <i /> }) }
         </button>
     }

@@ -24,14 +24,10 @@ pub(super) enum Unit {
     PerSecond,
     /// A time span in milliseconds, written in the unit that keeps it short.
     Time,
-    /// As `Time`, with a sign.
-    Shift,
     /// A share of the whole.
     Percent,
     /// A quantile, as `p95`.
     Quantile,
-    /// Parts in a million, with a sign.
-    Ppm,
     /// Keys.
     Keys,
     /// A number that needs no unit.
@@ -68,10 +64,8 @@ impl Scale {
         match self.unit {
             Unit::PerSecond => format!("{}/s", rounded(value, 2)),
             Unit::Time => span(value),
-            Unit::Shift => signed(value, span(value.abs())),
             Unit::Percent => format::percent(value),
             Unit::Quantile => format!("p{}", rounded(value * 100.0, 2)),
-            Unit::Ppm => signed(value, format!("{} ppm", format::thousands(value.abs() as u64))),
             Unit::Keys => count!(value.max(0.0) as u64, "# key", "# keys"),
             Unit::Plain if value >= 1_000.0 => format::thousands(value as u64),
             Unit::Plain => rounded(value, 2),
@@ -91,12 +85,4 @@ pub(crate) fn whole<T: TryFrom<u64> + Default>(value: f64) -> T {
 
 fn span(ms: f64) -> String {
     format::configured_duration(duration(ms))
-}
-
-fn signed(value: f64, size: String) -> String {
-    match value {
-        0.0 => size,
-        0.0.. => format!("+{size}"),
-        _ => format!("\u{2212}{size}"),
-    }
 }

@@ -146,40 +146,10 @@ pub(crate) static MAILBOX_SIZE: Scale = scale(
 /// The intensity of chaos mode, in which the simulator injects random faults.
 pub(crate) static CHAOS: Scale = scale(&[0.0, 0.05, 0.1, 0.2, 0.3, 0.5, 0.75, 1.0], Unit::Percent);
 
-/// The extra delay of a slow node, or of one message.
-pub(crate) static EXTRA_DELAY: Scale =
-    scale(&[1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, 1_000.0], Unit::Time);
-
 /// The extra delay of a slow link between two nodes.
 pub(crate) static LINK_DELAY: Scale = scale(
     &[0.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, SECOND, 2.0 * SECOND, 5.0 * SECOND],
     Unit::Time,
-);
-
-/// The skew of a node's wall clock: how far it is ahead of the true time, or behind if negative.
-pub(crate) static SKEW: Scale = scale(
-    &[
-        -5.0 * SECOND,
-        -SECOND,
-        -500.0,
-        -200.0,
-        -50.0,
-        -10.0,
-        0.0,
-        10.0,
-        50.0,
-        200.0,
-        500.0,
-        SECOND,
-        5.0 * SECOND,
-    ],
-    Unit::Shift,
-);
-
-/// The drift of a node's wall clock, in parts per million. The clock runs fast if the drift is positive.
-pub(crate) static DRIFT: Scale = scale(
-    &[-100_000.0, -10_000.0, -1_000.0, -100.0, 0.0, 100.0, 1_000.0, 10_000.0, 100_000.0],
-    Unit::Ppm,
 );
 
 #[cfg(test)]
@@ -206,10 +176,7 @@ mod tests {
             &SERVICE_TIME,
             &MAILBOX_SIZE,
             &CHAOS,
-            &EXTRA_DELAY,
             &LINK_DELAY,
-            &SKEW,
-            &DRIFT,
         ];
         for scale in all {
             assert!(scale.values.is_sorted_by(|one, other| one < other));
@@ -230,8 +197,6 @@ mod tests {
         assert_eq!(WORKING_SET.written(1.0), "1 key");
         assert_eq!(PERIOD.written(500.0), "500 ms");
         assert_eq!([LIFETIME.written(3.0 * HOUR), LIFETIME.written(INFINITY)], ["3 h", "forever"]);
-        assert_eq!([SKEW.written(-500.0), SKEW.written(SECOND)], ["\u{2212}500 ms", "+1 s"]);
-        assert_eq!([DRIFT.written(0.0), DRIFT.written(1_000.0)], ["0 ppm", "+1\u{202f}000 ppm"]);
         assert_eq!(
             [QUANTILE.written(0.95), CONCURRENCY_LIMIT.written(INFINITY)],
             ["p95", "unlimited"]

@@ -1,18 +1,16 @@
-//! The painter of a live chart. Names, present values and the labels of the time axis are HTML around the canvas.
+//! The painter of a live chart. Names, present values and all labels are HTML around the canvas.
 
 use plotters::prelude::{
     ChartBuilder, Circle, Color, DashedLineSeries, LineSeries, PathElement, Polygon, RGBAColor,
 };
-use ringside_lab::axis::Unit;
-use ringside_viewer::format;
 use ringside_viewer::pictures::strips::{Strip, Strips, TimeSpan};
 use web_sys::HtmlCanvasElement;
 
-use super::labels::Anchor;
 use super::surface::{PaintResult, PlottersChart, Surface};
 
-/// The room above each strip, in lines of text. On a phone it holds the strip's name.
-const GAP_LINES: f64 = 1.4;
+/// The room above and below each strip, as shares of its height. The styles of `.live-axis` have the same numbers.
+const ROOM_ABOVE: f64 = 0.3;
+const ROOM_BELOW: f64 = 0.04;
 
 /// The height in a strip at which the bars of alerts begin.
 const ALERTS_FROM: f64 = 0.94;
@@ -34,7 +32,7 @@ struct StripsPainter<'a> {
 
 impl StripsPainter<'_> {
     fn paint(&self) -> PaintResult {
-        let Surface { area, palette, text_writer, .. } = self.surface;
+        let Surface { area, palette, .. } = self.surface;
         // Both axes run from 0 to 1 in all charts.
         let mut whole = ChartBuilder::on(area)
             .margin_right(self.pixels(TIP))
@@ -48,10 +46,11 @@ impl StripsPainter<'_> {
         }
         let height = area.dim_in_pixel().1;
         let count = self.strips.strips.len() as u32;
+        let room = |share: f64| (share * f64::from(height / count)) as u32;
         for (index, strip) in (0..).zip(&self.strips.strips) {
             let mut chart = ChartBuilder::on(area)
-                .margin_top(height * index / count + (text_writer.height() * GAP_LINES) as u32)
-                .margin_bottom(height - height * (index + 1) / count + self.pixels(TIP))
+                .margin_top(height * index / count + room(ROOM_ABOVE))
+                .margin_bottom(height - height * (index + 1) / count + room(ROOM_BELOW))
                 .margin_right(self.pixels(TIP))
                 .build_cartesian_2d(0.0..1.0, 0.0..1.0)?;
             self.strip(&mut chart, strip)?;
@@ -63,7 +62,9 @@ impl StripsPainter<'_> {
         let palette = &self.surface.palette;
         self.bands(chart, &strip.alerts, ALERTS_FROM, palette.bad.mix(0.6))?;
         let base = palette.grid_colour.stroke_width(self.pixels(1.0));
-        chart.draw_series([PathElement::new(vec![(0.0, 0.0), (1.0, 0.0)], base)])?;
+        let heights =
+            strip.axis.ticks.iter().map(|tick| strip.axis.position(tick.value)).chain([0.0]);
+        chart.draw_series(heights.map(|y| PathElement::new(vec![(0.0, y), (1.0, y)], base)))?;
         let colour = if strip.is_harm { palette.bad } else { palette.data_colour };
         let positions: Vec<Option<(f64, f64)>> = strip
             .values
@@ -81,33 +82,11 @@ impl StripsPainter<'_> {
             chart.draw_series(LineSeries::new(piece, colour.stroke_width(self.pixels(2.0))))?;
             chart.draw_series([Circle::new(last, self.pixels(TIP), colour.filled())])?;
         }
-        for tick in &strip.axis.ticks {
-            self.label(chart, &tick.text, 1.0, 0.5);
-        }
         if let Some(threshold) = strip.threshold {
             let y = strip.axis.position(threshold);
             self.dashed(chart, [(0.0, y), (1.0, y)])?;
-            if strip.standing.is_some() {
-                let text = match strip.axis.unit {
-                    Unit::Ms => format::configured_duration_ms(threshold),
-                    _ => strip.axis.format_value(threshold),
-                };
-                self.label(chart, &text, y, -0.5);
-            }
         }
         Ok(())
-    }
-
-    /// Writes a label at the left end of a height, moved down by a number of lines.
-    fn label(&self, chart: &PlottersChart<'_>, text: &str, height: f64, lines: f64) {
-        let text_writer = &self.surface.text_writer;
-        let (x, y) = chart.backend_coord(&(0.0, height));
-        text_writer.write(
-            text,
-            f64::from(x) + 2.0,
-            f64::from(y) + lines * text_writer.height(),
-            Anchor::Left,
-        );
     }
 
     /// Fills spans of time from a height up to the top.

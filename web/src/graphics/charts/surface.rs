@@ -40,6 +40,8 @@ impl Surface {
             canvas.set_width(width);
             canvas.set_height(height);
         }
+        // Pixels are not a part of the document. This change of it sends them to the second window.
+        _ = canvas.set_attribute("data-painted", "");
         let palette = Palette::of(canvas)?;
         let area = CanvasBackend::with_canvas_object(canvas.clone())?.into_drawing_area();
         let text_writer = TextWriter::on(canvas, &palette, density)?;

@@ -214,6 +214,10 @@ impl Editor {
                     session.guide.example().is_some_and(ExamplePosition::is_presenting);
                 replace_run(session, scenario);
                 session.guide.begin_example(is_presenting);
+                if matches!(parsed.content, Content::TextbookHistory(_) | Content::Diagram(_)) {
+                    session.guide.set_figure();
+                    session.set_view(ViewKind::Messages);
+                }
                 self.last_valid_text = Some(parsed);
             }
             Err(error) => self.error = Some(error),

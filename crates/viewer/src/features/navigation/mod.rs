@@ -5,9 +5,9 @@
 //! own entry in the browser's history.
 
 mod links;
+mod other_ring;
 mod sharing;
 mod stories;
-mod virtual_nodes;
 
 pub use crate::message::{RunMessage, StoryMessage};
 
@@ -90,6 +90,7 @@ impl Session {
                 self.open_with_undo(scenario, origin, is_playing);
             }
             RunMessage::SetVirtualNodes(is_on) => self.set_virtual_nodes(is_on),
+            RunMessage::SetNodeCount(count) => self.set_node_count(count),
             RunMessage::ReplayOpening => {
                 if self.open_with_undo(opening::scenario(), Origin::Own, false) {
                     self.show_view(ViewKind::Ring);

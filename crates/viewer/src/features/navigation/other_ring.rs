@@ -1,4 +1,4 @@
-//! The switch "Virtual nodes", which opens the same cluster with other tokens.
+//! The switch "Virtual nodes" and the number of nodes. Each opens the same cluster with another ring.
 
 use ringside_lab::scenario::Tokens;
 use ringside_lab::story::opening;
@@ -13,7 +13,28 @@ const TOKENS_PER_NODE: u16 = 8;
 impl Session {
     pub(super) fn set_virtual_nodes(&mut self, is_on: bool) {
         self.complete_seek();
-        let scenario = with_other_tokens(self.lab(), is_on);
+        let scenario = present_scenario(self.lab());
+        self.open_with_tokens(scenario, is_on);
+    }
+
+    pub(super) fn set_node_count(&mut self, count: u16) {
+        self.complete_seek();
+        let mut scenario = present_scenario(self.lab());
+        // Later events were written for the old number of nodes.
+        scenario.events.retain(|event| event.at == Duration::ZERO);
+        scenario.names.nodes.clear();
+        let cluster = &mut scenario.cluster;
+        cluster.nodes = count;
+        cluster.n = cluster.n.min(count);
+        cluster.r = cluster.r.min(count);
+        cluster.w = cluster.w.min(count);
+        let has_virtual_nodes =
+            self.lab().tokens().len() > self.lab().cluster().ring().nodes().len();
+        self.open_with_tokens(scenario, has_virtual_nodes);
+    }
+
+    fn open_with_tokens(&mut self, mut scenario: Scenario, has_virtual_nodes: bool) {
+        replace_tokens(&mut scenario, has_virtual_nodes);
         let is_opening = opening::is_opening_scenario(&scenario);
         let layout = self.layout;
         let key = self.selection.key.clone();
@@ -27,8 +48,8 @@ impl Session {
     }
 }
 
-/// Returns the run's scenario with virtual nodes, or with one token for each node.
-fn with_other_tokens(lab: &Lab, has_virtual_nodes: bool) -> Scenario {
+/// Returns the run's scenario with the present nodes and settings.
+fn present_scenario(lab: &Lab) -> Scenario {
     // A story or a typed example would name the wrong replicas.
     let mut scenario = Scenario { story: None, example: None, ..lab.scenario().clone() };
     let cluster = &mut scenario.cluster;
@@ -42,6 +63,12 @@ fn with_other_tokens(lab: &Lab, has_virtual_nodes: bool) -> Scenario {
         cluster.w = quorum.w();
         scenario.store = lab.cluster().settings().clone();
     }
+    scenario
+}
+
+/// Gives each node several tokens, or one.
+fn replace_tokens(scenario: &mut Scenario, has_virtual_nodes: bool) {
+    let cluster = &mut scenario.cluster;
     cluster.partitions = None;
     cluster.tokens = if has_virtual_nodes {
         Tokens::Random(TOKENS_PER_NODE)
@@ -54,5 +81,4 @@ fn with_other_tokens(lab: &Lab, has_virtual_nodes: bool) -> Scenario {
         key.on.clear();
         key.data_type.is_some()
     });
-    scenario
 }

@@ -19,7 +19,7 @@ use ringside_lab::{Instant, Lab, Levels, Quorum};
 use ringside_language::text;
 
 use crate::drawing::strips::{
-    Mark, Strip, Strips, TimeSpan, first_shown_instant, ms, time_axis, value_axis,
+    Mark, Strip, Strips, TimeSpan, first_shown_instant, ms, share_axis, time_axis, value_axis,
 };
 use crate::format;
 use crate::state::mechanism::Mechanism;
@@ -76,7 +76,7 @@ pub(super) fn over_time_chart(lab: &Lab, slo_status: &SloStatus) -> (Strips, Cap
     let chart = build_chart(lab, Vec::new());
     let recent = RecentRequests::new(lab, &chart, &seconds);
     let share_strip = |name: &str, value: fn(&Window) -> Option<f64>, figure: Option<f64>| {
-        let axis = value_axis(name, Unit::Share, Scale::Linear, 1.0);
+        let axis = share_axis(name);
         // The last argument of `Strip::new` says whether any value above zero is bad, and so is drawn in red.
         let strip = Strip::new(axis, per_second_values(&seconds, value), true);
         strip.with_figure(figure, recent.period_ms)
@@ -314,9 +314,17 @@ fn over_time_caption(lab: &Lab, recent: RecentRequests) -> Caption {
             text!("In this partition the store stays consistent, and gives up availability.")
         }
         (true, false, false) => text!("Every request reaches its quorum despite the partition."),
+        (false, ..)
+            if let Some(down) = lab
+                .members()
+                .into_iter()
+                .find(|node| lab.cluster().node(*node).is_some_and(|view| !view.up)) =>
+        {
+            &text!("{node} is down.", node = down)
+        }
         (false, ..) => text!("The network is not partitioned."),
     };
-    Caption::new(headline, detail)
+    Caption::new(headline, lab.describe_overload().unwrap_or_else(|| detail.to_owned()))
 }
 
 /// Returns the caption of the chart "SLOs", which says which alerts are firing.

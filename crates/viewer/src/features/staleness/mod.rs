@@ -18,9 +18,9 @@ use ringside_lab::ring::Caption;
 use ringside_lab::slo::SloStatus;
 use ringside_lab::staleness;
 use ringside_lab::staleness::{
-    CurvePoint, Measured, ModelError, ModelParameters, QuorumFigures, Timescale, Window,
+    CurvePoint, Measured, ModelError, ModelParameters, Timescale, Window,
 };
-use ringside_lab::{Instant, Lab, Quorum};
+use ringside_lab::{Lab, Quorum};
 use ringside_language::text;
 
 use predictions::WorkerRequests;
@@ -70,11 +70,6 @@ pub struct ReadingDetails {
     pub windows: Vec<Window>,
     /// The points of the staleness curve.
     pub curve: Vec<CurvePoint>,
-    /// The measurements for each N, R and W, since `quorum_figures_start`.
-    pub by_quorum: Vec<QuorumFigures>,
-    /// The time of the last change to the latencies, the workload or the settings. `by_quorum` restarts at each such
-    /// change, so that its rows stay comparable.
-    pub quorum_figures_start: Instant,
     /// The read guarantee for each N, R and W in the Compare view.
     pub guarantees: Vec<(Quorum, ReadGuarantee)>,
     /// The run's inputs to the PBS (probabilistically bounded staleness) model, or why the model does not apply.
@@ -239,8 +234,6 @@ fn take_readings(lab: &Lab, timescale: Timescale) -> ReadingDetails {
         measured: lab.measured(),
         windows: lab.series(),
         curve: lab.curve(),
-        by_quorum: lab.by_quorum(),
-        quorum_figures_start: lab.quorum_figures_start(),
         guarantees: guarantees.collect(),
         model_parameters: staleness::model_parameters(lab),
     }

@@ -15,10 +15,11 @@ pub use crate::message::VersionsMessage;
 use std::rc::Rc;
 
 use ringside_lab::ring::Caption;
+use ringside_lab::settings::Order;
 use ringside_lab::versions;
 use ringside_lab::versions::Lineage;
 use ringside_lab::versions::unseen;
-use ringside_lab::{ClientId, Command, Dot, NodeId, Operation, Person, RequestId};
+use ringside_lab::{ClientId, Command, Dot, Duration, NodeId, Operation, Person, RequestId};
 
 pub use frame::{VersionsFrame, value_name};
 pub use states::{Cell, StatesFrame, StatesRow};
@@ -286,6 +287,10 @@ fn make_conflict(session: &mut Session) {
         };
         if let Some(Err(error)) = form.command(Verb::Put).map(|write| session.execute(write)) {
             return session.refuse(error.to_string());
+        }
+        if session.lab().cluster().settings().order() == Order::LastWriteWins {
+            // Equal timestamps would show only the tie-break.
+            session.run.timeline.advance_to(session.lab().now() + Duration::from_ms(1));
         }
     }
     session.select_own_operation();

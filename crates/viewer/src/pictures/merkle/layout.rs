@@ -1,4 +1,5 @@
 //! The layout of a Merkle tree: the root on top, and at most two open paths down to the keys that differ.
+//! A small tree is drawn whole.
 
 use ringside_lab::merkle::{TreeNode, TreesFrame};
 
@@ -25,6 +26,8 @@ pub(super) enum Below {
     Different,
     /// The keys of a leaf that differs.
     Keys,
+    /// The keys of any other leaf, in a tree that is drawn whole.
+    OtherKeys,
 }
 
 /// A node with its place. The place is measured from the root.
@@ -35,6 +38,8 @@ pub(super) struct Placed {
     /// The place of the ancestor that it is joined to, with the number of levels between them that are folded away.
     pub(super) parent: Option<(Point, u8)>,
     pub(super) below: Below,
+    /// Whether the exchange has come to this node.
+    pub(super) is_reached: bool,
 }
 
 /// The room of a tree.
@@ -54,6 +59,26 @@ pub(super) fn place_nodes(trees: &TreesFrame, deepest: u8, room: Room) -> Vec<Pl
         layout.add(*root, Point::default(), None, Some(lane));
     }
     layout.placed
+}
+
+/// Places all nodes of a small tree, the root first. The exchange has reached the compared nodes down to `deepest`.
+pub(super) fn place_whole_tree(trees: &TreesFrame, deepest: u8, room: Room) -> Vec<Placed> {
+    let position = |number: u32| {
+        let level = number.ilog2();
+        let share = (f64::from(number) + 0.5) / f64::from(1_u32 << level) - 1.5;
+        Point::new(share * room.width, f64::from(level) * room.row_height)
+    };
+    let place = |node: &TreeNode| {
+        let is_reached = node.level <= deepest && trees.nodes.contains(node);
+        let below = match node.level {
+            level if level < trees.depth => Below::Children,
+            _ if is_reached && node.differs() => Below::Keys,
+            _ => Below::OtherKeys,
+        };
+        let parent = (node.level > 0).then(|| (position(node.number / 2), 0));
+        Placed { node: *node, at: position(node.number), parent, below, is_reached }
+    };
+    trees.nodes.iter().chain(&trees.other_nodes).map(place).collect()
 }
 
 struct TreeLayout<'frame> {
@@ -88,7 +113,7 @@ impl TreeLayout<'_> {
             Some(_) => Below::Unreached,
             None => Below::Different,
         };
-        self.placed.push(Placed { node, at, parent, below });
+        self.placed.push(Placed { node, at, parent, below, is_reached: true });
         let Some((lane, mut children)) = open else { return };
         let mut folded = 0;
         if node.level + 2 >= self.room.rows {

@@ -1,13 +1,13 @@
 //! The picture of Merkle trees: two trees with their hashes, the keys that differ, and the bytes that were sent.
 //!
-//! An *exchange* is one round of anti-entropy between two replicas, called its `ends`. `side` is 0 for the left
-//! replica and 1 for the right replica. "Node" means a node of a tree. `ValueMarks` gives each stored value a colour
+//! An *exchange* is one round of anti-entropy between two replicas, called its `ends`. `side` is 0 for the replica
+//! that began it, and 1 for the other. "Node" means a node of a tree. `ValueMarks` gives each stored value a colour
 //! and a shape. The `try_*` methods of `Scene` draw only if there is room.
 
 mod layout;
 
 use ringside_lab::frame::VersionFrame;
-use ringside_lab::merkle::{DifferingKeyFrame, ExchangeFrame, TreeNode};
+use ringside_lab::merkle::{DifferingKeyFrame, ExchangeFrame, LeafKey, TreeNode};
 use ringside_lab::{Contents, Endpoint, Lab, MessageKind};
 use ringside_language::{count, text};
 
@@ -27,6 +27,10 @@ const BOTTOM_MARGIN: f64 = 150.0;
 const MIN_ROW_HEIGHT: f64 = 68.0;
 /// The distance from a leaf to its key.
 const KEY_OFFSET: f64 = 40.0;
+/// The least width for each leaf of a tree that is drawn whole. It fits a hash.
+const LEAST_LEAF_WIDTH: f64 = 42.0;
+/// The number of lines for the keys of such a leaf.
+const KEY_LINES: usize = 2;
 
 /// The layout of the two replicas' trees for one range of the ring.
 struct Trees<'frame> {
@@ -41,6 +45,10 @@ struct Trees<'frame> {
     /// The vertical distance from the roots to the bottom of the trees. A subtree that the exchange has not reached yet
     /// is drawn as a triangle down to this depth.
     tree_height: f64,
+    /// If the trees are drawn whole, the keys of each leaf. Otherwise it is empty.
+    leaf_keys: &'frame [[Vec<LeafKey>; 2]],
+    /// The width of the box of a hash.
+    box_width: f64,
 }
 
 pub(super) fn draw(frame: &MerkleFrame, lab: &Lab, marks: &ValueMarks, size: Size) -> Scene {
@@ -60,14 +68,30 @@ pub(super) fn draw(frame: &MerkleFrame, lab: &Lab, marks: &ValueMarks, size: Siz
     let width = (size.width / 2.0 - if size.is_narrow() { 8.0 } else { 30.0 }).min(460.0);
     let room =
         Room { width, rows: row_count, row_height: (height / f64::from(row_count - 1)).min(90.0) };
-    let trees = Trees {
+    // The replica with the lower number stays on the left, whichever of the two began the exchange.
+    let shares = if exchange.ends[0] < exchange.ends[1] { [0.25, 0.75] } else { [0.75, 0.25] };
+    let mut trees = Trees {
         frame,
         exchange,
         range_index: compared_trees.index,
-        roots: [0.25, 0.75].map(|share| Point::new(share * size.width, TOP_MARGIN)),
+        roots: shares.map(|share| Point::new(share * size.width, TOP_MARGIN)),
         nodes: layout::place_nodes(compared_trees, frame.deepest_level, room),
         tree_height: f64::from(row_count - 1) * room.row_height + 30.0,
+        leaf_keys: &[],
+        box_width: BOX_WIDTH,
     };
+    let width = size.width / 2.0 - 18.0;
+    let leaf_width = width / f64::from(1_u32 << compared_trees.depth);
+    if !compared_trees.leaf_keys.is_empty() && leaf_width >= LEAST_LEAF_WIDTH {
+        let row_height = ((height - 16.0) / f64::from(compared_trees.depth.max(1))).min(90.0);
+        trees.nodes = layout::place_whole_tree(
+            compared_trees,
+            frame.deepest_level,
+            Room { width, row_height, ..room },
+        );
+        trees.leaf_keys = &compared_trees.leaf_keys;
+        trees.box_width = BOX_WIDTH.min(leaf_width - 2.0);
+    }
     trees.describe(&mut scene);
     // The arrows come first, so that they pass behind the labels of other leaves.
     if exchange.summary.is_some() {
@@ -116,7 +140,7 @@ impl Trees<'_> {
             let at = self.position(side, placed.at);
             let hashes = self.frame.hashes(&placed.node);
             // During an exchange, `is_compared` is set once the root hashes have arrived.
-            let differs = hashes[0] != hashes[1] && self.frame.is_compared;
+            let differs = hashes[0] != hashes[1] && self.frame.is_compared && placed.is_reached;
             // `parent` is the nearest ancestor that is drawn. `skipped_levels` is the number of levels in between,
             // which were left out to save room.
             if let Some((parent, skipped_levels)) = placed.parent {
@@ -129,8 +153,12 @@ impl Trees<'_> {
                 scene.line(paint, from, at.moved(0.0, -BOX_HEIGHT / 2.0));
             }
             self.draw_below_node(scene, marks, side, placed);
-            let paint = if differs { Paint::Ink } else { Paint::Plain };
-            scene.rect(paint, Rect::new(at, BOX_WIDTH, BOX_HEIGHT), 8.0);
+            let paint = match (differs, placed.is_reached) {
+                (true, _) => Paint::Ink,
+                (false, true) => Paint::Plain,
+                (false, false) => Paint::Shade,
+            };
+            scene.rect(paint, Rect::new(at, self.box_width, BOX_HEIGHT), 8.0);
             scene
                 .text(Text::new(TextStyle::Hash, at, short_hash(hashes[side])).inverse_if(differs));
         }
@@ -144,6 +172,7 @@ impl Trees<'_> {
         let key_count_label = count!(node.key_counts[side], "# key", "# keys");
         match placed.below {
             Below::Children => {}
+            _ if !self.leaf_keys.is_empty() => self.draw_leaf(scene, marks, side, placed),
             Below::Keys => self.draw_key(scene, marks, side, placed),
             // A tall triangle stands for a subtree that the exchange has not reached yet, or for a whole tree that is
             // equal on both sides.
@@ -202,12 +231,40 @@ impl Trees<'_> {
         scene.try_text_over_lines(Text::note(at.moved(0.0, 27.0), label));
     }
 
+    /// Lists the keys below a leaf of a whole tree, under the value of the first key. A key that differs comes first.
+    fn draw_leaf(&self, scene: &mut Scene, marks: &ValueMarks, side: usize, leaf: &Placed) {
+        let at = self.position(side, leaf.at).moved(0.0, KEY_OFFSET);
+        let differing =
+            self.differing_key_to_draw(leaf.node).map(|key| (&key.key, &key.held_now[side]));
+        let held = &self.leaf_keys[leaf.node.number as usize - self.leaf_keys.len()][side];
+        let others = held
+            .iter()
+            .map(|held| (&held.key, &held.versions))
+            .filter(|(key, _)| differing.is_none_or(|(first, _)| first != *key));
+        let keys: Vec<_> = differing.into_iter().chain(others).collect();
+        let Some((_, versions)) = keys.first() else { return };
+        scene.values(marks, &values_of(versions), at, 24.0);
+        let count = keys.len().max(leaf.node.key_counts[side] as usize);
+        for (line, (key, _)) in keys.iter().enumerate().take(KEY_LINES) {
+            let label = if line + 1 == KEY_LINES && count > KEY_LINES {
+                format!("+{}", count - line)
+            } else {
+                TextStyle::Note.fit(key, self.box_width)
+            };
+            scene.try_text_over_lines(Text::note(at.moved(0.0, 25.0 + 20.0 * line as f64), label));
+        }
+    }
+
     /// Draws an "equal" or "not equal" sign between the trees, for the comparison of the roots.
     fn draw_comparison_sign(&self, scene: &mut Scene) {
         let Some(root) = self.nodes.first().filter(|_| self.frame.is_compared) else { return };
         let hashes = self.frame.hashes(&root.node);
         let differs = hashes[0] != hashes[1];
-        let y = if differs && !scene.size.is_narrow() { self.deepest_y() } else { TOP_MARGIN };
+        let y = if differs && !scene.size.is_narrow() && self.leaf_keys.is_empty() {
+            self.deepest_y()
+        } else {
+            TOP_MARGIN
+        };
         let at = Point::new(scene.size.width / 2.0, y);
         scene.try_text(
             Text::new(TextStyle::Huge, at, if differs { "\u{2260}" } else { "=" }).bad_if(differs),
@@ -223,6 +280,11 @@ impl Trees<'_> {
     fn repair_path(&self, leaf: &Placed, from_side: usize) -> Curve {
         let [from, to] = [from_side, 1 - from_side]
             .map(|side| self.position(side, leaf.at).moved(0.0, KEY_OFFSET));
+        if !self.leaf_keys.is_empty() {
+            // Pass below the keys of the other leaves.
+            let bend = from.towards(to, 0.5).moved(0.0, 90.0);
+            return Curve([from.moved(0.0, 58.0), bend, to.moved(0.0, 60.0)]);
+        }
         let inset = 26.0_f64.copysign(to.x - from.x);
         Curve([
             from.moved(inset, 6.0),
@@ -270,8 +332,10 @@ impl Trees<'_> {
         if let Some((kind, from_side, progress)) = message_in_flight.filter(|_| !is_message_drawn) {
             // Any other message is drawn as an icon. It stays in the gap between the trees, so that it covers no hash.
             let max_offset = if scene.size.is_narrow() { 6.0 } else { 70.0 };
-            let x = (2.0 * progress - 1.0) * if from_side == 0 { max_offset } else { -max_offset };
-            let at = Point::new(scene.size.width / 2.0 + x, self.deepest_y() + 34.0);
+            let x = (2.0 * progress - 1.0)
+                * f64::copysign(max_offset, self.roots[1 - from_side].x - self.roots[from_side].x);
+            let y = if self.leaf_keys.is_empty() { self.deepest_y() } else { TOP_MARGIN + 10.0 };
+            let at = Point::new(scene.size.width / 2.0 + x, y + 34.0);
             let contents =
                 if kind == MessageKind::TreeVersions { Contents::Other } else { Contents::Hashes };
             scene.try_message_icon(marks, &contents, at);
@@ -287,7 +351,7 @@ impl Trees<'_> {
             "The Merkle trees of {a} and {b}, range {range} of {ranges}.",
             ranges = range_count
         ));
-        for placed in &self.nodes {
+        for placed in self.nodes.iter().filter(|placed| placed.is_reached) {
             let hashes = self.frame.hashes(&placed.node);
             let [one, other] = hashes.map(short_hash);
             let level = placed.node.level;
@@ -311,22 +375,23 @@ impl Trees<'_> {
 /// Draws two bars: the bytes that the exchange has sent, and the bytes that sending all keys would take.
 fn draw_bytes(scene: &mut Scene, exchange: &ExchangeFrame) {
     let Size { width, height } = scene.size;
-    let max_length = (width - 260.0).min(380.0);
-    let left = (width - max_length) / 2.0 - 10.0;
+    let max_length = (width - 380.0).clamp(60.0, 380.0);
+    let compared = count!(exchange.compared_hash_count(), "# hash compared", "# hashes compared");
+    let left = (width - max_length) / 2.0 - 70.0;
     let max_bytes = exchange.bytes.sent.max(exchange.bytes.all_versions_bytes).max(1) as f64;
     let bars = [
         (text!("sent" in "bytes"), exchange.bytes.sent, Paint::Ink, height - 36.0),
         (text!("all keys"), exchange.bytes.all_versions_bytes, Paint::Shade, height - 12.0),
     ];
-    for (name, bytes, paint, y) in bars {
+    let counts = [compared, count!(exchange.bytes.key_count, "# key", "# keys")];
+    for ((name, bytes, paint, y), count) in bars.into_iter().zip(counts) {
+        let figures = format!("{}, {count}", format::bytes(bytes));
         let length = (bytes as f64 / max_bytes * max_length).max(3.0);
         let start = Point::new(left, y);
         scene.text(Text::note(start.moved(-12.0, 0.0), name).aligned(Align::End));
         scene.rect(paint, Rect::from_left(start, length, 14.0), 3.0);
-        scene.text(
-            Text::note(start.moved(length + 10.0, 0.0), format::bytes(bytes)).aligned(Align::Start),
-        );
-        scene.describe(&format!("{}: {}.", format::capitalised(name), format::bytes(bytes)));
+        scene.text(Text::note(start.moved(length + 10.0, 0.0), &figures).aligned(Align::Start));
+        scene.describe(&format!("{}: {figures}.", format::capitalised(name)));
     }
 }
 

@@ -228,7 +228,7 @@ impl<'data> Column<'data> {
                 let receiver_y = lanes.y(arrow.to)?;
                 // The arrow of an undelivered message stops short of the receiver's lane.
                 let shortfall = (0.4 * lanes.spacing).copysign(receiver_y - lanes.y(arrow.from)?);
-                let is_lost = arrow.ending == MessageEnding::Lost;
+                let is_lost = matches!(arrow.ending, MessageEnding::Lost(_));
                 Self::new(
                     step,
                     receiver_y - shortfall,

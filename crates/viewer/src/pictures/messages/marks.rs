@@ -6,7 +6,8 @@ use ringside_lab::{Anomaly, Contents};
 use super::Diagram;
 use super::columns::{Column, Mark};
 use super::routes::Route;
-use crate::pictures::scene::{Paint, Rect, Scene, Text};
+use crate::format;
+use crate::pictures::scene::{ArrowButton, Paint, Rect, Scene, Text};
 
 pub(super) fn draw(scene: &mut Scene, diagram: &Diagram<'_>) {
     for (column, route) in diagram.columns.all.iter().zip(&diagram.routes) {
@@ -71,6 +72,15 @@ fn draw_arrow(scene: &mut Scene, diagram: &Diagram<'_>, column: &Column<'_>, rou
         scene.path(Paint::Dashed, route.path());
     }
     let travelled = route.up_to(progress);
+    // A puzzle has its own run, and its messages are played on the board.
+    if let Some(arrow) = column.step.arrow().filter(|_| diagram.frame.frozen_at.is_none()) {
+        scene.arrow_buttons.push(ArrowButton {
+            message: arrow.id,
+            area: Rect::square(column.centre, 2.0 * diagram.columns.radius),
+            path: route.path(),
+            label: format::message_name(arrow.kind, arrow.from, arrow.to),
+        });
+    }
     if matches!(column.mark, Mark::Lost | Mark::Stalled) && column.at <= diagram.now {
         return scene.path(Paint::Dashed, travelled.path());
     }

@@ -30,7 +30,7 @@ use crate::features::messages::MessagesFrame;
 use columns::Columns;
 use lanes::Lanes;
 use routes::Route;
-pub use words::describe_step;
+use words::describe_step;
 
 /// The maximum number of steps in the description for screen readers.
 const MAX_DESCRIBED_STEPS: usize = 40;

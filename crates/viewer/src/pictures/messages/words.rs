@@ -141,7 +141,7 @@ pub(super) fn describe_fault(fault: &Fault) -> String {
 }
 
 /// Describes a step in one sentence, as it stands at the moment `now`.
-pub fn describe_step(data: &MessagesData, step: &Step, now: Instant) -> String {
+pub(super) fn describe_step(data: &MessagesData, step: &Step, now: Instant) -> String {
     let client =
         |request: RequestId| format::capitalised(&format::client_name(ClientId::of(request)));
     match &step.kind {
@@ -189,7 +189,9 @@ fn describe_message(arrow: &Arrow, has_ended: bool) -> String {
     let to = format::endpoint_name(arrow.to);
     match arrow.ending {
         MessageEnding::Delivered if has_ended => text!("{from} sent {to} {contents}."),
-        MessageEnding::Lost if has_ended => text!("{from} sent {to} {contents}, which was lost."),
+        MessageEnding::Lost(_) if has_ended => {
+            text!("{from} sent {to} {contents}, which was lost.")
+        }
         _ => text!("{from} sent {to} {contents}, which has not arrived."),
     }
 }

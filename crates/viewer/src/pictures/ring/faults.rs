@@ -35,13 +35,14 @@ pub(super) fn side_badges(layout: &RingLayout) -> Vec<(Circle, usize)> {
         );
         let is_free = |badge: &Circle| {
             let digits = side_number(badge.centre, node.side).area();
+            let covers_name = node.is_large && name.overlaps(digits);
             layout.space.room().contains(badge.bounds())
                 && (!layout.has_band || layout.ring.grown(-13.0).contains(digits))
                 && !badges.iter().any(|(other, side)| {
                     other.centre.distance(badge.centre) < 1.8 * BADGE_RADIUS
                         || side_number(other.centre, *side).area().overlaps(digits)
                 })
-                && !(node.is_large && name.overlaps(digits))
+                && !covers_name
                 && !discs().any(|other| other.node != node.node && other.disc.overlaps(digits))
         };
         // A badge stands straight inside its node. That of a large disc first tries the places that leave the middle free.

@@ -89,11 +89,12 @@ impl<'view> RingPicture<'view> {
         let coordinator = ring.answer.as_ref().and_then(|answer| answer.coordinator);
         let mut named_nodes = Vec::from_iter(coordinator);
         named_nodes.extend(model.selection.nodes.iter().chain(&*model.selection.highlighted));
+        named_nodes.extend(model.selection.inspected);
         let layout = RingLayout::new(&LayoutInput {
             named_nodes: &named_nodes,
             key_turn: snapshot.frame.key.as_ref().map(|key| key.position),
             shows_tokens: true,
-            has_large_names: model.presentation == DisplayMode::Stage,
+            has_large_names: model.presentation == DisplayMode::Stage || snapshot.has_second_window,
             dragged_line: snapshot.dragged_partition_line,
             person: subject.is_none().then_some(model.form.person),
             ..LayoutInput::new(&model.scenario, ring, room, &large_nodes)
@@ -129,7 +130,10 @@ impl<'view> RingPicture<'view> {
     fn draw_cluster(&mut self, model: &ViewModel, key_number: Option<i64>) {
         let selection = &model.selection;
         self.draw_faults();
-        self.draw_nodes(&[&selection.nodes[..], &selection.highlighted[..]].concat());
+        self.draw_nodes(
+            &[&selection.nodes[..], &selection.highlighted[..], selection.inspected.as_slice()]
+                .concat(),
+        );
         self.draw_people();
         self.draw_keys(&model.snapshot.key_sample, key_number);
         self.label_centres();

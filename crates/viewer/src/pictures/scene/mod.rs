@@ -12,7 +12,7 @@ mod text;
 
 use std::rc::Rc;
 
-use ringside_lab::{Contents, NodeId};
+use ringside_lab::{Contents, MessageId, NodeId};
 
 pub use shape::{Paint, Rect, Shape};
 pub use text::{Align, Text, TextColour, TextStyle};
@@ -77,6 +77,19 @@ pub struct EventButton {
     pub is_selected: bool,
 }
 
+/// An invisible button over the end of an arrow, which opens the card of its message.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ArrowButton {
+    /// The message.
+    pub message: MessageId,
+    /// The area that reacts to a click.
+    pub area: Rect,
+    /// The SVG path of the arrow, which reacts to a click too.
+    pub path: String,
+    /// The name for a screen reader.
+    pub label: String,
+}
+
 /// A picture, as shapes that are ready to draw.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Scene {
@@ -90,6 +103,8 @@ pub struct Scene {
     pub merge_button: Option<Rect>,
     /// The buttons over the events of a diagram.
     pub event_buttons: Vec<EventButton>,
+    /// The buttons over the arrows of Messages.
+    pub arrow_buttons: Vec<ArrowButton>,
     /// The ring on which the app animates messages, if the scene has one.
     pub ring: Option<Rc<RingLayout>>,
     /// The bars that fill while a node's suspicion grows, each as that node and the bar's left end.
@@ -108,6 +123,7 @@ impl Scene {
             description: String::new(),
             merge_button: None,
             event_buttons: Vec::new(),
+            arrow_buttons: Vec::new(),
             ring: None,
             suspicion_bars: Vec::new(),
             is_animated: false,

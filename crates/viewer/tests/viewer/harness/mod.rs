@@ -9,8 +9,8 @@ use std::rc::Rc;
 use ringside_viewer::features::navigation::{Navigation, RunMessage};
 use ringside_viewer::features::url::{UrlMessage, UrlWriter};
 use ringside_viewer::features::{
-    advisor, example, explanations, files, find, gossip, host, lessons, merkle, messages, proofs,
-    puzzles, ranges, readings, second_window, share, staleness, twins, versions,
+    advisor, example, explanations, files, find, gossip, host, inspector, lessons, merkle,
+    messages, proofs, puzzles, ranges, readings, share, staleness, twins, versions,
 };
 use ringside_viewer::state::history::HistoryEntry;
 use ringside_viewer::state::layout::{Dialog, SidePanel};
@@ -172,7 +172,7 @@ impl Tab {
             }
             Effect::StopWorker(kind) => self.workers[kind as usize] = None,
             Effect::Reload => self.reload(),
-            Effect::Paint | Effect::OpenSecondWindow(_) | Effect::PostToWindow(_) => {}
+            Effect::Paint | Effect::OpenSecondWindow(_) => {}
         }
     }
 
@@ -313,17 +313,6 @@ impl Tab {
             _ => None,
         })
     }
-
-    /// Passes what this tab has posted to the other window.
-    pub(crate) fn pass_posts_to(&mut self, other: &mut Self) {
-        for effect in
-            self.effects.extract_if(.., |effect| matches!(effect, Effect::PostToWindow(_)))
-        {
-            if let Effect::PostToWindow(texts) = effect {
-                other.deliver(second_window::WindowMessage::Received(texts));
-            }
-        }
-    }
 }
 
 /// Returns the feature that the app installs with a part.
@@ -341,7 +330,7 @@ fn feature_of(part: Part) -> Option<LoadedFeature> {
         Part::Share => LoadedFeature::new::<share::Share>(),
         Part::Host => LoadedFeature::new::<host::Host>(),
         Part::Files => LoadedFeature::new::<files::Files>(),
-        Part::SecondWindow => LoadedFeature::new::<second_window::SecondWindow>(),
+        Part::Inspector => LoadedFeature::new::<inspector::Inspector>(),
         Part::Dialog(Dialog::Find) => LoadedFeature::new::<find::Find>(),
         Part::Panel(SidePanel::Why) => LoadedFeature::new::<explanations::Explanations>(),
         Part::View(ViewKind::Messages) => LoadedFeature::new::<messages::Messages>(),
@@ -350,7 +339,12 @@ fn feature_of(part: Part) -> Option<LoadedFeature> {
         Part::View(ViewKind::Gossip) => LoadedFeature::new::<gossip::Gossip>(),
         Part::View(ViewKind::Twins) => LoadedFeature::new::<twins::Twins>(),
         Part::Ranges => LoadedFeature::new::<ranges::Ranges>(),
-        Part::Overlays | Part::Illustration | Part::Dialog(_) | Part::Panel(_) | Part::View(_) => {
+        Part::Overlays
+        | Part::SecondWindow
+        | Part::Illustration
+        | Part::Dialog(_)
+        | Part::Panel(_)
+        | Part::View(_) => {
             return None;
         }
     })

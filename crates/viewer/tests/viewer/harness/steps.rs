@@ -8,6 +8,7 @@ use ringside_lab::scenario::Workload;
 use ringside_lab::{BuiltIn, Command, Instant, NodeId, Settings};
 use ringside_viewer::features::explanations::Why;
 use ringside_viewer::features::files::FileMessage;
+use ringside_viewer::features::inspector::NodeControl;
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::guide::ShownCaption;
 use ringside_viewer::pictures::scene::{Scene, Size};
@@ -77,16 +78,40 @@ impl Tab {
         self.send(Message::Request(Verb::Get));
     }
 
+    pub(crate) fn request_through(&mut self, node: NodeId, verb: Verb) {
+        self.send(FormMessage::CoordinateNext(Some(node)));
+        self.send(Message::Request(verb));
+    }
+
+    /// Clicks a node, and then one of its actions or one of their choices.
+    #[track_caller]
+    pub(crate) fn act_on(&mut self, node: NodeId, label: &str) {
+        self.send(SelectionMessage::InspectNode(node));
+        let card = self.model().snapshot.node.clone().expect("the panel is open");
+        let message =
+            card.actions.iter().filter(|action| action.is_enabled).find_map(|action| match &action
+                .control
+            {
+                NodeControl::Button(message) | NodeControl::Toggle(message, _) => {
+                    (action.label == label).then_some(message)
+                }
+                NodeControl::List(choices) => {
+                    choices.iter().find(|(name, _)| name == label).map(|(_, message)| message)
+                }
+            });
+        self.send(message.expect("the node has this action").clone());
+    }
+
     /// Writes a value through a node, and waits for the outcome.
     pub(crate) fn write_at(&mut self, node: NodeId, value: &str) -> OutcomeFrame {
         self.send(FormMessage::SetValue(value.to_owned()));
-        self.send(Message::RequestThrough(Verb::Put, node));
+        self.request_through(node, Verb::Put);
         self.outcome()
     }
 
     /// Reads through a node, and waits for the outcome.
     pub(crate) fn read_at(&mut self, node: NodeId) -> OutcomeFrame {
-        self.send(Message::RequestThrough(Verb::Get, node));
+        self.request_through(node, Verb::Get);
         self.outcome()
     }
 

@@ -4,13 +4,13 @@ use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use proptest::strategy::Union;
 use ringside_lab::twins::TwinSetting;
-use ringside_lab::{Command, Duration, Instant, NodeId, Person};
+use ringside_lab::{Command, Duration, Instant, NodeId, Person, Planned};
+use ringside_viewer::WindowMessage;
 use ringside_viewer::features::find::FindMessage;
 use ringside_viewer::features::gossip::GossipViewMessage;
 use ringside_viewer::features::lessons::LessonMessage;
 use ringside_viewer::features::merkle::MerkleMessage;
 use ringside_viewer::features::navigation::{RunMessage, StoryMessage};
-use ringside_viewer::features::second_window::WindowMessage;
 use ringside_viewer::features::twins::{CompareWith, TwinsMessage};
 use ringside_viewer::features::versions::VersionsMessage;
 use ringside_viewer::guide::StoryPosition;
@@ -147,8 +147,7 @@ fn nodes() -> impl Iterator<Item = NodeId> {
 }
 
 fn requests() -> BoxedStrategy<Action> {
-    let through = nodes()
-        .flat_map(|node| [Verb::Put, Verb::Get].map(|verb| Message::RequestThrough(verb, node)));
+    let through = nodes().map(|node| FormMessage::CoordinateNext(Some(node)));
     prop_oneof![
         3 => one_of([Verb::Put, Verb::Put, Verb::Get, Verb::Get, Verb::Delete].map(Message::Request)),
         1 => one_of(through),
@@ -165,12 +164,15 @@ fn requests() -> BoxedStrategy<Action> {
 }
 
 fn changes() -> BoxedStrategy<Action> {
-    let delay = Some(Duration::from_ms(20));
     let faults = nodes().flat_map(|node| {
         [
             Command::Crash(node).into(),
             Command::Restart(node).into(),
-            Message::ScheduleCommand(Command::Restart(node), delay),
+            Message::from(Command::Plan(Planned {
+                at: Duration::from_ms(2_000),
+                command: Box::new(Command::Restart(node)),
+            })),
+            SelectionMessage::InspectNode(node).into(),
         ]
     });
     let mechanisms = Mechanism::MAIN.into_iter().chain([Mechanism::Gossip]);

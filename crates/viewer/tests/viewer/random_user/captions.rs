@@ -96,6 +96,10 @@ impl Claims<'_> {
         let gets = |named: &str| is_read && outcome.ok && names_values(named, &outcome.versions);
         Some(if text.ends_with(" succeeds.") || text.ends_with(" fails.") {
             text == format!("{whose} {verb} {}.", if outcome.ok { "succeeds" } else { "fails" })
+        } else if text.ends_with(" gets no answer.") {
+            outcome.description.starts_with("no answer")
+        } else if text.ends_with("delete succeeds, and leaves a tombstone.") {
+            outcome.ok && operation.operation == Operation::Delete
         } else if text == "The write was confirmed, and is lost." {
             has(|anomaly| matches!(anomaly, Anomaly::Lost { .. }))
         } else if let Some([value]) = parts(text, "The read gets *, a stale value.")
@@ -106,7 +110,9 @@ impl Claims<'_> {
             gets(value)
         } else if let Some([values]) = parts(text, "The read gets siblings: *.") {
             gets(values) && outcome.versions.len() > 1 && !is_stale
-        } else if let Some([value]) = parts(text, "The read gets *, from the write that failed.") {
+        } else if let Some([value]) = parts(text, "The read gets *, from the write that failed.")
+            .or(parts(text, "The read gets *, from the write that got no answer."))
+        {
             gets(value) && self.frame.totals.writes.failed > 0
         } else if let Some([value]) = parts(text, "The read gets *.") {
             gets(value) && !is_stale
@@ -199,15 +205,39 @@ impl Claims<'_> {
         {
             self.node(node).up && number(taken) <= number(all)
         } else {
-            return self.of_mechanism(text);
+            return self.of_change(text).or_else(|| self.of_mechanism(text));
+        })
+    }
+
+    /// Checks a sentence about a change that no main button makes. Returns `None` for any other sentence.
+    fn of_change(&self, text: &str) -> Option<bool> {
+        let frame = self.frame;
+        Some(if text.starts_with("The workload is o") {
+            frame.workload.on != (text == "The workload is off.")
+        } else if let Some([node]) =
+            parts(text, "* is paused: it keeps its memory and handles nothing.")
+        {
+            self.node(node).paused
+        } else if let Some([node]) = parts(text, "* resumed.") {
+            !self.node(node).paused
+        } else if let Some([node]) = parts(text, "* is leaving, and hands over its keys.") {
+            self.node(node).status == Status::Leaving
+        } else if let Some([node]) = parts(text, "* has left the ring.") {
+            self.node(node).status.is_gone()
+        } else {
+            let [node] =
+                parts(text, "Hinted handoff: * has received a hint that it did not need.")?;
+            self.held(node).is_none_or(|held| !held.is_empty())
         })
     }
 
     fn of_mechanism(&self, text: &str) -> Option<bool> {
         let frame = self.frame;
         let is_on = |title: &str| {
-            let mechanism =
-                Mechanism::MAIN.into_iter().find(|mechanism| mechanism.title() == title);
+            let mechanism = Mechanism::MAIN
+                .into_iter()
+                .chain([Mechanism::Gossip])
+                .find(|mechanism| mechanism.title() == title);
             mechanism.expect("the caption names a mechanism").is_on(&frame.settings)
         };
         let keeps_hint = |holder: &str, target: &str| {

@@ -173,13 +173,12 @@ fn a_paused_viewer_asks_for_no_frame(before: &Before, action: &Action, tab: &Tab
 fn a_request_starts_on_the_side_of_its_person(before: &Before, action: &Action, tab: &Tab) {
     let model = tab.model();
     let commands = tab.viewer.lab().commands();
-    let is_request =
-        matches!(action, Action::Send(Message::Request(_) | Message::RequestThrough(..)));
+    let is_request = matches!(action, Action::Send(Message::Request(_)));
     let Some((at, Command::Ask { person, through, .. })) = commands.last() else { return };
     if !is_request || *at != tab.now() || commands == before.commands {
         return;
     }
-    if before.person == Some(Person::FIRST) && matches!(action, Action::Send(Message::Request(_))) {
+    if before.person == Some(Person::FIRST) {
         assert_eq!(*person, Person::FIRST, "the form named the user");
     }
     let frame = &model.snapshot.frame;

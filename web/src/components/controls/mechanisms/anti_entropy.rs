@@ -34,8 +34,10 @@ fn counters(frame: &Frame) -> CounterLine {
     let counters = &frame.mechanisms.anti_entropy;
     CounterLine::default()
         .counted(counters.completed, |number| count!(number, "# exchange", "# exchanges"))
-        .and(counters.hashes_compared, text!("hashes compared"))
-        .and(counters.keys_differing, text!("keys differed"))
+        .counted(counters.hashes_compared, |hashes| {
+            count!(hashes, "# hash compared", "# hashes compared")
+        })
+        .counted(counters.keys_differing, |keys| count!(keys, "# key differed", "# keys differed"))
         .and(counters.keys_fixed, text!("fixed"))
         .and(counters.throttled, text!("postponed"))
         .and(counters.abandoned, text!("abandoned"))

@@ -2,13 +2,13 @@
 
 use super::spec::Spec;
 use super::{
-    anti_entropy, coordinator, deletes, gossip, hints, network, quorums, read_repair, service,
-    streaming, versions,
+    anti_entropy, coordinator, deletes, gossip, hints, quorums, read_repair, service, streaming,
+    versions,
 };
 use ringside_viewer::state::disclosures::MechanismGroup;
 
 /// The groups, in the order of the panel.
-pub(super) const GROUPS: [MechanismGroup; 11] = [
+pub(super) const GROUPS: [MechanismGroup; 10] = [
     MechanismGroup::Versions,
     MechanismGroup::Quorums,
     MechanismGroup::Coordinator,
@@ -19,7 +19,6 @@ pub(super) const GROUPS: [MechanismGroup; 11] = [
     MechanismGroup::Streaming,
     MechanismGroup::Deletes,
     MechanismGroup::Service,
-    MechanismGroup::Network,
 ];
 
 /// Returns the texts and controls of a group.
@@ -35,7 +34,6 @@ pub(super) const fn spec_of(group: MechanismGroup) -> &'static Spec {
         MechanismGroup::Streaming => &streaming::SPEC,
         MechanismGroup::Deletes => &deletes::SPEC,
         MechanismGroup::Service => &service::SPEC,
-        MechanismGroup::Network => &network::SPEC,
     }
 }
 

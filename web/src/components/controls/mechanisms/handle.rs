@@ -25,10 +25,6 @@ pub(super) struct InForce {
     pub(super) coordinator: CoordinatorChoice,
     /// The service time of nodes, and the size of their mailboxes.
     pub(super) service: Service,
-    /// The share of messages that arrive twice.
-    pub(super) duplication: f64,
-    /// The share of messages that are overtaken.
-    pub(super) reordering: f64,
 }
 
 impl InForce {
@@ -40,8 +36,6 @@ impl InForce {
             centres: frame.centres_guarantee,
             coordinator: frame.coordinator_choice,
             service: frame.service.clone(),
-            duplication: frame.duplication,
-            reordering: frame.reordering,
         }
     }
 }

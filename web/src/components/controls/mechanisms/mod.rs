@@ -12,7 +12,6 @@ mod gossip;
 mod group;
 mod handle;
 mod hints;
-mod network;
 mod panel;
 mod quorums;
 mod read_repair;

@@ -1,0 +1,49 @@
+//! A look inside the node or the message that the user has clicked.
+
+mod message;
+mod node;
+
+pub use crate::message::Departure;
+pub use message::MessageCard;
+pub use node::{NodeAction, NodeCard, NodeControl};
+
+use std::rc::Rc;
+
+use super::{Feature, Snapshot};
+use crate::session::Session;
+use crate::state::mechanism::Mechanism;
+use crate::state::selection::MenuSubject;
+
+/// The feature that builds the panel of a node, and the card of a held message.
+#[derive(Debug, Default)]
+pub struct Inspector;
+
+impl Feature for Inspector {
+    type Message = Departure;
+
+    /// Lets a node leave or removes it. Only gossip spreads that news, so gossip is switched on first.
+    fn handle(&mut self, session: &mut Session, Departure(command): Departure) {
+        session.complete_seek();
+        if session.lab().cluster().settings().gossip.on || session.guide.is_in_challenge() {
+            _ = session.execute_user_command(command);
+        } else if session
+            .execute_user_command(session.switch_command(Mechanism::Gossip, true))
+            .is_ok()
+            && let Err(error) = session.execute(command)
+        {
+            session.undo();
+            session.refuse(error.to_string());
+        }
+    }
+
+    fn show(&mut self, session: &mut Session, snapshot: &mut Snapshot) {
+        snapshot.node = session
+            .selection
+            .inspected
+            .and_then(|node| NodeCard::new(session, snapshot, node))
+            .map(Rc::new);
+        if let Some(MenuSubject::Held(message)) = session.selection.menu {
+            snapshot.message = MessageCard::of_held(session, message).map(Rc::new);
+        }
+    }
+}

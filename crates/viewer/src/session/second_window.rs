@@ -1,0 +1,30 @@
+//! The second window, for a projector. It runs no simulation: `web` copies the first window's screen into it.
+
+use ringside_language::text;
+
+use super::Session;
+use crate::effect::Effect;
+use crate::message::WindowMessage;
+use crate::part::Part;
+use crate::state::embedding::Embedding;
+
+impl Session {
+    pub(super) fn handle_window(&mut self, message: WindowMessage) {
+        match message {
+            WindowMessage::Open => {
+                let parameters = Embedding::SecondWindow.url_parameters();
+                self.emit(Effect::OpenSecondWindow(format!(
+                    "{}{parameters}",
+                    self.environment.app_url
+                )));
+                self.load_part(Part::SecondWindow);
+                self.has_second_window = true;
+            }
+            WindowMessage::Blocked => {
+                self.has_second_window = false;
+                self.refuse(text!("The browser has blocked the second window."));
+            }
+            WindowMessage::Connected(is_connected) => self.has_second_window = is_connected,
+        }
+    }
+}

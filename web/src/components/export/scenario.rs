@@ -1,0 +1,68 @@
+//! The buttons that save and open a scenario file.
+
+use std::rc::Rc;
+
+use ringside_lab::Scenario;
+use ringside_language::text;
+use ringside_viewer::state::notice::Notice;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlInputElement};
+use yew::prelude::*;
+
+use super::{drop, notify_of_download};
+use crate::browser::files;
+use crate::runtime::Runtime;
+
+/// Renders the buttons that save the run's scenario and open a scenario file.
+pub(crate) fn scenario_buttons(runtime: &Runtime, scenario: &Rc<Scenario>) -> Html {
+    let on_save = {
+        let runtime = runtime.clone();
+        let scenario = scenario.clone();
+        Callback::from(move |_: MouseEvent| {
+            let name = files::name(&scenario, ".json");
+            // Let any pending jump in time finish first, so that the whole run is saved.
+            let saved_scenario = runtime.read_when_finished(|viewer| viewer.lab().to_scenario());
+            match saved_scenario.check().map(|()| saved_scenario.to_json()) {
+                Ok(text) => {
+                    // `save_text` starts the download, and returns whether the browser allowed it.
+                    notify_of_download(
+                        &runtime,
+                        &name,
+                        files::save_text(&name, "application/json", &text),
+                    );
+                }
+                Err(reason) => runtime.send(Notice::refused(text!(
+                    "This run can\u{2019}t be saved as a scenario: {reason}."
+                ))),
+            }
+        })
+    };
+    let on_open_file_chooser = Callback::from(|event: MouseEvent| {
+        // A file input looks different in each browser, so it is hidden and this button clicks it.
+        let input = event.target_unchecked_into::<Element>().next_element_sibling();
+        if let Some(input) = input.and_then(|element| element.dyn_into::<HtmlInputElement>().ok()) {
+            input.click();
+        }
+    });
+    let on_file_chosen = {
+        let runtime = runtime.clone();
+        Callback::from(move |event: Event| {
+            let input: HtmlInputElement = event.target_unchecked_into();
+            let file = input.files().and_then(|files| files.get(0));
+            // An empty field reports the same file again.
+            input.set_value("");
+            if let Some(file) = file {
+                // Open the file as if the user had dragged and dropped it onto the app.
+                drop::open(runtime.clone(), file);
+            }
+        })
+    };
+    html! {
+        <>
+            <button type="button" onclick={on_save}>{ text!("Save scenario") }</button>
+            <button type="button" onclick={on_open_file_chooser}>{ text!("Open a scenario file") }</button>
+            <input type="file" hidden={true} accept=".json,.txt,application/json,text/plain" aria-label={text!("Scenario file")}
+                onchange={on_file_chosen} />
+        </>
+    }
+}

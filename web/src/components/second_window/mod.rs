@@ -1,0 +1,92 @@
+//! The second window, for a projector. It shows a copy of the first window's screen, in the layout of Stage.
+//!
+//! The copy is made from the document, so it has every view, mode and panel without any work on their part. An element
+//! stays out of the copy only if [`copy`] names it as private.
+
+mod copy;
+mod patch;
+
+use std::rc::Rc;
+
+use gloo::events::EventListener;
+use ringside_language::text;
+use ringside_viewer::state::embedding::Embedding;
+use ringside_viewer::{ViewModel, WindowMessage};
+use web_sys::Element;
+use yew::prelude::*;
+
+use crate::browser::styles;
+use crate::browser::windows::{ChangeWatcher, Channel, Signal};
+use crate::runtime::{Runtime, use_runtime};
+
+const STYLES: &str = include_str!("../../../../static/styles/second-window.css");
+
+/// Renders the copy in the second window. In the first window, it renders nothing and sends the copy.
+pub(crate) fn second_window(_: &Runtime, model: &ViewModel) -> Html {
+    styles::add(STYLES);
+    if model.embedding == Some(Embedding::SecondWindow) {
+        html! { <Receiver /> }
+    } else {
+        html! { <Sender /> }
+    }
+}
+
+#[component]
+fn Sender() -> Html {
+    let runtime = use_runtime();
+    use_effect_with(runtime, |runtime| {
+        let channel = Channel::open({
+            let runtime = runtime.clone();
+            move |channel, signal| match signal {
+                Signal::ReceiverOpened => {
+                    runtime.send(WindowMessage::Connected(true));
+                    channel.post(&copy::of_screen());
+                }
+                Signal::ReceiverClosed => runtime.send(WindowMessage::Connected(false)),
+                Signal::SenderClosed | Signal::Screen(_) => {}
+            }
+        });
+        let runtime = runtime.clone();
+        let farewell = post_when_closing(&channel, Signal::SenderClosed);
+        // The second window may have asked before this part of the app had loaded.
+        channel.post(&copy::of_screen());
+        let watcher = ChangeWatcher::watch(move || {
+            if runtime.model().snapshot.has_second_window {
+                channel.post(&copy::of_screen());
+            }
+        });
+        move || drop((watcher, farewell))
+    });
+    Html::default()
+}
+
+#[component]
+fn Receiver() -> Html {
+    let root = use_node_ref();
+    use_effect_with(root.clone(), |root| {
+        let root: Element = root.cast().expect("the component has rendered its element");
+        let channel = Channel::open(move |_, signal| match signal {
+            Signal::Screen(screen) => patch::show(&root, &screen),
+            Signal::SenderClosed => root.set_inner_html(""),
+            Signal::ReceiverOpened | Signal::ReceiverClosed => {}
+        });
+        channel.post(&Signal::ReceiverOpened);
+        let farewell = post_when_closing(&channel, Signal::ReceiverClosed);
+        // A new copy is fitted to the new size.
+        let resizing = EventListener::new(&gloo::utils::window(), "resize", move |_| {
+            channel.post(&Signal::ReceiverOpened);
+        });
+        move || drop((farewell, resizing))
+    });
+    html! {
+        <>
+            <div ref={root} class="copy" role="group" aria-label={text!("Second window")} aria-disabled="true" />
+            <main class="copy-missing"><h1>{ text!("Choose \u{201c}Second window\u{201d} in the menu of the first window.") }</h1></main>
+        </>
+    }
+}
+
+fn post_when_closing(channel: &Rc<Channel>, signal: Signal) -> EventListener {
+    let channel = channel.clone();
+    EventListener::new(&gloo::utils::window(), "pagehide", move |_| channel.post(&signal))
+}
