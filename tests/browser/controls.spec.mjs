@@ -25,6 +25,7 @@ test('nodes name their data centres, and another consistency level acts at once'
   await expect(await ringside.explain()).toContainText('A coordinates at EACH_QUORUM');
 
   // A number of replicas ends the levels.
+  await show(page, null);
   await ringside.click('Increase R');
   await expect(level('Reads')).toHaveValue('R');
 });

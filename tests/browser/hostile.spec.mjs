@@ -15,7 +15,7 @@ const json = (path) => JSON.parse(readFileSync(new URL(`../../${path}`, import.m
 async function open(time, name, value) {
   await show(time.page, 'This run');
   const file = { name, mimeType: 'application/json', buffer: Buffer.from(JSON.stringify(value)) };
-  await time.page.getByLabel('Scenario file').setInputFiles(file);
+  await time.page.locator('.run-buttons > input[type=file]').setInputFiles(file);
 }
 
 const attacked = (page) => page.evaluate(() => globalThis.attacked);

@@ -7,8 +7,9 @@
 //! the other clients. An offered write enters a client's session only when [`Clients::accept_offered_writes`] is
 //! called.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
+use ringside_sorted::SortedMap;
 use ringside_store::crdt::Update;
 use ringside_store::version::{Context, Version, VersionVector};
 use ringside_store::{
@@ -68,9 +69,9 @@ pub(crate) struct Clients {
     sessions: HashTable<SessionKey, Session>,
     /// The writes that were offered to each client, by key. Requests do not use these writes until
     /// [`Clients::accept_offered_writes`] adds them to the client's session.
-    offered_writes: BTreeMap<(ClientId, Key), Context>,
+    offered_writes: HashTable<(ClientId, Key), Context>,
     /// The number of requests that each of the user's clients has made.
-    request_counts: BTreeMap<ClientId, u64>,
+    request_counts: SortedMap<ClientId, u64>,
 }
 
 impl Clients {

@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ringside_sorted::SortedMap;
+
 use crate::settings::Order;
 use crate::version::Siblings;
 use crate::{Duration, Instant, Key, NodeId};
@@ -23,7 +25,7 @@ pub(crate) struct Hint {
 /// target and key. Hints survive a crash, but are lost when the node's disk is wiped.
 #[derive(Clone, Debug, Default)]
 pub struct HintStore {
-    by_target: BTreeMap<NodeId, BTreeMap<Key, Hint>>,
+    by_target: SortedMap<NodeId, BTreeMap<Key, Hint>>,
     /// An index of the hints by age, to find the oldest hint.
     by_age: BTreeSet<(Instant, NodeId, Key)>,
     /// The total size of the current hints.

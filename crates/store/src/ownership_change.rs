@@ -21,7 +21,7 @@ impl OwnershipChange {
     pub(crate) fn between(before: &Ring, after: &Ring, n: u16) -> Vec<Self> {
         let tokens = before.tokens().iter().chain(after.tokens());
         let mut ends: Vec<u64> = tokens.map(|token| token.position).collect();
-        ends.sort_unstable();
+        ringside_sorted::sort_by(&mut ends, Ord::cmp);
         ends.dedup();
         let Some(&last) = ends.last() else { return Vec::new() };
         let starts = std::iter::once(last).chain(ends.iter().copied());

@@ -92,7 +92,7 @@ impl Ring {
         ringside_sorted::sort_by(&mut nodes, Ord::cmp);
         nodes.dedup();
         let mut tokens = create_tokens(&nodes);
-        tokens.sort_unstable();
+        ringside_sorted::sort_by(&mut tokens, Ord::cmp);
         Self { tokens, nodes, placement_policy: None }
     }
 

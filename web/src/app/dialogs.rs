@@ -4,6 +4,7 @@ use ringside_viewer::ViewModel;
 use ringside_viewer::state::layout::Dialog;
 use yew::prelude::*;
 
+use crate::browser::styles;
 use crate::components::export::DropTarget;
 use crate::components::invariants::FindDialog;
 use crate::components::runs::RunsDialog;
@@ -25,6 +26,7 @@ pub(super) fn overlays(_: &Runtime, model: &ViewModel) -> Html {
 }
 
 pub(super) fn runs(_: &Runtime, _: &ViewModel) -> Html {
+    styles::add(include_str!("../../../static/styles/gallery.css"));
     html! { <RunsDialog /> }
 }
 

@@ -7,6 +7,7 @@ use ringside_viewer::state::disclosures::Disclosure;
 use ringside_viewer::state::layout::DisplayMode;
 use yew::prelude::*;
 
+use crate::browser::styles;
 use crate::components::checklist::ChecklistPanel;
 use crate::components::controls::{MechanismsPanel, NetworkPanel, RequestOptions, WorkloadPanel};
 use crate::components::invariants::InvariantsPanel;
@@ -14,7 +15,7 @@ use crate::components::lessons::lesson_panel;
 use crate::components::log::LogPanel;
 use crate::components::model_checking::Proof;
 use crate::components::shell::RunPanel;
-use crate::components::staleness::SloPanel;
+use crate::components::staleness::{self, SloPanel};
 use crate::components::why::WhyCard;
 use crate::runtime::Runtime;
 
@@ -39,12 +40,14 @@ pub(super) fn guarantees(_: &Runtime, model: &ViewModel) -> Html {
 }
 
 pub(super) fn slos(_: &Runtime, model: &ViewModel) -> Html {
+    staleness::add_styles();
     html! {
         <SloPanel snapshot={model.snapshot.clone()} timescale={model.layout.timescale} speed={model.speed.fixed_speed()} />
     }
 }
 
 pub(super) fn log(_: &Runtime, model: &ViewModel) -> Html {
+    styles::add(include_str!("../../../static/styles/log.css"));
     html! { <LogPanel snapshot={model.snapshot.clone()} /> }
 }
 
@@ -66,6 +69,7 @@ pub(super) fn run(_: &Runtime, model: &ViewModel) -> Html {
 }
 
 pub(super) fn checklist(_: &Runtime, model: &ViewModel) -> Html {
+    styles::add(include_str!("../../../static/styles/checklist.css"));
     html! { <ChecklistPanel checklist={model.checklist.clone()} snapshot={model.snapshot.clone()} /> }
 }
 

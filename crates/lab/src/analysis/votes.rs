@@ -151,7 +151,7 @@ impl OperationAnalysis<'_> {
     }
 
     /// Lists the replicas that have stored the write, and have not lost their disks since.
-    pub(crate) fn surviving_copies(&self, lab: &Lab) -> Vec<NodeId> {
+    pub(crate) fn surviving_holders(&self, lab: &Lab) -> Vec<NodeId> {
         let mut nodes = self.operation.replicas_stored_before(u64::MAX);
         nodes.retain(|node| {
             let is_wipe =

@@ -2,13 +2,13 @@
 //!
 //! Other observers detect the anomalies. This module stores them by operation, and describes them.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::mem::discriminant;
 
 use ringside_language::{count, text};
 use ringside_sim::ClientId;
 use ringside_staleness::Read;
-use ringside_store::{Duration, Instant, RequestId};
+use ringside_store::{Duration, HashTable, Instant, RequestId};
 use serde::Serialize;
 
 use crate::format::{measured_duration, moment};
@@ -137,7 +137,7 @@ pub(crate) struct FirstAnomaly {
 /// operations of the background workload.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Anomalies {
-    by_request: BTreeMap<RequestId, Vec<Anomaly>>,
+    by_request: HashTable<RequestId, Vec<Anomaly>>,
     /// The first anomaly of each kind.
     first_of_each_kind: Vec<FirstAnomaly>,
     /// The workload operations that have anomalies, in the order in which the anomalies were found.
@@ -184,7 +184,7 @@ impl Anomalies {
     fn keep_latest(&mut self, max_operations: usize) {
         let surplus = self.workload_requests.len().saturating_sub(max_operations);
         for request in self.workload_requests.drain(..surplus) {
-            self.by_request.remove(&request);
+            self.by_request.swap_remove(&request);
         }
     }
 }

@@ -1,11 +1,11 @@
 //! The hints that nodes hold for others.
 
-use std::collections::BTreeMap;
+use ringside_sorted::SortedMap;
 
 /// The hints that each node holds for others, and their sums over all nodes.
 #[derive(Clone, Debug)]
 pub(super) struct Hints<N> {
-    by_node: BTreeMap<N, NodeHints>,
+    by_node: SortedMap<N, NodeHints>,
     pub(super) held: u64,
     pub(super) bytes: u64,
 }
@@ -19,7 +19,7 @@ struct NodeHints {
 
 impl<N: Ord> Hints<N> {
     pub(super) const fn new() -> Self {
-        Self { by_node: BTreeMap::new(), held: 0, bytes: 0 }
+        Self { by_node: SortedMap::new(), held: 0, bytes: 0 }
     }
 
     /// Records how many hints a node holds now, their size, and since when it holds the oldest.

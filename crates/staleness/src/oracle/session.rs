@@ -14,7 +14,7 @@
 //! The type parameter `W`, like `S::Write`, is the ID of a write and of the version that the write created. `S::Copy`
 //! is a set of versions of one key. All times are in microseconds.
 
-use ringside_sorted::sort_few_by_key;
+use ringside_sorted::{SortedMap, sort_few_by_key};
 use std::collections::BTreeMap;
 
 use smallvec::SmallVec;
@@ -370,7 +370,7 @@ pub(super) struct SessionTable<S: StoreModel> {
     /// The slot that is considered next for eviction.
     next_candidate: usize,
     /// For each client, two counts: the reads that went back, and the reads that missed the client's own write.
-    violations: BTreeMap<S::Client, [u64; 2]>,
+    violations: SortedMap<S::Client, [u64; 2]>,
 }
 
 impl<S: StoreModel> SessionTable<S> {
@@ -382,7 +382,7 @@ impl<S: StoreModel> SessionTable<S> {
             slots_by_key,
             limit: limit.max(1),
             next_candidate: 0,
-            violations: BTreeMap::new(),
+            violations: SortedMap::new(),
         }
     }
 

@@ -1,4 +1,4 @@
-//! The second window, for a projector. It runs no simulation: `web` copies the first window's screen into it.
+//! The second window, for a projector. It runs no simulation: `web` mirrors the first window's screen into it.
 
 use ringside_language::text;
 

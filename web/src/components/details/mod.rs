@@ -20,6 +20,7 @@ const STYLES: &str = include_str!("../../../../static/styles/details.css");
 
 pub(crate) fn details_panel(runtime: &Runtime, model: &ViewModel) -> Html {
     styles::add(STYLES);
+    super::staleness::add_styles();
     let contents = match &model.snapshot.view_frame {
         ViewFrame::Versions(frame) => versions::details(runtime, frame),
         ViewFrame::States(frame) => versions::state_details(frame),

@@ -14,6 +14,7 @@ use crate::runtime::Runtime;
 
 /// Renders the chosen chart under the buttons that choose it.
 pub(crate) fn staleness_view(runtime: &Runtime, model: &ViewModel) -> Html {
+    super::add_styles();
     let shown = model.layout.staleness_chart;
     let choice = |chart: StalenessChart| {
         Tool::choice(chart.title(), LayoutMessage::ShowChart(chart).into(), chart == shown)
@@ -41,6 +42,7 @@ pub(crate) fn staleness_view(runtime: &Runtime, model: &ViewModel) -> Html {
 
 /// Renders the details of the open chart: the figures of the curve, or the charts of the whole run.
 pub(crate) fn measurements_panel(_: &Runtime, model: &ViewModel) -> Html {
+    super::add_styles();
     let snapshot = &model.snapshot;
     html! {
         <Panel name="measurements" title={SidePanel::Measurements.title()}>

@@ -1,11 +1,11 @@
 //! Read-modify-writes that replaced the same version: lost updates, or siblings.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeSet, VecDeque};
 
 use ringside_sim::{ClientId, EntryKind, Outcome};
 use ringside_sorted::SortedMap;
 use ringside_store::version::{Dot, LastWriteRank, Siblings};
-use ringside_store::{Key, Operation, RequestId, Response};
+use ringside_store::{HashTable, Key, Operation, RequestId, Response};
 use serde::Serialize;
 
 /// The number of replaced versions that are kept, the latest ones of all keys.
@@ -42,7 +42,7 @@ pub(crate) struct UpdateMeter {
     /// The keys and the versions that were read, by the puts in progress.
     open: SortedMap<RequestId, (Key, Siblings)>,
     /// For each replaced version, the update with the highest rank among those that replaced it.
-    replaced: BTreeMap<Replaced, (RequestId, LastWriteRank)>,
+    replaced: HashTable<Replaced, (RequestId, LastWriteRank)>,
     /// The replaced versions in the order of their replacement.
     order: VecDeque<Replaced>,
     /// The keys that may have no version again after they had one, because of deletes and expiry.
@@ -115,7 +115,7 @@ impl UpdateMeter {
         }
         while self.order.len() > MAX_REPLACED {
             let oldest = self.order.pop_front()?;
-            self.replaced.remove(&oldest);
+            self.replaced.swap_remove(&oldest);
         }
         let (other, other_rank) = earlier?;
         if !has_one {

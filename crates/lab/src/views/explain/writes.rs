@@ -121,7 +121,7 @@ impl Explainer<'_> {
             reasons.extend(sentences::missing_votes(&missing, is_waiting, list_nodes));
             reasons.extend(sentences::raised_quorum(self.lab, record, self.frame.needed));
         }
-        let storing_nodes = self.analysis.surviving_copies(self.lab);
+        let storing_nodes = self.analysis.surviving_holders(self.lab);
         if record.returned.is_some() && !storing_nodes.is_empty() {
             reasons.truncate(Explanation::MAX_REASONS - 1);
             reasons.push(text!(

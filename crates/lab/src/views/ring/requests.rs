@@ -121,7 +121,7 @@ impl OperationContext<'_> {
             None if is_read => text!("The read fails.").to_owned(),
             None => text!("The write fails.").to_owned(),
         };
-        let nodes_with_write = self.analysis.surviving_copies(lab);
+        let nodes_with_write = self.analysis.surviving_holders(lab);
         // `needed` is still 0 if no node ever began to coordinate the operation.
         let detail = match (operation.counted_votes.len(), usize::from(operation.needed)) {
             _ if let Some(overload) = lab.describe_overload() => overload,

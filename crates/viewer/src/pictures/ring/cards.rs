@@ -1,4 +1,4 @@
-//! Where the cards stand: in columns beside the ring, or below it.
+//! The places of the cards: in columns beside the ring, or below it.
 //!
 //! If the cards do not fit, they first shrink to one row. Then equal holders share a card, and at last a count stands for
 //! the rest.
