@@ -39,7 +39,7 @@ test('a student sees a stale value without a click, prevents it, and goes throug
   await expect(page.getByRole('region', { name: 'Quorum' })).toContainText('R + W ≤ N 1 + 2 ≤ 3');
   await ringside.click('R 1 → 2');
   await expect(page.getByRole('region', { name: 'Quorum' })).toContainText('R + W > N 2 + 2 > 3');
-  await expect(page.getByRole('region', { name: 'Quorum' })).toContainText('Every read sees the last write.');
+  await expect(page.getByRole('region', { name: 'Quorum' })).toContainText('Reads see every successful write.');
   await runUntilText(ringside.sentence, 'The read gets green.', SLOWLY);
   await expect(page.getByRole('contentinfo')).toContainText('0 of 1 read stale with R 2, W 2');
 

@@ -242,7 +242,7 @@ impl Claims<'_> {
             || text == "It is still waiting for its quorum"
         {
             status == Status::Unknown
-        } else if text == "No node accepted it, so no replica was asked" {
+        } else if text == "Every node that the client tried was down or full" {
             status == Status::Failed
         } else {
             return None;

@@ -46,7 +46,7 @@ pub(super) fn of_outcome(request: &RecordedRequest) -> Vec<String> {
             ));
         }
         Some(Outcome::Refused) => {
-            sentences.push(text!("No node accepted it, so no replica was asked.").to_owned());
+            sentences.push(text!("Every node that the client tried was down or full.").to_owned());
         }
         Some(_) => sentences.extend(
             frame.outcome.as_ref().map(|outcome| format!("{}.", capitalised(&outcome.description))),

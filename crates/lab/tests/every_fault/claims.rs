@@ -108,7 +108,7 @@ const VOTES: &[Claim] = &[
         "No node has begun to coordinate the request yet|No node began to coordinate it in time",
         |facts, _| facts.coordinator.is_none(),
     ),
-    ("No node accepted it, so no replica was asked", |facts, _| {
+    ("Every node that the client tried was down or full", |facts, _| {
         matches!(facts.outcome, Some(Outcome::Refused))
     }),
     ("The coordinator did not wait for *|It did not wait for *", |facts, parts| {
@@ -354,6 +354,10 @@ const REPAIRS: &[Claim] = &[
     }),
     ("Every replica has *", |facts, parts| {
         facts.replicas().into_iter().all(|node| facts.value_at(node) == parts[0])
+    }),
+    ("* is stale, and its hint is on *, which is down", |facts, parts| {
+        let holder = facts.node(node(parts[1]));
+        !holder.up && holder.disk.hints().targets().any(|(target, _)| target == node(parts[0]))
     }),
     (
         "* is stale: it lacks the newest version|* are stale: they lack the newest version",

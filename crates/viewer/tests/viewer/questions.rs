@@ -6,9 +6,9 @@ use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{Message, SelectionMessage};
+use ringside_viewer::{Mechanism, Message, SelectionMessage};
 
-use crate::harness::{A, B, C, Tab, assert_says};
+use crate::harness::{A, B, C, D, Tab, assert_says};
 use crate::ring::{assert_shows, free_play};
 
 fn write(tab: &mut Tab) -> bool {
@@ -234,4 +234,25 @@ fn what_about_two_data_centres() {
             .iter()
             .all(|(from, to)| frame.nodes[from.index()].centre != frame.nodes[to.index()].centre)
     );
+}
+
+#[test]
+fn what_if_the_node_with_the_hint_crashes() {
+    let mut tab = free_play();
+    tab.send(Message::SwitchMechanism(Mechanism::HintedHandoff, true));
+    tab.act_on(C, "Crash");
+    assert!(write(&mut tab));
+    tab.play_until(|model| !model.snapshot.frame.nodes[D.index()].hints.is_empty());
+    tab.act_on(D, "Crash");
+    tab.act_on(C, "Restart");
+    assert_says(tab.caption(), "C is stale, and its hint is on D, which is down.");
+}
+
+#[test]
+fn why_does_anti_entropy_not_repair_a_wiped_node() {
+    let mut tab = free_play();
+    tab.act_on(C, "Wipe");
+    tab.look(ViewKind::Merkle);
+    assert_says(tab.caption(), "C is down, so the nodes cannot compare them.");
+    assert_eq!(tab.model().snapshot.offers, [Offer::Restart(C)]);
 }

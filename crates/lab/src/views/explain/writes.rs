@@ -177,7 +177,7 @@ impl Explainer<'_> {
                 }
             }
             Some(Outcome::Refused) => {
-                text!("No node accepted it, so no replica was asked.").to_owned()
+                text!("Every node that the client tried was down or full.").to_owned()
             }
             Some(_) if !self.analysis.was_accepted(self.lab) => {
                 text!("No node began to coordinate it in time.").to_owned()

@@ -191,7 +191,7 @@ impl ReadGuarantee {
             _ if self.is_sloppy => text!("With fallbacks, any read can be stale."),
             Strength::Absent => text!("A read can miss the last write."),
             Strength::Broken => text!("A read can miss the last write for now."),
-            Strength::Kept => text!("Every read sees the last write."),
+            Strength::Kept => text!("Reads see every successful write."),
         }
     }
 

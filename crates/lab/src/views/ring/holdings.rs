@@ -15,6 +15,8 @@ pub(super) struct ReplicaVersions {
     pub(super) replicas: Vec<(NodeId, Siblings)>,
     /// The result of merging the versions of all replicas.
     pub(super) newest: Siblings,
+    /// A replica whose hint cannot be delivered, and the node that keeps the hint and is down.
+    stuck_hint: Option<(NodeId, NodeId)>,
     order: Order,
 }
 
@@ -29,7 +31,11 @@ pub(super) fn replica_versions(lab: &Lab, key: &Key) -> ReplicaVersions {
         newest.merge(&held, order);
         replicas.push((view.id, held));
     }
-    ReplicaVersions { key: key.clone(), replicas, newest, order }
+    let stuck_hint = cluster.nodes().filter(|view| !view.up).find_map(|view| {
+        let (target, ..) = view.disk.hints().of_key(key).next()?;
+        Some((target, view.id))
+    });
+    ReplicaVersions { key: key.clone(), replicas, newest, stuck_hint, order }
 }
 
 impl ReplicaVersions {
@@ -64,6 +70,8 @@ impl ReplicaVersions {
             text!("The replicas hold different states, which merge to {value}.")
         } else if self.newest.values().count() > 1 {
             text!("The replicas hold conflicting versions: {value}.")
+        } else if let Some((node, holder)) = self.stuck_hint.filter(|(node, _)| stale == [*node]) {
+            text!("{node} is stale, and its hint is on {holder}, which is down.")
         } else {
             let nodes = list_nodes(&stale);
             count!(

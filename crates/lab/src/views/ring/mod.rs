@@ -167,7 +167,10 @@ fn mark_operation(
 /// Marks the replicas that answered a read, and the replicas that had the latest write. If the read was stale, none
 /// of the answering replicas can have had that write, so no replica gets both marks.
 fn mark_read(read: &OperationFrame, analysis: &OperationAnalysis<'_>, holders: &mut [HolderFrame]) {
-    let last_write = analysis.last_write();
+    // If the read returns a write that has no acknowledgement, the marks are about that write.
+    let unconfirmed = analysis.unconfirmed_write().filter(|_| !analysis.is_stale());
+    let last_write =
+        unconfirmed.map(|(write, _)| write).or_else(|| Some(analysis.last_write()?.record));
     let invoked_entry_number = analysis.operation.invoked.number;
     let is_stale = analysis.is_stale();
     let returned_versions = read.outcome.as_ref().map_or(&[][..], |outcome| &outcome.versions);
@@ -180,8 +183,8 @@ fn mark_read(read: &OperationFrame, analysis: &OperationAnalysis<'_>, holders: &
         let has_returned_version = counted_replica.is_some_and(|replica| {
             replica.versions.iter().any(|version| returned_versions.contains(version))
         });
-        let had_last_write = last_write
-            .is_some_and(|write| write.record.had_reached(holder.node, invoked_entry_number));
+        let had_last_write =
+            last_write.is_some_and(|write| write.had_reached(holder.node, invoked_entry_number));
         holder.has_write =
             !(is_stale && holder.counted_for_read) && (has_returned_version || had_last_write);
     }

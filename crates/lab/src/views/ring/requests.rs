@@ -16,7 +16,7 @@ use super::repairs::{Repair, can_arrive};
 use crate::analysis::{AcknowledgedWrite, OperationAnalysis, Unconfirmed};
 use crate::format::{Person, capitalised, failed_write_rule, update_clause};
 use crate::lab::Lab;
-use crate::observers::describe_anomalies;
+use crate::observers::{Anomaly, describe_anomalies};
 use crate::views::explain::sentences::{coordinator_fault, raised_quorum, sloppy_quorum};
 use crate::views::frame::{OperationFrame, OutcomeFrame, Vote};
 
@@ -131,7 +131,7 @@ impl OperationContext<'_> {
             _ if self.got_no_answer() && !self.analysis.was_accepted(lab) => {
                 text!("No node began to coordinate it in time.").to_owned()
             }
-            (_, 0) => text!("No node accepted it, so no replica was asked.").to_owned(),
+            (_, 0) => text!("Every node that the client tried was down or full.").to_owned(),
             (got, needed) if got >= needed => {
                 text!("The answer did not reach the client in time.").to_owned()
             }
@@ -303,7 +303,12 @@ impl OperationContext<'_> {
                 shared = list_nodes(&in_both_quorums)
             )
         };
-        Caption { headline: text!("The read gets {value}."), detail }
+        let headline = if self.operation.anomalies.contains(&Anomaly::BackwardRead) {
+            text!("The read gets {value}, and goes back in time.")
+        } else {
+            text!("The read gets {value}.")
+        };
+        Caption { headline, detail }
     }
 
     /// Returns the caption for a read of a counter or a set.

@@ -1,14 +1,14 @@
 //! The captions of the Merkle trees.
 
+use ringside_lab::Lab;
 use ringside_lab::merkle::{ExchangeEnding, ExchangeFrame, ExchangeSummary, TreesFrame};
 use ringside_lab::ring::Caption;
-use ringside_lab::settings::AntiEntropy;
 use ringside_language::{count, text};
 
-use super::MerkleFrame;
+use super::{MerkleFrame, end_that_is_down};
 use crate::format;
 
-pub(super) fn caption(frame: &MerkleFrame, settings: AntiEntropy) -> Caption {
+pub(super) fn caption(frame: &MerkleFrame, lab: &Lab) -> Caption {
     let Some((shown, trees)) =
         frame.exchange_frame.as_ref().and_then(|shown| Some((shown, shown.trees.as_ref()?)))
     else {
@@ -19,7 +19,7 @@ pub(super) fn caption(frame: &MerkleFrame, settings: AntiEntropy) -> Caption {
     };
     let [a, b] = shown.ends;
     match &shown.summary {
-        None => present(frame, shown, settings),
+        None => present(frame, shown, lab),
         Some(line) if line.has_repaired => repaired(frame, shown, line),
         Some(ExchangeSummary {
             ended: Some((_, ExchangeEnding::TimedOut | ExchangeEnding::Interrupted)),
@@ -50,7 +50,7 @@ fn shared_ranges(line: &ExchangeSummary) -> String {
     )
 }
 
-fn present(frame: &MerkleFrame, shown: &ExchangeFrame, settings: AntiEntropy) -> Caption {
+fn present(frame: &MerkleFrame, shown: &ExchangeFrame, lab: &Lab) -> Caption {
     let [a, b] = shown.ends;
     if !frame.do_roots_differ() {
         return Caption::new(
@@ -58,7 +58,16 @@ fn present(frame: &MerkleFrame, shown: &ExchangeFrame, settings: AntiEntropy) ->
             text!("The roots are equal, so the keys are equal too."),
         );
     }
-    let detail = if settings.on {
+    let cluster = lab.cluster();
+    let settings = cluster.settings().anti_entropy;
+    let is_blocked = |(from, to)| {
+        cluster.cuts().contains(&(from, to)) || cluster.node(to).is_some_and(|view| view.paused)
+    };
+    let detail = if let Some(node) = end_that_is_down(shown, lab) {
+        text!("{node} is down, so the nodes cannot compare them.")
+    } else if settings.on && [(a, b), (b, a)].into_iter().any(is_blocked) {
+        text!("The nodes compare them once they can reach each other.").to_owned()
+    } else if settings.on {
         text!(
             "Anti-entropy compares the trees every {period}.",
             period = format::configured_duration(settings.period)

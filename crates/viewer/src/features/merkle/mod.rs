@@ -19,7 +19,7 @@ use ringside_lab::merkle::repairing_exchange;
 use ringside_lab::merkle::{ExchangeFrame, ExchangeSummary, RangeSummary, TreeNode};
 use ringside_lab::story::Trigger;
 use ringside_lab::timeline::Landmark;
-use ringside_lab::{ClientId, Duration, Lab, RequestId};
+use ringside_lab::{ClientId, Duration, Lab, NodeId, RequestId};
 
 use crate::features::{Feature, Snapshot, ViewFrame};
 use crate::session::{Arrival, Change, Goal, Session};
@@ -255,7 +255,7 @@ impl Feature for Merkle {
             exchange_frame: shown_frame,
             recent_exchanges,
         };
-        snapshot.caption = caption::caption(&frame, anti_entropy);
+        snapshot.caption = caption::caption(&frame, session.lab());
         session.add_offers(snapshot, offers(&frame, session.lab()));
         snapshot.view_frame = ViewFrame::Merkle(Rc::new(frame));
     }
@@ -313,6 +313,10 @@ fn current_trees(
     current_merkle_trees(lab, replica_pair, range_index)
 }
 
+fn end_that_is_down(exchange: &ExchangeFrame, lab: &Lab) -> Option<NodeId> {
+    exchange.ends.into_iter().find(|end| lab.cluster().node(*end).is_some_and(|view| !view.up))
+}
+
 /// Lists the actions that the caption suggests. It suggests none while an exchange is running or about to repair a
 /// difference.
 fn offers(frame: &MerkleFrame, lab: &Lab) -> Vec<Offer> {
@@ -323,6 +327,9 @@ fn offers(frame: &MerkleFrame, lab: &Lab) -> Vec<Offer> {
     match &exchange_frame.summary {
         Some(summary) if lab.is_under_way(summary.id) => Vec::new(),
         _ if !lab.cluster().cuts().is_empty() => vec![Offer::Heal],
+        None if let Some(node) = end_that_is_down(exchange_frame, lab) => {
+            vec![Offer::Restart(node)]
+        }
         None if frame.do_roots_differ() && is_anti_entropy_on => Vec::new(),
         None if frame.do_roots_differ() => {
             vec![Offer::SwitchOn(Mechanism::AntiEntropy), lose_write]

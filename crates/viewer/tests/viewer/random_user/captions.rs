@@ -114,6 +114,8 @@ impl Claims<'_> {
             .or(parts(text, "The read gets *, from the write that got no answer."))
         {
             gets(value) && self.frame.totals.writes.failed > 0
+        } else if let Some([value]) = parts(text, "The read gets *, and goes back in time.") {
+            gets(value) && has(|anomaly| matches!(anomaly, Anomaly::BackwardRead))
         } else if let Some([value]) = parts(text, "The read gets *.") {
             gets(value) && !is_stale
         } else if let Some([nodes]) = parts(text, "The answer came from *.") {
@@ -176,6 +178,10 @@ impl Claims<'_> {
         } else if text.starts_with("No replica has a value for") {
             text.contains(&key.key)
                 && key.replicas.iter().all(|replica| names_values("nothing", &replica.versions))
+        } else if let Some([_, holder]) =
+            parts(text, "* is stale, and its hint is on *, which is down.")
+        {
+            !key.agreed && !self.node(holder).up && !self.node(holder).hints.is_empty()
         } else if let Some([node]) = parts(text, "* is stale: it lacks the newest version.") {
             !key.agreed && self.held(node).is_some()
         } else if let Some(sizes) =
