@@ -185,7 +185,12 @@ fn a_small_tree_is_drawn_whole_with_its_keys_and_each_node_keeps_its_side() {
         let scene = tab.scene();
         let in_style =
             |style| scene.texts().map(|(text, _)| text).filter(move |text| text.style == style);
-        assert_eq!(in_style(TextStyle::Hash).count(), 2 * 15);
+        assert_eq!(
+            in_style(TextStyle::Hash).count(),
+            2 * 15,
+            "{:?}",
+            crate::pictures::scene_texts(&scene)
+        );
         let names: Vec<_> = in_style(TextStyle::Big).collect();
         assert_eq!(names[0].content < names[1].content, names[0].at.x < names[1].at.x);
         crate::pictures::assert_no_text_is_hidden(&scene, "a whole tree");

@@ -61,7 +61,7 @@ pub(crate) fn assert_has_few_words(scene: &Scene, context: &str) {
             && u16::from_str_radix(word, 16).is_err()
     };
     let count = scene.texts().flat_map(|(text, _)| text.content.split(' ')).filter(is_word).count();
-    assert!(count <= MAX_WORDS, "{context}: {count} words");
+    assert!(count <= MAX_WORDS, "{context}: {count} words in {:?}", scene_texts(scene));
 }
 
 #[test]

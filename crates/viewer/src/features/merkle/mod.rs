@@ -289,7 +289,7 @@ fn exchange_trees(
         exchange_frame.trees = current_merkle_trees(lab, exchange_frame.ends, range_index)
             .and_then(|current| current.trees);
         if let Some(trees) = &mut exchange_frame.trees {
-            trees.nodes.truncate(1);
+            trees.other_nodes.extend(trees.nodes.drain(1..));
         }
     }
     Some(exchange_frame)

@@ -133,6 +133,11 @@ impl Card<'_> {
         rows as f64 * ROW_HEIGHT + 2.0 * style.margin()
     }
 
+    /// Counts the versions that the card lists.
+    pub(super) fn version_count(&self, style: CardStyle) -> usize {
+        self.holder.map_or(0, |holder| holder.versions.len().min(style.max_versions))
+    }
+
     pub(super) fn height(&self, style: CardStyle) -> f64 {
         self.holding_height(style) + self.votes.map_or(0.0, |_| style.votes_height())
     }

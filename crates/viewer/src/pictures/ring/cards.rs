@@ -21,6 +21,8 @@ const LEAST_STACK_HEIGHT: f64 = 122.0;
 const GAP: f64 = 3.0;
 /// The maximum number of cards. More would be too much to read.
 const MAX_CARDS: usize = 7;
+/// The maximum number of versions on all cards together.
+const MAX_VERSIONS: usize = 12;
 
 /// The parts of a scene for the ring and for the cards. They depend only on its size, so the ring never moves.
 pub(super) struct Rooms {
@@ -86,7 +88,9 @@ impl<'view> RingPicture<'view> {
         let columns = loop {
             let height = room.height - if hidden_count > 0 { ROW_HEIGHT } else { 0.0 };
             let columns = self.in_columns(&cards, rooms, style);
+            let version_count: usize = cards.iter().map(|card| card.version_count(style)).sum();
             if cards.len() <= MAX_CARDS
+                && version_count <= MAX_VERSIONS
                 && columns.iter().all(|column| height_of(column, style) <= height)
             {
                 break columns;

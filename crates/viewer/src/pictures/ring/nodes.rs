@@ -90,11 +90,9 @@ impl RingPicture<'_> {
 
     /// Draws at most one note beside each node: its state, what its half rings mean, or a count under a workload.
     pub(super) fn label_nodes(&mut self, model: &ViewModel) {
-        // The ranges bring labels of their own.
-        let max_notes = MAX_NOTES - usize::from(model.layout.shows_ranges());
         let mut note_count = 0;
         for node in self.layout.nodes.clone().iter().filter(|node| node.has_disc()) {
-            if note_count < max_notes
+            if note_count < MAX_NOTES
                 && let Some(note) = self.note(model, node.node)
             {
                 note_count += usize::from(self.label_node(node, note));
