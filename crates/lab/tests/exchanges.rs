@@ -224,7 +224,6 @@ fn check_exchange(
     prop_assert_eq!(found, named);
     let moved: u64 = frame.messages.iter().map(|message| message.payload.bytes).sum();
     prop_assert_eq!(frame.bytes.sent, moved);
-    prop_assert!(frame.bytes.digest_list_bytes <= frame.bytes.all_versions_bytes);
     check_messages(&frame, &compared, &leaves)
 }
 

@@ -87,7 +87,7 @@ fn are_concurrent(lineage: &Lineage, one: usize, other: usize) -> bool {
 fn both_sides_of_a_partition_are_concurrent_and_a_put_that_read_both_replaces_them() {
     for order in [Order::Dotted, Order::Plain] {
         let mut lab = write_both_sides(order);
-        let lineage = versions::lineage(&lab, KEY, ClientId::at(B));
+        let lineage = versions::lineage(&lab, KEY);
         assert_eq!(
             (lineage.versions.len(), lineage.complete_since, lineage.omitted_count),
             (3, None, 0)
@@ -113,7 +113,15 @@ fn both_sides_of_a_partition_are_concurrent_and_a_put_that_read_both_replaces_th
         }
         assert_eq!(values(&lineage, &lineage.current), set(&["left", "right"]));
         // B is on the side of A, and the user has seen "left" there.
-        assert_eq!(values(&lineage, &lineage.unseen_versions), set(&["right"]));
+        assert_eq!(
+            unseen(
+                &lab,
+                KEY,
+                ClientId::at(B),
+                &[lineage.versions[left].dot, lineage.versions[right].dot]
+            ),
+            [lineage.versions[right].dot]
+        );
         assert_eq!(unseen(&lab, KEY, ClientId::at(C), &[lineage.versions[left].dot]).len(), 1);
         assert_eq!(
             (lineage.last_write_wins.conflicts, lineage.last_write_wins.in_force),
@@ -138,7 +146,7 @@ fn both_sides_of_a_partition_are_concurrent_and_a_put_that_read_both_replaces_th
         );
         put(&mut lab, "both", B);
         pass(&mut lab, 100);
-        let lineage = versions::lineage(&lab, KEY, ClientId::at(B));
+        let lineage = versions::lineage(&lab, KEY);
         let both = of(&lineage, "both");
         assert_eq!((&lineage.current, &lineage.heads), (&vec![both], &vec![both]));
         assert!(
@@ -161,7 +169,7 @@ fn both_sides_of_a_partition_are_concurrent_and_a_put_that_read_both_replaces_th
 #[test]
 fn dropped_versions_are_counted_under_last_write_wins() {
     let mut lab = write_both_sides(Order::LastWriteWins);
-    let lineage = versions::lineage(&lab, KEY, ClientId::at(B));
+    let lineage = versions::lineage(&lab, KEY);
     assert!(
         lineage.last_write_wins.in_force && lineage.last_write_wins.did_drop.is_empty(),
         "no replica has received both"
@@ -172,7 +180,7 @@ fn dropped_versions_are_counted_under_last_write_wins() {
     // A write from C, whose writer has seen only "right", replaces "left" everywhere.
     put(&mut lab, "last", C);
     pass(&mut lab, 100);
-    let lineage = versions::lineage(&lab, KEY, ClientId::at(B));
+    let lineage = versions::lineage(&lab, KEY);
     let dropped: Vec<_> = lineage
         .last_write_wins
         .did_drop
@@ -194,7 +202,7 @@ fn a_write_with_a_clock_that_is_behind_is_dropped_on_arrival() {
     pass(&mut lab, 100);
     put(&mut lab, "late", C);
     pass(&mut lab, 100);
-    let lineage = versions::lineage(&lab, KEY, ClientId::at(C));
+    let lineage = versions::lineage(&lab, KEY);
     let dropped: Vec<_> =
         lineage.last_write_wins.did_drop.iter().map(|dropped| dropped.value.as_deref()).collect();
     assert_eq!(dropped, [Some("late")]);
@@ -206,7 +214,7 @@ fn a_plain_vector_drops_a_write_that_no_client_had_seen() {
     let scenario = BuiltIn::find("plain-vectors").expect("it is built in").scenario();
     let mut lab = Lab::open(scenario.expect("it can be read")).expect("it can be opened");
     lab.advance_to(Instant::ZERO + Duration::from_ms(10_000));
-    let lineage = versions::lineage(&lab, KEY, ClientId::USER);
+    let lineage = versions::lineage(&lab, KEY);
     let [milk, bread] = ["milk", "bread"].map(|value| of(&lineage, value));
     assert_eq!(lineage.current, [bread]);
     assert!(are_concurrent(&lineage, milk, bread));
@@ -225,7 +233,7 @@ fn hints_are_listed_among_the_holders() {
     lab.command(Command::Isolate(C)).expect("possible");
     put(&mut lab, "kept", A);
     pass(&mut lab, 2_000);
-    let lineage = versions::lineage(&lab, KEY, ClientId::USER);
+    let lineage = versions::lineage(&lab, KEY);
     let kept = of(&lineage, "kept");
     let holder = lineage.holders.iter().find(|holder| holder.node == A).expect("A is a replica");
     assert_eq!((holder.hints.len(), holder.hints[0].target), (1, C));
@@ -239,7 +247,7 @@ fn a_long_history_is_bounded_and_reports_its_start() {
         put(&mut lab, &format!("v{round}"), NodeId(round % 3));
         pass(&mut lab, 30);
     }
-    let lineage = versions::lineage(&lab, KEY, ClientId::USER);
+    let lineage = versions::lineage(&lab, KEY);
     assert!(lineage.versions.len() <= 40 && lineage.omitted_count > 0, "{}", lineage.omitted_count);
     assert!(lineage.complete_since.is_some_and(|since| since > Instant::ZERO));
     of(&lineage, "v119");
@@ -326,7 +334,7 @@ proptest! {
     ) {
         let mut lab = open(if latest { Order::LastWriteWins } else { Order::Dotted });
         let model = play(&mut lab, &steps);
-        let lineage = versions::lineage(&lab, KEY, ClientId::USER);
+        let lineage = versions::lineage(&lab, KEY);
         prop_assert_eq!(lineage.versions.len(), model.before.len());
         for (newer, before) in &model.before {
             for older in model.before.keys() {
@@ -367,7 +375,7 @@ proptest! {
     fn plain_vectors_add_no_edge_from_a_version_that_the_client_had_not_seen(steps in steps()) {
         let mut lab = open(Order::Plain);
         let model = play(&mut lab, &steps);
-        let lineage = versions::lineage(&lab, KEY, ClientId::USER);
+        let lineage = versions::lineage(&lab, KEY);
         for (newer, older) in lineage.edges.iter().map(|(older, newer)| (newer, older)) {
             let value = |index: usize| lineage.versions[index].value.clone().unwrap_or_default();
             prop_assert!(model.before[&value(*newer)].contains(&value(*older)));

@@ -7,7 +7,6 @@ mod by_quorum;
 mod checklist;
 mod commands;
 mod companion;
-mod diff;
 mod every_fault;
 mod exchanges;
 mod explain;

@@ -54,12 +54,13 @@ struct Check {
 
 /// All checks, in the order in which they run. Each check comes after its prerequisites.
 #[rustfmt::skip]
-const CHECKS: [Check; 21] = [
+const CHECKS: [Check; 22] = [
     Check { name: "tidy", description: "the house rules", prerequisites: &[], programs: &[], is_affected_by: |_| true, run: check_tidy },
     Check { name: "format", description: "rustfmt", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_formatting, run: check_format },
     Check { name: "clippy", description: "lints, natively", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_packages_outside_web, run: check_clippy },
     Check { name: "tests", description: "unit, property and whole-cluster tests", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_native_tests, run: check_tests },
     Check { name: "doctests", description: "the examples in the docs", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_packages_outside_web, run: check_doctests },
+    Check { name: "benches", description: "the benchmarks compile", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_core, run: check_benches },
     Check { name: "swarm", description: "random clusters under random faults", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_core, run: swarm::check },
     Check { name: "prediction-accuracy", description: "the cluster against its prediction", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_core, run: wars::check },
     Check { name: "languages", description: "the texts that a language lacks, listed", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_translations, run: check_languages },
@@ -79,8 +80,9 @@ const CHECKS: [Check; 21] = [
 ];
 
 /// The checks that run only with `--all`, or by name.
-const OPTIONAL_CHECKS: [&str; 12] = [
+const OPTIONAL_CHECKS: [&str; 13] = [
     "doctests",
+    "benches",
     "prediction-accuracy",
     "languages",
     "rules",
@@ -294,6 +296,17 @@ fn check_doctests(context: &Context) -> Result<()> {
         .args(["test", "--doc", "--profile", TEST_PROFILE])
         .args(TESTED_PACKAGES);
     context.times.run_tests(cargo, SEE_ABOVE)
+}
+
+fn check_benches(context: &Context) -> Result<()> {
+    let check = Invocation::cargo(&context.project).args([
+        "check",
+        "--locked",
+        "--all-targets",
+        "--manifest-path",
+        bench::MANIFEST,
+    ]);
+    context.times.run_compilation(check, SEE_ABOVE)
 }
 
 fn check_docs(context: &Context) -> Result<()> {

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use ringside_model_checker::{Answer, Faults, RunStep, Standing, Through, Wanted};
-use ringside_sim::ClientId;
 use ringside_store::{Instant, NodeId};
 
 use super::replay::BegunOperation;
@@ -156,7 +155,7 @@ impl Replay {
     /// Returns the timestamp that an operation's coordinator gave its write, or `None` if it has given none.
     pub fn timestamp_of(&self, index: usize) -> Option<Instant> {
         let request = self.operations[index].as_ref()?.request;
-        let versions = lineage(&self.lab, self.puzzle.key(), ClientId::USER).versions;
+        let versions = lineage(&self.lab, self.puzzle.key()).versions;
         let is_own = |version: &&LineageVersion| {
             version.writer.is_some_and(|writer| writer.request == request)
         };

@@ -8,13 +8,11 @@
 //! read, that the app shows on its timeline.
 
 mod checkpoints;
-mod diff;
 mod landmarks;
 mod messages;
 mod verdicts;
 
 pub use crate::observers::{ChangeKind, Column, Mark, MarkKind};
-pub use diff::FrameDiff;
 pub use landmarks::{Landmark, SearchBack, SearchForward};
 
 use ringside_sorted::{SortedMap, SortedSet};

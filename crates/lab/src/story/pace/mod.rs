@@ -28,10 +28,6 @@ const FOLLOWED_CLIENT_FLIGHT_MS: f64 = 1_000.0;
 /// The minimum real time that a message's flight takes, in milliseconds. A lost message is visible for only half of
 /// that time, because it disappears halfway.
 const MIN_FLIGHT_MS: f64 = 1_000.0;
-/// The real time in which any other message should travel, in milliseconds. If several messages are in flight, the
-/// speed is chosen so that the median flight takes this long. `MIN_FLIGHT_MS` takes priority, and can make the flight
-/// longer.
-const OTHER_FLIGHT_MS: f64 = 800.0;
 /// The real time that a whole request timeout takes while the followed operation waits, in milliseconds.
 const TIMEOUT_PLAYBACK_MS: f64 = 3_000.0;
 /// The real time that it takes to skip a *gap*, a period without messages, in milliseconds.
@@ -135,7 +131,7 @@ pub fn pace(lab: &Lab, attention: Attention) -> Stretch {
             };
             pace_of_request(lab, request, real_ms).unwrap_or_else(|| pace_of_all_traffic(lab))
         }
-        Attention::Secondary(request) => pace_of_request(lab, request, |_| OTHER_FLIGHT_MS)
+        Attention::Secondary(request) => pace_of_request(lab, request, |_| MIN_FLIGHT_MS)
             .unwrap_or_else(|| pace_of_all_traffic(lab)),
     }
 }
@@ -171,8 +167,8 @@ fn pace_of_all_traffic(lab: &Lab) -> Stretch {
     let is_client_operation = |message: &InFlight| !ClientId::of(message.request).is_background();
     let operation_messages =
         lab.in_flight().filter(|message| is_moving(message) && is_client_operation(message));
-    pace_for_messages(lab, operation_messages, |_| OTHER_FLIGHT_MS)
-        .or_else(|| pace_for_messages(lab, lab.in_flight().filter(is_moving), |_| OTHER_FLIGHT_MS))
+    pace_for_messages(lab, operation_messages, |_| MIN_FLIGHT_MS)
+        .or_else(|| pace_for_messages(lab, lab.in_flight().filter(is_moving), |_| MIN_FLIGHT_MS))
         .unwrap_or_else(|| pace_of_gap(lab))
 }
 

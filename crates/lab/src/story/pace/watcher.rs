@@ -6,7 +6,7 @@ use ringside_store::{Duration, Instant, RequestId, Status};
 use super::next_event_time;
 use super::pace;
 use super::pace_for_messages;
-use super::{Attention, OTHER_FLIGHT_MS, REAL_TIME_US_PER_MS, Stretch};
+use super::{Attention, MIN_FLIGHT_MS, REAL_TIME_US_PER_MS, Stretch};
 use crate::lab::Lab;
 use crate::views::ring::is_repair_expected;
 use crate::views::ring::repair_task;
@@ -99,7 +99,7 @@ fn activity(lab: &Lab, key: &str, request: Option<RequestId>) -> Activity {
         let parts = cluster.in_flight_with_contents(None).filter_map(|(flight, contents, _)| {
             (matches!(contents, Contents::Keys(_)) && flight.held.is_none()).then_some(flight)
         });
-        return match pace_for_messages(lab, parts, |_| OTHER_FLIGHT_MS) {
+        return match pace_for_messages(lab, parts, |_| MIN_FLIGHT_MS) {
             Some(stretch) if newcomer.disk.live_keys() < WATCHED_KEYS => {
                 Activity::Streaming(stretch)
             }

@@ -134,9 +134,6 @@ pub struct DifferingKeyFrame {
 pub struct BytesFrame {
     /// The sum of the sizes of the exchange's messages so far.
     pub sent: u64,
-    /// The bytes needed to list every key in the ranges with a digest of its versions. This is the larger of the two
-    /// nodes' totals.
-    pub digest_list_bytes: u64,
     /// The bytes needed to send every key in the ranges with its versions. This is the larger of the two nodes' totals.
     pub all_versions_bytes: u64,
     /// The number of keys in the ranges, on the node that has more.
@@ -264,7 +261,6 @@ fn bytes_frame(sent: u64, bucket_sizes: &BucketSizesByEnd, measured_at: Instant)
     let larger_sum = |measure: fn(&BucketSize) -> u64| sum(0, measure).max(sum(1, measure));
     BytesFrame {
         sent,
-        digest_list_bytes: larger_sum(|bucket| bucket.listed_bytes),
         all_versions_bytes: larger_sum(|bucket| bucket.bytes),
         key_count: larger_sum(|bucket| u64::from(bucket.keys)),
         measured_at,

@@ -143,8 +143,8 @@ fn collect_node_states<'lab>(lab: &'lab Lab, key: &Key) -> Vec<NodeKeyState<'lab
     node_states
 }
 
-/// Builds the lineage of a key, including which of its current versions `client` has not seen.
-pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
+/// Builds the lineage of a key.
+pub(super) fn lineage(lab: &Lab, key: &Key) -> Lineage {
     let order = lab.run.cluster.settings().order();
     // Old events may have been dropped. `complete_since` is then the time from which all events are still recorded.
     let (complete_since, events) = lab.observers.lineages.history_of(key);
@@ -172,11 +172,7 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
         siblings.iter().filter_map(|version| index_of(version.dot)).collect()
     };
     let actors = actors(&catalog, &dots);
-    // The writes that the client has seen itself, or could have learned of from the user's other clients.
-    let seen_writes = lab.run.cluster.informed_context(key, client);
     let current = indices_of(&merged);
-    let unseen_indices =
-        current.iter().copied().filter(|index| !seen_writes.contains(dots[*index])).collect();
     let stored_indices: Vec<usize> =
         (0..dots.len()).filter(|index| catalog.facts[&dots[*index]].is_stored).collect();
     // A holder is a replica of the key, or another node that stores the key or a hint for it.
@@ -213,8 +209,6 @@ pub(super) fn lineage(lab: &Lab, key: &Key, client: ClientId) -> Lineage {
         holders: holders.collect(),
         current,
         heads: graph.heads(&stored_indices),
-        seen_context: seen_writes.to_string(),
-        unseen_versions: unseen_indices,
         last_write_wins,
         graph,
     }

@@ -55,10 +55,6 @@ pub struct Lineage {
     /// The stored versions from which no other stored version descends. There are several after concurrent writes, even
     /// if the store's merge rule keeps only one.
     pub heads: Vec<usize>,
-    /// The client's context for the key, as text. The client is the one that was passed to [`lineage`].
-    pub seen_context: String,
-    /// The current versions that the client has not seen. The client's next write would not replace them.
-    pub unseen_versions: Vec<usize>,
     /// The conflicts between the key's writes, and the writes that the last-write-wins rule drops or would drop.
     pub last_write_wins: LastWriteWinsReport,
     graph: Graph,
@@ -198,10 +194,9 @@ impl ClockEntry {
     }
 }
 
-/// Returns the lineage of a key. [`Lineage::seen_context`] and [`Lineage::unseen_versions`] are based on what
-/// `client` has seen.
-pub fn lineage(lab: &Lab, key: &str, client: ClientId) -> Lineage {
-    collect::lineage(lab, &lab.key(key), client)
+/// Returns the lineage of a key.
+pub fn lineage(lab: &Lab, key: &str) -> Lineage {
+    collect::lineage(lab, &lab.key(key))
 }
 
 /// Returns the writes among `dots` that `client` has not seen, so that its next write would not replace them.

@@ -309,9 +309,5 @@ fn request_command(
 
 /// Returns the lineage of the selected key. The lineage is empty if no key is selected.
 fn selected_lineage(session: &Session) -> Lineage {
-    versions::lineage(
-        session.lab(),
-        session.selection.shown_key().unwrap_or_default(),
-        ClientId::USER,
-    )
+    versions::lineage(session.lab(), session.selection.shown_key().unwrap_or_default())
 }
