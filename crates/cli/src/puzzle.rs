@@ -47,7 +47,7 @@ pub(crate) fn run_puzzle(name: &str, text: &str, arguments: &RunArguments) -> Re
         explain_link();
         return Ok(ExitCode::SUCCESS);
     }
-    typed.puzzle.start().scenario().names.display();
+    typed.puzzle.start().scenario().names.use_in_texts();
     let summary = solve(&typed);
     if arguments.json {
         print_json(&json!({ "title": typed.title, "puzzle": summary }))?;

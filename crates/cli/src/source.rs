@@ -170,7 +170,7 @@ impl Source<'_> {
             warn(&warning);
         }
         // `display` prints nothing. It installs the names that are used whenever a node is formatted.
-        scenario.names.display();
+        scenario.names.use_in_texts();
         Ok(scenario)
     }
 
@@ -186,7 +186,7 @@ impl Source<'_> {
         }
         let (lab, link_time) = Lab::open_link(link)?;
         // Install the scenario's node names for all later output.
-        lab.scenario().names.display();
+        lab.scenario().names.use_in_texts();
         Ok(Some((lab, link_time)))
     }
 

@@ -51,6 +51,31 @@ pub struct Config {
     pub load: Option<Workload>,
 }
 
+/// Three nodes with the store's defaults, on the default [`Channels`], without a workload.
+impl Default for Config {
+    fn default() -> Self {
+        let store = ringside_store::Config::default();
+        Self {
+            seed: store.seed,
+            nodes: store.quorum.n(),
+            people: 0,
+            declared_keys: Vec::new(),
+            partitioning: store.partitioning,
+            quorum: store.quorum,
+            levels: store.levels,
+            placement: store.placement,
+            request_timeout: store.request_timeout,
+            settings: Settings::default(),
+            service: Service::default(),
+            clocks: SortedMap::new(),
+            channels: Channels::default(),
+            coordinator: CoordinatorChoice::default(),
+            client_timeout: Duration::from_secs(1),
+            load: None,
+        }
+    }
+}
+
 /// The service time of nodes and the capacity of their mailboxes.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Service {

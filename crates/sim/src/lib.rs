@@ -7,45 +7,10 @@
 //! All randomness is counter-based (see `ringside-random`) and all order is total, so that the same
 //! configuration and calls give a byte-identical journal natively and in WebAssembly.
 //!
-//! ```
-//! use ringside_random::Latency;
-//! use ringside_sim::{Channels, Cluster, Config, CoordinatorChoice, Service};
-//! use ringside_store::{
-//!     Duration, Instant, Key, Levels, Operation, Partitioning, Quorum, Settings, Value,
-//! };
+//! This is `examples/stale_read.rs`:
 //!
-//! let config = Config {
-//!     seed: 1,
-//!     nodes: 5,
-//!     people: 0,
-//!     declared_keys: Vec::new(),
-//!     partitioning: Partitioning::RandomTokens { tokens: 8 },
-//!     quorum: Quorum::new(3, 2, 2).unwrap(),
-//!     levels: Levels::default(),
-//!     placement: None,
-//!     request_timeout: Duration::from_secs(1),
-//!     settings: Settings::default(),
-//!     service: Service::default(),
-//!     clocks: Default::default(),
-//!     channels: Channels {
-//!         latency: Latency::Exponential { mean_us: 10_000.0 },
-//!         legs: Default::default(),
-//!         regions: None,
-//!         client_latency: Latency::Constant { us: 1_000 },
-//!         loss: 0.0,
-//!         duplication: 0.0,
-//!         reordering: 0.0,
-//!         links: Default::default(),
-//!     },
-//!     coordinator: CoordinatorChoice::Replica,
-//!     client_timeout: Duration::from_secs(2),
-//!     load: None,
-//! };
-//! let mut cluster = Cluster::new(config).unwrap();
-//! let value = Some(Value::new("blue"));
-//! cluster.request(Operation::Put, &Key::new("colour"), value, None).unwrap();
-//! assert!(cluster.advance(Instant::from_us(1_000_000), u64::MAX));
-//! println!("{} entries, digest {}", cluster.journal().written(), cluster.journal().digest());
+//! ```
+#![doc = include_str!("../examples/stale_read.rs")]
 //! ```
 
 mod chaos;

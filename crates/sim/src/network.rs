@@ -36,6 +36,22 @@ pub struct Channels {
     pub links: SortedMap<(NodeId, NodeId), LinkModel>,
 }
 
+/// Reliable channels: a message takes 10 ms between nodes, and 2 ms between a client and a node.
+impl Default for Channels {
+    fn default() -> Self {
+        Self {
+            latency: Latency::Constant { us: 10_000 },
+            legs: Legs::default(),
+            regions: None,
+            client_latency: Latency::Constant { us: 2_000 },
+            loss: 0.0,
+            duplication: 0.0,
+            reordering: 0.0,
+            links: SortedMap::new(),
+        }
+    }
+}
+
 impl Channels {
     /// Returns the latency model for a message on a link without an override, and the extra delay between regions.
     fn default_latency(&self, kind: MessageKind, from: NodeId, to: NodeId) -> (&Latency, Duration) {

@@ -80,6 +80,11 @@ impl ClusterView {
         &self.transitions
     }
 
+    /// Lists the rings that writes go to besides the current one: those after the transitions, and the past ones.
+    pub(crate) fn other_rings(&self) -> impl Iterator<Item = &Arc<Ring>> {
+        self.transitions.iter().map(|(_, ring)| ring).chain(&self.past_rings)
+    }
+
     /// Returns the nodes that a write must reach in addition to `primaries`, the key's replicas on the current ring.
     /// The extra nodes are the key's replicas after each transition, and its replicas on the past rings. `position` is
     /// the key's position on the ring.
@@ -90,8 +95,7 @@ impl ClusterView {
         n: u16,
     ) -> PreferenceList {
         let mut recipients = PreferenceList::new();
-        let rings = self.transitions.iter().map(|(_, ring)| ring).chain(&self.past_rings);
-        for node in rings.flat_map(|ring| ring.preference_list(position, n)) {
+        for node in self.other_rings().flat_map(|ring| ring.preference_list(position, n)) {
             let is_eligible = !primaries.contains(&node) && !self.removed.contains(&node);
             if is_eligible && !recipients.contains(&node) {
                 recipients.push(node);

@@ -29,6 +29,23 @@ pub struct Config {
     pub seed: u64,
 }
 
+/// N = 3 and R = W = 2, with eight tokens for each node and the default [`Settings`].
+impl Default for Config {
+    fn default() -> Self {
+        Self {
+            quorum: Quorum::new(3, 2, 2).expect("R and W are between 1 and N"),
+            levels: Levels::default(),
+            placement: None,
+            partitioning: Partitioning::RandomTokens { tokens: 8 },
+            request_timeout: Duration::from_ms(500),
+            settings: Arc::default(),
+            rings: Rings::default(),
+            holds_hints: false,
+            seed: 0,
+        }
+    }
+}
+
 impl Config {
     /// Returns the order of versions, which is always total if keys are registers.
     pub fn order(&self) -> Order {

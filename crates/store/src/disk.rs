@@ -9,8 +9,8 @@ use crate::storage::Storage;
 use crate::version::{Actor, Siblings};
 use crate::{Key, NodeId, Range};
 
-/// Progress of unfinished streams: the last key that has arrived, by range.
-pub(crate) type Progress = SortedMap<Range, Key>;
+/// Progress of unfinished streams: the last key that has arrived, by range and source.
+pub(crate) type Progress = SortedMap<(Range, NodeId), Key>;
 
 /// A node's disk: the state that survives a crash. It holds the node's keys, its hints, its view of
 /// the membership and its counters.
@@ -49,6 +49,16 @@ impl Disk {
             progress: Progress::default(),
             tasks: 0,
         }
+    }
+
+    /// Like [`Disk::new`], for a node that learns of the cluster from a running node, whose disk is `seed`. It then also
+    /// knows of the joins and leaves in progress, so its writes reach the new replicas from the start.
+    pub fn from_seed(node: NodeId, generation: u16, seed: &Self) -> Self {
+        let mut disk =
+            Self::new(node, generation, seed.membership.iter().map(|member| member.node));
+        disk.membership.copy_statuses(&seed.membership);
+        disk.past_rings.clone_from(&seed.past_rings);
+        disk
     }
 
     /// The node that the disk belongs to.

@@ -2,7 +2,8 @@
 //!
 //! There are two kinds. A *hint* is delivered to the replica that it was kept for. If that replica has left, the hint
 //! goes to all of the key's *owners*, which are its replicas on the current ring. A *misplaced key* is a key that the
-//! node stores but does not replicate, for example after the ring has changed. It is sent to one of the key's owners.
+//! node stores but does not replicate, for example after the ring has changed. It is sent to each of the key's owners
+//! in turn, and dropped once all of them have it. One owner would not be enough, because it may have had the key already.
 
 use ringside_sorted::{SortedMap, SortedSet};
 
@@ -12,7 +13,7 @@ use crate::range_set::RangeSet;
 use crate::settings::Settings;
 use crate::throttle::Throttle;
 use crate::version::Siblings;
-use crate::{Duration, Event, Instant, Key, Message, NodeId, RequestId};
+use crate::{Duration, Event, Instant, Key, Message, NodeId, PreferenceList, RequestId};
 
 /// A key that was sent to another node and is not acknowledged yet.
 #[derive(Clone, Debug)]
@@ -20,18 +21,32 @@ struct PendingHandoff {
     target: NodeId,
     key: Key,
     siblings: Siblings,
-    /// Whether the versions were kept as a hint. If not, the key is misplaced, and the target is one of its owners.
-    is_hint: bool,
+    kind: HandoffKind,
     /// The time at which the message counts as lost, and the key may be sent again.
     deadline: Instant,
+}
+
+/// The kind of data that a handoff carries.
+#[derive(Clone, Debug)]
+enum HandoffKind {
+    Hint,
+    /// A misplaced key, with the owners that have acknowledged these versions so far.
+    MisplacedKey(PreferenceList),
+}
+
+impl PendingHandoff {
+    /// Returns the handoff's entry in `Handoffs::in_flight`.
+    fn subject(&self) -> (Option<NodeId>, Key) {
+        (matches!(self.kind, HandoffKind::Hint).then_some(self.target), self.key.clone())
+    }
 }
 
 /// A node's handoff state, which is lost in a crash: the handoffs in flight and their rate limits.
 #[derive(Clone, Debug)]
 pub(crate) struct Handoffs {
     pending: SortedMap<RequestId, PendingHandoff>,
-    /// The targets and keys of the pending handoffs, to avoid sending a key twice.
-    in_flight: SortedSet<(NodeId, Key)>,
+    /// The keys of the pending handoffs, to avoid sending a key twice. The key of a hint comes with its target.
+    in_flight: SortedSet<(Option<NodeId>, Key)>,
     /// Enforces the rate limit for hints.
     hint_throttle: Throttle,
     /// Enforces the rate limit for misplaced keys.
@@ -58,6 +73,18 @@ impl Handoffs {
     /// Returns the time of the next check for hints and keys to hand over.
     pub(crate) const fn next_check(&self) -> Option<Instant> {
         self.next_check
+    }
+
+    /// Forgets some pending handoffs, so that their acknowledgements are ignored and their keys are sent again.
+    fn abandon(&mut self, is_abandoned: &dyn Fn(&PendingHandoff) -> bool) {
+        self.pending.retain(|_, handoff| {
+            let is_kept = !is_abandoned(handoff);
+            if !is_kept {
+                self.in_flight.remove(&handoff.subject());
+            }
+            is_kept
+        });
+        self.debug_assert_consistent();
     }
 
     /// Asserts, in debug builds, that `pending` and `in_flight` have the same size. A key that stayed in `in_flight`
@@ -110,16 +137,7 @@ impl Node {
             return;
         }
         self.handoffs.next_check = Some(now + self.config.settings.hints.period);
-        // Forget the handoffs that have timed out, so that their keys are sent again.
-        let Handoffs { pending, in_flight, .. } = &mut self.handoffs;
-        pending.retain(|_, handoff| {
-            let is_waiting = now < handoff.deadline;
-            if !is_waiting {
-                in_flight.remove(&(handoff.target, handoff.key.clone()));
-            }
-            is_waiting
-        });
-        self.handoffs.debug_assert_consistent();
+        self.handoffs.abandon(&|handoff| handoff.deadline <= now);
         // With `holds_hints`, delivery is manual: the code that drives the node calls `deliver_hints`.
         if self.config.settings.hints.on && !self.config.holds_hints {
             self.deliver_hints(now);
@@ -178,12 +196,12 @@ impl Node {
             .disk
             .hints
             .for_target(target)
-            .filter(|(key, _)| !self.handoffs.in_flight.contains(&(target, (*key).clone())))
+            .filter(|(key, _)| !self.handoffs.in_flight.contains(&(Some(target), (*key).clone())))
             .map(|(key, hint)| (key.clone(), hint.siblings.clone()))
             .collect();
         let granted = self.handoffs.hint_throttle.take(unsent.len() as u32, now);
         for (key, siblings) in unsent.into_iter().take(granted as usize) {
-            self.send_handoff(now, target, key, siblings, true);
+            self.send_handoff(now, target, key, siblings, HandoffKind::Hint);
         }
     }
 
@@ -221,8 +239,8 @@ impl Node {
         );
     }
 
-    /// Hands over keys that other nodes own now, as fast as the rate limit permits. This node drops a key only after
-    /// one of the key's owners has acknowledged the handoff.
+    /// Hands over keys that other nodes own now, as fast as the rate limit permits. A key waits while one of its owners
+    /// is believed to be down, because it could not be dropped anyway.
     fn hand_over_misplaced_keys(&mut self, now: Instant) {
         let n = self.config.quorum.n();
         let own_id = self.replica.id;
@@ -248,10 +266,10 @@ impl Node {
                     break 'gaps;
                 }
                 let owners = self.cluster_view.ring().preference_list(key.position(), n);
-                let is_other_live_node =
-                    |node: &&NodeId| **node != own_id && self.cluster_view.believes_up(**node);
-                if let Some(&owner) = owners.iter().find(is_other_live_node)
-                    && !self.handoffs.in_flight.contains(&(owner, key.clone()))
+                if let Some(&owner) = owners.first()
+                    && owners.iter().all(|owner| self.cluster_view.believes_up(*owner))
+                    && !owners.contains(&own_id)
+                    && !self.handoffs.in_flight.contains(&(None, key.clone()))
                 {
                     misplaced.push((owner, key.clone(), siblings.clone()));
                 }
@@ -259,7 +277,13 @@ impl Node {
         }
         let granted = self.handoffs.key_throttle.take(misplaced.len() as u32, now);
         for (owner, key, siblings) in misplaced.into_iter().take(granted as usize) {
-            self.send_handoff(now, owner, key, siblings, false);
+            self.send_handoff(
+                now,
+                owner,
+                key,
+                siblings,
+                HandoffKind::MisplacedKey(PreferenceList::new()),
+            );
         }
     }
 
@@ -269,7 +293,7 @@ impl Node {
         target: NodeId,
         key: Key,
         siblings: Siblings,
-        is_hint: bool,
+        kind: HandoffKind,
     ) {
         // The message carries this ID in its field `cause`, and the target repeats the ID in its acknowledgement.
         let handoff_id = self.replica.allocate_task_id();
@@ -279,16 +303,11 @@ impl Node {
             cause: handoff_id,
             key: key.clone(),
             target,
-            hint: is_hint,
+            hint: matches!(kind, HandoffKind::Hint),
         });
-        self.handoffs.in_flight.insert((target, key.clone()));
-        let pending = PendingHandoff {
-            target,
-            key: key.clone(),
-            siblings: siblings.clone(),
-            is_hint,
-            deadline,
-        };
+        let pending =
+            PendingHandoff { target, key: key.clone(), siblings: siblings.clone(), kind, deadline };
+        self.handoffs.in_flight.insert(pending.subject());
         self.handoffs.pending.insert(handoff_id, pending);
         self.handoffs.debug_assert_consistent();
         self.replica.send(target, Message::HandOff { cause: handoff_id, key, siblings });
@@ -303,33 +322,51 @@ impl Node {
         key: Key,
         siblings: &Siblings,
     ) {
+        // Two nodes with different rings can hand a key to each other. Both would drop it if their handoffs went on.
+        let subject = (None, key.clone());
+        if self.handoffs.in_flight.contains(&subject) {
+            self.handoffs.abandon(&|handoff| handoff.subject() == subject);
+        }
         let changed = self.replica.merge(now, &key, siblings).changed;
         self.replica.emit(Event::AcceptedHandoff { cause: handoff_id, key, from, changed });
         self.replica.send(from, Message::HandOffAck { cause: handoff_id });
     }
 
-    /// Handles the acknowledgement of a handoff by dropping the hint or the misplaced key. The hint or key is kept if
-    /// newer versions have arrived since the handoff was sent. A misplaced key is also kept if this node owns it again.
-    pub(crate) fn complete_handoff(&mut self, from: NodeId, handoff_id: RequestId) {
+    /// Handles the acknowledgement of a handoff: drops the hint, or sends the misplaced key to its next owner, or drops
+    /// the key if no owner is left. The hint or key is kept if newer versions have arrived since the handoff was sent.
+    /// A misplaced key is also kept if this node owns it again.
+    pub(crate) fn complete_handoff(&mut self, now: Instant, from: NodeId, handoff_id: RequestId) {
         let Some(pending) = self.handoffs.pending.remove(&handoff_id) else { return };
-        let PendingHandoff { target, key, siblings, is_hint, .. } = pending;
-        self.handoffs.in_flight.remove(&(target, key.clone()));
+        self.handoffs.in_flight.remove(&pending.subject());
         self.handoffs.debug_assert_consistent();
+        let PendingHandoff { target, key, siblings, kind, .. } = pending;
         assert_eq!(from, target, "only the target acknowledges a handoff");
         let order = self.replica.order;
-        if is_hint {
-            if !self.replica.disk.hints.drop_delivered(target, &key, &siblings, order) {
+        let is_hint = matches!(kind, HandoffKind::Hint);
+        if let HandoffKind::MisplacedKey(mut reached) = kind {
+            let owners = self.ring().preference_list(key.position(), self.config.quorum.n());
+            let is_own = owners.contains(&self.replica.id)
+                || self.own_positions().is_some_and(|positions| positions.contains(key.position()));
+            if is_own {
                 return;
             }
-        } else {
-            let is_own =
-                self.own_positions().is_some_and(|positions| positions.contains(key.position()));
-            let stored = self.replica.disk.get(&key);
-            if is_own || stored.is_none_or(|stored| !siblings.covers(stored, order)) {
+            reached.push(target);
+            if let Some(next) = owners.into_iter().find(|owner| !reached.contains(owner)) {
+                return self.send_handoff(
+                    now,
+                    next,
+                    key,
+                    siblings,
+                    HandoffKind::MisplacedKey(reached),
+                );
+            }
+            if self.replica.disk.get(&key).is_none_or(|stored| !siblings.covers(stored, order)) {
                 return;
             }
             // `change_key` also updates the Merkle trees.
             self.replica.change_key(&key, |disk| disk.storage.drop_versions(&key));
+        } else if !self.replica.disk.hints.drop_delivered(target, &key, &siblings, order) {
+            return;
         }
         let hint_count = self.replica.disk.hints.len();
         self.replica.emit(Event::HandedOff {

@@ -8,45 +8,10 @@
 //! requests are passed in, and outputs are polled from it. So the same node runs in a test, in a simulator and in a
 //! browser tab. It does not depend on channels, client timeouts or observers.
 //!
-//! This is the loop that drives a node, here with a cluster of one:
+//! `examples/three_nodes.rs` has the loop that drives nodes:
 //!
 //! ```
-//! use std::sync::Arc;
-//! use ringside_store::{
-//!     Config, Disk, Duration, Instant, Key, Levels, Node, NodeId, Output, Partitioning, Quorum,
-//!     Request, RequestId, Rings, Settings, Value, version::Context,
-//! };
-//!
-//! let config = Config {
-//!     quorum: Quorum::new(1, 1, 1).unwrap(),
-//!     levels: Levels::default(),
-//!     placement: None,
-//!     partitioning: Partitioning::RandomTokens { tokens: 8 },
-//!     request_timeout: Duration::from_secs(1),
-//!     settings: Arc::new(Settings::default()),
-//!     rings: Rings::default(),
-//!     holds_hints: false,
-//!     seed: 7,
-//! };
-//! let disk = Disk::new(NodeId(0), 0, [NodeId(0)]);
-//! let mut node = Node::new(config, disk, Instant::ZERO);
-//! let put = Request::Put {
-//!     key: Key::new("colour"),
-//!     value: Value::new("blue"),
-//!     context: Context::new(),
-//!     ttl: None,
-//! };
-//! node.handle_request(Instant::ZERO, RequestId(1), put);
-//! let mut replied = false;
-//! while let Some(output) = node.poll_output() {
-//!     match output {
-//!         Output::Send { to, message } => unreachable!("no other node: {to} {message:?}"),
-//!         Output::Reply { id, response } => replied = id == RequestId(1) && response.is_ok(),
-//!         Output::Event(event) => println!("{event:?}"),
-//!     }
-//! }
-//! assert!(replied);
-//! assert_eq!(node.poll_timeout(), None, "no timer is set");
+#![doc = include_str!("../examples/three_nodes.rs")]
 //! ```
 
 mod anti_entropy;
@@ -87,6 +52,7 @@ mod request;
 mod ring;
 mod ring_transitions;
 pub mod settings;
+mod sources;
 mod storage;
 mod streaming;
 mod throttle;

@@ -142,6 +142,14 @@ impl Membership {
         change
     }
 
+    /// Takes over the statuses of a view with the same members, without their heartbeats.
+    pub(crate) fn copy_statuses(&mut self, other: &Self) {
+        for (ours, theirs) in self.members.values_mut().zip(other.iter()) {
+            ours.epoch = theirs.epoch;
+            ours.status = theirs.status;
+        }
+    }
+
     /// Returns the entry of a member.
     pub(crate) fn get(&self, node: NodeId) -> Option<&Member> {
         self.members.get(&node)

@@ -44,8 +44,14 @@ impl Names {
     }
 
     /// Displays nodes with these names from now on.
-    pub fn display(&self) {
+    pub fn use_in_texts(&self) {
         self.install(false);
+    }
+
+    /// The former name of [`Self::use_in_texts`].
+    #[deprecated(note = "renamed to `use_in_texts`")]
+    pub fn display(&self) {
+        self.use_in_texts();
     }
 
     /// Displays nodes with these names during a call.

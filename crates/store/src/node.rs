@@ -105,7 +105,7 @@ impl Node {
     pub fn restarted(&self, now: Instant, is_wiped: bool) -> Self {
         let disk = if is_wiped {
             let generation = self.disk().generation().saturating_add(1);
-            Disk::new(self.id(), generation, self.ring().nodes().iter().copied())
+            Disk::from_seed(self.id(), generation, self.disk())
         } else {
             self.disk().clone()
         };
@@ -217,7 +217,7 @@ impl Node {
             Message::HandOff { cause, key, siblings } => {
                 self.accept_handoff(now, from, cause, key, &siblings);
             }
-            Message::HandOffAck { cause } => self.complete_handoff(from, cause),
+            Message::HandOffAck { cause } => self.complete_handoff(now, from, cause),
             Message::Gossip { cause, members, suspected } => {
                 self.handle_gossip(now, from, cause, &members, suspected);
             }
@@ -398,6 +398,14 @@ impl Node {
         let own_transition =
             self.cluster_view.transitions().iter().find(|(node, _)| *node == self.id());
         own_transition.map_or(self.ring(), |(_, ring)| ring)
+    }
+
+    /// Whether each write that this node coordinates needs a quorum of its replicas on `ring`. If not, a node that reads
+    /// by that ring can miss the write.
+    pub fn writes_to(&self, ring: &Ring) -> bool {
+        let view = &self.cluster_view;
+        view.other_rings().chain([view.ring()]).any(|known| known.nodes() == ring.nodes())
+            && !ring.nodes().iter().any(|node| view.removed.contains(node))
     }
 
     /// Iterates over the members in the node's view, including the node itself.

@@ -22,9 +22,9 @@ use crate::membership::Status;
 use crate::node::Node;
 use crate::ownership_change::OwnershipChange;
 use crate::range_set::RangeSet;
+use crate::sources::Sources;
 use crate::streaming::{FetchJob, part_timeout};
-use crate::{Instant, Message, NodeId, PreferenceList, Range};
-use ringside_sorted::sort_few_by_key;
+use crate::{Instant, Message, NodeId, Range};
 
 impl Node {
     /// Returns the ring positions that this node replicates now or will replicate after a pending transition. Returns
@@ -45,6 +45,10 @@ impl Node {
     /// Resumes any unfinished fetches after a restart. There are none if the ring has never changed, in which case
     /// `disk.held_positions` is `None`.
     pub(crate) fn resume_streams(&mut self, now: Instant) {
+        // A new disk can know of a transition from its seed.
+        if !self.cluster_view.transitions().is_empty() {
+            self.record_initial_ranges(self.config.quorum.n());
+        }
         if self.replica.disk.held_positions.is_some() {
             self.plan_streams(now, false);
         }
@@ -81,20 +85,17 @@ impl Node {
             .unwrap_or_default()
             .intersection(retained_positions);
         let mut old_jobs = std::mem::take(&mut self.streams.jobs);
-        for OwnershipChange { range, before, after } in self.current_changes() {
-            if !before.contains(&id) && !after.contains(&id) {
+        for change in self.current_changes() {
+            if !change.before.contains(&id) && !change.after.contains(&id) {
                 continue;
             }
-            let mut sources: PreferenceList =
-                before.into_iter().filter(|node| *node != id).collect();
-            if sources.is_empty() {
+            let range = change.range;
+            let sources = Sources::new(&change, id);
+            if sources.iter().next().is_none() {
                 // No other node holds the range, so there is nothing to fetch. Treat the range as held.
                 held.insert(range);
                 continue;
             }
-            // Prefer the node that hands the range over: that node is not in `after`, and `false` sorts first. The sort
-            // is stable, so the other sources stay in ring order.
-            sort_few_by_key(&mut sources, |node| after.contains(node));
             // Fetch the subranges that are not held yet. Keep an existing job if its sources are unchanged.
             for missing_range in held.missing(range) {
                 let old_job = old_jobs.remove(&missing_range).filter(|job| job.sources == sources);
@@ -103,7 +104,7 @@ impl Node {
             }
         }
         // Forget the stored progress of the fetches that are no longer planned.
-        self.replica.disk.progress.retain(|range, _| self.streams.jobs.contains_key(range));
+        self.replica.disk.progress.retain(|(range, _), _| self.streams.jobs.contains_key(range));
         self.replica.disk.held_positions = Some(held);
         self.streams.own_positions = Some(own_positions);
         self.streams.fetched_by_node.clear();
@@ -129,29 +130,22 @@ impl Node {
         let next_check_at = now + self.config.settings.gossip.period;
         self.streams.next_check = self.has_transition_or_fetches().then_some(next_check_at);
         self.start_streams(now);
-        self.notify_leaver(now);
+        self.report_fetched_ranges(now);
         self.finish_transition(now);
     }
 
-    /// If another node is leaving, and this node has finished all its fetches, tells the leaving node which ranges were
-    /// fetched. The notice is repeated at intervals, because the leaving node may have been down or the message may
-    /// have been lost.
-    fn notify_leaver(&mut self, now: Instant) {
+    /// If this node has finished all its fetches, tells the joining or leaving node of the ranges that it waits for.
+    /// The notice is repeated at intervals, because that node may have been down or the message may have been lost.
+    fn report_fetched_ranges(&mut self, now: Instant) {
         let own_id = self.replica.id;
-        // Only a leaving node is on the current ring during its transition. A joining node needs no notice.
-        let Some(&(leaver, _)) = self.cluster_view.transitions().first() else { return };
-        let is_leaving = self.cluster_view.ring().nodes().contains(&leaver);
-        if leaver == own_id
-            || !is_leaving
-            || now < self.streams.next_notice
-            || !self.streams.jobs.is_empty()
-        {
+        let Some(&(mover, _)) = self.cluster_view.transitions().first() else { return };
+        if mover == own_id || now < self.streams.next_notice || !self.streams.jobs.is_empty() {
             return;
         }
         self.streams.next_notice = now + part_timeout(self.config.request_timeout);
         let changes = self.current_changes().into_iter();
-        let fetched_changes = changes
-            .filter(|change| change.before.contains(&leaver) && change.after.contains(&own_id));
+        let fetched_changes =
+            changes.filter(|change| awaited_replicas(change, mover).any(|node| node == own_id));
         let fetched_ranges: Vec<Range> =
             RangeSet::of(fetched_changes.map(|change| change.range)).ranges().collect();
         for range in fetched_ranges {
@@ -165,7 +159,7 @@ impl Node {
                 after: resume_after_key,
                 done: true,
             };
-            self.replica.send(leaver, notice);
+            self.replica.send(mover, notice);
         }
     }
 
@@ -180,26 +174,40 @@ impl Node {
             return;
         }
         match self.own_status() {
-            Some(Status::Joining) if !is_streaming_on || self.streams.jobs.is_empty() => {
+            Some(Status::Joining)
+                if !is_streaming_on
+                    || self.streams.jobs.is_empty() && self.have_others_fetched() =>
+            {
                 self.advance_status(now, Status::Normal);
             }
-            Some(Status::Leaving) if !is_streaming_on || self.has_handed_over_all_ranges() => {
+            Some(Status::Leaving) if !is_streaming_on || self.have_others_fetched() => {
                 self.advance_status(now, Status::Left);
             }
             _ => {}
         }
     }
 
-    /// Whether this leaving node has handed over all its ranges: every future replica of each range has reported that
-    /// it has the range. A node that was already a replica on the old ring must report too, because it may still be
-    /// fetching the range after an earlier removal of another node.
-    fn has_handed_over_all_ranges(&self) -> bool {
-        self.current_changes().into_iter().all(|OwnershipChange { range, before, after }| {
-            let has_fetched = |node: &NodeId| {
-                self.streams.fetched_by_node.get(node).is_some_and(|ranges| ranges.covers(range))
+    /// Whether every node that this node's transition waits for has reported its ranges.
+    fn have_others_fetched(&self) -> bool {
+        self.current_changes().iter().all(|change| {
+            let has_fetched = |node: NodeId| {
+                let fetched = self.streams.fetched_by_node.get(&node);
+                fetched.is_some_and(|ranges| ranges.covers(change.range))
             };
             // This node cannot leave if no other node would hold the range.
-            !before.contains(&self.replica.id) || !after.is_empty() && after.iter().all(has_fetched)
+            !change.after.is_empty() && awaited_replicas(change, self.replica.id).all(has_fetched)
         })
     }
+}
+
+/// Lists the nodes that must have a range before `mover` completes its join or leave.
+///
+/// These are all nodes that gain the range: on a ring of equal ranges, a transition also moves ranges between other
+/// nodes. If `mover` gives up the range, it also waits for the replicas that stay, because they may still be fetching
+/// the range after a removal.
+fn awaited_replicas(change: &OwnershipChange, mover: NodeId) -> impl Iterator<Item = NodeId> {
+    let OwnershipChange { before, after, .. } = change;
+    let is_awaited =
+        move |node: &NodeId| *node != mover && (before.contains(&mover) || !before.contains(node));
+    after.iter().copied().filter(is_awaited)
 }

@@ -5,7 +5,7 @@
 //! range from one source.
 //!
 //! A join or a leave is called a transition. [`crate::ring_transitions`] decides which ranges a node fetches during a
-//! transition, and from which sources.
+//! transition, and [`Sources`] from which nodes.
 
 use ringside_sorted::SortedMap;
 use std::collections::VecDeque;
@@ -13,6 +13,7 @@ use std::collections::VecDeque;
 use crate::node::Node;
 use crate::range_set::RangeSet;
 use crate::settings::Settings;
+use crate::sources::Sources;
 use crate::throttle::Throttle;
 use crate::version::Siblings;
 use crate::{
@@ -24,8 +25,7 @@ const CONCURRENT_FETCHES_MAX: usize = 4;
 /// A request for a part times out after this multiple of the timeout of client requests.
 const TIMEOUT_FACTOR: u64 = 4;
 /// The number of consecutive timeouts after which the node switches from one source to the next. The number is high
-/// because the first source is the best choice. That source is the replica that hands the range over, so quorums on the
-/// old ring relied on its data.
+/// because it takes several other sources to make up for the first one.
 const TIMEOUTS_PER_SOURCE: u32 = 8;
 
 /// The progress of a range that a node is fetching, as it is reported to observers.
@@ -43,8 +43,9 @@ pub struct Fetch {
 /// The node's internal state for one range that it has to fetch.
 #[derive(Clone, Debug)]
 pub(crate) struct FetchJob {
-    /// The nodes that hold the range, in order of preference.
-    pub(crate) sources: PreferenceList,
+    pub(crate) sources: Sources,
+    /// The sources that have sent the whole range.
+    fetched_from: PreferenceList,
     /// A count of timeouts. `timeouts / TIMEOUTS_PER_SOURCE` selects the source, and the remainder is the number of
     /// consecutive timeouts of that source.
     timeouts: u32,
@@ -93,15 +94,15 @@ pub(crate) struct Streams {
     /// The time at which the node next checks whether it can start fetches or finish its transition. It is `None` if
     /// there is no transition.
     pub(crate) next_check: Option<Instant>,
-    /// The earliest time at which this node may again tell a leaving node which ranges have been fetched.
+    /// The earliest time at which this node may again tell a joining or leaving node which ranges have been fetched.
     pub(crate) next_notice: Instant,
     /// The time at which the node last did streaming work. `next_timeout` uses it in place of the current time.
     pub(crate) last_active_at: Instant,
 }
 
 impl FetchJob {
-    pub(crate) const fn new(sources: PreferenceList) -> Self {
-        Self { sources, timeouts: 0, running: None }
+    pub(crate) fn new(sources: Sources) -> Self {
+        Self { sources, fetched_from: PreferenceList::new(), timeouts: 0, running: None }
     }
 
     /// Resets the current source's count of consecutive timeouts, because it has answered. The source stays selected.
@@ -159,7 +160,11 @@ impl Node {
         self.streams.jobs.iter().map(|(&range, job)| Fetch {
             range,
             source: job.running.map(|running| running.source),
-            reached: self.replica.disk.progress.get(&range).map(Key::position),
+            reached: job
+                .running
+                .map_or_else(|| job.sources.iter().next(), |running| Some(running.source))
+                .and_then(|source| self.replica.disk.progress.get(&(range, source)))
+                .map(Key::position),
         })
     }
 
@@ -191,7 +196,7 @@ impl Node {
             let stream = running.stream;
             let step = running.step;
             let source = running.source;
-            let after = self.replica.disk.progress.get(&range).cloned();
+            let after = self.replica.disk.progress.get(&(range, source)).cloned();
             let request = Message::StreamRequest { stream, step, range, after, done: false };
             self.replica.send(source, request);
         }
@@ -214,8 +219,10 @@ impl Node {
             if free_slots == 0 {
                 return;
             }
-            let is_up = |node: &NodeId| self.cluster_view.believes_up(*node);
-            let candidates: PreferenceList = job.sources.iter().copied().filter(is_up).collect();
+            let is_useful = |node: &NodeId| {
+                self.cluster_view.believes_up(*node) && !job.fetched_from.contains(node)
+            };
+            let candidates: PreferenceList = job.sources.iter().filter(is_useful).collect();
             let source_index = (job.timeouts / TIMEOUTS_PER_SOURCE) as usize;
             let Some(&source) = candidates.get(source_index % candidates.len().max(1)) else {
                 continue;
@@ -223,7 +230,7 @@ impl Node {
             free_slots -= 1;
             let stream = self.replica.allocate_task_id();
             job.running = Some(RunningStream { stream, source, first_step: 0, step: 0, deadline });
-            let after = self.replica.disk.progress.get(&range).cloned();
+            let after = self.replica.disk.progress.get(&(range, source)).cloned();
             let resumed = after.is_some();
             self.replica.emit(Event::StreamBegan { stream, range, source, resumed });
             let request = Message::StreamRequest { stream, step: 0, range, after, done: false };
@@ -279,21 +286,27 @@ impl Node {
             changed: changed_keys,
         });
         if let Some((key, _)) = items.last() {
-            self.replica.disk.progress.insert(range, key.clone());
+            self.replica.disk.progress.insert((range, source), key.clone());
         }
-        let after = self.replica.disk.progress.get(&range).cloned();
-        // After the last part, `done` tells the source that the whole range has arrived.
-        self.replica.send(from, Message::StreamRequest { stream, step, range, after, done: last });
-        if last {
-            self.end_stream(now, stream, range);
+        let after = self.replica.disk.progress.get(&(range, source)).cloned();
+        let request = Message::StreamRequest { stream, step, range, after, done: last };
+        if !last {
+            return self.replica.send(source, request);
         }
+        job.running = None;
+        job.fetched_from.push(source);
+        if job.sources.are_covered_by(&job.fetched_from, self.config.quorum.w()) {
+            // With `done`, the request only tells the source that this node has the range.
+            self.replica.send(source, request);
+            self.streams.jobs.remove(&range);
+            self.replica.disk.progress.retain(|(fetched, _), _| *fetched != range);
+            self.replica.disk.held_positions.get_or_insert_default().insert(range);
+        }
+        self.end_stream(now, stream, range);
     }
 
-    /// Records that a range is completely fetched, and continues the work that was waiting for it.
+    /// Reports the end of a stream, and continues the work that was waiting for it.
     fn end_stream(&mut self, now: Instant, stream: RequestId, range: Range) {
-        self.streams.jobs.remove(&range);
-        self.replica.disk.progress.remove(&range);
-        self.replica.disk.held_positions.get_or_insert_default().insert(range);
         self.replica.emit(Event::StreamEnded { stream, range });
         self.send_ready_parts(now);
         self.start_streams(now);

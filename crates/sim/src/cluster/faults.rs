@@ -42,13 +42,12 @@ impl Cluster {
     /// Refuses a node that is unknown; nothing has changed then.
     pub fn wipe(&mut self, id: NodeId) -> Result<(), ClusterError> {
         self.check_node(id)?;
-        // It restarts like a new node, with nothing but the list of members.
-        let members = self.ring().nodes().to_vec();
+        // A node that restarts empty must not reuse the names of its earlier writes.
+        let generation = self.hosts[id].disk().generation().saturating_add(1);
+        let disk = self.empty_disk(id, generation);
         let host = self.host_mut(id)?;
         let waiting = host.stop();
-        // A node that restarts empty must not reuse the names of its earlier writes.
-        let generation = host.disk().generation().saturating_add(1);
-        host.state = State::Down(Box::new(Disk::new(id, generation, members)));
+        host.state = State::Down(Box::new(disk));
         self.record_intervention(Intervention::Wipe(id));
         self.lose_mailbox(&waiting);
         Ok(())

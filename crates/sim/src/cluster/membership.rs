@@ -27,7 +27,7 @@ impl Cluster {
             if next.0 >= MAX_NODES {
                 return Err(ClusterError::TooManyNodes);
             }
-            let disk = Disk::new(id, 0, self.ring().nodes().to_vec());
+            let disk = self.empty_disk(id, 0);
             let node = Node::new(self.config.clone(), disk, self.now);
             self.hosts.members.push(Host::new(node, ClockSkew::default().since(self.now)));
         } else if self.is_member(id) {
@@ -106,6 +106,14 @@ impl Cluster {
     /// yet has not.
     pub fn is_gone(&self, id: NodeId) -> bool {
         self.reference_node(None).and_then(|node| status(node, id)).is_some_and(Status::is_gone)
+    }
+
+    /// Returns an empty disk for a node, with the members in the same view as [`Cluster::ring`].
+    pub(super) fn empty_disk(&self, id: NodeId, generation: u16) -> Disk {
+        match self.reference_node(None) {
+            Some(seed) => Disk::from_seed(id, generation, seed.disk()),
+            None => Disk::new(id, generation, self.initial_ring.nodes().iter().copied()),
+        }
     }
 
     /// Returns the ids of all nodes, former members included.

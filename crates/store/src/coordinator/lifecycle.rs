@@ -143,7 +143,7 @@ impl Node {
             // In register mode, which makes keys linearizable, a put first reads from a quorum. That read is complete,
             // so the put now writes.
             (QuorumState::Met, Core::Put(put)) if put.is_reading() => {
-                return self.send_write(now, operation);
+                return self.write_after_read(now, operation);
             }
             (QuorumState::Met, Core::Put(_)) => {
                 // `operation.take_response` returns `Some` only once, so later acknowledgements cause no second reply.

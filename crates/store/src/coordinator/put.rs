@@ -27,8 +27,6 @@ struct Recipients {
     asked: PreferenceList,
     /// The fallbacks for the primaries that are believed to be down.
     fallbacks: SmallVec<[Fallback; 2]>,
-    /// The acknowledgements that the write needs.
-    needed: Needed,
 }
 
 /// A fallback: the node `holder` keeps a write as a hint for the primary `target`.
@@ -72,12 +70,7 @@ impl Node {
         };
         let mut put = PutCore::new(dot, value, context, ttl);
         if !self.config.settings.quorum.register {
-            let core = Core::Put(put);
-            // `Needed::Any(0)` is a placeholder, which `send_write` replaces with the real quorum.
-            return self.begin_write(
-                now,
-                Coordination::new(now, request, key, options, Needed::Any(0), core),
-            );
+            return self.begin_write(now, request, key, options, put);
         }
         put.read_first();
         let needed = self.config.needed(Operation::Get, self.replica.id);
@@ -96,26 +89,43 @@ impl Node {
     }
 
     /// Begins a write that needs no read first.
-    pub(super) fn begin_write(&mut self, now: Instant, mut operation: Coordination) {
+    pub(super) fn begin_write(
+        &mut self,
+        now: Instant,
+        request: RequestId,
+        key: Key,
+        options: RequestOptions,
+        put: PutCore,
+    ) {
+        let (recipients, needed) = self.write_recipients(now, request, &key, options);
+        let mut operation = Coordination::new(now, request, key, options, needed, Core::Put(put));
         self.start_timeout_unless_postponed(now, &operation);
-        self.send_write(now, &mut operation);
+        self.send_write(now, &mut operation, recipients);
         self.keep_if_unfinished(Box::new(operation));
     }
 
-    /// Creates the version of a put and sends it to the replicas. In register mode, the put's read must be complete.
-    pub(super) fn send_write(&mut self, now: Instant, operation: &mut Coordination) {
-        let Recipients { asked, fallbacks, needed } = self.write_recipients(now, operation);
-        let write = self.create_write(now, operation);
-        let hints_count_towards_quorum =
-            self.config.settings.quorum.sloppy && self.config.settings.hints.count;
+    /// Continues a register's put, whose read is complete.
+    pub(super) fn write_after_read(&mut self, now: Instant, operation: &mut Coordination) {
+        let (recipients, needed) =
+            self.write_recipients(now, operation.request, &operation.key, operation.options);
         operation.tally = Tally::new(needed);
+        self.send_write(now, operation, recipients);
+    }
+
+    /// Whether a fallback's acknowledgement is a vote. A fallback outside its target's data centre does not count,
+    /// because reads do not ask that fallback.
+    fn counts_towards_quorum(&self, fallback: Fallback) -> bool {
+        self.config.settings.quorum.sloppy
+            && self.config.settings.hints.count
+            && self.config.are_in_same_centre(fallback.target, fallback.holder)
+    }
+
+    /// Creates the version of a put and sends it to the replicas.
+    fn send_write(&mut self, now: Instant, operation: &mut Coordination, recipients: Recipients) {
+        let Recipients { asked, fallbacks } = recipients;
+        let write = self.create_write(now, operation);
         operation.tally.ask(&asked);
-        // A fallback outside its target's data centre does not count, because reads do not ask that fallback.
-        let is_counted = |fallback: &Fallback| {
-            hints_count_towards_quorum
-                && self.config.are_in_same_centre(fallback.target, fallback.holder)
-        };
-        for fallback in fallbacks.iter().filter(|fallback| is_counted(fallback)) {
+        for fallback in fallbacks.iter().filter(|fallback| self.counts_towards_quorum(**fallback)) {
             operation.tally.ask(&[fallback.holder]);
         }
         if let Core::Put(put) = &mut operation.core {
@@ -144,8 +154,7 @@ impl Node {
             }
         }
         for fallback in fallbacks {
-            let counts_towards_quorum = hints_count_towards_quorum
-                && self.config.are_in_same_centre(fallback.target, fallback.holder);
+            let counts_towards_quorum = self.counts_towards_quorum(fallback);
             let is_kept_here =
                 self.send_hint(now, &write, fallback, HintCause::Suspected, counts_towards_quorum);
             // If this node keeps the hint itself, count its acknowledgement now, unless the tally has counted it
@@ -225,9 +234,14 @@ impl Node {
         put.to_write(request, key)
     }
 
-    /// Returns the nodes that a write is sent to, and the fallbacks for primaries that are believed to be down.
-    fn write_recipients(&mut self, now: Instant, operation: &Coordination) -> Recipients {
-        let Coordination { request, key, .. } = operation;
+    /// Returns the nodes that a write is sent to, and the acknowledgements that it needs.
+    fn write_recipients(
+        &mut self,
+        now: Instant,
+        request: RequestId,
+        key: &Key,
+        options: RequestOptions,
+    ) -> (Recipients, Needed) {
         let n = self.config.quorum.n();
         let sloppy = self.config.settings.quorum.sloppy;
         let hint_settings = self.config.settings.hints;
@@ -237,10 +251,10 @@ impl Node {
         // on W replicas whether it uses the old ring or the new ring.
         let extra_recipients =
             self.cluster_view.extra_write_recipients(key.position(), &primaries, n);
-        let mut needed = self.needed_answers(Operation::Put, operation.options);
+        let mut needed = self.needed_answers(Operation::Put, options);
         extra_recipients.iter().for_each(|node| needed.require_one_more(*node));
         let mut recipients =
-            Recipients { asked: PreferenceList::new(), fallbacks: SmallVec::new(), needed };
+            Recipients { asked: PreferenceList::new(), fallbacks: SmallVec::new() };
         let mut used_nodes = PreferenceList::from_slice(&primaries);
         used_nodes.extend_from_slice(&extra_recipients);
         // A strict quorum sends the write even to a primary that is believed to be down, and a sloppy quorum does not.
@@ -255,7 +269,6 @@ impl Node {
             }
             // No hint is kept for a primary that has been silent for longer than the hint window.
             if hint_settings.on && self.cluster_view.silence(primary, now) > hint_settings.window {
-                let request = *request;
                 let key = key.clone();
                 let target = primary;
                 let why = HintRefusal::Window;
@@ -274,7 +287,7 @@ impl Node {
             "a write must go to each node once, but {request:?} goes to {:?}",
             recipients.asked
         );
-        recipients
+        (recipients, needed)
     }
 
     /// Chooses the node that keeps a hint for the primary `target`. If the settings say so, this is the coordinator.

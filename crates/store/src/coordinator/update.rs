@@ -6,10 +6,8 @@
 use std::sync::Arc;
 
 use super::put_core::PutCore;
-use super::{Coordination, Core};
 use crate::crdt::Update;
 use crate::node::Node;
-use crate::quorum::Needed;
 use crate::version::Version;
 use crate::{Instant, Key, Message, NodeId, Request, RequestId, RequestOptions};
 
@@ -34,8 +32,13 @@ impl Node {
         let held = disk.storage.state_to_update(&key);
         let held = held.with_state().map(Arc::as_ref);
         let version = Version::updated(held, disk.actor, &update, self.replica.wall_time(now));
-        let core = Core::Put(PutCore::from_state(update.operation(), version));
-        self.begin_write(now, Coordination::new(now, request, key, options, Needed::Any(0), core));
+        self.begin_write(
+            now,
+            request,
+            key,
+            options,
+            PutCore::from_state(update.operation(), version),
+        );
     }
 
     /// Accepts an update that another node has forwarded.

@@ -1,6 +1,6 @@
 //! 4.6: sloppy quorums, and hints that survive a crash but not a wipe.
 
-use ringside_store::{Detection, Duration, NodeId};
+use ringside_store::{Detection, Duration, NodeId, Response};
 
 use crate::harness::{TestCluster, put, quorum};
 
@@ -81,8 +81,12 @@ fn a_read_finds_what_a_fallback_keeps() {
 
 #[test]
 fn a_strict_quorum_has_no_fallbacks() {
-    let mut cluster = TestCluster::new(5, quorum(3, 2, 3));
-    let list = cluster.preference_list("k");
-    cluster.crash(list[0]);
-    assert!(!cluster.complete(list[1], put("k", "v")).is_ok());
+    let (mut cluster, _, coordinator, _) = with_one_down();
+    cluster
+        .reconfigure(|config| std::sync::Arc::make_mut(&mut config.settings).quorum.sloppy = false);
+    let response = cluster.complete(coordinator, put("k", "v"));
+    assert!(
+        matches!(response, Response::Unavailable { answered: 2, needed: 3, asked: 3, .. }),
+        "{response:?}"
+    );
 }

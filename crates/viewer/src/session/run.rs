@@ -113,7 +113,7 @@ impl Session {
         self.set_playback(Playback::Paused);
         let previous = std::mem::replace(&mut self.run, run);
         // From now on, node IDs are displayed with this scenario's node names.
-        self.run.scenario.names.display();
+        self.run.scenario.names.use_in_texts();
         if let Some(replay) = replay {
             self.set_playback(Playback::Replaying(replay));
             self.continue_replay(&self.deadline(FIRST_REPLAY_MS));

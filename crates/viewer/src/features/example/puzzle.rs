@@ -56,7 +56,7 @@ impl PuzzleCheck {
         snapshot: &mut Snapshot,
         frame: &mut ExampleFrame,
     ) {
-        self.start.puzzle().start().scenario().names.display();
+        self.start.puzzle().start().scenario().names.use_in_texts();
         let mut shown = &self.start;
         let caption = match &self.verdict {
             None => Caption::new(

@@ -106,7 +106,7 @@ impl Screen {
 
     fn game(typed: TypedPuzzle, level: Option<&'static Level>) -> Self {
         // From now on, nodes and people are displayed with the puzzle's names.
-        typed.puzzle.start().scenario().names.display();
+        typed.puzzle.start().scenario().names.use_in_texts();
         Self::Game(Box::new(Game::new(typed, level)))
     }
 
@@ -173,7 +173,7 @@ impl Puzzles {
             session.post(Notice::undoable(text!("You have left the puzzle.")));
         }
         self.address = None;
-        session.run.scenario.names.display();
+        session.run.scenario.names.use_in_texts();
     }
 
     fn show_me(&mut self, session: &mut Session, question: Question) {
@@ -185,7 +185,7 @@ impl Puzzles {
                 session.set_playing(false);
                 session.guide.begin_puzzle(None);
                 // The model checker's nodes are not those of the run, so they must not take their names.
-                Names::default().display();
+                Names::default().use_in_texts();
                 self.screen = Screen::Trial(Box::new(trial));
             }
             Err(error) => session.refuse(error.to_string()),

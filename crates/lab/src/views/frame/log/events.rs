@@ -207,8 +207,8 @@ fn describe_background(node: NodeId, event: &Event) -> Option<(Tone, String)> {
         Event::HandedOff { key, target, hint: true, .. } => {
             text!("{node} deletes its hint, because {target} has {key}")
         }
-        Event::HandedOff { key, target, hint: false, .. } => {
-            text!("{node} deletes its own data, because {target} has {key}")
+        Event::HandedOff { key, hint: false, .. } => {
+            text!("{node} deletes its own data, because all replicas have {key}")
         }
         Event::Suspected { peer, silent, .. } => {
             let silent = silent.as_ms();
