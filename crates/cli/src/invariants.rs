@@ -5,7 +5,7 @@ use clap::Args;
 use ringside_lab::Duration;
 use ringside_lab::guarantees::invariants;
 use ringside_lab::guarantees::invariants_of_all_keys;
-use ringside_lab::guarantees::{Finding, Invariant, InvariantStatus, Outcome};
+use ringside_lab::guarantees::{Audit, Finding, Invariant, InvariantStatus, Outcome};
 use serde::Serialize;
 
 use crate::arguments::ChosenRun;
@@ -50,6 +50,8 @@ struct InvariantRow<'a> {
     /// The time at which it was broken first.
     broken_at_ms: Option<f64>,
     why: Option<String>,
+    /// Whether it was guaranteed when it broke, which is a bug in Ringside. It is `None` if it has not broken.
+    guaranteed_when_broken: Option<bool>,
 }
 
 /// Runs a scenario, and lists which invariants its configuration guarantees and which have held.
@@ -65,6 +67,7 @@ pub(crate) fn list(arguments: &Invariants) -> Result<()> {
         }
         None => invariants_of_all_keys(&lab),
     };
+    let list = Audit::complete(&lab, list);
     if arguments.json {
         let rows: Vec<InvariantRow> = list.iter().map(row).collect();
         return print_json(&rows);
@@ -79,6 +82,11 @@ pub(crate) fn list(arguments: &Invariants) -> Result<()> {
     lines.extend(notes("Why not guaranteed:", &list, |status| status.why_not_guaranteed.clone()));
     lines.extend(notes("Limits:", &list, |status| {
         limit_of_guarantee(status).map(|_| status.describe_guarantee())
+    }));
+    lines.extend(notes("Bugs:", &list, |status| {
+        status
+            .is_bug()
+            .then(|| format!("{} `ringside run --link` prints it.", status.describe_guarantee()))
     }));
     print_wrapped(&lines.join("\n"))
 }
@@ -96,7 +104,16 @@ fn row(status: &InvariantStatus) -> InvariantRow<'_> {
     let name = status.invariant.name();
     let guaranteed = status.why_not_guaranteed.is_none();
     let exception = status.why_not_guaranteed.as_deref();
-    InvariantRow { id, name, guaranteed, exception, holds, broken_at_ms, why }
+    InvariantRow {
+        id,
+        name,
+        guaranteed,
+        exception,
+        holds,
+        broken_at_ms,
+        why,
+        guaranteed_when_broken: status.coverage.as_ref().map(|_| status.is_bug()),
+    }
 }
 
 /// Returns the line of an invariant: whether it has held, whether it is guaranteed, and its name. Scripts rely on the
@@ -117,7 +134,7 @@ fn table_line(status: &InvariantStatus) -> String {
 /// Returns the limit of a guarantee in a few words, or `None` if the invariant is guaranteed fully or not at all.
 fn limit_of_guarantee(status: &InvariantStatus) -> Option<&'static str> {
     match status.outcome() {
-        _ if status.why_not_guaranteed.is_some() => None,
+        _ if status.why_not_guaranteed.is_some() || status.is_bug() => None,
         Outcome::Broken => Some("only now"),
         _ if status.invariant == Invariant::Agreement => Some("eventually"),
         _ => status.invariant.is_about_order().then_some("for each key"),

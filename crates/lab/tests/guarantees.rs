@@ -218,7 +218,10 @@ fn stale_reads_despite_an_overlap_have_a_reason() {
             .any(|exception| matches!(exception, Exception::Fallbacks(down) if !down.is_empty()))
     );
     let rings = broken_in("two-views", |_| ());
-    assert!(rings.contains(&Exception::RingsDiffer), "{rings:?}");
+    assert!(
+        rings.iter().any(|exception| matches!(exception, Exception::RingsDiffer(_))),
+        "{rings:?}"
+    );
     let deletes = broken_in("resurrection", |_| ());
     assert!(
         deletes.iter().any(|exception| matches!(exception, Exception::TombstonesDropped(_))),
@@ -336,10 +339,11 @@ fn the_last_write_wins_only_by_clocks_that_are_right() {
         guarantees::read_guarantee(&lab).exceptions,
         [Exception::WrongClocksWithTimestamps(vec![NodeId(2)])]
     );
-    let answers = answers(&mut lab, &[("first", 2), ("second", 0), ("", 0)]);
-    assert_eq!(answers, ["first"], "the second write was acknowledged, and is lost");
+    let read = answers(&mut lab, &[("first", 2), ("second", 0), ("", 0)]);
+    assert_eq!(read, ["first"], "the second write was acknowledged, and is lost");
     lab.command(clock("0ms")).expect("a clock");
-    assert_eq!(guarantees::read_guarantee(&lab).strength(), Strength::Kept);
+    assert_eq!(guarantees::read_guarantee(&lab).exceptions, [Exception::ClocksWereWrong]);
+    assert_eq!(answers(&mut lab, &[("third", 0), ("", 0)]), ["first"], "its timestamp still wins");
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ringside_lab::guarantees::invariants;
-use ringside_lab::guarantees::{Finding, Invariant, InvariantStatus, Outcome, Violation};
+use ringside_lab::guarantees::{Audit, Finding, Invariant, InvariantStatus, Outcome, Violation};
 use ringside_lab::settings::Order;
 use ringside_lab::timeline::{Mark, MarkKind, Timeline};
 use ringside_lab::verdict::Verdict;
@@ -251,4 +251,47 @@ fn a_guarantee_depends_on_the_present_settings_and_a_finding_on_the_whole_run() 
     let after = invariants(&lab, None);
     assert_eq!(status(&after, Invariant::Overlap).why_not_guaranteed, None);
     assert_eq!(evidence(&after, Invariant::Overlap).cloned(), first, "the past stays as it was");
+}
+
+/// Returns a run in which a read through C, with R = 1, has missed a write. R is 2 afterwards.
+fn with_stale_read() -> Lab {
+    let events = r#"{"cluster": {"r": 1}, "events": [
+        {"at": "1s", "do": {"partition": ["C"]}},
+        {"at": "1s", "do": {"put": {"key": "x", "value": "v", "through": "A"}}},
+        {"at": "2s", "do": {"get": {"key": "x", "through": "C"}}},
+        {"at": "3s", "do": {"quorum": {"n": 3, "r": 2, "w": 2}}}]}"#;
+    let mut lab = Lab::open(Scenario::parse(events).expect("a scenario")).expect("a run");
+    lab.advance_to(Instant::ZERO + Duration::from_secs(4));
+    lab
+}
+
+#[test]
+fn only_an_audit_says_that_a_guarantee_was_not_given() {
+    let lab = with_stale_read();
+    let list = invariants(&lab, None);
+    assert_eq!(status(&list, Invariant::Overlap).describe_guarantee(), "Guaranteed from now on.");
+    let list = Audit::complete(&lab, list);
+    let text = status(&list, Invariant::Overlap).describe_guarantee();
+    assert!(text.starts_with("Guaranteed now, but not at 2.000 s: “R + W is 3,"), "{text}");
+}
+
+#[test]
+fn a_violation_under_a_guarantee_is_a_bug_even_if_its_damage_ends_the_guarantee() {
+    let mut lab = with_stale_read();
+    let request = lab.command(Command::Get { key: "x".to_owned(), through: None }).expect("a read");
+    lab.advance_to(lab.now() + Duration::from_ms(1));
+    // The store has no known bug, so pretend that the wipe, which leaves too few replicas, is a stale read.
+    let violation = Violation {
+        at: lab.now(),
+        entry: lab.entries_written(),
+        request,
+        key: None,
+        why: String::new(),
+    };
+    lab.command(Command::Wipe(NodeId(0))).expect("A exists");
+    let mut overlap = status(&invariants(&lab, None), Invariant::Overlap).clone();
+    assert!(overlap.why_not_guaranteed.is_some());
+    overlap.finding = Finding::Broken(violation);
+    let text = Audit::complete(&lab, vec![overlap])[0].describe_guarantee();
+    assert!(text.contains("Ringside has a bug") && text.contains("link"), "{text}");
 }

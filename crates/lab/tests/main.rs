@@ -20,6 +20,7 @@ mod landmarks;
 mod laws;
 mod levels;
 mod lineage;
+mod membership;
 mod messages;
 mod missed_write;
 mod model_checking;

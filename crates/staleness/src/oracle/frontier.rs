@@ -62,6 +62,11 @@ impl<S: StoreModel> Frontier<S> {
         self.writes.iter().map(|entry| entry.write)
     }
 
+    /// Lists the writes, each with whether its value has vanished by `at`.
+    pub(super) fn writes_at(&self, at: u64) -> impl Iterator<Item = (S::Write, bool)> {
+        self.writes.iter().map(move |entry| (entry.write, entry.vanishes <= at))
+    }
+
     /// Removes a write.
     pub(super) fn remove(&mut self, write: S::Write) {
         self.writes.retain(|entry| entry.write != write);

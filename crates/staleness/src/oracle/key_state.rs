@@ -51,6 +51,8 @@ pub(super) struct KeyState<S: StoreModel> {
     chains: SmallVec<[WriteChain<S>; 1]>,
     /// Whether a write was lost because the disks that held it were wiped, and no write has replaced it since.
     pub(super) has_unrecovered_loss: bool,
+    /// Whether an intended replica has dropped a tombstone while another node still held the deleted value.
+    pub(super) has_outlived_tombstone: bool,
     /// The number of operations on the key.
     pub(super) operation_count: u32,
     /// The next time at which the key must be re-examined because a value vanishes, or `NEVER`.
@@ -84,6 +86,7 @@ impl<S: StoreModel> KeyState<S> {
             overwrites: Overwrites::new(),
             chains: SmallVec::new(),
             has_unrecovered_loss: false,
+            has_outlived_tombstone: false,
             operation_count: 0,
             wake_at: NEVER,
         }
@@ -95,6 +98,18 @@ impl<S: StoreModel> KeyState<S> {
         self.holders[..self.n]
             .iter()
             .map(|holder| (holder.node, &holder.versions, holder.diverged_since))
+    }
+
+    /// Returns the versions that a node holds, or `None` if it is no intended replica and holds none.
+    pub(super) fn versions_at(&self, node: S::Node) -> Option<&S::Copy> {
+        self.holders.iter().find(|holder| holder.node == node).map(|holder| &holder.versions)
+    }
+
+    /// Whether some node holds a value that these tombstones replace.
+    fn holds_deleted_value(&self, tombstones: &S::Copy) -> bool {
+        let is_deleted = |write| S::has(tombstones, write) && !contains::<S>(tombstones, write);
+        let mut held = self.holders.iter().map(|holder| &holder.versions);
+        held.any(|versions| S::has_value(versions) && S::writes(versions).any(is_deleted))
     }
 
     /// Records the versions that a node now holds.
@@ -131,6 +146,7 @@ impl<S: StoreModel> KeyState<S> {
             // deleting client never got an answer, so the deleted writes vanish now.
             self.chains.iter_mut().for_each(|chain| chain.schedule_vanishing(&old_versions, at));
             self.frontier.vanish(&old_versions, at);
+            self.has_outlived_tombstone |= slot < self.n && self.holds_deleted_value(&old_versions);
         }
         let changed_slot = (slot < self.n).then_some(slot);
         let has_overwritten_writes = self.remove_overwritten(at, ledger);

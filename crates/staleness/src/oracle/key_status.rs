@@ -82,6 +82,34 @@ impl<'a, S: StoreModel> KeyStatus<'a, S> {
         })
     }
 
+    /// Lists, for each write of the frontier, which of `nodes` lack it at the time `at_us`. The nodes need not be the
+    /// intended replicas. An empty node lacks a delete only if another of `nodes` holds an older version, because a read
+    /// of both would return that version.
+    pub fn lacking_by_write(
+        &self,
+        nodes: &[S::Node],
+        at_us: u64,
+    ) -> impl Iterator<Item = impl Iterator<Item = S::Node>> {
+        self.state.frontier.writes_at(at_us).map(move |(write, has_vanished)| {
+            let holds_only_others = move |node: &S::Node| {
+                let versions =
+                    self.state.versions_at(*node).filter(|versions| !is_empty::<S>(versions));
+                versions.map(|versions| !S::has(versions, write))
+            };
+            let do_empty_nodes_lack =
+                !has_vanished || nodes.iter().any(|node| holds_only_others(node) == Some(true));
+            nodes
+                .iter()
+                .copied()
+                .filter(move |node| holds_only_others(node).unwrap_or(do_empty_nodes_lack))
+        })
+    }
+
+    /// Whether a replica has ever dropped a tombstone while another node still held the deleted value.
+    pub const fn has_outlived_tombstone(&self) -> bool {
+        self.state.has_outlived_tombstone
+    }
+
     /// Whether every read misses a write that was lost with its disks: the last acknowledged write, or any acknowledged
     /// update of a counter or a set.
     pub const fn is_lost(&self) -> bool {

@@ -5,7 +5,7 @@ use std::convert::Infallible;
 use std::rc::Rc;
 
 use ringside_lab::frame::LogLine;
-use ringside_lab::guarantees::invariants;
+use ringside_lab::guarantees::{Audit, InvariantStatus, invariants};
 use ringside_lab::slo::SloStatus;
 use ringside_lab::verdict::Verdict;
 use ringside_lab::{Instant, Lab};
@@ -15,6 +15,8 @@ use crate::effect::Timer;
 use crate::session::{Change, Session};
 use crate::state::layout::SidePanel;
 
+/// The number of journal entries that the audit of broken guarantees replays for each snapshot.
+const AUDITED_ENTRIES: u64 = 10_000;
 /// The number of log lines in a snapshot while time runs. The number is small, because all lines are rendered again for
 /// every snapshot.
 const LOG_LINES_PLAYING: usize = 20;
@@ -65,6 +67,7 @@ impl KeyVerdict {
 pub struct Readings {
     slo_status: Rc<SloStatus>,
     last_check: Option<VerdictCheck>,
+    audit: Option<Audit>,
 }
 
 /// The latest verdict, with the part of the run that it covers.
@@ -112,6 +115,16 @@ impl Readings {
             .then_some(check.real_time_ms + interval_ms - now_ms)
     }
 
+    /// Finds out, a slice at a time, whether the broken invariants were guaranteed when they broke.
+    fn continue_audit(&mut self, session: &mut Session, statuses: &mut [InvariantStatus]) {
+        self.audit.take_if(|audit| !audit.annotate(statuses));
+        let audit = self.audit.get_or_insert_with(|| Audit::of(session.lab(), statuses));
+        if !audit.advance(AUDITED_ENTRIES) && session.playback.is_paused() {
+            session.start_timer(Timer::Refresh, 1);
+        }
+        audit.annotate(statuses);
+    }
+
     /// Returns the verdict of the key's last check, labelled with whether it is up to date.
     fn cached_verdict(&self, lab: &Lab, key: &str) -> KeyVerdict {
         let current_revision = lab.history_revision(key);
@@ -138,6 +151,7 @@ impl Feature for Readings {
     fn on_change(&mut self, _session: &mut Session, change: Change) {
         if change != Change::Seek {
             self.last_check = None;
+            self.audit = None;
         }
     }
 
@@ -185,7 +199,9 @@ impl Feature for Readings {
         }
         snapshot.slo_status = self.slo_status.clone();
         if session.layout.panel == Some(SidePanel::Guarantees) {
-            snapshot.invariant_statuses = Some(Rc::new(invariants(lab, snapshot.verdict.latest())));
+            let mut statuses = invariants(lab, snapshot.verdict.latest());
+            self.continue_audit(session, &mut statuses);
+            snapshot.invariant_statuses = Some(Rc::new(statuses));
         }
     }
 }

@@ -1,8 +1,9 @@
-//! Sixteen questions that a class asks. Each is answered within four clicks, not counting Write and Read.
+//! Questions that a class asks. Each is answered within four clicks, not counting Write and Read.
 
 use ringside_lab::settings::Order;
 use ringside_lab::{Command, MessageKind, Person};
 use ringside_viewer::features::navigation::RunMessage;
+use ringside_viewer::state::layout::SidePanel;
 use ringside_viewer::state::offer::Offer;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::state::view::ViewKind;
@@ -133,9 +134,13 @@ fn what_does_a_three_way_partition_do() {
         tab.read_at(node);
         let model = tab.model();
         let answer = model.snapshot.ring.answer.as_ref().expect("the read is shown");
-        assert!(!answer.missed.is_empty(), "{node} has only one of the three siblings");
+        assert!(
+            !answer.missed.is_empty(),
+            "{node} has only one of the three siblings: {}",
+            tab.caption()
+        );
         assert_eq!(model.snapshot.stale_and_total_reads, (answer.is_warning.into(), 1));
-        tab.send(RunMessage::Undo);
+        tab.send(Message::Undo);
     }
 }
 
@@ -255,4 +260,14 @@ fn why_does_anti_entropy_not_repair_a_wiped_node() {
     tab.look(ViewKind::Merkle);
     assert_says(tab.caption(), "C is down, so the nodes cannot compare them.");
     assert_eq!(tab.model().snapshot.offers, [Offer::Restart(C)]);
+}
+
+#[test]
+fn was_that_stale_read_against_the_guarantee() {
+    let mut tab = Tab::first_visit();
+    tab.wait_until(|model| model.snapshot.stale_and_total_reads.0 > 0);
+    tab.set_quorum(3, 2, 2);
+    tab.open_panel(SidePanel::Guarantees);
+    let statuses = tab.model().snapshot.invariant_statuses.clone().expect("the panel is open");
+    assert_says(statuses[1].describe_guarantee(), "Guaranteed now, but not at");
 }

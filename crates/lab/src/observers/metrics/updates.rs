@@ -30,8 +30,15 @@ pub(crate) struct LostUpdate {
     pub(crate) by: RequestId,
 }
 
-/// A version that a read-modify-write has read, or `None` for a key without any.
-type Replaced = (Key, Option<Dot>);
+/// A version that a read-modify-write has read.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+struct Replaced {
+    key: Key,
+    /// The version's dot, or `None` for a key without any version.
+    dot: Option<Dot>,
+    /// A value keeps its dot when it expires, but a client that finds it gone has read something else.
+    has_value: bool,
+}
 
 /// The read-modify-writes in progress, and the versions that earlier ones have replaced.
 #[derive(Clone, Debug, Default)]
@@ -101,8 +108,12 @@ impl UpdateMeter {
         self.counts.ok += 1;
         let nothing = (read.is_empty() && !self.vanishing.contains(key)).then_some(None);
         let mut earlier = None;
-        for version in read.iter().map(|version| Some(version.dot)).chain(nothing) {
-            let version = (key.clone(), version);
+        for version in read.iter().map(Some).chain(nothing) {
+            let version = Replaced {
+                key: key.clone(),
+                dot: version.map(|version| version.dot),
+                has_value: version.is_some_and(|version| version.value.is_some()),
+            };
             if let Some(winner) = self.replaced.get_mut(&version) {
                 earlier = earlier.or(Some(*winner));
                 if winner.1 < rank {
@@ -125,5 +136,35 @@ impl UpdateMeter {
         self.counts.lost += 1;
         let (lost, by) = if other_rank < rank { (other, request) } else { (request, other) };
         Some(LostUpdate { lost, by })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use ringside_store::version::{Actor, Context, Version};
+    use ringside_store::{Instant, NodeId, Value};
+
+    use super::*;
+
+    #[test]
+    fn an_update_of_an_expired_value_does_not_conflict_with_one_of_the_value() {
+        let mut meter = UpdateMeter::default();
+        let lost = [(1, Some("v")), (2, None), (3, None)].map(|(request, value)| {
+            let version = Arc::new(Version {
+                dot: Dot { actor: Actor { node: NodeId(0), generation: 0 }, counter: 1 },
+                past: Context::new(),
+                rank: 0,
+                written: Instant::ZERO,
+                expires: None,
+                value: value.map(Value::new),
+                state: None,
+            });
+            let rank = version.last_write_rank();
+            let read = Siblings::of(version);
+            meter.acknowledged(RequestId(request), rank, &Key::new("k"), &read, true).is_some()
+        });
+        assert_eq!(lost, [false, false, true]);
     }
 }

@@ -81,7 +81,7 @@ mod tests {
 
     #[test]
     fn a_broken_guarantee_is_not_repeated() {
-        let effect = effect((3, 2, 2), vec![Exception::RingsDiffer]);
+        let effect = effect((3, 2, 2), vec![Exception::PerRequestQuorums]);
         assert!(effect.starts_with("a read can miss the last write now"), "{effect}");
     }
 }

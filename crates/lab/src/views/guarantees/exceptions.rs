@@ -1,13 +1,14 @@
 //! The reasons why a read can miss the last write although R + W > N.
 
-use ringside_sim::NodeView;
-use ringside_sorted::SortedSet;
+use ringside_sim::{ClockSkew, EntryKind, Intervention, NodeView};
 use ringside_store::settings::Order;
 use ringside_store::version::Siblings;
-use ringside_store::{Needed, Node, NodeId, PreferenceList, Quorum, Status};
+use ringside_store::{Instant, Needed, NodeId, PreferenceList, Quorum, Ring};
 
 use super::Exception;
+use super::rings::{missed_change, rings_in_use};
 use crate::lab::Lab;
+use crate::observers::Anomaly;
 
 /// Lists what contradicts the overlap of read and write sets now. What changes most often comes last.
 /// `reads` are the answers that a read can need.
@@ -21,9 +22,8 @@ pub(super) fn exceptions(lab: &Lab, quorum: Quorum, reads: &[Needed]) -> Vec<Exc
     if least < quorum.r() + quorum.w() && least <= quorum.n() {
         found.push(Exception::PerRequestQuorums);
     }
-    if removals_differ(lab) || rings_differ_during_fetch(lab) {
-        found.push(Exception::RingsDiffer);
-    }
+    let rings = rings_in_use(lab);
+    found.extend(missed_change(lab, &rings).map(Exception::RingsDiffer));
     // Timestamps and expiry do not apply to counters and sets.
     let off = if has_ordinary_keys(lab) { nodes_with_wrong_clocks(lab) } else { Vec::new() };
     if !off.is_empty() && values_expire(lab) {
@@ -31,22 +31,26 @@ pub(super) fn exceptions(lab: &Lab, quorum: Quorum, reads: &[Needed]) -> Vec<Exc
     }
     if !off.is_empty() && settings.versions.order == Order::LastWriteWins {
         found.push(Exception::WrongClocksWithTimestamps(off));
+    } else if has_ordinary_keys(lab) && can_wrong_timestamps_remain(lab) {
+        found.push(Exception::ClocksWereWrong);
     }
     let has_deleted = || {
         let dropped = lab.checker.summary.mechanisms().tombstones.collected > 0;
         dropped || lab.run.cluster.nodes().any(|view| view.disk.tombstones() > 0)
     };
+    // A delete that has failed is on fewer replicas, however high W is.
     if let Some(grace) = settings.deletes.grace
-            // A delete that has failed is on fewer replicas, however high W is.
-&& (quorum.w() < quorum.n() || lab.checker.summary.totals(0).writes.failed > 0)
-            && has_deleted()
+        && (quorum.w() < quorum.n() || lab.checker.summary.totals(0).writes.failed > 0)
+        && has_deleted()
     {
         found.push(Exception::TombstonesDropped(grace));
+    } else if has_value_outlived_tombstone(lab) {
+        found.push(Exception::ValueOutlivedTombstone);
     }
     if has_lost_update(lab) {
         found.push(Exception::UpdateLost);
     }
-    let keys = under_replicated_keys(lab, quorum, reads);
+    let keys = under_replicated_keys(lab, quorum, reads, &rings[1..]);
     if keys > 0 {
         found.push(Exception::UnderReplicated(keys));
     }
@@ -89,7 +93,13 @@ fn suspected(lab: &Lab) -> Vec<NodeId> {
 }
 
 /// Counts the keys for which so many replicas lack an acknowledged write that a read can miss the write.
-fn under_replicated_keys(lab: &Lab, quorum: Quorum, reads: &[Needed]) -> u64 {
+/// `other_rings` are the rings that some nodes read by instead of the observers' ring.
+fn under_replicated_keys(
+    lab: &Lab,
+    quorum: Quorum,
+    reads: &[Needed],
+    other_rings: &[&Ring],
+) -> u64 {
     let ring = lab.run.cluster.ring();
     let n = lab.run.cluster.quorum().n();
     // Replicas that N newly includes have no copy yet.
@@ -116,30 +126,55 @@ fn under_replicated_keys(lab: &Lab, quorum: Quorum, reads: &[Needed]) -> u64 {
             suffice(&lacking)
         };
         // After writes on both sides of a partition every replica lacks something, but not all lack the same write.
-        status.debtors_by_write().any(|debtors| can_be_missed(debtors.collect()))
+        let can_be_missed_on = |replicas: PreferenceList| {
+            let mut writes = status.lacking_by_write(&replicas, lab.now().as_us());
+            writes.any(|lacking| can_be_missed(lacking.collect()))
+        };
+        let position = status.key().position();
+        let is_incomplete = newcomers > 0 || status.debtors().next().is_some();
+        (is_incomplete && can_be_missed_on(status.replicas().collect()))
+            || other_rings.iter().any(|ring| can_be_missed_on(ring.preference_list(position, n)))
     });
     can_miss.count() as u64
 }
 
-/// Whether some node does not know of a removal that another one knows of.
-fn removals_differ(lab: &Lab) -> bool {
-    let removed = |node: &Node| -> SortedSet<NodeId> {
-        let members = node.members().filter(|member| member.status == Status::Removed);
-        members.map(|member| member.node).collect()
-    };
-    let mut views = member_views(lab).filter_map(|view| view.node).map(removed);
-    let Some(first) = views.next() else { return false };
-    views.any(|other| other != first)
+pub(super) fn has_value_outlived_tombstone(lab: &Lab) -> bool {
+    lab.checker.summary.mechanisms().tombstones.collected > 0
+        && lab.checker.metrics.key_statuses().any(|status| status.has_outlived_tombstone())
 }
 
-/// Whether the nodes use different rings while some node has not fetched all its ranges. On a ring of equal ranges, a
-/// join also moves ranges between old members, and it can end before they have fetched those ranges. A coordinator
-/// with the new ring then asks a replica that lacks acknowledged writes.
-fn rings_differ_during_fetch(lab: &Lab) -> bool {
-    let running = || member_views(lab).filter_map(|view| view.node);
-    let ring = lab.run.cluster.ring();
-    running().any(|node| node.fetching() > 0)
-        && running().any(|node| node.ring().nodes() != ring.nodes())
+/// Whether timestamps have ever ordered the versions, and a clock has been wrong while time ran.
+pub(super) fn can_wrong_timestamps_remain(lab: &Lab) -> bool {
+    let later_settings = lab.interventions().filter_map(|entry| match &entry.kind {
+        EntryKind::Intervention(Intervention::Settings(settings)) => Some(&**settings),
+        _ => None,
+    });
+    let mut all_settings = later_settings.chain([&lab.scenario().store]);
+    if all_settings.all(|settings| settings.versions.order != Order::LastWriteWins) {
+        return false;
+    }
+    let is_loss = |anomaly| matches!(anomaly, Anomaly::Lost { .. });
+    if lab.cluster().settings().versions.order != Order::LastWriteWins
+        && lab.checker.anomalies.find_first(is_loss).is_none()
+    {
+        // The timestamps have done no harm, and no longer count.
+        return false;
+    }
+    let initial_clocks = lab.scenario().cluster.clocks.iter();
+    let mut wrong: Vec<NodeId> = initial_clocks
+        .filter(|clock| clock.skew.0 != 0 || clock.drift_ppm != 0)
+        .map(|clock| clock.node)
+        .collect();
+    for entry in lab.interventions() {
+        if let EntryKind::Intervention(Intervention::Clock { node, skew }) = entry.kind {
+            if skew != ClockSkew::default() {
+                wrong.push(node);
+            } else if entry.at == Instant::ZERO {
+                wrong.retain(|other| *other != node);
+            }
+        }
+    }
+    !wrong.is_empty()
 }
 
 /// Whether some replica holds a value that will expire.

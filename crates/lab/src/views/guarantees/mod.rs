@@ -14,19 +14,20 @@ mod exceptions;
 mod invariants;
 mod needs;
 mod quorum_facts;
+mod rings;
 
 use ringside_language::{count, text};
 use ringside_store::{Duration, Levels, Needed, NodeId, Operation, Quorum};
 
 pub use centres::CentresGuarantee;
 pub use centres::centres_guarantee;
-pub use invariants::broken_invariant_count;
 pub use invariants::invariants;
 pub use invariants::invariants_from_verdicts;
 pub use invariants::invariants_of_all_keys;
-pub use invariants::{Finding, Invariant, InvariantStatus, Outcome, Violation};
+pub use invariants::{Audit, Coverage, Finding, Invariant, InvariantStatus, Outcome, Violation};
 pub use needs::{DependentSetting, UnmetDependency, unmet_dependencies};
 pub use quorum_facts::{QuorumFacts, p_stale_at_once};
+pub use rings::MissedChange;
 
 use crate::format::{configured_duration, list};
 use crate::lab::Lab;
@@ -76,8 +77,12 @@ pub enum Exception {
     /// This many keys have an acknowledged write on so few replicas that a read can miss it. Either the write was made
     /// under other settings, or it is kept only as a hint, or a disk that held it was lost.
     UnderReplicated(u64),
-    /// The nodes' rings differ, because not all nodes know of a removal, or of a join whose ranges are still moving.
-    RingsDiffer,
+    /// Some nodes read from other replicas than others write to.
+    RingsDiffer(MissedChange),
+    /// A replica has dropped a tombstone while another node, such as a former replica, still held the deleted value.
+    ValueOutlivedTombstone,
+    /// All clocks are right now, but a wrong clock may have ordered earlier writes.
+    ClocksWereWrong,
     /// Last write wins compares wall clocks, and the clocks of these nodes are wrong.
     WrongClocksWithTimestamps(Vec<NodeId>),
     /// Values expire by wall clock time, and the clocks of these nodes are wrong.
@@ -116,9 +121,12 @@ impl Exception {
                 "A counter or a set has lost an acknowledged update, and later updates do not replace it."
             )
             .to_owned(),
-            Self::RingsDiffer => {
-                text!("Nodes disagree about who is in the ring, so they ask different replicas.")
-                    .to_owned()
+            Self::RingsDiffer(change) => change.describe(),
+            Self::ValueOutlivedTombstone => {
+                text!("A node has kept a deleted value for longer than its tombstone lasted.").to_owned()
+            }
+            Self::ClocksWereWrong => {
+                text!("A clock was wrong earlier, and its timestamps may still hide later writes.").to_owned()
             }
             Self::WrongClocksWithTimestamps(nodes) => text!(
                 "The latest timestamp wins, and {clocks}: acknowledged writes can be lost.",

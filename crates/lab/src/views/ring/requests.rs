@@ -286,6 +286,13 @@ impl OperationContext<'_> {
                 format!("{}.", failed_write_rule()),
             );
         }
+        self.fresh_read_caption(&value)
+    }
+
+    /// Returns the caption for a read that has missed no acknowledged write, and has found no siblings.
+    fn fresh_read_caption(&self, value: &str) -> Caption {
+        let voters = &self.analysis.voters;
+        let nodes = list_nodes(voters);
         // These replicas both have the write and answered the read.
         let in_both_quorums = self
             .holders

@@ -57,6 +57,7 @@ impl Laws {
         super::every_view_caption_agrees_with_its_picture(&tab.model());
         self.no_notice_outlives_its_cause(action, tab);
         every_scene_can_be_read(tab);
+        no_guarantee_breaks_while_it_is_given(tab);
     }
 
     fn the_url_reopens_the_same_run(&mut self, tab: &Tab) {
@@ -247,5 +248,13 @@ fn every_scene_can_be_read(tab: &Tab) {
         !matches!(tab.model().snapshot.view_frame, ViewFrame::Nothing | ViewFrame::Strips(_));
     if has_scene && tab.model().seeking.is_none() {
         crate::pictures::assert_readable(tab, "a random visit");
+    }
+}
+
+fn no_guarantee_breaks_while_it_is_given(tab: &Tab) {
+    for status in
+        tab.model().snapshot.invariant_statuses.iter().flat_map(|statuses| statuses.iter())
+    {
+        assert!(!status.is_bug(), "{status:?}");
     }
 }

@@ -4,16 +4,20 @@
 //! so far decides whether it has held. So a guaranteed invariant may have been broken under earlier settings, and an
 //! invariant can hold without being guaranteed. No invariant orders the operations on different keys.
 
+mod audit;
 mod findings;
 mod reasons;
 mod table;
+
+use std::cell::OnceCell;
 
 use ringside_language::{count, text};
 use ringside_store::{Instant, RequestId};
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
-use super::read_guarantee;
+pub use audit::{Audit, Coverage};
+
 use crate::format::{client_text, moment};
 use crate::lab::Lab;
 use crate::views::verdict::Verdict;
@@ -143,6 +147,9 @@ pub struct InvariantStatus {
     pub why_not_guaranteed: Option<String>,
     /// Whether the invariant has held so far.
     pub finding: Finding,
+    /// Whether a broken invariant was guaranteed when it broke, or `None` until an [`Audit`] has checked that.
+    #[serde(skip)]
+    pub coverage: Option<Coverage>,
 }
 
 /// The result of checking whether an invariant has held in a run.
@@ -204,6 +211,11 @@ impl InvariantStatus {
         }
     }
 
+    /// Whether the invariant is known to have broken while it was guaranteed.
+    pub fn is_bug(&self) -> bool {
+        self.coverage == Some(Coverage::Given)
+    }
+
     /// Describes whether the invariant has held so far.
     pub fn describe_finding(&self) -> String {
         match &self.finding {
@@ -232,9 +244,17 @@ impl InvariantStatus {
     /// Describes whether the invariant is guaranteed now, in a sentence or two.
     pub fn describe_guarantee(&self) -> String {
         let text = match (&self.why_not_guaranteed, &self.finding) {
+            _ if self.is_bug() => text!(
+                "It broke while it was guaranteed, so Ringside has a bug. Please report it, with the link to this run."
+            ),
             (Some(reason), _) => return text!("Not guaranteed here. {reason}"),
-            // An invariant cannot break while it is guaranteed, so it must have broken before the guarantee applied.
-            (None, Finding::Broken(_)) => text!("Guaranteed now, but not when it was broken."),
+            _ if let Some(Coverage::Withdrawn { at, reason }) = &self.coverage => {
+                return text!(
+                    "Guaranteed now, but not at {at}: \u{201c}{reason}\u{201d}",
+                    at = moment(*at)
+                );
+            }
+            (None, Finding::Broken(_)) => text!("Guaranteed from now on."),
             (None, _) if self.invariant == Invariant::Agreement => {
                 text!("Guaranteed once writes stop and the replicas can reach each other.")
             }
@@ -253,7 +273,7 @@ impl InvariantStatus {
 ///
 /// The call visits every key once, which takes a few tenths of a millisecond for a few thousand keys.
 pub fn invariants(lab: &Lab, verdict: Option<&Verdict>) -> Vec<InvariantStatus> {
-    let read_guarantee = read_guarantee(lab);
+    let read_guarantee = OnceCell::new();
     let kind_of_run = KeyKind::of_run(lab);
     let listed =
         Invariant::ALL.into_iter().filter(|invariant| verdict.is_some() || !invariant.is_per_key());
@@ -266,21 +286,10 @@ pub fn invariants(lab: &Lab, verdict: Option<&Verdict>) -> Vec<InvariantStatus> 
             invariant,
             why_not_guaranteed: why_not_guaranteed(lab, invariant, kind, &read_guarantee),
             finding: finding(lab, invariant, verdict),
+            coverage: None,
         }
     };
     listed.map(status_of).collect()
-}
-
-/// Counts the invariants that [`invariants`] would list as broken. Counting is cheaper than listing, because
-/// it visits no keys.
-pub fn broken_invariant_count(lab: &Lab, verdict: Option<&Verdict>) -> usize {
-    let listed =
-        Invariant::ALL.into_iter().filter(|invariant| verdict.is_some() || !invariant.is_per_key());
-    // Replicas that disagree give `Finding::Differs`, never `Finding::Broken`, so skip that expensive check.
-    let breakable = listed.filter(|invariant| *invariant != Invariant::Agreement);
-    breakable
-        .filter(|invariant| matches!(finding(lab, *invariant, verdict), Finding::Broken(_)))
-        .count()
 }
 
 /// Like [`invariants`], but checks the operations of every key. An invariant is broken if any key has broken

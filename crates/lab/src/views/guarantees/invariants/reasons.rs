@@ -4,24 +4,28 @@
 //!
 //! In *register* mode, a write reads a quorum first, and a read writes its result back to a quorum before it replies.
 
+use std::cell::OnceCell;
+
 use ringside_language::{count, text};
 use ringside_sim::{EntryKind, Intervention};
 use ringside_store::settings::{Order, ReadRepair};
-use ringside_store::{Needed, Operation, Quorum};
+use ringside_store::{Instant, Needed, Operation, Quorum};
 
 use super::table::Condition;
 use crate::lab::Lab;
 use crate::views::guarantees::centres::centres_guarantee;
 use crate::views::guarantees::centres::needed_by_centre;
-use crate::views::guarantees::exceptions::nodes_with_wrong_clocks;
-use crate::views::guarantees::{Exception, ReadGuarantee, Strength};
+use crate::views::guarantees::exceptions::{
+    can_wrong_timestamps_remain, has_value_outlived_tombstone, nodes_with_wrong_clocks,
+};
+use crate::views::guarantees::{Exception, ReadGuarantee, Strength, read_guarantee};
 
 /// Returns the reason why a condition is not met now, or `None` if it is met. `guarantee` says whether reads are
-/// currently guaranteed to see the last write.
+/// currently guaranteed to see the last write. It is filled when it is first needed, because that visits every key.
 pub(super) fn why_unmet(
     lab: &Lab,
     condition: Condition,
-    guarantee: &ReadGuarantee,
+    guarantee: &OnceCell<ReadGuarantee>,
 ) -> Option<String> {
     let settings = lab.run.cluster.settings();
     let quorum = lab.run.cluster.quorum();
@@ -41,9 +45,11 @@ pub(super) fn why_unmet(
         // A register orders a write after the versions that its coordinator read first. If that read can miss a
         // version that a client has seen, the write can be ordered too early, and is then dropped.
         Condition::RegisterReadsAreFresh if settings.quorum.register => {
-            why_reads_can_be_stale(lab, guarantee).or_else(|| why_reads_are_not_monotonic(lab))
+            why_reads_can_be_stale(lab, guarantee)
+                .or_else(|| why_reads_are_not_monotonic(lab))
+                .or_else(|| why_orders_are_mixed(lab))
         }
-        Condition::RegisterReadsAreFresh => None,
+        Condition::RegisterReadsAreFresh => why_orders_are_mixed(lab),
         Condition::StrictQuorum => reason_if(
             settings.quorum.sloppy && settings.gossip.on,
             text!(
@@ -51,7 +57,11 @@ pub(super) fn why_unmet(
                  are lost."
             ),
         ),
-        Condition::DeletesReachAllReplicas if quorum.w() == quorum.n() => None,
+        Condition::DeletesReachAllReplicas
+            if quorum.w() == quorum.n() || settings.deletes.grace.is_none() =>
+        {
+            has_value_outlived_tombstone(lab).then(|| Exception::ValueOutlivedTombstone.describe())
+        }
         Condition::DeletesReachAllReplicas | Condition::TombstonesKept => dropped_tombstones(),
         Condition::EnoughDisks => why_all_disks_can_be_lost(lab),
         Condition::AntiEntropy => reason_if(
@@ -96,10 +106,26 @@ fn why_concurrent_writes_can_be_dropped(lab: &Lab) -> Option<String> {
     Some(reason.to_owned())
 }
 
+/// Returns the reason why a key can have versions with a register's ranks, and versions without.
+fn why_orders_are_mixed(lab: &Lab) -> Option<String> {
+    let mut is_register = lab.scenario().store.quorum.register;
+    let has_switched = lab.interventions().any(|entry| {
+        let EntryKind::Intervention(Intervention::Settings(settings)) = &entry.kind else {
+            return false;
+        };
+        let was_register = std::mem::replace(&mut is_register, settings.quorum.register);
+        was_register != is_register && entry.at > Instant::ZERO
+    });
+    has_switched.then(|| {
+        text!("Registers were switched on or off, and earlier versions follow another order.")
+            .to_owned()
+    })
+}
+
 /// Returns the reason why all disks that held an acknowledged write may be gone.
 fn why_all_disks_can_be_lost(lab: &Lab) -> Option<String> {
     let lost_disk_count = count_lost_disks(lab);
-    let min_replicas = u64::from(min_w(lab));
+    let min_replicas = u64::from(min_w(lab)).min(lab.checker.metrics.fewest_replicas.max(1) as u64);
     (lost_disk_count >= min_replicas).then(|| {
         let lost = count!(lost_disk_count, "# disk was lost", "# disks were lost");
         let replicas_clause = count!(
@@ -140,7 +166,8 @@ fn min_w(lab: &Lab) -> u16 {
 }
 
 /// Returns the reason why a read can miss the last write.
-fn why_reads_can_be_stale(lab: &Lab, guarantee: &ReadGuarantee) -> Option<String> {
+fn why_reads_can_be_stale(lab: &Lab, guarantee: &OnceCell<ReadGuarantee>) -> Option<String> {
+    let guarantee = guarantee.get_or_init(|| read_guarantee(lab));
     match guarantee.strength() {
         // The quorums overlap, and no exception applies.
         Strength::Kept => None,
@@ -257,6 +284,7 @@ fn why_timestamps_can_misorder(lab: &Lab) -> Option<String> {
     let is_last_write_wins = lab.run.cluster.settings().versions.order == Order::LastWriteWins;
     (is_last_write_wins && !skewed_nodes.is_empty())
         .then(|| Exception::WrongClocksWithTimestamps(skewed_nodes).describe())
+        .or_else(|| can_wrong_timestamps_remain(lab).then(|| Exception::ClocksWereWrong.describe()))
 }
 
 /// Returns the reason why a version can become a sibling of a version that its writer had seen.

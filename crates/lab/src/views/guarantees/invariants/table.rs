@@ -2,6 +2,8 @@
 //!
 //! The app, `ringside invariants`, reports and the swarm all use this table. `docs/guarantees.md` explains it.
 
+use std::cell::OnceCell;
+
 use super::Invariant;
 use super::reasons::why_unmet;
 use crate::lab::Lab;
@@ -104,12 +106,21 @@ const fn conditions(invariant: Invariant, kind: KeyKind) -> &'static [Condition]
 }
 
 /// Returns the reason why an invariant is not guaranteed now for one kind of key, or `None` if it is guaranteed.
-/// `guarantee` says whether reads are currently guaranteed to see the last write.
+/// `guarantee` caches the guarantee for reads between calls at one moment.
 pub(super) fn why_not_guaranteed(
     lab: &Lab,
     invariant: Invariant,
     kind: KeyKind,
-    guarantee: &ReadGuarantee,
+    guarantee: &OnceCell<ReadGuarantee>,
 ) -> Option<String> {
     conditions(invariant, kind).iter().find_map(|condition| why_unmet(lab, *condition, guarantee))
+}
+
+/// Like [`why_not_guaranteed`], but returns only a cause, such as a setting or a lost disk. It leaves out the conditions
+/// that look at what the replicas lack, because after a violation they would merely describe the damage.
+pub(super) fn cause_against(lab: &Lab, invariant: Invariant, kind: KeyKind) -> Option<String> {
+    let mut causes = conditions(invariant, kind).iter().filter(|condition| {
+        !matches!(condition, Condition::QuorumsOverlap | Condition::RegisterReadsAreFresh)
+    });
+    causes.find_map(|condition| why_unmet(lab, *condition, &OnceCell::new()))
 }

@@ -1,0 +1,82 @@
+//! Nodes that disagree about the ring.
+//!
+//! Gossip takes time, so the rings differ for a moment after every join or leave. That is harmless while every node
+//! writes to all rings that some node reads by. It does harm once a node has missed the news for so long that the
+//! others have gone on without it.
+
+use ringside_language::{count, text};
+use ringside_store::{Member, Node, NodeId, Ring, Status};
+
+use crate::format::list;
+use crate::lab::Lab;
+
+/// A change of the ring that some nodes have not heard of.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct MissedChange {
+    /// The nodes that have not heard of it.
+    pub uninformed: Vec<NodeId>,
+    /// The node that has joined or left.
+    pub member: NodeId,
+    /// The status of that node now.
+    pub status: Status,
+}
+
+impl MissedChange {
+    pub(super) fn describe(&self) -> String {
+        let node = self.member;
+        let change = match self.status {
+            Status::Normal | Status::Leaving => text!("{node} has joined" in "after that"),
+            // A joining node is on another node's ring only if it has been a member before.
+            Status::Left | Status::Joining => text!("{node} has left" in "after that"),
+            Status::Removed => text!("{node} was removed" in "after that"),
+        };
+        let number = self.uninformed.len() as u64;
+        let nodes = if self.uninformed.len() > super::MAX_LISTED {
+            count!(number, "# node", "# nodes")
+        } else {
+            list(&self.uninformed)
+        };
+        count!(
+            number,
+            "{nodes} does not know yet that {change}.",
+            "{nodes} do not know yet that {change}."
+        )
+    }
+}
+
+/// Lists the running nodes that coordinate requests. A former member does so only if a client still asks it.
+fn coordinators(lab: &Lab) -> impl Iterator<Item = &Node> {
+    let cluster = lab.cluster();
+    cluster.nodes_and_people().filter_map(|view| view.node).filter(|node| {
+        !node.disk().status().is_gone() || node.id().person().is_some() || node.coordinating() > 0
+    })
+}
+
+/// Lists the different rings that nodes read by. The first is the ring that observers see.
+pub(super) fn rings_in_use(lab: &Lab) -> Vec<&Ring> {
+    let mut rings: Vec<&Ring> = vec![lab.cluster().ring()];
+    for node in coordinators(lab) {
+        if rings.iter().all(|ring| ring.nodes() != node.ring().nodes()) {
+            rings.push(node.ring());
+        }
+    }
+    rings
+}
+
+/// Finds a change because of which one node reads from replicas that another node does not write to.
+pub(super) fn missed_change(lab: &Lab, rings: &[&Ring]) -> Option<MissedChange> {
+    let member = coordinators(lab).find_map(|writer| {
+        let read = rings.iter().find(|ring| !writer.writes_to(ring))?.nodes();
+        let written = writer.ring().nodes();
+        let mut members = read.iter().chain(written).copied();
+        members.find(|member| read.contains(member) != written.contains(member))
+    })?;
+    let running = lab.cluster().nodes_and_people().filter_map(|view| view.node);
+    let entries = running.flat_map(Node::members).filter(|entry| entry.node == member);
+    let &Member { status, .. } = entries.max_by_key(|entry| (entry.epoch, entry.status))?;
+    let uninformed: Vec<NodeId> = coordinators(lab)
+        .filter(|node| node.ring().nodes().contains(&member) != status.is_read())
+        .map(Node::id)
+        .collect();
+    (!uninformed.is_empty()).then_some(MissedChange { uninformed, member, status })
+}
