@@ -22,6 +22,7 @@ mod sweep {
 
     use clap::Parser;
     use indicatif::{ProgressBar, ProgressStyle};
+    use ringside_tests::swarm::membership::InForceCounts;
     use ringside_tests::swarm::sometimes::CaseCounts;
     use ringside_tests::swarm::{self, SeedReport};
 
@@ -65,6 +66,7 @@ mod sweep {
     #[derive(Default)]
     struct SweepResults {
         case_counts: CaseCounts,
+        in_force_counts: InForceCounts,
         /// Each seed that failed, with a description of its failure.
         failures: Vec<(u64, String)>,
         /// The number of events that the simulators took from their event queues.
@@ -169,6 +171,7 @@ mod sweep {
     ) -> bool {
         let mut results = results.lock().expect("no thread panicked");
         results.case_counts.add(&report.case_counts);
+        results.in_force_counts.add(&report.in_force_counts);
         results.handled_events += report.handled_events;
         results.seeds_run += 1;
         if let Some(failure) = &report.failure {
@@ -186,10 +189,14 @@ mod sweep {
         println!(
             "{seeds_run} seeds from {from} in {seconds:.0} s, {million_events:.1} million queue events\n"
         );
-        let mut unreached_cases = 0;
+        let mut unreached_cases = results.in_force_counts.rare_count(seeds_run);
         for (case, count) in results.case_counts.iter() {
             println!("{count:>10}  {case}");
-            unreached_cases += u32::from(count == 0);
+            unreached_cases += usize::from(count == 0);
+        }
+        println!("\nin force during a change of membership with a fault:");
+        for (invariant, count) in results.in_force_counts.iter() {
+            println!("{count:>10}  {}", invariant.name());
         }
         println!();
         for (seed, failure) in &results.failures {
@@ -197,7 +204,7 @@ mod sweep {
         }
         if unreached_cases > 0 && seeds_run >= MIN_SEEDS_TO_REQUIRE_ALL_CASES {
             println!(
-                "{unreached_cases} cases were never reached: the sweep covers less than it should"
+                "{unreached_cases} cases were never reached, or too rarely: the sweep covers less than it should"
             );
         } else if results.failures.is_empty() {
             println!("nothing broke");

@@ -10,9 +10,9 @@ use ringside_lab::checker::{Datum, read, updates};
 use ringside_lab::export::Transcript;
 use ringside_lab::frame::Focus;
 use ringside_lab::guarantees::invariants_of_all_keys;
-use ringside_lab::guarantees::{Finding, Invariant, InvariantStatus};
+use ringside_lab::guarantees::{Audit, Finding, Invariant, InvariantStatus, Violation};
 use ringside_lab::timeline::MarkKind;
-use ringside_lab::{Entry, Instant, Interest, Lab, RequestId};
+use ringside_lab::{Entry, Interest, Lab, RequestId};
 use ringside_sim::EntryKind;
 
 /// Only this many of the latest operations are compared between the app and the command line. Comparing all would be
@@ -60,12 +60,7 @@ impl Checkers {
         let invariants = invariants_of_all_keys(lab);
         self.check_agreement(lab, &invariants)?;
         self.check_front_ends(lab)?;
-        let violations = invariants.iter().filter_map(|status| {
-            let Finding::Broken(evidence) = &status.finding else { return None };
-            let why = evidence.why.clone();
-            Some(BrokenInvariant { invariant: status.invariant, at: evidence.at, why })
-        });
-        check_none_was_guaranteed(lab, violations.collect())
+        check_guarantees(lab, &invariants)
     }
 
     /// Replays the run from its link as the command line does, without the app's observers. The replay must list as
@@ -180,14 +175,6 @@ const fn invariant_holds(finding: &Finding) -> Option<bool> {
     }
 }
 
-/// A violation of an invariant.
-#[derive(Clone, Debug)]
-pub(super) struct BrokenInvariant {
-    pub(super) invariant: Invariant,
-    pub(super) at: Instant,
-    pub(super) why: String,
-}
-
 /// Lists the invariants that are not guaranteed now.
 pub(super) fn unguaranteed_invariants(lab: &Lab) -> Vec<Invariant> {
     let statuses = invariants_of_all_keys(lab).into_iter();
@@ -195,34 +182,40 @@ pub(super) fn unguaranteed_invariants(lab: &Lab) -> Vec<Invariant> {
     unguaranteed.map(|status| status.invariant).collect()
 }
 
+/// Checks the first violation of each invariant, and every stale read and lost write. The first violation alone is not
+/// enough, because an excused one would hide all later ones.
+pub(super) fn check_guarantees(lab: &mut Lab, statuses: &[InvariantStatus]) -> Result<()> {
+    let first_violations = statuses.iter().filter_map(|status| match &status.finding {
+        Finding::Broken(violation) => Some((status.invariant, violation.clone())),
+        _ => None,
+    });
+    let marked_violations = lab.take_marks().into_iter().filter_map(|mark| {
+        let invariant = match mark.kind {
+            MarkKind::StaleRead => Invariant::Overlap,
+            MarkKind::MissedOwnWrite => Invariant::ReadYourWrites,
+            MarkKind::LostWrite => Invariant::Durable,
+            _ => return None,
+        };
+        let violation = Violation {
+            at: mark.at,
+            entry: mark.entry_number,
+            request: mark.request,
+            key: None,
+            why: format!("{} of {:?}", mark.kind.name(), mark.request),
+        };
+        Some((invariant, violation))
+    });
+    check_none_was_guaranteed(lab, first_violations.chain(marked_violations).collect())
+}
+
 /// Checks that no invariant broke while it was guaranteed.
-///
-/// An invariant has an `exception` while the settings or the faults suspend its guarantee. An exception at any time
-/// during the offending operation excuses a violation, and that operation began at most one client timeout before the
-/// violation. So this function replays the run and samples a few moments in that interval. It fails if the invariant
-/// has no exception at any of these moments.
 pub(super) fn check_none_was_guaranteed(
     lab: &mut Lab,
-    mut unexcused: Vec<BrokenInvariant>,
+    violations: Vec<(Invariant, Violation)>,
 ) -> Result<()> {
-    let client_timeout_us = lab.scenario().network.client_timeout.as_us();
-    let moments_of = |broken: &BrokenInvariant| {
-        [client_timeout_us, client_timeout_us / 2, client_timeout_us / 4, 1, 0]
-            .map(|us_before| broken.at.as_us().saturating_sub(us_before).max(1))
-    };
-    let mut moments: Vec<u64> = unexcused.iter().flat_map(moments_of).collect();
-    moments.sort_unstable();
-    let mut replay = lab.at_start();
-    for moment in moments {
-        if unexcused.iter().any(|broken| moments_of(broken).contains(&moment)) {
-            replay.advance_to(Instant::from_us(moment));
-            let unguaranteed = unguaranteed_invariants(&replay);
-            unexcused.retain(|broken| {
-                !(moments_of(broken).contains(&moment) && unguaranteed.contains(&broken.invariant))
-            });
-        }
-    }
-    if let Some(BrokenInvariant { invariant, at, why }) = unexcused.first() {
+    let mut audit = Audit::new(lab, violations);
+    audit.advance(u64::MAX);
+    if let Some((invariant, Violation { at, why, .. })) = audit.bugs().next() {
         bail!(
             "{}: it was guaranteed until it broke at {at}: {why} #{}",
             invariant.name(),

@@ -5,14 +5,10 @@
 
 use std::collections::BTreeMap;
 
-use ringside_lab::guarantees::Invariant;
-use ringside_lab::{
-    ClientId, Dot, Entry, EntryKind, Instant, Outcome, RequestId, Response, VersionVector,
-};
+use ringside_lab::guarantees::{Invariant, Violation};
+use ringside_lab::{ClientId, Dot, Entry, EntryKind, Outcome, RequestId, Response, VersionVector};
 use ringside_store::version::Siblings;
 use ringside_store::{Event, Key, UnavailableReason};
-
-use super::checkers::BrokenInvariant;
 
 /// The updates of one key that were acknowledged, and those that reads have returned.
 #[derive(Clone, Debug, Default)]
@@ -37,7 +33,7 @@ pub(super) struct ReadRules {
     operations: BTreeMap<RequestId, StartedOperation>,
     /// The updates of each key that one client knows, or with `None`, that any client knows.
     known: BTreeMap<(Key, Option<ClientId>), KnownUpdates>,
-    violations: Vec<BrokenInvariant>,
+    violations: Vec<(Invariant, Violation)>,
 }
 
 impl ReadRules {
@@ -64,14 +60,14 @@ impl ReadRules {
                 ..
             } => self.set_dot(*request, None),
             EntryKind::Returned { request, outcome: Outcome::Answered(response) } => {
-                self.finish(entry.at, *request, response);
+                self.finish(entry, *request, response);
             }
             _ => {}
         }
     }
 
     /// Removes and returns the violations that were found so far.
-    pub(super) fn take_violations(&mut self) -> Vec<BrokenInvariant> {
+    pub(super) fn take_violations(&mut self) -> Vec<(Invariant, Violation)> {
         std::mem::take(&mut self.violations)
     }
 
@@ -79,13 +75,20 @@ impl ReadRules {
         self.operations.get_mut(&request).expect("a client has invoked the request").dot = dot;
     }
 
-    fn finish(&mut self, at: Instant, request: RequestId, response: &Response) {
+    fn finish(&mut self, entry: &Entry, request: RequestId, response: &Response) {
         let operation = &self.operations[&request];
         let key = operation.key.clone();
         if let Response::Found { siblings, .. } = response {
             for invariant in self.broken_by_read(operation, siblings) {
                 let why = format!("the read {request:?} of {key} has {:?}", siblings.clock());
-                self.violations.push(BrokenInvariant { invariant, at, why });
+                let violation = Violation {
+                    at: entry.at,
+                    entry: entry.number,
+                    request: Some(request),
+                    key: Some(key.name().to_owned()),
+                    why,
+                };
+                self.violations.push((invariant, violation));
             }
         }
         for client in [Some(ClientId::of(request)), None] {

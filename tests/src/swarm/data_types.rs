@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use anyhow::{Context, Result, anyhow, bail, ensure};
 use ringside_lab::crdt::{DataType, State};
 use ringside_lab::guarantees::invariants;
-use ringside_lab::guarantees::{Finding, Invariant};
+use ringside_lab::guarantees::{Finding, Invariant, Violation};
 use ringside_lab::scenario::DeclaredKey;
 use ringside_lab::{
     ClientId, Command, Dot, Entry, EntryKind, Instant, Lab, NodeId, Operation, Outcome, RequestId,
@@ -21,7 +21,7 @@ use ringside_sim::Intervention;
 use ringside_store::version::Siblings;
 use ringside_store::{Event, Key, UnavailableReason};
 
-use super::checkers::{BrokenInvariant, check_none_was_guaranteed, unguaranteed_invariants};
+use super::checkers::{check_none_was_guaranteed, unguaranteed_invariants};
 use super::data_type_reads::ReadRules;
 use super::plan::Plan;
 use super::{CHECK_PERIOD, QUIESCENCE_TIMEOUT, quiescence};
@@ -61,7 +61,7 @@ struct Model {
     stale_read_count: u64,
     read_rules: ReadRules,
     /// The violations that may have happened while their invariants were guaranteed.
-    unexcused: Vec<BrokenInvariant>,
+    unexcused: Vec<(Invariant, Violation)>,
 }
 
 /// Runs the plan of a seed on counters and sets.
@@ -105,16 +105,19 @@ pub fn check(seed: u64) -> Result<()> {
 }
 
 impl Model {
-    /// Runs until `until`. Most violations are of invariants that were not guaranteed a moment earlier. They are
-    /// excused here, which saves a replay of the run.
+    /// Runs until `until`. Most violations are of invariants that are guaranteed neither a moment earlier nor a
+    /// moment later. They are excused here, which saves a replay of the run.
     fn advance(&mut self, lab: &mut Lab, until: Instant) {
+        let mut before = unguaranteed_invariants(lab);
         loop {
-            let unguaranteed = unguaranteed_invariants(lab);
             let step_end = until.min(lab.now() + lab.scenario().network.client_timeout);
             lab.advance_with(step_end, u64::MAX, &mut |entry| self.observe(entry));
             let violations = self.read_rules.take_violations().into_iter();
-            self.unexcused
-                .extend(violations.filter(|broken| !unguaranteed.contains(&broken.invariant)));
+            let after = unguaranteed_invariants(lab);
+            self.unexcused.extend(violations.filter(|(invariant, _)| {
+                !(before.contains(invariant) && after.contains(invariant))
+            }));
+            before = after;
             if step_end == until {
                 return;
             }

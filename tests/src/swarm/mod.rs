@@ -4,7 +4,7 @@
 //! Like the model checker Stateright, the swarm checks three kinds of property:
 //!
 //! - *Always*: no journal entry may break a rule in [`rules`], and the checks in [`accounts`] (an audit of the
-//!   metrics), [`checkers`], [`proofs`] (the tests of the model checker) and [`data_types`] must pass.
+//!   metrics), [`checkers`], [`membership`], [`proofs`] (the tests of the model checker) and [`data_types`] must pass.
 //! - *Eventually*: after the faults, the cluster must reach [`quiescence`], which means that all replicas agree and no
 //!   repair is pending. Each hint must have come to one of the ends that [`hints`] allows.
 //! - *Sometimes*: each rare situation (*case*) in [`sometimes`] must occur for at least one of many seeds. Otherwise
@@ -15,6 +15,7 @@ pub mod checkers;
 mod data_type_reads;
 pub mod data_types;
 pub mod hints;
+pub mod membership;
 pub mod plan;
 pub mod proofs;
 pub mod quiescence;
@@ -27,6 +28,7 @@ use ringside_lab::{Command, Digest, Duration, Entry, Instant, Lab};
 use accounts::MetricsAudit;
 use checkers::Checkers;
 use hints::HintAudit;
+use membership::InForceCounts;
 use plan::Plan;
 use rules::Rules;
 use sometimes::CaseCounts;
@@ -49,6 +51,8 @@ pub struct SeedReport {
     pub failure: Option<String>,
     /// How often each rare case occurred.
     pub case_counts: CaseCounts,
+    /// The guarantees that were in force during a change of membership with a fault.
+    pub in_force_counts: InForceCounts,
     /// The digest of the run's journal.
     pub digest: Digest,
     /// The number of events that the simulator took from its event queue.
@@ -68,6 +72,10 @@ pub fn run(seed: u64, includes_slow_checks: bool, sink: &mut dyn FnMut(&Entry)) 
         let is_same_journal = rerun.digest == report.digest;
         let failure_text = || "the journal depends on the size of the steps of time".to_owned();
         report.failure = (!is_same_journal).then(failure_text);
+    }
+    if report.failure.is_none() {
+        let result = membership::check(seed).map(|counts| report.in_force_counts = counts);
+        report.failure = describe_failure(result);
     }
     if includes_slow_checks && report.failure.is_none() {
         report.failure =
@@ -110,7 +118,13 @@ fn run_once(
     let failure = describe_failure(run.run_plan(&plan));
     let digest = run.lab.digest();
     let handled_events = run.lab.cluster().handled();
-    SeedReport { failure, case_counts: run.case_counts, digest, handled_events }
+    SeedReport {
+        failure,
+        case_counts: run.case_counts,
+        in_force_counts: InForceCounts::default(),
+        digest,
+        handled_events,
+    }
 }
 
 /// A run in progress, with its observers.

@@ -25,6 +25,7 @@ mod stream {
     pub(super) const COMMANDS: u64 = 4;
     pub(super) const RUN: u64 = 5;
     pub(super) const PLACEMENT: u64 = 6;
+    pub(super) const MEMBERSHIP: u64 = 7;
 }
 
 /// A random cluster and its faults, drawn from one seed.
@@ -130,13 +131,18 @@ impl Plan {
     }
 }
 
+/// Returns the random numbers for a seed's run in [`super::membership`].
+pub(super) fn membership_draws(seed: u64) -> Draws {
+    Seed::new(seed).child(stream::PLAN).child(stream::MEMBERSHIP).draws()
+}
+
 /// Draws one of `values`, each with the same probability. Callers repeat a value to make it more likely.
-fn one_of<T: Clone>(draws: &mut Draws, values: &[T]) -> T {
+pub(super) fn one_of<T: Clone>(draws: &mut Draws, values: &[T]) -> T {
     values[draws.below(values.len() as u64) as usize].clone()
 }
 
 /// Draws a duration from `low` up to `high` milliseconds, exclusive.
-fn draw_duration_ms(draws: &mut Draws, low: u64, high: u64) -> Duration {
+pub(super) fn draw_duration_ms(draws: &mut Draws, low: u64, high: u64) -> Duration {
     Duration::from_ms(low + draws.below(high - low))
 }
 

@@ -1,0 +1,150 @@
+//! Checks the guarantees while a node joins, leaves or is removed during a fault.
+//!
+//! An ordinary plan rarely tests that. Most of its settings give no guarantee, its changes and faults seldom coincide,
+//! and its repairs and overwrites soon hide a missing replica. So each seed gets a second, short run without these
+//! weaknesses, and the sweep fails if the guarantees are rarely in force in it.
+
+use anyhow::{Context, Result};
+use ringside_lab::guarantees::{Invariant, invariants_of_all_keys, read_guarantee};
+use ringside_lab::scenario::{Distribution, Workload};
+use ringside_lab::settings::{Deletes, ReadRepair, Versions};
+use ringside_lab::{Command, DirectedLink, Duration, Instant, Lab, Level, NodeId, Scenario};
+use ringside_random::Draws;
+
+use super::checkers::{check_guarantees, unguaranteed_invariants};
+use super::plan::{Plan, draw_duration_ms, membership_draws, one_of};
+
+/// The guarantees that end for good with the first change of membership.
+const NEVER_IN_FORCE: [Invariant; 2] = [Invariant::MonotonicReads, Invariant::Linearizable];
+/// Every other guarantee must be in force for at least one seed in this many.
+const RAREST: u64 = 10;
+
+/// For each guarantee, the number of runs in which it was in force while ranges moved during a fault.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct InForceCounts([u64; Invariant::ALL.len()]);
+
+impl InForceCounts {
+    /// Adds the counts of another run.
+    pub fn add(&mut self, other: &Self) {
+        for (mine, theirs) in self.0.iter_mut().zip(other.0) {
+            *mine += theirs;
+        }
+    }
+
+    /// Iterates over the guarantees with their counts.
+    pub fn iter(&self) -> impl Iterator<Item = (Invariant, u64)> {
+        Invariant::ALL.into_iter().zip(self.0)
+    }
+
+    /// Counts the guarantees that were in force too rarely for a sweep of this many seeds.
+    pub fn rare_count(&self, seeds: u64) -> usize {
+        let expected = self.iter().filter(|(invariant, _)| !NEVER_IN_FORCE.contains(invariant));
+        expected.filter(|(_, count)| count * RAREST < seeds).count()
+    }
+}
+
+/// Runs a seed's changes of membership.
+///
+/// # Errors
+///
+/// Returns a description of the guarantee that broke while it was given.
+pub fn check(seed: u64) -> Result<InForceCounts> {
+    let draws = &mut membership_draws(seed);
+    let mut lab = Lab::open(draw_scenario(seed, draws)).expect("every plan has a valid scenario");
+    let mut counts = None;
+    for (at, command) in draw_commands(draws, lab.scenario().cluster.nodes) {
+        lab.advance_to(at);
+        // The cluster may refuse the command in its current state.
+        let _ = lab.command(command);
+        if counts.is_none() && has_fault(&lab) && read_guarantee(&lab).are_ranges_moving {
+            let unguaranteed = unguaranteed_invariants(&lab);
+            counts =
+                Some(Invariant::ALL.map(|invariant| u64::from(!unguaranteed.contains(&invariant))));
+        }
+    }
+    lab.advance_to(lab.now() + Duration::from_ms(500));
+    let statuses = invariants_of_all_keys(&lab);
+    check_guarantees(&mut lab, &statuses).context("while the members change")?;
+    Ok(InForceCounts(counts.unwrap_or_default()))
+}
+
+fn has_fault(lab: &Lab) -> bool {
+    !lab.cluster().cuts().is_empty() || lab.cluster().nodes().any(|view| !view.up || view.paused)
+}
+
+/// Returns the seed's ordinary scenario, with settings that give the guarantees and repair little.
+fn draw_scenario(seed: u64, draws: &mut Draws) -> Scenario {
+    let mut scenario = Plan::draw(seed).scenario;
+    let Scenario { cluster, store, .. } = &mut scenario;
+    cluster.w = cluster.w.max(2).min(cluster.n);
+    cluster.r = cluster.n + 1 - cluster.w;
+    let has_levels = cluster.write_level.is_some();
+    cluster.read_level = has_levels.then_some(Level::LocalQuorum);
+    cluster.write_level = has_levels.then_some(Level::EachQuorum);
+    cluster.clocks.clear();
+    store.versions = Versions::default();
+    store.deletes = Deletes {
+        grace: store.deletes.grace.filter(|_| cluster.w == cluster.n),
+        default_ttl: None,
+    };
+    store.quorum.sloppy = false;
+    store.gossip.on = true;
+    if draws.happens(0.6) {
+        store.read_repair = ReadRepair::Off;
+        store.hints.on = false;
+        store.anti_entropy.on = false;
+    }
+    scenario.workload = Workload {
+        rate: 25.0,
+        keys: 12,
+        read_share: 0.7,
+        distribution: Distribution::Uniform,
+        blind: 0.0,
+        modify_share: 0.0,
+        ..scenario.workload
+    };
+    scenario
+}
+
+/// Draws one or two changes of membership, each with a fault at about the same time. One disk is lost in the end.
+fn draw_commands(draws: &mut Draws, mut node_count: u16) -> Vec<(Instant, Command)> {
+    let mut commands = Vec::new();
+    let mut end = Instant::ZERO;
+    let draw_node = |draws: &mut Draws, count: u16| NodeId(draws.below(count.into()) as u16);
+    for _ in 0..one_of(draws, &[1, 1, 2]) {
+        let start = Instant::ZERO + draw_duration_ms(draws, 300, 1_500);
+        let node = draw_node(draws, node_count);
+        let change = match draws.below(5) {
+            0 => Command::Remove { node, notified_node: None },
+            1 | 2 => Command::Leave(node),
+            _ => {
+                node_count += 1;
+                Command::Join(NodeId(node_count - 1))
+            }
+        };
+        let node = draw_node(draws, node_count);
+        let other = draw_node(draws, node_count);
+        let (fault, recovery) = one_of(
+            draws,
+            &[
+                (Command::Crash(node), Command::Restart(node)),
+                (Command::Pause(node), Command::Resume(node)),
+                (Command::Partition(vec![node]), Command::Heal),
+                (Command::Partition(vec![node, other]), Command::Heal),
+                (Command::Cut(vec![DirectedLink { from: node, to: other }]), Command::Heal),
+            ],
+        );
+        let fault_at = start + draw_duration_ms(draws, 0, 2_000);
+        let recovery_at = fault_at + draw_duration_ms(draws, 1_000, 5_000);
+        commands.extend([
+            (start + Duration::from_secs(1), change),
+            (fault_at, fault),
+            (recovery_at, recovery),
+        ]);
+        end = end.max(recovery_at + draw_duration_ms(draws, 0, 3_000));
+    }
+    let wiped = draw_node(draws, node_count);
+    commands.extend([(end, Command::Wipe(wiped)), (end, Command::Restart(wiped))]);
+    commands.sort_by_key(|(at, _)| *at);
+    commands
+}
