@@ -83,6 +83,7 @@ for (const [mode, actions, begin] of [
       number = (number * 48_271) % 2_147_483_647;
       clicked.push(await page.evaluate(clickAny, [GROUPS, number]));
     }
+    for (const node of await screen.locator('.board-node').all()) await expect(node).toBeInViewport({ ratio: 0.99 });
     await expect(screen.getByRole('button', { disabled: false })).toHaveCount(0);
     await screen.close();
   });

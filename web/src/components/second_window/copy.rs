@@ -45,8 +45,8 @@ fn html_of(original: &Element) -> Result<String, JsValue> {
             / f64::from((area.scroll_height() - area.client_height()).max(1));
         copied.set_attribute("data-scroll", &share.to_string())?;
     }
-    // A scene keeps the size that it was laid out for, and is scaled as a whole.
-    for (scene, copied) in pairs(".scene") {
+    // A scene or a puzzle's board keeps the size that it was laid out for, and is scaled as a whole.
+    for (scene, copied) in pairs(".scene, .board-net") {
         let room = copied.clone_node()?;
         copied.replace_with_with_node_1(&room)?;
         if scene.client_width() > 0 {
@@ -54,6 +54,7 @@ fn html_of(original: &Element) -> Result<String, JsValue> {
                 "style",
                 &format!("width:{}px;height:{}px", scene.client_width(), scene.client_height()),
             )?;
+            copied.set_attribute("data-fitted", "")?;
             room.append_child(&copied)?;
         }
     }

@@ -41,14 +41,13 @@ fn update(root: &Element, screen: &Screen) -> Result<(), JsValue> {
     for (context, pixels) in contexts.zip(&screen.pictures) {
         context.put_image_data(pixels, 0.0, 0.0)?;
     }
-    if let Some(scene) = root.query_selector(".scene > .scene")?
-        && let Some(room) = scene.parent_element()
-    {
+    for scene in find_all(root, "[data-fitted]") {
+        let pane = scene.parent_element().expect("it was found inside the root");
         let ratio = |length: fn(&Element) -> i32| {
-            f64::from(length(&room)) / f64::from(length(&scene).max(1))
+            f64::from(length(&pane)) / f64::from(length(&scene).max(1))
         };
         set_attribute(
-            root,
+            &pane,
             "style",
             &format!("--fit:{}", ratio(Element::client_width).min(ratio(Element::client_height))),
         )?;
