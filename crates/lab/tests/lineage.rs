@@ -113,15 +113,8 @@ fn both_sides_of_a_partition_are_concurrent_and_a_put_that_read_both_replaces_th
         }
         assert_eq!(values(&lineage, &lineage.current), set(&["left", "right"]));
         // B is on the side of A, and the user has seen "left" there.
-        assert_eq!(
-            unseen(
-                &lab,
-                KEY,
-                ClientId::at(B),
-                &[lineage.versions[left].dot, lineage.versions[right].dot]
-            ),
-            [lineage.versions[right].dot]
-        );
+        let dots = [left, right].map(|index| lineage.versions[index].dot);
+        assert_eq!(unseen(&lab, KEY, ClientId::at(B), &dots), dots[1..]);
         assert_eq!(unseen(&lab, KEY, ClientId::at(C), &[lineage.versions[left].dot]).len(), 1);
         assert_eq!(
             (lineage.last_write_wins.conflicts, lineage.last_write_wins.in_force),

@@ -147,7 +147,7 @@ fn an_exchange_costs_less_than_a_tenth_of_copying_all_keys() {
         assert!(bytes.key_count > 300 && bytes.sent * 10 < bytes.all_versions_bytes, "{bytes:?}");
         assert!(
             // A list of digests takes at least two bytes for each name, and eight for each digest.
-            bytes.sent < 10 * u64::from(bytes.key_count),
+            bytes.sent < 10 * bytes.key_count,
             "{bytes:?}: the digests of all keys would be cheaper"
         );
     }

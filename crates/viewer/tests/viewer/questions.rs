@@ -271,3 +271,14 @@ fn was_that_stale_read_against_the_guarantee() {
     let statuses = tab.model().snapshot.invariant_statuses.clone().expect("the panel is open");
     assert_says(statuses[1].describe_guarantee(), "Guaranteed now, but not at");
 }
+
+#[test]
+fn what_if_a_node_joins_during_a_partition() {
+    let mut tab = free_play();
+    tab.set_quorum(3, 3, 1);
+    tab.click_partition();
+    tab.send(Message::AddNode);
+    assert_says(tab.caption(), "F joins");
+    tab.play_for_ms(20_000);
+    assert_says(tab.caption(), "The join is not complete, and F hears nothing from C and D.");
+}

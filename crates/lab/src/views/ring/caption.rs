@@ -201,7 +201,7 @@ pub(super) fn cluster_caption(
 ) -> Caption {
     let caption = match subject {
         CaptionSubject::Repair(repair) => repair.caption(lab, &replica_versions.key),
-        CaptionSubject::Join(join) => join.caption(frame.settings.streaming.on),
+        CaptionSubject::Join(join) => join.caption(frame),
         CaptionSubject::Change(entry, change) => {
             change_caption(lab, frame, replica_versions, entry, change)
         }

@@ -4,7 +4,7 @@
 //! key.
 
 use ringside_language::{count, text};
-use ringside_sim::{Entry, Intervention};
+use ringside_sim::{Entry, EntryKind, Intervention};
 use ringside_store::settings::Order;
 use ringside_store::{Duration, NodeId};
 
@@ -20,6 +20,7 @@ use crate::views::frame::Frame;
 pub(super) fn has_caption(lab: &Lab, entry: &Entry, change: &Intervention) -> bool {
     match change {
         Intervention::Settings(settings) => settings_caption(lab, entry, settings).is_some(),
+        Intervention::Cut(links) => !places_new_node(lab, entry, links),
         // These change one message or the schedule, or start a repair, which has its own caption.
         Intervention::Hold(_)
         | Intervention::Release(..)
@@ -33,6 +34,15 @@ pub(super) fn has_caption(lab: &Lab, entry: &Entry, change: &Intervention) -> bo
         | Intervention::Sync(..) => false,
         _ => true,
     }
+}
+
+/// Whether a cut only puts a node that joins at that moment on one side of a partition.
+fn places_new_node(lab: &Lab, cut: &Entry, links: &[(NodeId, NodeId)]) -> bool {
+    lab.interventions().rev().take_while(|entry| entry.at >= cut.at).any(|entry| {
+        let EntryKind::Intervention(Intervention::Join(node)) = entry.kind else { return false };
+        let is_its_link = |(from, to): &(NodeId, NodeId)| *from == node || *to == node;
+        links.iter().all(is_its_link) && !lab.cluster().cuts().iter().all(is_its_link)
+    })
 }
 
 /// Returns the caption for a change. `entry` is the change's journal entry.

@@ -4,8 +4,9 @@ use ringside_language::{count, text};
 use ringside_staleness::oracle::KeyStatus;
 use ringside_store::{Key, NodeId, Status};
 
-use super::caption::Caption;
+use super::caption::{Caption, list_nodes};
 use crate::lab::Lab;
+use crate::views::frame::Frame;
 
 /// The progress of a join.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,7 +55,7 @@ pub fn join_progress(lab: &Lab, node: NodeId) -> Option<Join> {
 }
 
 impl Join {
-    pub(super) fn caption(self, is_streaming_on: bool) -> Caption {
+    pub(super) fn caption(self, frame: &Frame) -> Caption {
         let Self { node, keys, keys_to_fetch, arrived, is_complete } = self;
         let headline = count!(
             keys,
@@ -62,10 +63,16 @@ impl Join {
             "{node} joins, and becomes a replica of {taken} of # keys.",
             taken = keys_to_fetch
         );
-        let detail = if !is_streaming_on {
+        let silent = &frame.nodes[node.index()].suspects;
+        let detail = if !frame.settings.streaming.on {
             text!("Streaming is off, so {node} fetches none of them.")
         } else if is_complete {
             text!("Streaming is complete. All other keys stay where they were.").to_owned()
+        } else if !silent.is_empty() {
+            text!(
+                "The join is not complete, and {node} hears nothing from {nodes}.",
+                nodes = list_nodes(silent)
+            )
         } else {
             text!(
                 "Streaming from their old replicas: {arrived} of {taken} have arrived.",

@@ -220,6 +220,12 @@ impl Claims<'_> {
         let frame = self.frame;
         Some(if text.starts_with("The workload is o") {
             frame.workload.on != (text == "The workload is off.")
+        } else if let Some([node, _]) =
+            parts(text, "The join is not complete, and * hears nothing from *.")
+        {
+            self.node(node).status.is_moving() && !self.node(node).suspects.is_empty()
+        } else if text == "This database runs on five computers, called nodes." {
+            frame.nodes.len() == 5
         } else if let Some([node]) =
             parts(text, "* is paused: it keeps its memory and handles nothing.")
         {
