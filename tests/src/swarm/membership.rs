@@ -5,7 +5,7 @@
 //! weaknesses, and the sweep fails if the guarantees are rarely in force in it.
 
 use anyhow::{Context, Result};
-use ringside_lab::guarantees::{Invariant, invariants_of_all_keys, read_guarantee};
+use ringside_lab::guarantees::{Invariant, Strength, invariants_of_all_keys, read_guarantee};
 use ringside_lab::scenario::{Distribution, Workload};
 use ringside_lab::settings::{Deletes, ReadRepair, Versions};
 use ringside_lab::{Command, DirectedLink, Duration, Instant, Lab, Level, NodeId, Scenario};
@@ -18,6 +18,8 @@ use super::plan::{Plan, draw_duration_ms, membership_draws, one_of};
 const NEVER_IN_FORCE: [Invariant; 2] = [Invariant::MonotonicReads, Invariant::Linearizable];
 /// Every other guarantee must be in force for at least one seed in this many.
 const RAREST: u64 = 10;
+/// The number of keys in the workload.
+const KEYS: u32 = 12;
 
 /// For each guarantee, the number of runs in which it was in force while ranges moved during a fault.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -54,8 +56,12 @@ pub fn check(seed: u64) -> Result<InForceCounts> {
     let mut counts = None;
     for (at, command) in draw_commands(draws, lab.scenario().cluster.nodes) {
         lab.advance_to(at);
+        if matches!(command, Command::Wipe(_)) {
+            probe_wipes(&lab).context("with another lost disk")?;
+        }
         // The cluster may refuse the command in its current state.
         let _ = lab.command(command);
+        probe_reads(&lab).context("with reads through the nodes that have another ring")?;
         if counts.is_none() && has_fault(&lab) && read_guarantee(&lab).are_ranges_moving {
             let unguaranteed = unguaranteed_invariants(&lab);
             counts =
@@ -66,6 +72,40 @@ pub fn check(seed: u64) -> Result<InForceCounts> {
     let statuses = invariants_of_all_keys(&lab);
     check_guarantees(&mut lab, &statuses).context("while the members change")?;
     Ok(InForceCounts(counts.unwrap_or_default()))
+}
+
+/// On a branch of the run, reads every key through each node that has another ring. The workload seldom does that.
+fn probe_reads(lab: &Lab) -> Result<()> {
+    let running = lab.cluster().nodes().filter_map(|view| view.node);
+    let dissenters: Vec<_> = running.filter(|node| node.ring() != lab.cluster().ring()).collect();
+    if dissenters.is_empty() || read_guarantee(lab).strength() != Strength::Kept {
+        return Ok(());
+    }
+    let mut branch = branch_of(lab);
+    for node in dissenters {
+        for number in 0..KEYS {
+            let _ = branch
+                .command(Command::Get { key: format!("k{number}"), through: Some(node.id()) });
+        }
+    }
+    branch.advance_to(branch.now() + Duration::from_ms(100));
+    check_guarantees(&mut branch, &[])
+}
+
+/// Wipes each node on a branch of its own, which finds any write that is left on a single disk.
+fn probe_wipes(lab: &Lab) -> Result<()> {
+    lab.cluster().nodes().try_for_each(|view| {
+        let mut branch = branch_of(lab);
+        branch.command(Command::Wipe(view.id)).expect("any node can be wiped");
+        check_guarantees(&mut branch, &[])
+    })
+}
+
+/// Clones a run without its marks, so that only new violations are audited.
+fn branch_of(lab: &Lab) -> Lab {
+    let mut branch = lab.clone();
+    branch.take_marks();
+    branch
 }
 
 fn has_fault(lab: &Lab) -> bool {
@@ -96,7 +136,7 @@ fn draw_scenario(seed: u64, draws: &mut Draws) -> Scenario {
     }
     scenario.workload = Workload {
         rate: 25.0,
-        keys: 12,
+        keys: KEYS,
         read_share: 0.7,
         distribution: Distribution::Uniform,
         blind: 0.0,
