@@ -14,6 +14,7 @@ pub(crate) struct Sources {
     replaced: PreferenceList,
     /// The other replicas, without the fetching node.
     staying: PreferenceList,
+    are_peers: bool,
 }
 
 impl Sources {
@@ -23,7 +24,12 @@ impl Sources {
         let others = change.before.iter().copied().filter(|node| *node != fetcher);
         let (staying, replaced) =
             others.partition(|node| is_replica || change.after.contains(node));
-        Self { replaced, staying }
+        Self { replaced, staying, are_peers: is_replica }
+    }
+
+    /// Whether the fetching node is a replica of the range already. Its requests never have to wait for a source.
+    pub(crate) const fn are_peers(&self) -> bool {
+        self.are_peers
     }
 
     /// Lists the sources, the best one first.

@@ -212,10 +212,17 @@ impl Node {
         if !self.config.settings.streaming.on || !self.cluster_view.is_settled(now) {
             return;
         }
-        let running_count = self.streams.jobs.values().filter(|job| job.running.is_some()).count();
+        // A fetch for a transition waits while its source still fetches that range from its peers. So the fetches from
+        // peers go first, and the waiting ones take no slots from them. Otherwise two nodes could block each other.
+        let lacks_own_ranges = self.streams.jobs.values().any(|job| job.sources.are_peers());
+        let has_turn = |job: &FetchJob| job.sources.are_peers() == lacks_own_ranges;
+        let running_count =
+            self.streams.jobs.values().filter(|job| has_turn(job) && job.running.is_some()).count();
         let mut free_slots = CONCURRENT_FETCHES_MAX.saturating_sub(running_count);
         let deadline = now + part_timeout(self.config.request_timeout);
-        for (&range, job) in self.streams.jobs.iter_mut().filter(|(_, job)| job.running.is_none()) {
+        for (&range, job) in
+            self.streams.jobs.iter_mut().filter(|(_, job)| has_turn(job) && job.running.is_none())
+        {
             if free_slots == 0 {
                 return;
             }
