@@ -32,12 +32,10 @@ pub(crate) struct ClusterView {
     pub(crate) gone: SortedSet<NodeId>,
     /// The nodes in `gone` that an administrator has removed.
     pub(crate) removed: SortedSet<NodeId>,
-    /// The number of changes of membership or of N that this node has heard of.
-    pub(crate) change_count: u32,
-    /// The peers that are known to have heard of all the changes that `change_count` counts.
+    /// The peers that are known to have heard of all changes of membership or of N that this node knows of.
     pub(crate) informed_peers: SortedSet<NodeId>,
-    /// The id of the last gossip message that this node sent, and the value of `change_count` at that time.
-    pub(crate) last_gossip: Option<(RequestId, u32)>,
+    /// The id of the first gossip message that carried all these changes. Later messages have higher ids.
+    pub(crate) first_current_gossip: Option<RequestId>,
     /// The time from which key ranges may move between nodes, or `None` while a change is still spreading. By this
     /// time, all peers that are up have heard of all changes, and have finished the operations that they began before
     /// hearing of the changes.
@@ -58,9 +56,8 @@ impl ClusterView {
             suspects: SortedSet::new(),
             gone: SortedSet::new(),
             removed: SortedSet::new(),
-            change_count: 0,
             informed_peers: SortedSet::new(),
-            last_gossip: None,
+            first_current_gossip: None,
             settles_at: None,
             round_count: 0,
             next_round_at: None,
@@ -164,7 +161,7 @@ impl ClusterView {
 
     /// Records a new change, of which no peer is known to have heard yet. The view is no longer settled.
     pub(crate) fn record_change(&mut self) {
-        self.change_count += 1;
+        self.first_current_gossip = None;
         self.informed_peers.clear();
         self.settles_at = None;
     }

@@ -99,7 +99,7 @@ impl Node {
         let exchange_id = self.replica.allocate_task_id();
         let members = self.replica.disk.membership.iter().copied().collect();
         let suspected = self.cluster_view.suspects.contains(&to);
-        self.cluster_view.last_gossip = Some((exchange_id, self.cluster_view.change_count));
+        self.cluster_view.first_current_gossip.get_or_insert(exchange_id);
         self.replica.send(to, Message::Gossip { cause: exchange_id, members, suspected });
     }
 
@@ -155,12 +155,11 @@ impl Node {
         exchange_id: RequestId,
         members: &[Member],
     ) {
-        // The peer counts as informed only if it answers our latest gossip, and no status has changed since that
-        // gossip.
-        let answers_latest_gossip =
-            self.cluster_view.last_gossip == Some((exchange_id, self.cluster_view.change_count));
+        // The peer counts as informed only if no status has changed since the gossip that it answers.
+        let answers_current_gossip =
+            self.cluster_view.first_current_gossip.is_some_and(|first| first <= exchange_id);
         self.merge_members(now, members);
-        if answers_latest_gossip {
+        if answers_current_gossip {
             self.record_informed_peer(now, from);
         }
     }
