@@ -506,7 +506,8 @@ impl<S: StoreModel> Oracle<S> {
         // This is `Some` only if the answer contains exactly one version.
         let only_write = writes.next().filter(|_| writes.next().is_none());
         let contradicts_own_reads = only_write.is_some_and(|write| {
-            session.own_writes.record_read(write, *sequence, S::has_value(answer))
+            let read = *sequence..self.operations.next_sequence();
+            session.own_writes.record_read(write, read, S::has_value(answer))
         });
         let went_back = read_answer.went_back(session_at_start);
         let missed_own = read_answer.missed_own(session_at_start) || contradicts_own_reads;

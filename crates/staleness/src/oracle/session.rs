@@ -16,6 +16,7 @@
 
 use ringside_sorted::{SortedMap, sort_few_by_key};
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use smallvec::SmallVec;
 
@@ -112,6 +113,8 @@ struct OwnWrite<W> {
     acknowledged_sequence: u64,
     /// The sequence number at which the latest read that returned this write began, or 0 if no read has returned it.
     last_read_sequence: u64,
+    /// The sequence number at which the latest read ended that returned this write without a value, or 0.
+    last_empty_answer_sequence: u64,
     /// The number of reads that returned this write without a violation.
     accepted_reads: u32,
     /// The number of reads that returned this write and were counted as violations.
@@ -129,25 +132,27 @@ impl<W: Copy + PartialEq> OwnWrites<W> {
             invoked_sequence,
             acknowledged_sequence,
             last_read_sequence: 0,
+            last_empty_answer_sequence: 0,
             accepted_reads: 0,
             violating_reads: 0,
         });
     }
 
     /// Records that a read returned `write` and nothing else. Returns whether the read is a violation, that is, whether
-    /// earlier reads contradict it. `read_sequence` is the sequence number of the read's invocation. A read without a
+    /// earlier reads contradict it. `read` has the sequence numbers of its invocation and its answer. A read without a
     /// value is never a violation, because its client cannot tell which delete the read has found.
     ///
     /// Suppose that writes A and B overlapped, so that either may be the last. If reads after both acknowledgements
     /// return A, A, A and B, then only the read of B is a violation. In general, if A is read `a` times and B is read
     /// `b` times, at most `min(a, b)` of these reads count as violations.
-    pub(super) fn record_read(&mut self, write: W, read_sequence: u64, has_value: bool) -> bool {
+    pub(super) fn record_read(&mut self, write: W, read: Range<u64>, has_value: bool) -> bool {
         let Some(index) = self.0.iter().position(|own| own.write == write) else { return false };
         let returned = self.0[index];
         // `other` appears newer than `returned` if three things hold:
         // - `other` may have taken effect after `returned`.
         // - `other` was acknowledged before this read began.
-        // - Some read began after `returned` was acknowledged, and found `other`.
+        // - Some read began after `returned` was acknowledged, and found `other`. If it found no value, it ended before
+        //   this read began, because otherwise a later delete could explain its answer.
         //
         // This read is a violation only while such a write has more accepted reads than `returned` has violating reads.
         // That limit gives the bound `min(a, b)`.
@@ -155,14 +160,18 @@ impl<W: Copy + PartialEq> OwnWrites<W> {
             let may_be_later =
                 other.write != write && other.acknowledged_sequence > returned.invoked_sequence;
             may_be_later
-                && other.acknowledged_sequence < read_sequence
+                && other.acknowledged_sequence < read.start
+                && other.last_empty_answer_sequence < read.start
                 && other.last_read_sequence > returned.acknowledged_sequence
         };
         let mut newer = self.0.iter().filter(|other| is_newer(other));
         let is_violation =
             has_value && newer.any(|other| other.accepted_reads > returned.violating_reads);
         let returned = &mut self.0[index];
-        returned.last_read_sequence = returned.last_read_sequence.max(read_sequence);
+        returned.last_read_sequence = returned.last_read_sequence.max(read.start);
+        if !has_value {
+            returned.last_empty_answer_sequence = read.end;
+        }
         returned.accepted_reads = returned.accepted_reads.saturating_add(u32::from(!is_violation));
         returned.violating_reads = returned.violating_reads.saturating_add(u32::from(is_violation));
         is_violation
