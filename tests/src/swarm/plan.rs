@@ -103,6 +103,8 @@ impl Plan {
     /// restart and a resume command, which are harmless if the node is already running.
     pub fn healing_commands(&self, node_count: u16) -> Vec<Command> {
         let mut settings = self.scenario.store.clone();
+        // With truncated clocks, agreement is guaranteed only while tombstones are kept.
+        settings.deletes.grace.take_if(|_| settings.versions.truncation.is_some());
         settings.gossip.on = true;
         settings.hints.on = true;
         settings.hints.keys_per_second = 1_000;

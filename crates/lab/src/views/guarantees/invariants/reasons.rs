@@ -68,6 +68,12 @@ pub(super) fn why_unmet(
             !settings.anti_entropy.on,
             text!("Anti-entropy is off, so only reads and hints repair a replica."),
         ),
+        Condition::DeletesSettle => reason_if(
+            settings.versions.truncation.is_some() && settings.deletes.grace.is_some(),
+            text!(
+                "With truncated clocks and dropped tombstones, replicas can delete a value and bring it back forever."
+            ),
+        ),
         Condition::Register => reason_if(
             !settings.quorum.register,
             text!(

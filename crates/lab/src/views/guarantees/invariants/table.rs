@@ -61,6 +61,8 @@ pub(super) enum Condition {
     EnoughDisks,
     /// Anti-entropy is on.
     AntiEntropy,
+    /// Tombstones are kept, or clocks are not truncated.
+    DeletesSettle,
     /// Keys are linearizable registers.
     Register,
     /// An update of a counter or a set includes all that its client has written or read. No setting provides this.
@@ -83,8 +85,10 @@ const fn conditions(invariant: Invariant, kind: KeyKind) -> &'static [Condition]
             C::EnoughDisks,
         ],
         (I::Durable, Crdt) => &[C::StrictQuorum, C::EnoughDisks],
-        (I::Overlap | I::ReadYourWrites, _) => &[C::QuorumsOverlap],
-        (I::Agreement, _) => &[C::AntiEntropy],
+        (I::Overlap, _) | (I::ReadYourWrites, Crdt) => &[C::QuorumsOverlap],
+        (I::ReadYourWrites, Ordinary) => &[C::QuorumsOverlap, C::RegisterReadsAreFresh],
+        (I::Agreement, Ordinary) => &[C::AntiEntropy, C::DeletesSettle],
+        (I::Agreement, Crdt) => &[C::AntiEntropy],
         (I::MonotonicReads, Ordinary) => {
             &[C::QuorumsOverlap, C::ReadsStayVisible, C::TombstonesKept]
         }
