@@ -46,6 +46,7 @@ export async function play(driver, address) {
   moments.push({ read: compact(read), ...(await app.moment()) });
 
   await driver.click('button', { starts: 'Node B,' });
+  await app.shows('button', 'Cut off', /./);
   await driver.click('button', 'Cut off');
   for (let step = 0; step < STEPS_AFTER_PARTITION; step += 1) await driver.click('button', 'Step');
   await app.more('Log');

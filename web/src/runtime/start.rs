@@ -65,7 +65,12 @@ impl Runtime {
         // Not every browser has both events for a link that is entered into the address bar.
         on("popstate", Self::report_url);
         on("hashchange", Self::report_url);
-        on("pagehide", |runtime| runtime.send(UrlMessage::LeavePage));
+        on("pagehide", |runtime| {
+            // To navigate, Firefox may stop a frame halfway. That frame then never releases the viewer.
+            if runtime.0.viewer.try_borrow_mut().is_ok() {
+                runtime.send(UrlMessage::LeavePage);
+            }
+        });
         on("storage", |runtime| {
             for key in [StorageKey::Puzzles, StorageKey::Course] {
                 runtime.send(Message::Stored(key, storage::load(key).unwrap_or_default()));
