@@ -80,7 +80,7 @@ test('a teacher gives the whole demo by mouse', async ({ page }) => {
 
   await reset();
   await control('Add a node');
-  await runUntilText(page.getByRole('button', { name: /to F: stream batch$/ }).first(), /\d keys?/, SLOWLY);
+  await runUntilText(page.getByRole('button', { name: /to F: stream batch \(\d keys?\)$/ }).first(), /\d keys?/, SLOWLY);
   await says(/F joins, and becomes a replica of 4 of 7 keys\. Streaming is complete\./);
 });
 

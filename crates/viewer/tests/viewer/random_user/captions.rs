@@ -133,38 +133,41 @@ impl Claims<'_> {
     /// Checks a sentence about where the key lives. Returns `None` for any other sentence.
     fn of_placement(&self, text: &str, key: &KeyFrame) -> Option<bool> {
         let replicas: Vec<NodeId> = key.replicas.iter().map(|replica| replica.node).collect();
-        Some(if text == "This database runs on five computers, called nodes." {
-            self.frame.nodes.len() == 5
-        } else if let Some([name]) =
-            parts(text, "The key \u{201c}*\u{201d} hashes to a point on the ring.")
-        {
-            name == key.key
-        } else if let Some([count, nodes]) =
-            parts(text, "The next * nodes clockwise are its replicas: *.")
-                .or(parts(text, "Nodes have several tokens. The next * distinct nodes are *."))
-        {
-            let named = items(nodes);
-            let first = &replicas[..if replicas.len() > 3 { 2 } else { replicas.len() }];
-            count == replicas.len().to_string()
-                && first.iter().all(|node| named.contains(&node.to_string()))
-        } else {
-            let numbers = parts::<3>(
-                text,
-                "A partition into * sides: no side has more than * of * replicas.",
-            )?;
-            let counts = self
-                .sides
-                .iter()
-                .map(|side| side.iter().filter(|node| replicas.contains(node)).count());
-            numbers
-                == [self.sides.len(), counts.max()?, replicas.len()]
-                    .map(|number| number.to_string())
-        })
+        Some(
+            if let Some([name]) =
+                parts(text, "The key \u{201c}*\u{201d} hashes to a point on the ring.")
+            {
+                name == key.key
+            } else if let Some([count, nodes]) =
+                parts(text, "The next * nodes clockwise are its replicas: *.")
+                    .or(parts(text, "Nodes have several tokens. The next * distinct nodes are *."))
+            {
+                let named = items(nodes);
+                let first = &replicas[..if replicas.len() > 3 { 2 } else { replicas.len() }];
+                count == replicas.len().to_string()
+                    && first.iter().all(|node| named.contains(&node.to_string()))
+            } else {
+                let numbers = parts::<3>(
+                    text,
+                    "A partition into * sides: no side has more than * of * replicas.",
+                )?;
+                let counts = self
+                    .sides
+                    .iter()
+                    .map(|side| side.iter().filter(|node| replicas.contains(node)).count());
+                numbers
+                    == [self.sides.len(), counts.max()?, replicas.len()]
+                        .map(|number| number.to_string())
+            },
+        )
     }
 
     /// Checks a sentence about the cluster. Returns `None` for any other sentence.
     fn of_cluster(&self, text: &str) -> Option<bool> {
         let frame = self.frame;
+        if text == "This database runs on five computers, called nodes." {
+            return Some(frame.nodes.len() == 5);
+        }
         let Some(key) = &frame.key else { return (text == "No key is selected.").then_some(true) };
         let quorum = frame.quorum;
         let on_side = |side: usize| {
@@ -224,8 +227,6 @@ impl Claims<'_> {
             parts(text, "The join is not complete, and * hears nothing from *.")
         {
             self.node(node).status.is_moving() && !self.node(node).suspects.is_empty()
-        } else if text == "This database runs on five computers, called nodes." {
-            frame.nodes.len() == 5
         } else if let Some([node]) =
             parts(text, "* is paused: it keeps its memory and handles nothing.")
         {
