@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use crate::browser::styles;
 use crate::components::export::DropTarget;
-use crate::components::invariants::FindDialog;
+use crate::components::invariants::{self, FindDialog};
 use crate::components::runs::RunsDialog;
 use crate::components::shell::Help;
 use crate::components::time::StepAnnouncer;
@@ -14,6 +14,8 @@ use crate::components::widgets::Explainer;
 use crate::runtime::Runtime;
 
 pub(super) fn overlays(_: &Runtime, model: &ViewModel) -> Html {
+    // The target for dropped files shares its styles with the dialog of exports.
+    styles::add(include_str!("../../../static/styles/export.css"));
     let snapshot = &model.snapshot;
     html! {
         <>
@@ -31,6 +33,7 @@ pub(super) fn runs(_: &Runtime, _: &ViewModel) -> Html {
 }
 
 pub(super) fn find(_: &Runtime, model: &ViewModel) -> Html {
+    invariants::add_styles();
     html! { <FindDialog state={model.snapshot.find_dialog.clone()} selected={model.selection.key.clone()} /> }
 }
 

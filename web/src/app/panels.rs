@@ -10,7 +10,7 @@ use yew::prelude::*;
 use crate::browser::styles;
 use crate::components::checklist::ChecklistPanel;
 use crate::components::controls::{MechanismsPanel, NetworkPanel, RequestOptions, WorkloadPanel};
-use crate::components::invariants::InvariantsPanel;
+use crate::components::invariants::{self, InvariantsPanel};
 use crate::components::lessons::lesson_panel;
 use crate::components::log::LogPanel;
 use crate::components::model_checking::Proof;
@@ -32,6 +32,7 @@ pub(super) fn why(_: &Runtime, model: &ViewModel) -> Html {
 }
 
 pub(super) fn guarantees(_: &Runtime, model: &ViewModel) -> Html {
+    invariants::add_styles();
     let snapshot = &model.snapshot;
     html! {
         <InvariantsPanel list={snapshot.invariant_statuses.clone()} selected={model.selection.key.clone()}
@@ -65,6 +66,7 @@ pub(super) fn mechanisms(_: &Runtime, model: &ViewModel) -> Html {
 }
 
 pub(super) fn run(_: &Runtime, model: &ViewModel) -> Html {
+    styles::add(include_str!("../../../static/styles/editor.css"));
     html! { <RunPanel scenario={model.scenario.clone()} snapshot={model.snapshot.clone()} view={model.layout.view} /> }
 }
 

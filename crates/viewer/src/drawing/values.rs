@@ -115,7 +115,7 @@ impl ValueMark {
     /// Returns the default mark of a value. A colour's name gets that colour, even with a number as in "blue2". Any
     /// other value gets its mark from a hash.
     pub fn default_for(value: &str) -> Self {
-        let lowercase_value = value.trim().to_lowercase();
+        let lowercase_value = value.trim().to_ascii_lowercase();
         let word = trim_trailing_digits(&lowercase_value);
         if let Some((_, hue, outline)) = NAMED_COLOURS.into_iter().find(|(name, ..)| *name == word)
         {
@@ -185,7 +185,7 @@ impl ValueMarks {
     fn unused_mark_for(&self, value: &str) -> ValueMark {
         let mut mark = ValueMark::default_for(value);
         let marks = || self.assigned_marks.iter().map(|(_, mark)| mark);
-        let lowercase_value = value.trim().to_lowercase();
+        let lowercase_value = value.trim().to_ascii_lowercase();
         let is_colour_name = NAMED_COLOURS.iter().any(|(name, ..)| *name == lowercase_value);
         // The request form first proposes "blue", "yellow" and "green". The user may write one of them at any
         // time, and that value should then get its usual shape. So these three shapes are reserved: a value that is not

@@ -5,3 +5,8 @@ mod panel;
 
 pub(crate) use find_dialog::FindDialog;
 pub(crate) use panel::InvariantsPanel;
+
+/// Adds the styles of the panel and the dialog to the document, unless they were added before.
+pub(crate) fn add_styles() {
+    crate::browser::styles::add(include_str!("../../../../static/styles/invariants.css"));
+}

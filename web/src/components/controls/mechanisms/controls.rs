@@ -125,5 +125,5 @@ fn description(id: String, sentence: &'static str) -> Html {
 }
 
 fn id(label: Label) -> String {
-    format!("about-{}", label.english().to_lowercase().replace(' ', "-"))
+    format!("about-{}", label.english().to_ascii_lowercase().replace(' ', "-"))
 }
