@@ -29,6 +29,8 @@ const MIN_ROW_HEIGHT: f64 = 68.0;
 const KEY_OFFSET: f64 = 40.0;
 /// The least width for each leaf of a tree that is drawn whole. It fits a hash.
 const LEAST_LEAF_WIDTH: f64 = 42.0;
+/// The same for leaves with one key at most. They can do with half a hash, and their keys take turns on two lines.
+const LEAST_SLIM_LEAF_WIDTH: f64 = 24.0;
 /// The number of lines for the keys of such a leaf.
 const KEY_LINES: usize = 2;
 
@@ -49,6 +51,8 @@ struct Trees<'frame> {
     leaf_keys: &'frame [[Vec<LeafKey>; 2]],
     /// The width of the box of a hash.
     box_width: f64,
+    /// Whether the boxes of the leaves have only half that width.
+    has_slim_leaves: bool,
 }
 
 pub(super) fn draw(frame: &MerkleFrame, lab: &Lab, marks: &ValueMarks, size: Size) -> Scene {
@@ -79,10 +83,13 @@ pub(super) fn draw(frame: &MerkleFrame, lab: &Lab, marks: &ValueMarks, size: Siz
         tree_height: f64::from(row_count - 1) * room.row_height + 30.0,
         leaf_keys: &[],
         box_width: BOX_WIDTH,
+        has_slim_leaves: false,
     };
     let width = size.width / 2.0 - 18.0;
     let leaf_width = width / f64::from(1_u32 << compared_trees.depth);
-    if !compared_trees.leaf_keys.is_empty() && leaf_width >= LEAST_LEAF_WIDTH {
+    let has_single_keys = compared_trees.leaf_keys.iter().flatten().all(|keys| keys.len() <= 1);
+    let least_width = if has_single_keys { LEAST_SLIM_LEAF_WIDTH } else { LEAST_LEAF_WIDTH };
+    if !compared_trees.leaf_keys.is_empty() && leaf_width >= least_width {
         let row_height = ((height - 16.0) / f64::from(compared_trees.depth.max(1))).min(90.0);
         trees.nodes = layout::place_whole_tree(
             compared_trees,
@@ -90,7 +97,9 @@ pub(super) fn draw(frame: &MerkleFrame, lab: &Lab, marks: &ValueMarks, size: Siz
             Room { width, row_height, ..room },
         );
         trees.leaf_keys = &compared_trees.leaf_keys;
-        trees.box_width = BOX_WIDTH.min(leaf_width - 2.0);
+        trees.has_slim_leaves = leaf_width < LEAST_LEAF_WIDTH;
+        let box_room = if trees.has_slim_leaves { 2.0 * leaf_width } else { leaf_width };
+        trees.box_width = BOX_WIDTH.min(box_room - 2.0);
     }
     trees.describe(&mut scene);
     // The arrows come first, so that they pass behind the labels of other leaves.
@@ -158,9 +167,14 @@ impl Trees<'_> {
                 (false, true) => Paint::Plain,
                 (false, false) => Paint::Shade,
             };
-            scene.rect(paint, Rect::new(at, self.box_width, BOX_HEIGHT), 8.0);
-            scene
-                .text(Text::new(TextStyle::Hash, at, short_hash(hashes[side])).inverse_if(differs));
+            let mut hash = short_hash(hashes[side]);
+            let mut width = self.box_width;
+            if self.has_slim_leaves && placed.below != Below::Children {
+                hash.truncate(2);
+                width /= 2.0;
+            }
+            scene.rect(paint, Rect::new(at, width, BOX_HEIGHT), 8.0);
+            scene.text(Text::new(TextStyle::Hash, at, hash).inverse_if(differs));
         }
     }
 
@@ -251,6 +265,7 @@ impl Trees<'_> {
             } else {
                 TextStyle::Note.fit(key, self.box_width)
             };
+            let line = line + usize::from(self.has_slim_leaves && leaf.node.number % 2 == 1);
             scene.try_text_over_lines(Text::note(at.moved(0.0, 25.0 + 20.0 * line as f64), label));
         }
     }
