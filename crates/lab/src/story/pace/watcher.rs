@@ -111,7 +111,13 @@ fn activity(lab: &Lab, key: &str, request: Option<RequestId>) -> Activity {
         && request.is_some_and(|request| {
             cluster.nodes().filter_map(|view| view.node).any(|node| node.is_coordinating(request))
         });
-    if awaits_hint || is_repair_expected(lab, key) || lab.is_fault_unnoticed() {
+    // A newcomer owns its keys only when the news of its join has spread.
+    let awaits_owner = cluster.nodes().any(|view| {
+        view.up
+            && view.disk.status() == Status::Normal
+            && !cluster.ring().nodes().contains(&view.id)
+    });
+    if awaits_hint || awaits_owner || is_repair_expected(lab, key) || lab.is_fault_unnoticed() {
         Activity::Waiting
     } else {
         Activity::Idle
