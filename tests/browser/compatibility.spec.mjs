@@ -58,7 +58,7 @@ test('an address names a scenario, a view and a language', async ({ page }) => {
 
 test('an address gives a lesson, and a link with a solution its challenge', async ({ page }) => {
   await page.goto('./#?lesson=stale');
-  await expect(page.getByRole('heading', { name: 'A stale read with nothing broken' })).toBeVisible();
+  await expect(page.getByRole('heading', { name: 'A write takes time to travel' })).toBeVisible();
   await page.goto('about:blank');
   await page.goto(`./${links['homework stale']}`);
   await expect(page.getByText('A read is stale', { exact: true })).toBeVisible();

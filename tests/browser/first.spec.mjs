@@ -1,9 +1,10 @@
 // A first visit: the first ten seconds, the hands on the picture, and the walks of a lecturer, a student and an engineer.
 import { expectNoViolations, violations } from './axe.mjs';
-import { expect, runFor, runUntilText, runUntilVisible, settle, test } from './clock.mjs';
+import { expect, runUntilText, runUntilVisible, settle, test } from './clock.mjs';
 import { ringside as command } from './command.mjs';
 import { dropFile } from './files.mjs';
 import { Ringside } from './ringside.mjs';
+import { goOnTo } from './placement.mjs';
 
 test.use({ storageState: { cookies: [], origins: [] }, viewport: { width: 1366, height: 768 } });
 
@@ -44,21 +45,19 @@ test('a student sees a stale value without a click, prevents it, and goes throug
   await expect(page.getByRole('contentinfo')).toContainText('0 of 1 read stale with R 2, W 2');
 
   await ringside.click('Learn');
-  await page.getByRole('button', { name: 'A stale read with nothing broken' }).click();
+  await page.getByRole('button', { name: 'Start: Why replicate?' }).click();
   const challenge = ringside.button('Take the challenge');
-  while (!(await challenge.isVisible())) {
-    await page.locator('#lesson-next').click();
-    await runFor(page, 100);
-  }
+  await ringside.click('Begin the lesson');
+  await goOnTo(challenge);
   await challenge.click();
   await ringside.click('Check and copy the link');
   await runUntilVisible(page.getByRole('heading', { name: 'Not yet.' }));
-  await expect(ringside.clock).toHaveText('10.000000 s');
+  await expect(ringside.clock).toHaveText('5.000000 s');
   await expect(page.getByText(/The link is in the address bar|Link copied/)).toBeVisible();
-  const failed = await command('grade', 'stale', page.url()).catch((error) => error);
+  const failed = await command('grade', 'replicas', page.url()).catch((error) => error);
   expect([failed.code, failed.stdout]).toEqual([1, expect.stringMatching(/^1: fail/)]);
   const other = await command('grade', 'keys', page.url()).catch((error) => error);
-  expect(other.stdout).toContain('made for the lesson “stale”, not for “keys”');
+  expect(other.stdout).toContain('made for the lesson “replicas”, not for “keys”');
 });
 
 test('a lecturer shows a stale read, R and W, and a partition, and hands out the run', async ({ page }) => {

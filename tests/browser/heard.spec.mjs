@@ -31,9 +31,9 @@ test.describe('on a first visit', () => {
     await heard(page, '#?lesson=stale');
     await page.locator('#lesson-next').click();
     const said = page.locator('#heard pre').last();
-    await runUntilText(said, 'Step 1 of 5: Three of five nodes');
+    await runUntilText(said, 'Step 1 of 7: A book costs 10');
     await page.locator('#lesson-next').click();
-    await runUntilText(said, 'Step 2 of 5: A client writes blue.');
+    await runUntilText(said, 'Step 2 of 7: C took the request');
   });
 });
 

@@ -1,7 +1,8 @@
 // The app in another language: how it is chosen, and that nothing of English is left.
 import { readFileSync } from 'node:fs';
-import { expect, runUntil, runUntilText, runUntilVisible, settle, test } from './clock.mjs';
+import { expect, runUntil, runUntilText, settle, test } from './clock.mjs';
 import { Ringside, show } from './ringside.mjs';
+import { goOnTo } from './placement.mjs';
 
 /** Words that are in most English sentences, and in no German one. */
 const ENGLISH =
@@ -126,7 +127,7 @@ test('a lesson is told and asked in German', async ({ page }) => {
   await page.getByRole('button', { name: 'Lektion beginnen' }).click();
   await expect(page.getByRole('heading', { level: 2 }).first()).toBeVisible();
   await look(page, left);
-  await runUntilVisible(page.locator('#lesson-question'), { timeout: 30_000 });
+  await goOnTo(page.locator('#lesson-question'));
   await look(page, left);
   expect([...left]).toEqual([]);
 });

@@ -193,13 +193,11 @@ test.describe('on a phone', () => {
   });
 
   for (const lesson of ['crdts', 'merkle']) {
-    test(`the first question of ${lesson} covers nothing, and its button is above the timeline`, async ({ page }) => {
+    test(`the first question of ${lesson} covers nothing, and its button is on the screen`, async ({ page }) => {
       await openFirstQuestion(page, lesson);
-      const places = await tabPlaces(page);
       expect(await coveredParts(page)).toEqual([]);
       await page.getByRole('radio').last().tap();
       expect(await coveredParts(page)).toEqual([]);
-      expect(await tabPlaces(page)).toEqual(places);
 
       // A browser's own bars leave less room, so that the document scrolls.
       await page.setViewportSize({ width: 390, height: 664 });

@@ -1,7 +1,8 @@
 // Lessons: each is gone through by keyboard, and the run gives the answer that the text explains.
 import { violationsInBothThemes } from './axe.mjs';
-import { expect, runFor, runUntilText, runUntilVisible, test } from './clock.mjs';
+import { expect, runFor, runUntilText, test } from './clock.mjs';
 import { ringside } from './command.mjs';
+import { goOnTo } from './placement.mjs';
 
 /** The app while a lesson is given. */
 class Lesson {
@@ -18,46 +19,51 @@ class Lesson {
     await expect(lesson.next).toHaveText('Begin the lesson');
     return lesson;
   }
-
-  /** Presses the key that leads on, until the lesson shows `what`. */
-  async goOnTo(what) {
-    for (let times = 0; times < 40; times += 1) {
-      if (await what.isVisible()) return;
-      await this.page.keyboard.press('PageDown');
-      await runFor(this.page, 400);
-    }
-    await expect(what).toBeVisible();
-  }
 }
 
 test('all questions of a lesson are answered by keyboard alone, rightly and wrongly', async ({ page }) => {
-  // Three runs, of which one has two questions. That the runs of all lessons answer as their texts explain, and that
-  // every question is asked where its run stops, is tested natively.
-  const name = 'handoff';
+  // That the runs of all lessons answer as their texts explain is tested natively.
+  const name = 'crdts';
   await page.setViewportSize({ width: 1280, height: 720 });
   const { questions, flaws } = JSON.parse(await ringside('lesson', 'check', name, '--json'));
   expect(flaws).toEqual([]);
-  expect(questions).toHaveLength(4);
+  expect(questions).toHaveLength(3);
   const lesson = await Lesson.open(page, name);
+  const pressEnterUntil = async (element) => {
+    while (!(await element.isVisible())) {
+      await expect(lesson.next).toBeFocused();
+      await page.keyboard.press('Enter');
+      await runFor(page, 200);
+    }
+  };
   for (const [index, { question, choices, right }] of questions.entries()) {
     await test.step(question, async () => {
-      await lesson.goOnTo(lesson.question.filter({ hasText: question }));
+      await pressEnterUntil(lesson.question.filter({ hasText: question }));
+      await expect(lesson.question).toBeFocused();
+      await expect(lesson.next).toBeDisabled();
       const rightly = index % 2 === 0;
       const picked = rightly ? right : (right + 1) % choices.length;
-      const radio = page.getByRole('radio', { name: choices[picked], exact: true });
-      await radio.focus();
-      await page.keyboard.press('Space');
-      await expect(radio).toBeChecked();
-      await page.keyboard.press('PageDown');
-      const verdict = lesson.panel.locator('.lesson-verdict');
-      await lesson.goOnTo(verdict);
-      await expect(verdict).toHaveText(rightly ? /^Right\./ : /^Not quite\./);
-      await expect(lesson.panel.locator('[role=status] h3')).toHaveText(choices[right]);
-      await page.keyboard.press('PageDown');
-      await runFor(page, 100);
+      for (const key of ['Tab', 'Space', ...Array(picked).fill('ArrowDown'), 'Tab']) await page.keyboard.press(key);
+      const chosen = lesson.panel.locator('.lesson-idea.is-picked');
+      await pressEnterUntil(chosen);
+      await expect(chosen).toContainText(`${rightly ? '✓ Right' : '✗ Not quite'}. You chose: ${choices[picked]}`);
+      await expect(lesson.panel.locator('.is-right b')).toHaveText(choices[right]);
+      await expect(lesson.panel.getByRole('heading', { level: 3 })).toHaveText(question);
     });
   }
-  await lesson.goOnTo(page.getByRole('heading', { name: 'To remember' }));
+  await pressEnterUntil(page.getByRole('heading', { name: 'Your score: 2 of 3 right.' }));
+});
+
+test('a term explains itself, and Escape closes the menu', async ({ page }) => {
+  const lesson = await Lesson.open(page, 'replicas');
+  await lesson.next.click();
+  await runUntilText(page.locator('[aria-current=step]'), 'Put milk into the cart');
+  await page.getByRole('status', { name: 'What happens' }).getByText('nodes', { exact: true }).click();
+  await expect(page.getByRole('tooltip')).toContainText('One of the computers that make up the store.');
+  await page.getByRole('button', { name: 'Menu' }).click();
+  await expect(page.locator(':popover-open')).toHaveCount(1);
+  await page.keyboard.press('Escape');
+  await expect(page.locator(':popover-open')).toHaveCount(0);
 });
 
 test('"Learn" leads to the second step of a lesson in a browser that refuses storage', async ({ page }) => {
@@ -71,16 +77,16 @@ test('"Learn" leads to the second step of a lesson in a browser that refuses sto
   await page.goto('./');
   const learn = page.getByRole('button', { name: 'Learn', exact: true });
   await learn.click();
-  await page.getByRole('button', { name: /A stale read with nothing broken/ }).click();
+  await page.getByRole('button', { name: /A write takes time to travel/ }).click();
   const lesson = new Lesson(page);
   await lesson.next.click();
   const caption = page.getByRole('status', { name: 'What happens' });
-  await runUntilText(caption, 'Three of five nodes');
+  await runUntilText(caption, 'A book costs 10');
   await page.keyboard.press('PageDown');
-  await runUntilText(caption, 'A client writes blue.');
+  await runUntilText(caption, 'C took the request');
   await learn.click();
-  await page.getByRole('button', { name: 'Continue: A stale read with nothing broken' }).click();
-  await runUntilText(caption, 'A client writes blue.');
+  await page.getByRole('button', { name: 'Continue: A write takes time to travel' }).click();
+  await runUntilText(caption, 'C took the request');
 });
 
 test('a lesson is found in the course, and axe finds nothing on any of its screens', async ({ page }) => {
@@ -89,7 +95,7 @@ test('a lesson is found in the course, and axe finds nothing on any of its scree
   await page.goto('./#?scenario=healthy');
   const check = async () => expect(await violationsInBothThemes(page)).toEqual([]);
   await page.getByRole('button', { name: 'Learn', exact: true }).click();
-  const card = page.getByRole('button', { name: /A stale read with nothing broken/ });
+  const card = page.getByRole('button', { name: /A write takes time to travel/ });
   await expect(card).toBeVisible();
   await check();
   await card.click();
@@ -97,14 +103,16 @@ test('a lesson is found in the course, and axe finds nothing on any of its scree
   await expect(lesson.next).toHaveText('Begin the lesson');
   await check();
   await lesson.next.click();
-  await runUntilVisible(lesson.question, { timeout: 30_000 });
+  await runUntilText(lesson.next, 'Read the price through C');
+  await check();
+  await goOnTo(lesson.question);
   await check();
   // The show of hands is for a class.
   await page.keyboard.press('l');
   await page.getByText('Show of hands').click();
-  await page.getByRole('spinbutton', { name: 'Blue' }).fill('12');
+  await page.getByRole('spinbutton', { name: 'Before C' }).fill('12');
   await check();
-  await page.getByRole('radio').first().check();
+  await page.getByRole('radio').last().check();
   await page.keyboard.press('l');
   await lesson.next.click();
   await runUntilText(lesson.next, /^Continue$/, { timeout: 30_000 });
@@ -114,4 +122,8 @@ test('a lesson is found in the course, and axe finds nothing on any of its scree
   await page.keyboard.press('Escape');
   await page.getByRole('button', { name: 'End the lesson' }).click();
   await expect(lesson.panel).toBeHidden();
+  await page.getByRole('button', { name: 'Learn', exact: true }).click();
+  await page.getByRole('button', { name: 'Challenge: Who is still there?' }).click();
+  await runUntilText(page.getByRole('list', { name: 'The goals so far' }), 'D is suspected');
+  await check();
 });

@@ -18,7 +18,9 @@ function findCovered(main) {
       !element.closest('.visually-hidden') &&
       (hasText(element) || element.matches('button, input, svg, canvas')),
   );
-  const timelineTop = boxOf(document.querySelector('footer')).top;
+  // Most lessons have no timeline, and end with the window.
+  const timeline = document.querySelector('footer');
+  const timelineTop = timeline.checkVisibility() ? boxOf(timeline).top : innerHeight;
   const choices = [...main.querySelectorAll('.lesson-choice')];
   return parts.flatMap((part) => {
     const box = boxOf(part);
@@ -51,10 +53,14 @@ export async function tabPlaces(page) {
 export async function openFirstQuestion(page, lesson) {
   await page.goto(`./#?lesson=${lesson}&speed=auto~4`);
   await expect(page.locator('#lesson-next')).toBeVisible({ timeout: 30_000 });
-  const choice = page.getByRole('radio').first();
-  for (let presses = 0; presses < 40 && !(await choice.isVisible()); presses += 1) {
-    await page.keyboard.press('PageDown');
-    await runFor(page, 400);
+  await goOnTo(page.getByRole('radio').first());
+}
+
+/** Presses the remote's key until a lesson shows an element. */
+export async function goOnTo(element) {
+  for (let presses = 0; presses < 40 && !(await element.isVisible()); presses += 1) {
+    await element.page().keyboard.press('PageDown');
+    await runFor(element.page(), 400);
   }
-  await expect(choice).toBeVisible();
+  await expect(element).toBeVisible();
 }

@@ -1,5 +1,6 @@
 // Presenting: a second window of the browser shows what the first shows, without any control.
-import { expect, runFor, runUntilText, runUntilVisible, settle, test } from './clock.mjs';
+import { expect, runFor, runUntilText, settle, test } from './clock.mjs';
+import { goOnTo } from './placement.mjs';
 
 /** Opens the second window from the menu. */
 async function present(page) {
@@ -98,19 +99,19 @@ test('the room sees the question, the choices and the hands, and the teacher see
   await page.bringToFront();
   await expect(screen.getByRole('main')).toBeVisible();
   const panel = page.locator('.lesson');
-  await expect(panel).toContainText('Ask for a show of hands before the first read is answered.');
+  await expect(panel).toContainText('Ask for a show of hands before Ben reads.');
   await expect(screen.getByRole('main')).not.toContainText('Ask for a show of hands');
   const next = page.locator('#lesson-next');
   await next.click();
-  await runUntilVisible(page.locator('#lesson-question'), { timeout: 30_000 });
+  await goOnTo(page.locator('#lesson-question'));
   const sentence = screen.getByRole('status').first();
-  await screenShows(sentence.filter({ hasText: /Now another client reads the colour\. What does it get\?/ }));
-  await expect(sentence).not.toContainText('Blue');
+  await screenShows(sentence.filter({ hasText: /The message to C is slow\. When is she told “ok”\?/ }));
+  await expect(sentence).not.toContainText('Before C has the new price');
   await next.click();
   await page.getByText('Show of hands', { exact: true }).click();
-  await page.getByRole('spinbutton', { name: 'Blue' }).fill('12');
-  await screenShows(sentence.filter({ hasText: /Blue\s*12/ }));
+  await page.getByRole('spinbutton', { name: 'Before C has the new price' }).fill('12');
+  await screenShows(sentence.filter({ hasText: /new price\s*12/ }));
   await next.click();
   await runUntilText(next, /^Continue$/, { timeout: 30_000 });
-  await screenShows(sentence.filter({ hasText: /It gets blue, the old value\./ }));
+  await screenShows(sentence.filter({ hasText: /Ann’s write is confirmed\./ }));
 });

@@ -38,7 +38,7 @@ test('the top bar leads to the first level, which is played with one key and rem
   await page.goto('./');
   await button(page, 'Learn').click();
   await expectNoViolations(page, 'the list');
-  await button(page, 'Start: Deliver the news').click();
+  await button(page, /Deliver the news/).click();
   for (const name of ['Ann: Write yellow through A', 'Deliver yellow from A to B, for Ann’s write.', 'Ben: Read']) {
     await expect(button(page, name)).toBeFocused();
     await page.keyboard.press('Space');

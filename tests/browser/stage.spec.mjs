@@ -164,7 +164,7 @@ for (const viewport of [{ width: 1366, height: 768 }, { width: 1280, height: 720
         await page.keyboard.press('l');
         await expect(page.getByRole('radio').first()).toBeVisible();
         expect(await coveredParts(page)).toEqual([]);
-        expect(await tabRows(page)).toBe(1);
+        await expect(page.getByRole('tab')).toHaveCount(0);
       });
     }
 

@@ -8,6 +8,7 @@ import { expect } from '@playwright/test';
 import { installClock, runFor, runUntilText, runUntilVisible, settle } from '../browser/clock.mjs';
 import { headless } from '../browser/headless.mjs';
 import { Ringside } from '../browser/ringside.mjs';
+import { goOnTo } from '../browser/placement.mjs';
 
 const [folder] = process.argv.slice(2);
 if (!folder) throw new Error('Name the folder to write to.');
@@ -38,7 +39,7 @@ async function toStep(ringside, step) {
 
 async function toQuestion({ page }) {
   await click(page, /^(Start|Begin)/);
-  await click(page, 'Skip to the question');
+  await goOnTo(page.locator('#lesson-question'));
   await runFor(page, 1_000);
 }
 

@@ -131,7 +131,9 @@ fn built_in_texts() -> BTreeSet<String> {
     }
     for name in lesson::LESSONS {
         let lesson = lesson::built_in(name).expect("a name").expect("a lesson");
-        texts.extend(lesson.text.keys().map(|key| lesson.text.get(key).to_owned()));
+        // Role cards are only in the teacher's guide, which is English.
+        let shown_keys = lesson.text.keys().filter(|key| !key.starts_with("role."));
+        texts.extend(shown_keys.map(|key| lesson.text.get(key).to_owned()));
         for run in &lesson.runs {
             texts.extend(scenario_texts(&run.scenario(&lesson.text).expect("a scenario")));
         }

@@ -273,6 +273,7 @@ impl Clocks {
             look: Look { view: Some(View::Versions), key: Some(KEY.to_owned()), ..Look::default() },
             playback_time: None,
             stop: false,
+            is_self_paced: false,
         };
         // The indices of the versions, in the order in which they are written. Equal clocks are a single version.
         let write_order: &[usize] = match self.relation() {
@@ -294,6 +295,7 @@ impl Clocks {
             look: Look::default(),
             playback_time: None,
             stop: false,
+            is_self_paced: false,
         });
         let rule = text!(
             "A clock is older than another if none of its counters is greater, and at least one is \

@@ -4,14 +4,12 @@ use std::sync::Arc;
 
 use ringside_lab::story::Look;
 use ringside_lab::{Command, Instant};
-use ringside_teaching::course::CHAPTERS;
 use ringside_teaching::lesson::{
     Condition, GradeError, LESSONS, Lesson, built_in, grade, simplified,
 };
-use ringside_teaching::puzzle::LEVELS;
 use serde_json::{Value, json};
 
-fn lesson(name: &str) -> Lesson {
+pub(crate) fn lesson(name: &str) -> Lesson {
     built_in(name).expect("it is built in").expect("a lesson")
 }
 
@@ -24,7 +22,10 @@ fn the_runs_of_all_lessons_show_what_the_texts_explain() {
         assert!(report.flaws.is_empty(), "{name}: {:?}", report.flaws);
         assert!(report.warnings.is_empty(), "{name}: {:?}", report.warnings);
         assert_eq!(lesson.text.list("hint").count(), 2, "{name}");
-        assert!((3..=10).contains(&lesson.minutes) && report.question_count >= 2, "{name}");
+        assert!(
+            (3..=6).contains(&lesson.minutes) && (2..=4).contains(&report.question_count),
+            "{name}"
+        );
         let story_minutes = report.stories_ms / 60_000.0;
         assert!(
             story_minutes < f64::from(lesson.minutes),
@@ -44,12 +45,12 @@ fn challenge(lesson: &mut Lesson) -> &mut ringside_teaching::lesson::Challenge {
 #[test]
 fn a_text_that_the_run_contradicts_is_a_flaw() {
     let mut lesson = lesson("stale");
-    "red".clone_into(&mut lesson.runs[0].questions[0].explained_choice_id);
+    "when-ok.b".clone_into(&mut lesson.runs[0].questions[0].explained_choice_id);
     let flaws = lesson.examine().expect("it can be run").flaws;
     assert_eq!(flaws.len(), 1, "{flaws:?}");
     assert_eq!(
         flaws[0].to_string(),
-        "runs[0].blue-or-red: the text explains red, but in the run the correct choice is blue"
+        "runs[0].when-ok: the text explains when-ok.b, but in the run the correct choice is when-ok.a"
     );
 }
 
@@ -79,7 +80,7 @@ fn warnings_after(name: &str, changes: &[(&str, Value)]) -> String {
 #[test]
 fn what_makes_a_lesson_hard_to_take_alone_is_a_warning() {
     let question = json!("With R = 3, what does node H answer, among 1000 keys on nine nodes?");
-    let warnings = warnings_after("stale", &[("/text/blue-or-red", question)]);
+    let warnings = warnings_after("stale", &[("/text/when-ok", question)]);
     for lack in ["R = 3", "the node H", "1000 keys", "nine nodes"] {
         assert!(warnings.contains(&format!("the text names {lack},")), "{warnings}");
     }
@@ -87,6 +88,41 @@ fn what_makes_a_lesson_hard_to_take_alone_is_a_warning() {
     assert!(warnings.contains("the key \"hat\", which its run never writes"), "{warnings}");
     let warnings = warnings_after("quorums", &[("/challenge/best", json!(100))]);
     assert!(warnings.contains("the solution scores 69.887"), "{warnings}");
+}
+
+#[test]
+fn a_goal_that_cannot_fail_is_a_warning() {
+    for condition in [
+        json!({ "never": { "at": "50s" } }),
+        json!({ "happens": { "at": "5s" } }),
+        json!({ "never": { "fails": { "key": "color" } } }),
+        json!({ "keeps": { "invariant": "linearizable", "key": "color" } }),
+        json!({ "holds": { "key": "color", "node": "A", "values": [] } }),
+        json!({ "figure": { "of": "stale_reads", "min": 0 } }),
+    ] {
+        let goal = json!({ "all": [{ "happens": { "stale_read": {} } }, condition] });
+        let warnings = warnings_after("stale", &[("/challenge/goals/0/when", goal)]);
+        assert!(warnings.contains("goals[0]: a condition cannot fail"), "{condition}: {warnings}");
+    }
+}
+
+#[test]
+fn a_time_within_the_run_fails_a_goal_that_it_never_comes() {
+    let mut lesson = lesson("stale");
+    challenge(&mut lesson).goals[0].condition =
+        serde_json::from_value(json!({ "never": { "at": "5s" } })).expect("a condition");
+    let link = lesson.attempt_link(&[]).expect("a run");
+    assert!(!grade(&Arc::new(lesson), &link).expect("it is graded").passed());
+}
+
+#[test]
+fn the_settings_of_a_run_apply_before_its_lines_get_their_times() {
+    let mut lesson = lesson("stale");
+    lesson.runs[0].overrides.insert("network.latency".to_owned(), json!({ "constant": "50ms" }));
+    let scenario = lesson.runs[0].scenario(&lesson.text).expect("a scenario");
+    let story = scenario.time_story().expect("it runs").expect("a story");
+    assert!(story.steps[1].at > Instant::from_us(100_000), "the first read takes a round trip");
+    assert_eq!(lesson.examine().expect("it runs").flaws, []);
 }
 
 #[test]
@@ -130,18 +166,6 @@ fn each_best_score_is_reached_by_a_run() {
         let score = grading.score_value.expect("a score");
         assert!(grading.passed() && (score - best).abs() < 0.001, "{name}: {grading:?}");
     }
-}
-
-#[test]
-fn the_course_has_each_lesson_after_its_prerequisites_and_the_puzzles_in_order() {
-    let names: Vec<&str> = CHAPTERS.iter().flat_map(|(_, names)| names.iter().copied()).collect();
-    assert_eq!(names.len(), LESSONS.len() + LEVELS.len());
-    let position = |name: &str| names.iter().position(|other| *other == name).expect(name);
-    for name in LESSONS {
-        let place = position(name);
-        assert!(lesson(name).prerequisites.iter().all(|before| position(before) < place), "{name}");
-    }
-    assert!(LEVELS.iter().map(|level| position(level.name)).is_sorted());
 }
 
 #[test]
@@ -225,10 +249,18 @@ fn an_invalid_lesson_file_is_refused_with_the_location_of_the_error() {
         Lesson::parse(&broken).expect_err("it is broken").to_string()
     };
     assert!(error("\"format\": 1", "\"format\": 2").starts_with("format: 2 is unknown"));
-    assert!(error("\"after\": 4", "\"after\": 0").starts_with("runs[0].questions[0].after"));
+    assert!(error("\"after\": 3", "\"after\": 0").starts_with("runs[0].questions[0].after"));
     assert!(error("\"first-look\"", "\"last-look\"").contains("no built-in scenario last-look"));
-    assert!(error("\"explains\": \"blue\"", "\"explains\": \"green\"").contains("is not one"));
+    assert!(error("\"explains\": \"when-ok.a\"", "\"explains\": \"green\"").contains("is not one"));
     assert!(error("\"lasts\"", "\"last\"").starts_with("challenge"), "a misspelt field");
+    assert!(error("price via C", "price via Q").starts_with("runs[0].example[5]"));
+    assert!(error("\"line\": 6", "\"line\": 2").contains("line 2 is not an action"));
+    assert!(error("\"line\": 6", "\"line\": 9").starts_with("runs[0].steps[3].line"));
+    assert!(error("\"line\": 6", r#""line": 6, "when": {"at": "1s"}"#).contains("either a line"));
+    assert!(
+        error("\"example\"", r#""scenario": "healthy", "example""#).contains("either a scenario")
+    );
+    assert!(error("\"after\": 3", "\"after\": 1").starts_with("runs[0].steps[0].action"));
 }
 
 #[test]

@@ -1,6 +1,10 @@
 //! Tests of typed examples, lessons and searches by the public interface.
 
 #[cfg(not(target_arch = "wasm32"))]
+mod challenges;
+#[cfg(not(target_arch = "wasm32"))]
+mod course;
+#[cfg(not(target_arch = "wasm32"))]
 mod diagrams;
 #[cfg(not(target_arch = "wasm32"))]
 mod example_laws;

@@ -21,6 +21,8 @@ pub enum Part {
     Staleness,
     /// Lessons, with their questions and challenges.
     Lessons,
+    /// The caption of a lesson, with its terms and the goals of its challenge.
+    LessonCaption,
     /// The picture of a lesson's arithmetic question.
     Illustration,
     /// The editor of typed examples.

@@ -30,6 +30,7 @@ use crate::components::details::details_panel;
 use crate::components::example::example_panel;
 use crate::components::host::host_listeners;
 use crate::components::inspector::{message_card, node_panel};
+use crate::components::lessons::lesson_caption;
 use crate::components::picture::{illustration, scene_view};
 use crate::components::puzzles::puzzles_screen;
 use crate::components::ring::ring_with_ranges;
@@ -53,11 +54,12 @@ pub(crate) fn load(part: Part) -> Loading<PartCode> {
         Part::Host => lazy!(navigation: PartCode = both::<Host>(host_listeners)),
         Part::Staleness => lazy!(staleness: PartCode = feature::<Staleness>()),
         Part::Lessons => lazy!(lessons: PartCode = both::<Lessons>(panels::lesson)),
+        Part::LessonCaption => lazy!(lessons: PartCode = components(lesson_caption)),
         Part::Illustration => lazy!(views: PartCode = components(illustration)),
         Part::Ranges => lazy!(views: PartCode = both::<Ranges>(ring_with_ranges)),
         Part::Advisor => lazy!(staleness: PartCode = both::<Advisor>(compare::advisor)),
         Part::Example => lazy!(example: PartCode = both::<Editor>(example_panel)),
-        Part::Puzzles => lazy!(puzzles: PartCode = both::<Puzzles>(puzzles_screen)),
+        Part::Puzzles => lazy!(lessons: PartCode = both::<Puzzles>(puzzles_screen)),
         Part::Files => lazy!(example: PartCode = feature::<Files>()),
         Part::Dialog(Dialog::Runs) => lazy!(lessons: PartCode = components(dialogs::runs)),
         Part::Dialog(Dialog::Find) => lazy!(panels: PartCode = both::<Find>(dialogs::find)),
@@ -77,7 +79,7 @@ fn load_panel(panel: SidePanel) -> Loading<PartCode> {
         SidePanel::Guarantees => lazy!(panels: PartCode = components(panels::guarantees)),
         SidePanel::Slos => lazy!(panels: PartCode = components(panels::slos)),
         SidePanel::Measurements => lazy!(staleness: PartCode = components(measurements_panel)),
-        SidePanel::Details => lazy!(details: PartCode = components(details_panel)),
+        SidePanel::Details => lazy!(panels: PartCode = components(details_panel)),
         SidePanel::Log => lazy!(panels: PartCode = components(panels::log)),
         SidePanel::Node => lazy!(operation: PartCode = components(node_panel)),
         SidePanel::Network => lazy!(panels: PartCode = components(panels::network)),

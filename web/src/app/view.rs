@@ -3,6 +3,7 @@
 //! Stage has the same layout with larger text. An embedded run shows part of it.
 
 use ringside_lab::Command;
+use ringside_lab::story::RingDetail;
 use ringside_language::text;
 use ringside_viewer::state::embedding::Embedding;
 use ringside_viewer::state::layout::SidePanel;
@@ -42,15 +43,18 @@ pub(super) fn view(runtime: &Runtime, model: &ViewModel) -> Html {
         (model.layout.panel.is_some() || model.guide.lesson().is_some()).then_some("has-panel"),
         model.is_lesson_shown().then_some("has-lesson"),
         model.snapshot.has_second_window.then_some("has-second-window"),
-        (!model.has_picture()).then_some("has-no-picture"),
+        (!model.has_picture() || model.selection.hidden.contains(&RingDetail::Votes))
+            .then_some("hides-quorum"),
     );
+    let lesson_caption =
+        model.guide.lesson().and_then(|_| runtime.render(Part::LessonCaption, model));
     html! {
         <div {class}>
             { bar(runtime, model) }
             <main>
-                { sentence(runtime, model, story_bar) }
+                { lesson_caption.unwrap_or_else(|| sentence(runtime, model, story_bar)) }
                 { side(runtime, model) }
-                if has_store { <ViewTabs {view} /> }
+                if has_store && !model.is_lesson_shown() { <ViewTabs {view} /> }
                 <div id={VIEW_BODY} class="view-body" role="tabpanel" tabindex="-1" aria-label={view.title()}>
                     { picture(runtime, model) }
                 </div>
@@ -109,7 +113,8 @@ fn side(runtime: &Runtime, model: &ViewModel) -> Html {
     if snapshot.example.is_some() && panel.is_none() {
         return part(runtime, model, Part::Example);
     }
-    let is_locked = !model.guide.allows(&Command::Quorum { n: 1, r: 1, w: 1 }.into());
+    let is_locked = model.is_lesson_shown()
+        || !model.guide.allows(&Command::Quorum { n: 1, r: 1, w: 1 }.into());
     html! {
         <div class="side">
             if !model.is_lesson_shown() && [Verb::Put, Verb::Get].iter().any(|verb| model.guide.allows(&Message::Request(*verb))) {

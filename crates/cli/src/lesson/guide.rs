@@ -6,20 +6,18 @@
 //! The lesson's wording is in `lesson.text`, under keys such as `title` or the ID of a question.
 
 use anyhow::{Context as _, Result};
-use ringside_lab::format::{count, moment, setting_changes};
-use ringside_lab::{BuiltIn, Command, Instant, Scenario};
+use ringside_lab::format::{count, setting_changes};
+use ringside_lab::{BuiltIn, Command, Scenario};
 use ringside_planning::report;
 use ringside_teaching::lesson;
 use ringside_teaching::lesson::{Lesson, LessonRun, Question};
 
 use super::open_lesson;
-use super::roles::roles;
 
-/// A question with the index of its correct choice, and the time at which the run shows that answer.
+/// A question with the index of its correct choice.
 pub(super) struct AnsweredQuestion<'a> {
     pub(super) question: &'a Question,
     pub(super) correct_index: usize,
-    pub(super) at: Instant,
 }
 
 /// Returns the Markdown page that lists how Ringside differs from a production store.
@@ -72,6 +70,12 @@ pub(super) fn guide(lesson: &Lesson) -> Result<String> {
     );
     let mut question_section = Vec::new();
     for run in &lesson.runs {
+        if !run.example.is_empty() && !run.questions.is_empty() {
+            question_section.extend(["The run, as a typed example:".to_owned(), String::new()]);
+            let example_lines = run.example.iter().flat_map(|entry| entry.lines());
+            question_section.extend(example_lines.map(|line| format!("    {line}")));
+            question_section.push(String::new());
+        }
         for answered in find_correct_answers(lesson, run)? {
             question_section.extend(question_lines(lesson, &answered));
         }
@@ -82,7 +86,13 @@ pub(super) fn guide(lesson: &Lesson) -> Result<String> {
         "To remember",
         text.list("rule").map(|rule| format!("- {}", escape_markdown(rule))),
     );
-    lines.extend(role_play_section(lesson)?);
+    if let Some(reading) = text.find("reading") {
+        lines.extend([String::new(), format!("Reading: {}", escape_markdown(reading))]);
+    }
+    if text.find("role.1").is_some() {
+        let cards = text.list("role").map(|card| format!("- {}", escape_markdown(card)));
+        push_section(&mut lines, "Acting it out", cards);
+    }
     lines.extend(challenge_section(lesson)?);
     let simplifications_link =
         "[What is simplified](simplified.md) lists how this store differs from a production store.";
@@ -122,7 +132,7 @@ pub(super) fn find_correct_answers<'a>(
         scenario.time_story().with_context(error_context)?.context("the run has no story")?;
     let answer_question = |question: &'a Question| {
         // Each choice has a condition on the run, and is correct if that condition holds. `evaluation.findings` says
-        // for each choice whether its condition holds, and the virtual time at which this became known.
+        // for each choice whether its condition holds.
         let evaluation =
             question.ask(scenario.clone(), &timed_story).with_context(error_context)?.answer();
         let no_single_answer = || {
@@ -132,7 +142,7 @@ pub(super) fn find_correct_answers<'a>(
             )
         };
         let correct_index = evaluation.correct_index().with_context(no_single_answer)?;
-        Ok(AnsweredQuestion { question, correct_index, at: evaluation.findings[correct_index].at })
+        Ok(AnsweredQuestion { question, correct_index })
     };
     run.questions.iter().map(answer_question).collect()
 }
@@ -150,10 +160,7 @@ fn question_lines(lesson: &Lesson, answered: &AnsweredQuestion) -> Vec<String> {
             .map(|title| format!(" Compare with the run \u{201c}{title}\u{201d}."))
             .unwrap_or_default();
         lines.push(if index == answered.correct_index {
-            format!(
-                "- \u{201c}{choice_text}\u{201d} is correct: the run shows it at {}. {explanation}",
-                moment(answered.at)
-            )
+            format!("- \u{201c}{choice_text}\u{201d} is correct. {explanation}")
         } else {
             format!("- \u{201c}{choice_text}\u{201d} is wrong. {explanation}{refutation}")
         });
@@ -164,41 +171,6 @@ fn question_lines(lesson: &Lesson, answered: &AnsweredQuestion) -> Vec<String> {
 
 fn built_in_title(name: &str) -> Option<String> {
     Some(BuiltIn::find(name)?.scenario().ok()?.title)
-}
-
-/// Returns the section "Acting it out", in which students play the lesson's first run by hand. Each student gets a role
-/// card with numbered instructions. Returns no lines if the run has no role cards.
-fn role_play_section(lesson: &Lesson) -> Result<Vec<String>> {
-    let Some(run) = lesson.runs.first() else { return Ok(Vec::new()) };
-    let error_context = || lesson.name.clone();
-    let scenario = run.scenario(&lesson.text).with_context(error_context)?;
-    let cards = roles(&scenario).with_context(error_context)?;
-    if cards.is_empty() {
-        return Ok(Vec::new());
-    }
-    let mut lines = vec![
-        String::new(),
-        "## Acting it out".to_owned(),
-        String::new(),
-        format!(
-            "Give each card to one student. A message is a slip of paper that someone carries \
-             across the room. Afterwards, show the same run on the projector: {}.",
-            describe_scenario(&scenario)
-        ),
-    ];
-    for card in cards {
-        lines.extend([
-            String::new(),
-            format!("### {}", escape_markdown(&card.name)),
-            String::new(),
-        ]);
-        lines.extend(
-            (1..)
-                .zip(&card.lines)
-                .map(|(number, line)| format!("{number}. {}", escape_markdown(line))),
-        );
-    }
-    Ok(lines)
 }
 
 fn challenge_section(lesson: &Lesson) -> Result<Vec<String>> {
@@ -231,6 +203,15 @@ fn challenge_section(lesson: &Lesson) -> Result<Vec<String>> {
             escape_markdown(&describe_command(&scheduled.command, &scenario))
         )
     }));
+    if let Some(puzzle) = challenge.replacing_puzzle() {
+        lines.extend([
+            String::new(),
+            format!(
+                "It takes quick clicks, so the course offers the puzzle `{puzzle}` instead. The address `#?lesson={}` opens the challenge.",
+                lesson::challenge_parameter_value(&lesson.name)
+            ),
+        ]);
+    }
     let hints: Vec<String> = text.list("hint").map(escape_markdown).collect();
     if !hints.is_empty() {
         lines.extend([String::new(), format!("The hints in the app: {}", hints.join(" "))]);

@@ -3,7 +3,6 @@
 use std::fmt::Write as _;
 
 use anyhow::Result;
-use ringside_lab::format::moment;
 use ringside_teaching::lesson::Lesson;
 
 use super::guide::find_correct_answers;
@@ -36,10 +35,9 @@ pub(super) fn handout(lesson: &Lesson, has_key: bool) -> Result<String> {
             let right = &question.choices[answered.correct_index].id;
             let _ = writeln!(
                 key,
-                "<li><strong>{}</strong> {} (The run shows it at {}.)</li>",
+                "<li><strong>{}</strong> {}</li>",
                 text(right),
                 text(&format!("{right}.why")),
-                moment(answered.at)
             );
         }
     }

@@ -4,7 +4,6 @@
 
 mod guide;
 mod handout;
-mod roles;
 
 use std::path::Path;
 use std::process::ExitCode;

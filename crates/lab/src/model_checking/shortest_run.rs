@@ -127,6 +127,7 @@ impl ShortestRun {
             look: Look { key: Some(self.key.clone()), ..Look::default() },
             playback_time: None,
             stop: false,
+            is_self_paced: false,
         };
         let mut story_steps: Vec<Step> = self
             .steps

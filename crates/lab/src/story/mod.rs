@@ -55,6 +55,9 @@ pub struct Step {
     /// Whether the story waits here until it is continued.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub stop: bool,
+    /// Whether the step belongs to a lesson whose student decides when the run goes on.
+    #[serde(skip)]
+    pub is_self_paced: bool,
 }
 
 /// The view of a step. Fields that are not given stay as they were in the previous step.
@@ -86,6 +89,10 @@ pub enum RingDetail {
     Walk,
     /// The nodes' shares of the ring, and the share that moves.
     Shares,
+    /// The coordinator's votes, and the panel with N, R and W.
+    Votes,
+    /// The words "stale" and "concurrent" on the cards.
+    Flags,
 }
 
 impl Look {

@@ -11,8 +11,8 @@ use ringside_store::Instant;
 use super::View;
 use super::timing::{TimedStep, TimedStory};
 use crate::lab::Lab;
-use crate::story::pace::pace;
 use crate::story::pace::{Attention, Stretch, TimeConverter};
+use crate::story::pace::{pace, pace_of_script};
 
 /// The real time that reading any caption takes, before its words are counted, in milliseconds.
 const READING_BASE_MS: f64 = 1_200.0;
@@ -67,7 +67,8 @@ impl Narrator {
         let shown_step =
             self.steps_shown.checked_sub(1).and_then(|index| timed_story.steps.get(index));
         shown_step.is_none_or(|shown_step| {
-            self.since_shown_ms >= reading_ms(&shown_step.definition.caption)
+            let step = &shown_step.definition;
+            (step.is_self_paced && step.stop) || self.since_shown_ms >= reading_ms(&step.caption)
         })
     }
 
@@ -104,6 +105,14 @@ impl Narrator {
                 (0.0, None, next_step.definition.stop);
             self.steps_shown += 1;
             return Cue::Show(self.steps_shown - 1);
+        }
+        if next_step.definition.is_self_paced && next_step.definition.playback_time.is_none() {
+            let gap = next_step.at.since(shown_step.map_or(Instant::ZERO, |step| step.at));
+            return Cue::Run(if is_caption_read {
+                pace_of_script(lab, gap.as_us() as f64 / FAST_FORWARD_MS).ending_by(next_step.at)
+            } else {
+                Stretch::paused(now)
+            });
         }
         // From `slow_motion_from` on, the next step's operation is in progress, so play it slowly enough to watch.
         if now >= next_step.slow_motion_from {

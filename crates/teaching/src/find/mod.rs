@@ -90,6 +90,7 @@ impl Query {
             look: Look::default(),
             playback_time: None,
             stop: false,
+            is_self_paced: false,
         };
         let story = Story { steps: vec![step], rules: Vec::new(), suggestion: String::new() };
         let mut search_scenario = scenario.clone();

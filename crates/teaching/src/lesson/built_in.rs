@@ -6,7 +6,7 @@ use ringside_lab::ScenarioError;
 /// Embeds the lessons. Each lesson has two files that are named after it: its structure and its English texts.
 macro_rules! lessons {
     ($($name:literal),+ $(,)?) => {
-        /// The names of the built-in lessons, in the order in which they build on each other.
+        /// The names of the built-in lessons, in the order of the course.
         pub const LESSONS: &[&str] = &[$($name),+];
 
         /// Returns the contents of a lesson's two files: its structure and its English texts.
@@ -23,8 +23,8 @@ macro_rules! lessons {
 }
 
 lessons! {
-    "keys", "quorums", "stale", "partition", "handoff", "siblings", "carts", "crdts", "clocks", "repair", "merkle", "deletes",
-    "linearizable", "gossip", "durability", "slo",
+    "replicas", "keys", "stale", "quorums", "repair", "siblings", "partition", "handoff", "gossip", "clocks", "carts",
+    "crdts", "merkle", "deletes", "durability", "linearizable", "slo",
 }
 
 /// Parses a built-in lesson, or returns `None` if no lesson has this name.
@@ -35,7 +35,7 @@ lessons! {
 pub fn built_in(name: &str) -> Option<Result<Lesson, ScenarioError>> {
     let [structure, text] = files(name)?;
     Some(
-        Lesson::parse(structure)
+        Lesson::parse_unchecked(structure)
             .and_then(|lesson| Ok(Lesson { text: Text::parse(text)?, ..lesson })),
     )
 }

@@ -51,9 +51,14 @@ impl Lesson {
     ///
     /// Returns an error with the line and column of invalid JSON, or with the path of the invalid field.
     pub fn parse(json: &str) -> Result<Self, ScenarioError> {
-        let lesson: Self = ringside_lab::scenario::deserialize(&read_json(json)?)?;
+        let lesson = Self::parse_unchecked(json)?;
         lesson.check_fields()?;
         Ok(lesson)
+    }
+
+    /// Parses a lesson without the checks, which would run all its examples.
+    pub(super) fn parse_unchecked(json: &str) -> Result<Self, ScenarioError> {
+        ringside_lab::scenario::deserialize(&read_json(json)?)
     }
 
     /// Returns the number of questions in all runs.
@@ -116,6 +121,7 @@ impl Lesson {
     ///
     /// Returns an error that names the invalid field.
     pub fn examine(&self) -> Result<Report, ScenarioError> {
+        self.check_fields()?;
         let mut report = Report { question_count: self.question_count(), ..Report::default() };
         report.flaws.extend(self.text_flaws());
         for (index, run) in self.runs.iter().enumerate() {
@@ -221,6 +227,7 @@ impl Lesson {
             ["title", "goal", "rule.1", "try", "note.1"].map(str::to_owned).into_iter().collect();
         for run in &self.runs {
             required_keys.extend(run.steps.iter().map(|step| step.caption_key.clone()));
+            required_keys.extend(run.steps.iter().filter_map(|step| step.action_key.clone()));
             for question in &run.questions {
                 required_keys.insert(question.id.clone());
                 for choice in &question.choices {
@@ -238,11 +245,13 @@ impl Lesson {
         for key in self.text.keys() {
             // Keys such as `rule.2` are entries of numbered lists, which may have any length. Such keys never count as
             // unused.
-            let is_numbered =
-                ["rule.", "note.", "wrong.", "hint."].iter().any(|prefix| key.starts_with(prefix));
+            let is_numbered = ["rule.", "note.", "wrong.", "hint.", "role."]
+                .iter()
+                .any(|prefix| key.starts_with(prefix));
             let owner =
                 [".setup", ".shown", ".advice"].iter().find_map(|suffix| key.strip_suffix(suffix));
             if !is_numbered
+                && key != "reading"
                 && !required_keys.contains(key)
                 && !owner.is_some_and(|owner| required_keys.contains(owner))
             {
@@ -268,7 +277,31 @@ impl Text {
 }
 
 impl super::LessonRun {
+    fn check_steps(&self) -> Result<(), ScenarioError> {
+        let mut last_line = None;
+        for (index, step) in self.steps.iter().enumerate() {
+            let fail =
+                |field, reason| Err(ScenarioError::new(format!("steps[{index}].{field}"), reason));
+            if step.line.is_some() && step.line < last_line {
+                return fail("line", text!("must not be before the line of an earlier step"));
+            }
+            last_line = step.line.or(last_line);
+            let has_question = self
+                .questions
+                .iter()
+                .any(|question| usize::from(question.asked_after_step) == index + 1);
+            if step.action_key.is_some() && (has_question || index + 1 == self.steps.len()) {
+                return fail(
+                    "action",
+                    text!("needs a next step, and cannot share its step with a question"),
+                );
+            }
+        }
+        Ok(())
+    }
+
     fn check_fields(&self) -> Result<(), ScenarioError> {
+        self.check_steps()?;
         if self.questions.len() > MAX_LIST_LENGTH {
             let question_count = self.questions.len();
             let reason = text!(

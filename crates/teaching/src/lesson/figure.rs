@@ -2,12 +2,13 @@
 //! score a challenge.
 
 use ringside_language::text;
-use ringside_store::Ring;
+use ringside_sim::{EntryKind, Intervention};
+use ringside_store::{Instant, NodeId, Ring};
 use serde::{Deserialize, Serialize};
 use strum::{IntoStaticStr, VariantNames};
 
-use ringside_lab::Lab;
 use ringside_lab::format::rounded;
+use ringside_lab::{Lab, merkle};
 
 /// A number that is measured on a run. Counts and percentiles cover the whole run so far.
 ///
@@ -72,6 +73,12 @@ pub enum Figure {
     RingImbalance,
     /// The number of messages that were sent.
     Messages,
+    /// The smallest N that was in force while time ran.
+    SmallestN,
+    /// The number of hashes that differ between the Merkle trees of the first two nodes, in a range that differs.
+    DifferingHashes,
+    /// The number of hashes that the latest Merkle exchange has compared.
+    ComparedHashes,
 }
 
 impl Figure {
@@ -92,6 +99,17 @@ impl Figure {
             Self::RingMoved => Some(placement_at_question.moved_share(&Placement::from_lab(lab))),
             Self::RingImbalance => Some(1.0 / Placement::balance_efficiency(lab)),
             Self::Messages => count(lab.cluster().journal().messages().sent.iter().sum()),
+            Self::SmallestN => Some(smallest_n(lab).into()),
+            Self::DifferingHashes => {
+                let trees =
+                    merkle::current_merkle_trees(lab, [NodeId(0), NodeId(1)], None)?.trees?;
+                count(trees.nodes.iter().filter(|node| node.hashes[0] != node.hashes[1]).count()
+                    as u64)
+            }
+            Self::ComparedHashes => {
+                let latest = merkle::exchanges(lab).first()?.id;
+                Some(merkle::exchange(lab, latest, None)?.compared_hash_count().into())
+            }
             _ => {
                 let measured = lab.measured();
                 match self {
@@ -166,8 +184,27 @@ impl Figure {
             Self::RingMoved => text!("the share of the ring that has moved"),
             Self::RingImbalance => text!("the largest node\u{2019}s share, divided by the mean,"),
             Self::Messages => text!("the number of messages"),
+            Self::SmallestN => text!("the smallest N"),
+            Self::DifferingHashes => text!("the number of hashes that differ"),
+            Self::ComparedHashes => text!("the number of compared hashes"),
         }
     }
+}
+
+fn smallest_n(lab: &Lab) -> u16 {
+    let mut smallest = lab.cluster().quorum().n();
+    let mut n = lab.scenario().cluster.n;
+    let mut since = Instant::ZERO;
+    for entry in lab.interventions() {
+        if let EntryKind::Intervention(Intervention::Quorum(quorum)) = entry.kind {
+            if entry.at > since {
+                smallest = smallest.min(n);
+            }
+            n = quorum.n();
+            since = entry.at;
+        }
+    }
+    smallest
 }
 
 /// A snapshot of the ring and of N, which together decide the replicas of every key.

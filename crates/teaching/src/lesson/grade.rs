@@ -173,8 +173,7 @@ impl Grader {
             .restart_with_scenario(challenge_scenario)
             .map_err(|error| GradeError::InvalidChallenge(error.to_string()))?;
         let end = Instant::ZERO + challenge.ends_at;
-        let conditions = challenge.goals.iter().map(|goal| goal.condition.clone()).collect();
-        let trial = Trial::from_lab(lab, Instant::ZERO, link_time.min(end), conditions);
+        let trial = challenge.trial(lab, link_time.min(end));
         Ok(Self { lesson, link_time, trial })
     }
 
@@ -194,9 +193,11 @@ impl Grader {
         };
         let end = Instant::ZERO + challenge.ends_at;
         let mut verdicts: Vec<CriterionVerdict> = Vec::new();
-        if !challenge.allowed.is_empty() {
-            let commands = trial.lab().commands();
-            let disallowed = commands.iter().find(|(_, command)| !challenge.allows(command));
+        let event_count = trial.lab().scenario().events.len();
+        let commands = trial.lab().commands();
+        let disallowed =
+            commands.iter().find(|(_, command)| !challenge.allows(command, event_count));
+        if !challenge.allowed.is_empty() || disallowed.is_some() {
             let description = match disallowed {
                 Some((_, command)) => text!(
                     "\u{201c}{command}\u{201d} is not allowed here",

@@ -1,7 +1,9 @@
 //! Lessons: narrated runs with multiple-choice questions, and optionally a challenge at the end.
 //!
-//! A lesson plays scenarios, each with a story. A story is a list of steps, and each step shows a caption when a
-//! certain event happens. At a question the run pauses, and the student predicts what happens next. The correct choice
+//! A lesson plays typed examples or scenarios, each with a story. A story is a list of steps, and each step shows a
+//! caption after a line or at an event.
+//!
+//! At a question the run pauses, and the student predicts what happens next. The correct choice
 //! is not stored. Instead, each choice has a condition, and a [`Trial`] simulates the run ahead to find out which
 //! condition holds.
 //!
@@ -20,6 +22,7 @@ mod figure;
 mod grade;
 mod illustration;
 mod question;
+mod run;
 mod simplified;
 mod source;
 mod text;
@@ -37,23 +40,22 @@ pub use grade::{
 };
 pub use illustration::Illustration;
 pub use question::{Answer, Choice, Question};
+pub use run::{LessonRun, LessonStep};
 pub use simplified::{Simplified, simplified};
 pub use source::Source;
 pub use text::Text;
 pub use trial::Trial;
 
-use std::sync::Arc;
-
-use ringside_language::text;
-use ringside_store::Duration;
+use ringside_store::{Duration, Instant};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use ringside_lab::Command;
+use ringside_lab::Lab;
 use ringside_lab::Scenario;
 use ringside_lab::ScenarioError;
 use ringside_lab::scenario::Event;
-use ringside_lab::story::{Look, Step, Story, Trigger};
+use ringside_lab::story::Look;
 
 /// The version of the lesson format that this program reads.
 pub const FORMAT: u32 = 1;
@@ -85,42 +87,6 @@ pub struct Lesson {
     pub text: Text,
 }
 
-/// One run of a lesson: a scenario with a story and questions.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct LessonRun {
-    /// The name of a built-in scenario, or a whole scenario as a JSON object.
-    pub scenario: Value,
-    /// Overrides for the scenario's fields, by path, such as `cluster.r`.
-    #[serde(default, skip_serializing_if = "Map::is_empty")]
-    #[serde(rename = "set")]
-    pub overrides: Map<String, Value>,
-    /// The steps of the story. If the list is empty, the scenario's own story is used.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub steps: Vec<LessonStep>,
-    /// The questions, in the order in which the story asks them.
-    #[serde(default)]
-    pub questions: Vec<Question>,
-}
-
-/// A step of a story that the lesson defines itself.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct LessonStep {
-    /// The event that triggers the step.
-    pub when: Trigger,
-    /// The key under which [`Lesson::text`] holds the step's caption.
-    #[serde(rename = "says")]
-    pub caption_key: String,
-    /// What the app shows from this step on: the view, the selected key of the store, and the highlighted nodes.
-    #[serde(default)]
-    pub look: Look,
-    /// The real time that playback takes from the previous step to this step, or `None` for the default speed.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(rename = "over")]
-    pub playback_time: Option<Duration>,
-}
-
 /// A challenge: a run in which the student gives commands to meet a set of goals.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -150,6 +116,9 @@ pub struct Challenge {
     /// The name of a built-in puzzle that teaches the same.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub puzzle: Option<String>,
+    /// Whether a solution depends on quick clicks. The course then offers the puzzle in place of the challenge.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub needs_quick_clicks: bool,
     /// The goals, which must all be met.
     pub goals: Vec<Goal>,
     /// The measurement that scores a solution, if any. Lower values are better.
@@ -175,62 +144,25 @@ pub struct Goal {
     pub condition: Condition,
 }
 
-impl LessonRun {
-    /// Builds the scenario of this run, with a story that pauses at each question.
-    ///
-    /// # Errors
-    ///
-    /// Returns an error that names the invalid field.
-    pub fn scenario(&self, text: &Text) -> Result<Scenario, ScenarioError> {
-        let mut scenario = source::read(&self.scenario, &self.overrides)?;
-        let mut story = if self.steps.is_empty() {
-            let story = scenario.story.as_deref().cloned();
-            story.ok_or_else(|| {
-                let reason = text!("the scenario has no story, so steps are required");
-                ScenarioError::new("steps", reason)
-            })?
-        } else {
-            let steps = self.steps.iter().map(|step| step.to_story_step(text));
-            Story { steps: steps.collect(), rules: Vec::new(), suggestion: String::new() }
-        };
-        // A story normally ends with rules to remember and a suggestion of what to try next. The lesson has its own
-        // texts for both, so drop those of the story.
-        story.rules.clear();
-        story.suggestion.clear();
-        for question in &self.questions {
-            if let Some(step) = story.steps.get_mut(question.step_index()) {
-                step.stop = true;
-                step.look.view = question.look.view.or(step.look.view);
-                step.look.nodes.extend(&question.look.nodes);
-                step.look.hide.extend(&question.look.hide);
-            }
-            // If the question selects a key of the store, select that key both at the question's step and at the step
-            // that shows the answer.
-            for index in [question.step_index()].into_iter().chain(question.answer_step_index()) {
-                if let (Some(step), Some(key)) = (story.steps.get_mut(index), &question.look.key) {
-                    step.look.key = Some(key.clone());
-                }
-            }
-        }
-        scenario.story = Some(Arc::new(story));
-        scenario.check()?;
-        Ok(scenario)
-    }
-}
-
-impl LessonStep {
-    fn to_story_step(&self, text: &Text) -> Step {
-        Step {
-            when: self.when.clone(),
-            caption: text.get(&self.caption_key).to_owned(),
-            look: self.look.clone(),
-            playback_time: self.playback_time,
-            stop: false,
-        }
-    }
-}
-
 impl Challenge {
+    /// Returns the puzzle that the course offers in place of the challenge, if there is one.
+    pub fn replacing_puzzle(&self) -> Option<&str> {
+        self.puzzle.as_deref().filter(|_| self.needs_quick_clicks)
+    }
+
+    /// Whether one of the goals is a bound on this figure.
+    pub fn limits(&self, figure: Figure) -> bool {
+        self.goals.iter().any(
+            |goal| matches!(&goal.condition, Condition::Figure(bounds) if bounds.figure == figure),
+        )
+    }
+
+    /// Starts a trial of the goals on a run that is still at time zero.
+    pub fn trial(&self, lab: Lab, until: Instant) -> Trial {
+        let conditions = self.goals.iter().map(|goal| goal.condition.clone());
+        Trial::from_lab(lab, Instant::ZERO, until, conditions.collect())
+    }
+
     /// Returns the scenario, without a story.
     ///
     /// # Errors
@@ -251,12 +183,15 @@ impl Challenge {
     }
 
     /// Whether the challenge allows a command. Commands that the app issues by itself are always allowed.
-    pub fn allows(&self, command: &Command) -> bool {
+    /// `event_count` is the number of events in the challenge's scenario.
+    pub fn allows(&self, command: &Command, event_count: usize) -> bool {
         match command {
             // The two `Inform` commands give clients the causal context of a key.
-            Command::Inform { .. } | Command::InformPeople { .. } | Command::Cancel(_) => true,
+            Command::Inform { .. } | Command::InformPeople { .. } => true,
+            // The student's own plans are numbered after the scenario's events.
+            Command::Cancel(number) => *number as usize >= event_count,
             // `Plan` schedules another command for later.
-            Command::Plan(planned) => self.allows(&planned.command),
+            Command::Plan(planned) => self.allows(&planned.command, event_count),
             // `Command::Request` can set its own quorum and lose messages, so it is more powerful than a plain read or
             // write. The list must therefore name this command explicitly; allowing `put` or `get` is not enough.
             Command::Request(_) => self.allows_name(command.name()),

@@ -28,7 +28,8 @@ pub struct Question {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[serde(rename = "shown_by")]
     pub answer_step: Option<u16>,
-    /// The virtual time to simulate to find the answer, or `None` to simulate up to the next step.
+    /// The virtual time to simulate to find the answer, or `None` to simulate up to the next step. In a self-paced
+    /// run, that is the step that shows the answer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub within: Option<Duration>,
     /// The possible answers.
@@ -113,7 +114,11 @@ impl Question {
                 text!("the run does not reach step {step}"),
             ));
         }
-        let next = timed_story.steps.get(self.step_index() + 1).map(|step| step.at);
+        let answer_step = self.answer_step_index().and_then(|index| timed_story.steps.get(index));
+        let next = answer_step
+            .filter(|step| step.definition.is_self_paced)
+            .or(timed_story.steps.get(self.step_index() + 1))
+            .map(|step| step.at);
         let end = Instant::ZERO + scenario.duration;
         let until = self.within.map(|within| from + within).or(next).unwrap_or(end);
         let conditions = self.choices.iter().map(|choice| choice.when.clone());

@@ -9,7 +9,8 @@ use super::{Goal, Question};
 ///
 /// The keys are `title`, `goal`, `rule.1` and so on, `try`, `challenge`, and the keys that the steps, questions,
 /// choices and goals name. `<choice>.why` explains why a choice is right or wrong, and `note.1` and so on are the
-/// teacher's notes. `hint.1` and `hint.2` are the hints of the challenge.
+/// teacher's notes. `hint.1` and `hint.2` are the hints of the challenge. `reading` names what to read next, and
+/// `role.1` and so on are the role cards in the teacher's guide.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Text(Map<String, Value>);

@@ -59,6 +59,8 @@ struct Leaf {
     /// - `Returns`: the time of the latest matching read.
     /// - `Figure`: the time since which the figure has been out of bounds.
     evidence_at: Option<Instant>,
+    /// The client's request that gave the evidence, if one did.
+    request: Option<RequestId>,
     /// The values of the latest matching read, for a `Condition::Returns`.
     last_read_values: Option<Vec<String>>,
 }
@@ -92,6 +94,7 @@ impl Trial {
         let new_leaf = |condition: &&Condition| Leaf {
             condition: (**condition).clone(),
             evidence_at: None,
+            request: None,
             last_read_values: None,
         };
         let leaves = leaf_conditions.iter().map(new_leaf).collect();
@@ -112,6 +115,11 @@ impl Trial {
     /// Returns the time at which the trial ends.
     pub const fn until(&self) -> Instant {
         self.until
+    }
+
+    /// Moves the end of the trial to a later time.
+    pub fn extend_to(&mut self, until: Instant) {
+        self.until = self.until.max(until);
     }
 
     /// Continues the run for about `max_entries` journal entries. Returns whether the trial is over.
@@ -168,16 +176,39 @@ impl Trial {
         figure.value(&self.lab, self.initial_placement.as_ref()?)
     }
 
-    /// Says for each condition what the run has reached. A condition with several parts is described by its first.
+    /// Lists the leaves of the condition with this index.
+    fn leaves_of(&self, index: usize) -> impl Iterator<Item = &Leaf> {
+        let mut conditions = Vec::new();
+        self.conditions[index].collect_leaves(&mut conditions);
+        conditions
+            .into_iter()
+            .filter_map(|condition| self.leaves.iter().find(|leaf| leaf.condition == *condition))
+    }
+
+    /// Returns the last request whose answer has decided the condition with this index, if an answer did.
+    pub fn deciding_request(&self, index: usize) -> Option<RequestId> {
+        let with_request = self.leaves_of(index).filter(|leaf| leaf.request.is_some());
+        with_request.max_by_key(|leaf| leaf.evidence_at)?.request
+    }
+
+    /// Returns the present value of the first figure in the condition with this index, with its unit.
+    pub fn measurement(&self, index: usize) -> Option<String> {
+        let figure = self.leaves_of(index).find_map(|leaf| match &leaf.condition {
+            Condition::Figure(bounds) => Some(bounds.figure),
+            _ => None,
+        })?;
+        Some(figure.format(Some(self.value_of(figure)?)))
+    }
+
+    /// Says for each condition what the run has reached. A condition with several parts is described by the first part
+    /// that has the same outcome as the whole.
     pub(super) fn reached(&self) -> Vec<Option<String>> {
-        let describe = |condition: &Condition| {
-            let mut leaves = Vec::new();
-            condition.collect_leaves(&mut leaves);
-            self.describe_leaf(
-                self.leaves.iter().find(|leaf| Some(&&leaf.condition) == leaves.first())?,
-            )
+        let describe = |(index, finding): (usize, Finding)| {
+            let deciding =
+                self.leaves_of(index).find(|leaf| self.evaluate(leaf).holds == finding.holds);
+            self.describe_leaf(deciding.or_else(|| self.leaves_of(index).next())?)
         };
-        self.conditions.iter().map(describe).collect()
+        self.findings().into_iter().enumerate().map(describe).collect()
     }
 
     fn describe_leaf(&self, leaf: &Leaf) -> Option<String> {
@@ -239,6 +270,7 @@ impl Trial {
             for leaf in self.leaves.iter_mut().filter(|leaf| leaf.evidence_at.is_none()) {
                 if leaf.trigger().is_some_and(|trigger| trigger.matches_mark(mark, operation)) {
                     leaf.evidence_at = Some(mark.at);
+                    leaf.request = mark.request;
                 }
             }
         }
@@ -261,10 +293,12 @@ impl Trial {
         let at = leaf.evidence_at.unwrap_or(end);
         let has_same_values = |one: &[String], other: &[String]| sorted(one) == sorted(other);
         let holds = match &leaf.condition {
-            // `Trigger::At` needs no event. The condition holds if the time lies within the interval.
-            Condition::Happens(Trigger::At(time)) => {
+            // `Trigger::At` needs no event. It happens if the time lies within the interval.
+            Condition::Happens(Trigger::At(time)) | Condition::Never(Trigger::At(time)) => {
                 let at = Instant::ZERO + *time;
-                return Finding::new(at > self.from && at <= end, at.min(end));
+                let happens = at > self.from && at <= end;
+                let must_happen = matches!(leaf.condition, Condition::Happens(_));
+                return Finding::new(happens == must_happen, at.min(end));
             }
             Condition::Happens(_) => leaf.evidence_at.is_some(),
             Condition::Never(_) | Condition::Figure(_) => leaf.evidence_at.is_none(),
@@ -333,6 +367,7 @@ impl Leaf {
             && self.trigger().is_some_and(|trigger| trigger.matches_entry(entry, operation))
         {
             self.evidence_at = Some(entry.at);
+            self.request = request.filter(|_| matches!(entry.kind, EntryKind::Returned { .. }));
         }
         // `expected_read.through` is the node that must coordinate the read, or `None` for any node.
         if let (Condition::Returns(expected_read), EntryKind::Returned { outcome, .. }) =
@@ -343,6 +378,7 @@ impl Leaf {
         {
             let values = siblings.iter().filter_map(|version| version.value.as_ref());
             self.last_read_values = Some(values.map(|value| value.as_str().to_owned()).collect());
+            self.request = Some(request);
             self.evidence_at = Some(entry.at);
         }
     }

@@ -3,11 +3,11 @@
 use ringside_lab::answers::holdings_of;
 use ringside_lab::format::rounded;
 use ringside_lab::ring::key_count;
-use ringside_lab::story::TimedStory;
+use ringside_lab::story::{TimedStory, Trigger};
 use ringside_lab::{Lab, NodeId, Scenario, ScenarioError};
 
 use super::check::Flaw;
-use super::{Challenge, Grading, Illustration, Lesson, Question};
+use super::{Challenge, Condition, Grading, Illustration, Lesson, Question};
 
 /// The key that the app selects in a run without scheduled requests.
 const DEFAULT_KEY: &str = "colour";
@@ -152,11 +152,16 @@ impl Challenge {
             let scheduled =
                 lab.scenario().events.iter().find_map(|event| Some(event.command.request()?.key));
             let key = self.look.key.as_deref().or(scheduled).unwrap_or(DEFAULT_KEY);
-            let is_stored = holdings_of(&lab, key)
-                .nodes
-                .iter()
-                .any(|held| held.is_deleted || !held.values.is_empty());
-            if !is_stored && scheduled != Some(key) {
+            for (index, goal) in self.goals.iter().enumerate() {
+                let mut leaves = Vec::new();
+                goal.condition.collect_leaves(&mut leaves);
+                let reasons =
+                    leaves.into_iter().filter_map(|leaf| why_outcome_is_fixed(leaf, &lab));
+                warnings.extend(
+                    reasons.map(|reason| Flaw::new(format!("challenge.goals[{index}]"), reason)),
+                );
+            }
+            if !is_stored(&lab, key) && scheduled != Some(key) {
                 let reason = format!(
                     "it opens on the key \"{key}\", which its run never writes; set \"look\""
                 );
@@ -172,5 +177,38 @@ impl Challenge {
             ));
         }
         warnings
+    }
+}
+
+fn is_stored(lab: &Lab, key: &str) -> bool {
+    holdings_of(lab, key).nodes.iter().any(|held| held.is_deleted || !held.values.is_empty())
+}
+
+/// Returns the reason why the student cannot affect a condition of a goal. `lab` has run the challenge's solution.
+fn why_outcome_is_fixed(condition: &Condition, lab: &Lab) -> Option<String> {
+    let unused = |key: &str| {
+        (lab.verdict(key).is_none() && !is_stored(lab, key)).then(|| {
+            format!("a condition cannot fail, because the run never uses the key \"{key}\"")
+        })
+    };
+    match condition {
+        Condition::Happens(Trigger::At(_))
+        | Condition::Never(Trigger::At(_))
+        | Condition::Clocks { .. }
+        | Condition::Quorum(_) => Some(
+            "a condition cannot fail or cannot hold, because it does not depend on the run"
+                .to_owned(),
+        ),
+        Condition::Figure(bounds) if bounds.max.is_none() && bounds.min <= Some(0.0) => {
+            Some("a condition cannot fail, because its bounds allow every value".to_owned())
+        }
+        Condition::KeepsInvariant { key, .. } | Condition::Agreed { key } => unused(key),
+        Condition::NodeHolds(expected) if expected.values.is_empty() => unused(&expected.key),
+        Condition::Never(trigger) => {
+            // Each kind of trigger has its filter under its own name.
+            let fields = serde_json::to_value(trigger).ok()?;
+            unused(fields.as_object()?.values().next()?["key"].as_str()?)
+        }
+        _ => None,
     }
 }

@@ -47,18 +47,18 @@ macro_rules! network_level {
     };
 }
 
-/// All levels, in the order in which they build on each other.
+/// All levels, in the order of their numbers.
 pub static LEVELS: [Level; 18] = [
-    network_level!("deliver-the-news", label!("Deliver the news"), Some(3), "quorums"),
+    network_level!("deliver-the-news", label!("Deliver the news"), Some(3), "stale"),
     network_level!("old-news", label!("Old news"), Some(2), "stale"),
-    network_level!("where-is-my-write", label!("Where is my write?"), Some(4), "stale"),
+    network_level!("where-is-my-write", label!("Where is my write?"), Some(4), "quorums"),
     network_level!("ask-two", label!("Ask two"), Some(4), "quorums"),
     network_level!("the-wall", label!("The wall"), None, "quorums"),
-    network_level!("failed-yet-there", label!("Failed, yet there"), Some(5), "linearizable"),
-    network_level!("back-in-time", label!("Back in time"), Some(3), "repair"),
+    network_level!("failed-yet-there", label!("Failed, yet there"), Some(5), "quorums"),
+    network_level!("back-in-time", label!("Back in time"), Some(3), "linearizable"),
     network_level!("through-the-wall", label!("Through the wall"), Some(7), "linearizable"),
     network_level!("repair-first", label!("Repair first"), None, "linearizable"),
-    network_level!("two-carts", label!("Two carts"), Some(9), "siblings"),
+    network_level!("two-carts", label!("Two writers"), Some(9), "siblings"),
     network_level!("the-slow-clock", label!("The slow clock"), Some(9), "clocks"),
     network_level!(
         "acknowledged-and-gone",
@@ -132,7 +132,7 @@ pub static LEVELS: [Level; 18] = [
                 "R + W must be greater than 5, and three nodes must be enough for each request."
             ),
             idea: label!(
-                "Two majorities always overlap. So 2f + 1 replicas stay consistent and available while f of them are down."
+                "Two majorities always overlap. So with 2f + 1 replicas, requests succeed and no read is stale while f of them are down."
             ),
             wins: |design| design.r == 3 && design.w == 3,
         }),

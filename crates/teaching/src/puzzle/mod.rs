@@ -8,10 +8,12 @@ mod attack;
 mod design;
 mod hint;
 mod levels;
+mod objection;
 mod progress;
 
 pub use attack::{Attack, Finding, Requirement};
 pub use design::{Brief, Design, DesignSwitch};
 pub use hint::{Hint, HintSearch};
 pub use levels::{LEVELS, Level, Task};
+pub use objection::objection_to;
 pub use progress::{Progress, ProgressError, SOLVED_PREFIX, Score, Solution};

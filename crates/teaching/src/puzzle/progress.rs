@@ -199,12 +199,18 @@ impl Progress {
 
     /// Writes the solutions as a text that needs no escaping in a URL.
     pub fn encode(&self) -> String {
+        self.encode_with(Vec::new())
+    }
+
+    /// Like [`Self::encode`], with further entries under the same checksum.
+    pub(crate) fn encode_with(&self, other_entries: Vec<String>) -> String {
         let mut words = vec![FORMAT.to_owned()];
         for (level, entry) in LEVELS.iter().zip(&self.0) {
             words.extend(
                 entry.as_ref().map(|(solution, _)| format!("{}.{}", level.name, solution.0)),
             );
         }
+        words.extend(other_entries);
         let body = words.join("~");
         format!("{body}~{}", checksum_word(&body))
     }

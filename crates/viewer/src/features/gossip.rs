@@ -145,8 +145,11 @@ impl Gossip {
         peer_views: &PeerViews,
         members: &[NodeId],
     ) -> Option<NodeId> {
-        let story_node =
-            session.selection.highlighted.first().filter(|_| session.guide.is_in_control());
+        let story_node = session
+            .selection
+            .highlighted
+            .first()
+            .filter(|_| session.guide.is_in_control() || session.guide.is_in_challenge());
         let preferred_nodes =
             [self.chosen_subject.as_ref(), session.selection.inspected.as_ref(), story_node];
         if let Some(node) =

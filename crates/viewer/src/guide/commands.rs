@@ -25,7 +25,7 @@ impl Guide {
     ///
     /// Returns the notice that tells the user why the command is not allowed.
     pub(crate) fn permit(&self, command: &Command, now: Instant) -> Result<Permission, Notice> {
-        if self.challenge().is_some_and(|challenge| !challenge.allows(command)) {
+        if self.does_challenge_forbid(command) {
             Err(Notice::refused(text!(
                 "\u{201c}{command}\u{201d} is not allowed here",
                 command = command.describe()
@@ -47,7 +47,7 @@ impl Guide {
         let Some(challenge) = self.challenge() else { return true };
         match message {
             Message::Command(command) | Message::Depart(Departure(command)) => {
-                challenge.allows(command)
+                !self.does_challenge_forbid(command)
             }
             Message::Request(verb) | Message::RequestAs(_, verb) => {
                 let names: &[&str] = match verb {

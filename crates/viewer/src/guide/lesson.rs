@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use ringside_lab::Command;
 use ringside_teaching::lesson::Challenge;
 
 use super::{Guide, Slide, State, StoryState};
@@ -24,7 +25,7 @@ enum Exercise {
     /// A question. In front of a class, it has a slide that is shown in place of the caption.
     Question(Option<Slide>),
     /// The graded exercise. It limits the allowed commands and the length of the run.
-    Challenge(Rc<Challenge>),
+    Challenge { challenge: Rc<Challenge>, event_count: usize },
 }
 
 impl Guide {
@@ -81,9 +82,19 @@ impl Guide {
         }
     }
 
-    /// Puts the challenge of the open lesson in force.
-    pub(crate) fn begin_challenge(&mut self, challenge: Rc<Challenge>) {
-        self.set_exercise(Some(Exercise::Challenge(challenge)));
+    /// Puts the challenge of the open lesson in force. Its scenario has `event_count` events.
+    pub(crate) fn begin_challenge(&mut self, challenge: Rc<Challenge>, event_count: usize) {
+        self.set_exercise(Some(Exercise::Challenge { challenge, event_count }));
+    }
+
+    pub(super) fn does_challenge_forbid(&self, command: &Command) -> bool {
+        match &self.state {
+            State::Lesson(OpenLesson {
+                exercise: Some(Exercise::Challenge { challenge, event_count }),
+                ..
+            }) => !challenge.allows(command, *event_count),
+            _ => false,
+        }
     }
 
     fn set_exercise(&mut self, exercise: Option<Exercise>) {
@@ -92,10 +103,11 @@ impl Guide {
         }
     }
 
-    pub(super) fn challenge(&self) -> Option<&Challenge> {
+    pub(crate) fn challenge(&self) -> Option<&Challenge> {
         match &self.state {
             State::Lesson(OpenLesson {
-                exercise: Some(Exercise::Challenge(challenge)), ..
+                exercise: Some(Exercise::Challenge { challenge, .. }),
+                ..
             }) => Some(challenge),
             _ => None,
         }

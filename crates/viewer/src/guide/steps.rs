@@ -33,6 +33,8 @@ pub(crate) struct Situation<'shown> {
     pub(crate) r: u16,
     /// Whether the app is a part of another page.
     pub(crate) is_embedded: bool,
+    /// Whether the browser has stored some progress in the course.
+    pub(crate) has_begun_course: bool,
     /// Finds out whether nothing more will happen to the shown key unless the user acts.
     pub(crate) is_at_rest: &'shown dyn Fn() -> bool,
 }
@@ -95,8 +97,13 @@ impl Guide {
                 let mut offers = Vec::new();
                 if stage == OpeningStage::Answered && is_stale {
                     offers.push(Offer::ChangeR(situation.r, situation.r + 1));
-                    offers.extend((!situation.is_embedded).then_some(Offer::FirstPuzzle));
                 }
+                let way_to_learn = if situation.has_begun_course {
+                    Some(Offer::ContinueCourse)
+                } else {
+                    offers.first().map(|_| Offer::FirstPuzzle)
+                };
+                offers.extend(way_to_learn.filter(|_| !situation.is_embedded));
                 Some(offers)
             }
             _ => None,
@@ -105,7 +112,7 @@ impl Guide {
 
     /// Whether the caption has a row for offers. A lesson and a typed example have buttons of their own instead.
     pub fn has_row_of_offers(&self) -> bool {
-        !self.is_lesson_shown() && self.example().is_none()
+        self.lesson().is_none() && self.example().is_none()
     }
 
     /// Returns the words that lead to the offers, if the mode has any.

@@ -27,6 +27,8 @@ pub enum LessonMessage {
     Open(String),
     /// Opens the lesson of this name at the step where the student has left it, or else at its goal.
     Resume(String),
+    /// Opens the challenge of the lesson of this name.
+    OpenChallenge(String),
     /// Replaces the run with the run of the open lesson, after an address that names only a lesson.
     ShowOwnRun,
     /// Opens the lesson in a file, given the file's name and its text.

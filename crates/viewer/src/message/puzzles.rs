@@ -38,9 +38,11 @@ pub enum PuzzleMessage {
     OpenLesson,
     /// Uncovers the run after [`PuzzleMessage::ShowMe`].
     Close,
-    /// Puts a link with all solutions on the clipboard.
+    /// Opens the lesson or the puzzle with which the course continues.
+    ContinueCourse,
+    /// Puts a link with all progress on the clipboard.
     CopySolutions,
-    /// Adds the solutions of the open link to the player's own.
+    /// Adds the progress in the open link to the player's own.
     KeepSolutions,
     /// Forgets all solutions, and how far the student has come in the course.
     ResetProgress,

@@ -173,7 +173,7 @@ impl Session {
             parts.extend([Part::Url, Part::Overlays, Part::ModelCheckingResults]);
         }
         if self.guide.lesson().is_some() {
-            parts.extend([Part::Lessons, Part::Illustration]);
+            parts.extend([Part::Lessons, Part::LessonCaption, Part::Illustration]);
         }
         parts.extend(layout.panel.map(Part::Panel));
         parts.extend(layout.dialog.map(Part::Dialog));

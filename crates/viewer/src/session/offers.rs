@@ -11,12 +11,13 @@ use ringside_lab::{Command, Operation, Person};
 use super::advance::has_reads;
 use super::{MAX_SKIP, Session};
 use crate::guide::Situation;
-use crate::message::{MerkleMessage, RunMessage, VersionsMessage};
+use crate::message::{MerkleMessage, PuzzleMessage, RunMessage, VersionsMessage};
 use crate::state::embedding::Embedding;
 use crate::state::layout::StalenessChart;
 use crate::state::offer::Offer;
 use crate::state::puzzle_address;
 use crate::state::request_form::Verb;
+use crate::state::storage::StorageKey;
 use crate::state::view::ViewKind;
 
 /// The separator in a value that combines siblings: `blue` and `green` merge to `blue+green`.
@@ -34,6 +35,11 @@ impl Session {
             ring,
             r: frame.quorum.r(),
             is_embedded: self.embedding().is_some(),
+            has_begun_course: self
+                .environment
+                .storage
+                .get(StorageKey::Course)
+                .is_some_and(|text| !text.is_empty()),
             is_at_rest: &|| self.is_at_rest(frame),
         };
         if let Some(offers) = self.guide.offers(&situation) {
@@ -143,6 +149,8 @@ impl Session {
             let (frame, ring) = self.build_and_record_frames();
             self.offers(&frame, &ring).first().copied()
         });
+        // A teacher who has tried the course must not leave her demo by a key of the remote.
+        let first = first.filter(|offer| *offer != Offer::ContinueCourse);
         first.inspect(|offer| self.take_offer(*offer)).is_some()
     }
 
@@ -182,6 +190,7 @@ impl Session {
             Offer::FirstPuzzle => {
                 return self.post(RunMessage::OpenPuzzle(puzzle_address::FIRST.to_owned()));
             }
+            Offer::ContinueCourse => return self.post(PuzzleMessage::ContinueCourse),
             Offer::EndTour => return self.guide.end_tour(),
         }
         if let Some(bookmark) = next_bookmark {

@@ -56,6 +56,8 @@ pub enum Offer {
     EndTour,
     /// Opens the first level of the puzzles.
     FirstPuzzle,
+    /// Opens the course where the student has left it.
+    ContinueCourse,
 }
 
 impl Offer {
@@ -87,6 +89,7 @@ impl Offer {
             Self::SkipToSuspicion => text!("Skip until they suspect it"),
             Self::SkipAhead => text!("Skip ahead"),
             Self::EndTour => text!("End the tour"),
+            Self::ContinueCourse => text!("Continue the course"),
             Self::FirstPuzzle => text!("Try a puzzle"),
         };
         label.to_owned()

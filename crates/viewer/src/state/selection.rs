@@ -37,7 +37,7 @@ pub struct Selection {
     /// The nodes that the caption of a story names.
     pub highlighted: Rc<Vec<NodeId>>,
     /// What a step of a story, or a challenge, hides on the ring.
-    pub(crate) hidden: Vec<RingDetail>,
+    pub hidden: Vec<RingDetail>,
     /// Whether the view follows the run, which it does until the user selects something.
     pub(crate) is_following: bool,
     /// The key of the operation that the view has followed the run to.

@@ -87,7 +87,7 @@ fn only_the_lesson_about_slos_shows_alerts() {
 fn the_captions_of_the_lesson_about_slos_agree_with_its_figure_and_its_alert() {
     let mut tab = Browser::default().open("?lesson=slo");
     for (caption, is_above_target) in
-        [("so a warning fires", false), ("urgent alert has ended", true)]
+        [("The shop sets a target", false), ("The alert has fired", true)]
     {
         while !tab.caption().contains(caption) {
             assert!(tab.model().is_lesson_shown(), "no step says {caption:?}");
@@ -97,7 +97,8 @@ fn the_captions_of_the_lesson_about_slos_agree_with_its_figure_and_its_alert() {
         }
         let ViewFrame::Strips(chart) = &tab.model().snapshot.view_frame else { panic!("no chart") };
         let strip = &chart.strips[0];
-        assert_eq!(strip.standing, Some(Standing::Warning), "{caption}");
+        let has_alert = matches!(strip.standing, Some(Standing::Warning | Standing::Page));
+        assert_eq!(has_alert, is_above_target, "{caption}");
         assert_eq!(strip.is_alarming, is_above_target, "{caption}: {:?}", strip.current_value);
     }
 }

@@ -185,7 +185,7 @@ fn a_url_without_a_run_names_a_scenario_or_a_lesson() {
         assert_eq!(open(fragment).model().origin, Origin::BuiltIn(scenario), "{fragment}");
     }
     // The first run of a lesson waits behind its goal.
-    assert_eq!(open("?lesson=stale").model().scenario.title, "A first look");
+    assert_eq!(open("?lesson=stale").model().scenario.title, "A write takes time to travel");
     for (fragment, name, is_challenge) in [
         ("?lesson=stale", "stale", false),
         ("?lesson=quorums&lang=de", "quorums", false),

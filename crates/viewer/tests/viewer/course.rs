@@ -2,14 +2,15 @@
 
 use std::rc::Rc;
 
-use ringside_viewer::features::lessons::{LessonFrame, LessonMessage, QuestionStage};
+use ringside_viewer::features::lessons::{LessonMessage, QuestionStage};
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::features::puzzles::{CourseFrame, PuzzleFrame, PuzzleMessage};
 use ringside_viewer::guide::StoryState;
 use ringside_viewer::state::lesson::Section;
+use ringside_viewer::state::offer::Offer;
 
 use crate::harness::{Browser, Tab, assert_says};
-use crate::lessons::{section, stage};
+use crate::lessons::{go_to_question, lesson, section, stage};
 
 fn learn(tab: &mut Tab) -> Rc<CourseFrame> {
     tab.send(RunMessage::OpenPuzzle("all".to_owned()));
@@ -19,8 +20,14 @@ fn learn(tab: &mut Tab) -> Rc<CourseFrame> {
     }
 }
 
-fn lesson(tab: &Tab) -> Rc<LessonFrame> {
-    tab.model().snapshot.lesson.clone().expect("a lesson")
+/// Joins what the cards of all begun units say of their results and challenges.
+fn results(course: &CourseFrame) -> String {
+    let cards = course.chapters.iter().flat_map(|chapter| &chapter.cards);
+    let results = cards.filter_map(|card| {
+        let challenge = card.challenge.as_ref().map(|action| format!(", {}", action.label));
+        Some(card.result.clone()? + &challenge.unwrap_or_default())
+    });
+    results.collect::<Vec<_>>().join(" | ")
 }
 
 /// Returns the section, the step of the story, and the stage of the question.
@@ -51,9 +58,7 @@ fn answer(tab: &mut Tab, is_right: bool) -> bool {
 fn at_second_question() -> Tab {
     let mut tab = Browser::default().open("?lesson=keys&speed=auto~4");
     answer(&mut tab, true);
-    tab.send(LessonMessage::Next);
-    tab.send(LessonMessage::Skip);
-    tab.wait_until(|model| stage(model) == Some(QuestionStage::Choose));
+    go_to_question(&mut tab);
     tab
 }
 
@@ -76,7 +81,10 @@ fn a_link_from_within_a_lesson_shows_somebody_else_the_same_moment() {
 #[test]
 fn an_address_opens_a_part_of_a_lesson() {
     let mut tab = Browser::default().open("?lesson=keys.2");
-    assert_eq!(place(&mut tab), (Section::Run(1), Some(0), Some(QuestionStage::Choose)));
+    assert_eq!(place(&mut tab), (Section::Run(1), Some(0), None));
+    let tab = Browser::default().open("?lesson=stale.5");
+    assert_eq!(section(&tab), Section::Goal, "this part is gone");
+    assert_eq!(tab.model().scenario.title, lesson(&tab).title);
 }
 
 #[test]
@@ -108,7 +116,7 @@ fn continue_resumes_at_the_very_step_on_another_day() {
 #[test]
 fn missed_questions_are_asked_again_and_the_end_leads_on() {
     let mut tab = Browser::default().open("?lesson=keys&speed=auto~4");
-    for is_right in [false, true, true, false] {
+    for is_right in [false, true, false] {
         assert!(answer(&mut tab, is_right));
     }
     assert!(!answer(&mut tab, true));
@@ -123,9 +131,9 @@ fn missed_questions_are_asked_again_and_the_end_leads_on() {
     tab.send(message);
     assert_eq!(label, format!("Next: {}", lesson(&tab).title));
     let course = learn(&mut tab);
-    let done: Vec<_> = course.chapters[0].1.iter().filter(|card| card.is_done).collect();
+    let done: Vec<_> = course.chapters[0].cards.iter().filter(|card| card.is_done).collect();
     assert_eq!(done.len(), 1);
-    assert_says(done[0].result.as_ref().unwrap(), "3 of 4 right");
+    assert_says(done[0].result.as_ref().unwrap(), "2 of 3 right");
 }
 
 #[test]
@@ -140,17 +148,24 @@ fn a_reset_forgets_the_progress_also_after_a_reload() {
 }
 
 #[test]
-fn stored_progress_keeps_its_meaning() {
+fn a_stored_score_keeps_its_total_and_no_retry_lowers_a_score() {
     let mut browser = Browser::default();
     let stored = r#"{"last_unit":"keys","moves":"","lessons":[
         {"name":"keys","place":[1,0],"right":["busiest"],"is_finished":true,"is_challenge_solved":true}]}"#;
     browser.storage.insert("ringside.course", stored.to_owned());
     let mut tab = browser.open("");
     let course = learn(&mut tab);
-    let card = course.chapters[0].1.iter().find(|card| card.is_done).unwrap();
-    assert_says(card.result.as_ref().unwrap(), "1 of 4 right, challenge solved");
+    let card = course.chapters[0].cards.iter().find(|card| card.is_done).unwrap();
+    assert_says(results(&course), "1 of 4 right, \u{2713} Challenge solved");
     tab.send(card.message.clone());
-    assert_eq!(place(&mut tab), (Section::Run(1), Some(0), Some(QuestionStage::Choose)));
+    assert_eq!(section(&tab), Section::Goal, "the stored place is that of another edition");
+    for (is_right, result) in
+        [(false, "1 of 4 right"), (true, "3 of 3 right"), (false, "3 of 3 right")]
+    {
+        tab.send(LessonMessage::Open("keys".to_owned()));
+        while answer(&mut tab, is_right) {}
+        assert_says(results(&learn(&mut tab)), result);
+    }
 }
 
 #[test]
@@ -168,11 +183,41 @@ fn the_progress_that_b3ebeb0b_stored_opens_whole() {
         .map(|key| (key, stored["local_storage"][key].as_str().expect("a text").to_owned()));
     let mut browser = Browser::default();
     browser.storage.extend(storage);
-    let course = learn(&mut browser.open(""));
-    let cards = course.chapters.iter().flat_map(|(_, cards)| cards);
-    let results = cards.filter_map(|card| card.result.as_deref()).collect::<Vec<_>>().join(" | ");
-    for result in ["\u{2713} 4 of 5 right, challenge open", "stopped in part 2", "\u{2605} 2 moves"]
-    {
-        assert_says(&results, result);
-    }
+    let mut tab = browser.open("");
+    let shown = results(&learn(&mut tab));
+    assert_eq!(shown, "begun | \u{2605} 2 moves | \u{2713} 4 of 5 right, Challenge");
+
+    // One link carries all of it, and what she has done since.
+    tab.send(LessonMessage::Open("replicas".to_owned()));
+    while answer(&mut tab, true) {}
+    tab.send(LessonMessage::Next);
+    tab.set_quorum(3, 1, 1);
+    tab.send(LessonMessage::Next);
+    tab.wait_ms(2_000);
+    let shown = results(&learn(&mut tab));
+    assert_says(&shown, "2 of 2 right, \u{2713} Challenge solved");
+    tab.send(PuzzleMessage::CopySolutions);
+    let link = tab.clipboard().expect("a link").to_owned();
+    let mut other = Browser::default().open(link.rsplit('#').next().expect("a fragment"));
+    other.send(PuzzleMessage::KeepSolutions);
+    assert_eq!(results(&learn(&mut other)), shown);
+}
+
+#[test]
+fn the_first_screen_offers_only_a_returning_student_to_continue() {
+    assert_eq!(Tab::first_visit().model().snapshot.offers.first(), None);
+    let mut tab = at_second_question();
+    let before = place(&mut tab);
+    let mut tab = tab.browser.clone().open("");
+    assert_eq!(tab.model().snapshot.offers.first(), Some(&Offer::ContinueCourse));
+    tab.send(Offer::ContinueCourse);
+    assert_eq!(place(&mut tab), before);
+}
+
+#[test]
+fn the_course_leads_straight_to_a_challenge() {
+    let mut tab = Tab::first_visit();
+    let course = learn(&mut tab);
+    tab.send(course.chapters[0].cards[1].challenge.as_ref().unwrap().message.clone().unwrap());
+    assert_eq!((section(&tab), &*lesson(&tab).position.name), (Section::Challenge, "keys"));
 }

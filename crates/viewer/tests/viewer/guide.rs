@@ -48,8 +48,7 @@ fn a_suspended_story_leaves_the_caption_to_the_view() {
 fn on_stage_the_question_of_a_lesson_replaces_the_step_until_it_is_answered() {
     let mut tab = Browser::default().open("?lesson=stale");
     tab.send(LayoutMessage::ToggleStage);
-    tab.send(NEXT);
-    tab.wait_until(|model| matches!(model.caption, ShownCaption::Question { .. }));
+    crate::lessons::go_to_question(&mut tab);
     tab.send(NEXT);
     let model = tab.model();
     let ShownCaption::Question { question, choices, .. } = &model.caption else {

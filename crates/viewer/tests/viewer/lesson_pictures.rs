@@ -1,15 +1,13 @@
 //! Every question of every lesson is asked over its own key and view, and its answer is shown by the picture.
 
-use ringside_lab::story::View as StoryView;
 use ringside_teaching::lesson::{Condition, LESSONS, Question};
+use ringside_viewer::ViewModel;
 use ringside_viewer::features::lessons::QuestionStage;
 use ringside_viewer::guide::StoryState;
 use ringside_viewer::state::lesson::Section;
-use ringside_viewer::state::view::ViewKind;
-use ringside_viewer::{Shortcut, ViewFrame, ViewModel};
 
 use crate::harness::{Browser, Tab, shown_view};
-use crate::lessons::{section, stage};
+use crate::lessons::{press_forward, section, stage};
 
 fn open_question(tab: &Tab) -> Question {
     let frame = tab.model().snapshot.lesson.clone().expect("a lesson");
@@ -27,13 +25,8 @@ fn sorted(values: impl Iterator<Item = String>) -> Vec<String> {
     values
 }
 
-/// Returns the values that the picture gives as the outcome: the living versions in Versions, and else a read's answer.
+/// Returns the values that the picture gives as the outcome: a read's answer.
 fn shown_values(model: &ViewModel) -> Option<Vec<String>> {
-    if let ViewFrame::Versions(frame) = &model.snapshot.view_frame {
-        let lineage = &frame.lineage;
-        let current = lineage.current.iter().map(|index| &lineage.versions[*index]);
-        return Some(sorted(current.filter_map(|version| version.value.clone())));
-    }
     let operation = model.snapshot.frame.operation.as_ref()?;
     let values = model.snapshot.ring.answer.as_ref()?.values.clone()?;
     (operation.operation == ringside_lab::Operation::Get).then(|| sorted(values.into_iter()))
@@ -55,7 +48,7 @@ fn shows(model: &ViewModel, condition: &Condition) -> Option<bool> {
             let replica = key.replicas.iter().find(|replica| replica.node == held.node)?;
             Some(
                 sorted(replica.versions.iter().filter_map(|version| version.value.clone()))
-                    == held.values,
+                    == sorted(held.values.iter().cloned()),
             )
         }
         Condition::Replicas { key: name, nodes } if *name == key.key => {
@@ -90,11 +83,7 @@ fn check_question(model: &ViewModel, question: &Question) {
     }
     let story_view = question.look.view.unwrap_or_else(|| panic!("{id} names no view"));
     assert_eq!(shown_view(model), format!("{story_view:?}"), "{id}");
-    if matches!(story_view, StoryView::Ring | StoryView::Versions) {
-        assert_eq!(model.selection.shown_key(), question.look.key.as_deref(), "{id}");
-    }
-    // The answer to these two is that the living versions stay as they are.
-    if model.layout.view == ViewKind::Versions && !matches!(id.as_str(), "after-hints" | "update") {
+    if let Condition::NodeHolds(_) = right_condition(question) {
         assert_ne!(
             shows(model, right_condition(question)),
             Some(true),
@@ -111,8 +100,14 @@ fn check_answer(model: &ViewModel, question: &Question) {
         Some(question.answer_step_index().unwrap_or_else(|| panic!("{id} names no step"))),
         "{id}"
     );
-    if let Some(key) = &question.look.key {
-        assert_eq!(model.selection.shown_key(), Some(key.as_str()), "{id}");
+    if let Condition::NodeHolds(_) | Condition::Replicas { .. } | Condition::Returns(_) =
+        right_condition(question)
+    {
+        assert_eq!(
+            shows(model, right_condition(question)),
+            Some(true),
+            "the picture does not prove {id}"
+        );
     }
     assert_ne!(
         shows(model, right_condition(question)),
@@ -126,7 +121,7 @@ fn go_through(name: &str, waits: bool) {
     let mut tab = Browser::default().open(&format!("?lesson={name}&speed=auto~4"));
     let lesson = tab.model().snapshot.lesson.as_ref().and_then(|frame| frame.lesson.clone());
     let mut counts = [0, 0];
-    while section(&tab) != Section::Challenge {
+    while section(&tab) != Section::Rules {
         match stage(&tab.model()) {
             Some(QuestionStage::Choose) => {
                 check_question(&tab.model(), &open_question(&tab));
@@ -140,10 +135,13 @@ fn go_through(name: &str, waits: bool) {
                 check_answer(&tab.model(), &open_question(&tab));
                 counts[1] += 1;
             }
+            None if waits && tab.model().playing => {
+                tab.wait_until(|model| !model.playing);
+                continue;
+            }
             _ => {}
         }
-        tab.send(Shortcut::RemoteKey { forward: true });
-        tab.wait_until(|model| model.guide.story().is_none_or(|story| story.prepared().is_some()));
+        press_forward(&mut tab);
     }
     assert_eq!(counts, [lesson.expect("a lesson").question_count(); 2], "{name}");
 }

@@ -1,12 +1,14 @@
 //! Lessons: their questions and their challenges.
 
+use std::rc::Rc;
+
 use ringside_lab::Command;
 use ringside_teaching::lesson::{Grading, LESSONS, built_in};
-use ringside_viewer::features::lessons::{LessonMessage, QuestionStage};
+use ringside_viewer::features::lessons::{LessonFrame, LessonMessage, QuestionStage};
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::state::lesson::Section;
 use ringside_viewer::state::request_form::Verb;
-use ringside_viewer::{LayoutMessage, Message, Part, Shortcut, TimeMessage, ViewModel};
+use ringside_viewer::{LayoutMessage, Mechanism, Message, Part, Shortcut, TimeMessage, ViewModel};
 
 use crate::harness::{A, Browser, D, Tab, assert_says, at_ms, shown_view};
 
@@ -18,32 +20,141 @@ pub(crate) fn stage(model: &ViewModel) -> Option<QuestionStage> {
     model.snapshot.lesson.as_ref()?.progress.as_ref()?.stage
 }
 
-/// Presses the remote until the lesson has come to its challenge. Returns the number of questions on the way.
-fn go_to_challenge(tab: &mut Tab) -> usize {
-    let mut questions = 0;
-    for _ in 0..1_000 {
-        if section(tab) == Section::Challenge {
-            return questions;
+/// Presses the remote's forward key, and waits until a new run is ready.
+pub(crate) fn press_forward(tab: &mut Tab) {
+    tab.send(Shortcut::RemoteKey { forward: true });
+    tab.wait_until(|model| model.guide.story().is_none_or(|story| story.prepared().is_some()));
+}
+
+/// Presses the remote until a question is asked. Returns `false` if the lesson ends first.
+pub(crate) fn go_to_question(tab: &mut Tab) -> bool {
+    for _ in 0..100 {
+        press_forward(tab);
+        let is_asked =
+            matches!(stage(&tab.model()), Some(QuestionStage::Think | QuestionStage::Choose));
+        if is_asked || section(tab) == Section::Rules {
+            return is_asked;
         }
-        questions += usize::from(stage(&tab.model()) == Some(QuestionStage::Choose));
-        tab.send(Shortcut::RemoteKey { forward: true });
-        tab.wait_until(|model| model.guide.story().is_none_or(|story| story.prepared().is_some()));
     }
     panic!("the lesson has no end");
 }
 
+/// Presses the remote until the lesson has come to its challenge. Returns the number of questions on the way.
+fn go_to_challenge(tab: &mut Tab) -> usize {
+    let questions = (0..100).take_while(|_| go_to_question(tab)).count();
+    press_forward(tab);
+    assert_eq!(section(tab), Section::Challenge);
+    questions
+}
+
 fn challenge(name: &str) -> Tab {
-    let mut tab = Browser::default().open(&format!("?lesson={name}"));
-    go_to_challenge(&mut tab);
+    let mut tab = Tab::first_visit();
+    tab.send(LessonMessage::OpenChallenge(name.to_owned()));
     tab
+}
+
+pub(crate) fn lesson(tab: &Tab) -> Rc<LessonFrame> {
+    tab.model().snapshot.lesson.clone().expect("a lesson")
+}
+
+#[test]
+fn a_step_waits_for_the_student_and_her_click_plays_its_line() {
+    let mut tab = Browser::default().open("?lesson=replicas");
+    press_forward(&mut tab);
+    for action in ["Put milk into the cart", "Crash A"] {
+        let before = tab.now();
+        tab.wait_ms(20_000);
+        assert_eq!((tab.now(), lesson(&tab).awaited_action.as_deref()), (before, Some(action)));
+        assert!(tab.is_up(A));
+        press_forward(&mut tab);
+        assert!(tab.model().playing && lesson(&tab).awaited_action.is_none());
+        tab.wait_until(|model| !model.playing);
+    }
+    assert!(!tab.is_up(A));
+    tab.send(TimeMessage::Play(true));
+    assert_eq!((stage(&tab.model()), tab.model().playing), (Some(QuestionStage::Choose), false));
+}
+
+#[test]
+fn a_lesson_goes_on_without_what_the_student_has_tried_on_the_side() {
+    let mut tab = Browser::default().open("?lesson=replicas");
+    press_forward(&mut tab);
+    tab.send(Command::Crash(D));
+    assert!(go_to_question(&mut tab) && tab.is_up(D) && !tab.is_up(A));
+}
+
+#[test]
+fn a_stored_lesson_file_still_plays_by_itself() {
+    let mut tab = Tab::first_visit();
+    let file = include_str!("../../../../tests/compatibility/lessons/stale.json");
+    tab.send(LessonMessage::OpenFile("stale.json".to_owned(), file.to_owned()));
+    tab.send(LessonMessage::Next);
+    tab.wait_until(|model| stage(model) == Some(QuestionStage::Choose));
+    assert_eq!(go_to_challenge(&mut tab), 5);
+}
+
+#[test]
+fn why_is_offered_only_for_the_request_that_a_question_is_about() {
+    for (name, is_about_request) in
+        [("replicas", true), ("keys", false), ("merkle", false), ("gossip", false)]
+    {
+        let mut tab = Browser::default().open(&format!("?lesson={name}&speed=auto~4"));
+        go_to_question(&mut tab);
+        press_forward(&mut tab);
+        tab.wait_until(|model| stage(model) == Some(QuestionStage::Explain));
+        let shown =
+            tab.model().snapshot.frame.operation.as_ref().map(|operation| operation.request);
+        let explained = lesson(&tab).solution.as_ref().expect("an answer").request;
+        assert_eq!(
+            explained,
+            is_about_request.then(|| shown.expect("a request is shown")),
+            "{name}"
+        );
+    }
+}
+
+#[test]
+fn the_course_offers_a_puzzle_in_place_of_a_race() {
+    let mut tab = Browser::default().open("?lesson=stale.end");
+    tab.send(LessonMessage::Next);
+    assert!(tab.model().guide.is_in_puzzle());
+}
+
+#[test]
+fn goals_tick_as_they_are_met_and_time_waits_for_the_next_click() {
+    let mut tab = challenge("gossip");
+    let ticks = |tab: &Tab| lesson(tab).goals.iter().map(|goal| goal.is_met).collect::<Vec<_>>();
+    for (command, met) in
+        [(Command::Pause(D), [true, false, true]), (Command::Resume(D), [true; 3])]
+    {
+        tab.send(command);
+        tab.wait_until(|model| !model.playing);
+        assert_eq!(ticks(&tab), met);
+    }
+    assert_eq!(check(&mut tab), [true; 5]);
+    tab.send(RunMessage::Reset);
+    assert!(ticks(&tab).is_empty());
+}
+
+#[test]
+fn the_last_hint_of_a_challenge_works_without_haste_and_after_a_reload() {
+    let mut tab = challenge("handoff");
+    tab.send(Message::SwitchMechanism(Mechanism::HintedHandoff, true));
+    tab.wait_ms(20_000);
+    tab.reload();
+    tab.click_write();
+    assert_eq!(check(&mut tab), [true; 5]);
+
+    let mut tab = challenge("deletes");
+    tab.send(Command::Wipe(ringside_lab::NodeId(4)));
+    assert_eq!(check(&mut tab), [true; 4]);
 }
 
 #[test]
 fn on_stage_the_run_waits_at_a_question_and_goes_on_until_it_shows_the_answer() {
     let mut tab = Browser::default().open("?lesson=stale");
     tab.send(LayoutMessage::ToggleStage);
-    tab.send(LessonMessage::Next);
-    tab.wait_until(|model| stage(model) == Some(QuestionStage::Think));
+    go_to_question(&mut tab);
     let asked_at = tab.now();
     tab.wait_ms(2_000);
     assert_eq!((tab.now(), tab.model().playing), (asked_at, false));
@@ -138,7 +249,7 @@ fn an_unknown_lesson_is_reported_and_can_be_closed() {
 #[test]
 fn a_lesson_that_is_chosen_on_a_first_visit_leads_to_its_challenge() {
     let mut tab = Tab::first_visit();
-    tab.send(LessonMessage::Open("stale".to_owned()));
+    tab.send(LessonMessage::Open("repair".to_owned()));
     assert!(go_to_challenge(&mut tab) > 0);
 }
 
@@ -146,7 +257,7 @@ fn a_lesson_that_is_chosen_on_a_first_visit_leads_to_its_challenge() {
 fn a_lesson_does_not_wait_for_code_that_did_not_arrive() {
     let mut tab = Tab::first_visit();
     tab.browser.missing = vec![Part::Navigation];
-    tab.send(LessonMessage::Open("stale".to_owned()));
+    tab.send(LessonMessage::Open("repair".to_owned()));
     tab.send(LessonMessage::Next);
     assert_says(tab.notice(), "could not be loaded");
     tab.browser.missing.clear();

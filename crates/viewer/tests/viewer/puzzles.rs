@@ -140,7 +140,10 @@ fn all_levels_can_be_solved_one_after_the_other() {
         // The course leads on to a lesson where one comes next.
         let way_on = Unit::after(level.name).map(|unit| format!("Next: {}", unit.title));
         click(&mut tab, way_on.as_deref().unwrap_or("Back to the course"));
-        if let Some(next) = level.next().filter(|_| tab.model().guide.lesson().is_some()) {
+        if let Some(next) = level
+            .next()
+            .filter(|next| Unit::after(level.name).is_none_or(|unit| unit.name != next.name))
+        {
             tab.send(RunMessage::OpenPuzzle(next.name.to_owned()));
         }
         tab.wait_ms(1_000);

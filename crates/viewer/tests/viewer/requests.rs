@@ -1,6 +1,7 @@
 //! Writes and reads, and the form that makes them.
 
 use ringside_lab::{Command, Duration, NodeId};
+use ringside_viewer::features::lessons::LessonMessage;
 use ringside_viewer::state::notice::NoticeTone;
 use ringside_viewer::state::request_form::Verb;
 use ringside_viewer::{Effect, FormMessage, Message, Shortcut, TimeMessage};
@@ -89,8 +90,9 @@ fn a_write_beside_the_own_last_one_says_so_until_both_have_ended() {
 
 #[test]
 fn a_step_back_before_the_second_write_removes_the_notice_about_it() {
-    let mut tab = Browser::default().open("?lesson=stale");
-    tab.wait_until(|model| model.guide.lesson().is_some());
+    let mut tab = Browser::default().open("");
+    let file = include_str!("../../../../tests/compatibility/lessons/stale.json");
+    tab.send(LessonMessage::OpenFile("stale.json".to_owned(), file.to_owned()));
     tab.send(Shortcut::RemoteKey { forward: true });
     tab.send(TimeMessage::StepForward);
     tab.click_write();

@@ -7,7 +7,7 @@ use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, Message, Shortcut, TimeMessage};
 
 use crate::harness::{A, Browser, C, Tab, assert_says};
-use crate::lessons::stage;
+use crate::lessons::{go_to_question, stage};
 
 /// Returns a tab in which a partition has made the selected read stale.
 fn after_stale_read() -> Tab {
@@ -132,8 +132,7 @@ fn the_next_step_of_a_story_closes_the_card_and_shows_its_own_view() {
 #[test]
 fn a_lesson_continues_after_the_card_is_closed() {
     let mut tab = Browser::default().open("?lesson=stale&speed=auto~4");
-    tab.send(LessonMessage::Next);
-    tab.wait_until(|model| stage(model) == Some(QuestionStage::Choose));
+    go_to_question(&mut tab);
     tab.send(LessonMessage::Next);
     tab.wait_until(|model| stage(model) == Some(QuestionStage::Explain));
     let view = tab.model().layout.view;

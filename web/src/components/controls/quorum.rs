@@ -53,8 +53,7 @@ pub(crate) fn QuorumPanel(props: &QuorumPanelProps) -> Html {
             runtime.send(Command::Quorum { n, r, w });
         })
     };
-    let locked =
-        props.is_locked.then(|| text!("This challenge does not let you change N, R or W."));
+    let locked = props.is_locked.then(|| text!("The lesson sets N, R and W."));
     let fixed =
         centres.map(|_| text!("N is the sum of the replicas in all data centres")).or(locked);
     html! {

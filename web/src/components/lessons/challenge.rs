@@ -6,14 +6,14 @@ use ringside_teaching::puzzle::Level;
 use ringside_viewer::features::lessons::{ChallengeError, LessonFrame, LessonMessage};
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::state::layout::SidePanel;
-use ringside_viewer::{LayoutMessage, ViewModel};
+use ringside_viewer::{LayoutMessage, SelectionMessage, ViewModel};
 use yew::prelude::*;
 
 use super::panel::{NEXT_ID, way_on};
 use crate::components::widgets::{Picture, icon};
 use crate::runtime::Runtime;
 
-/// Renders the task and its criteria, or its grade once the run has been checked.
+/// Renders the hints and the task, or its grade once the run has been checked.
 pub(super) fn challenge(
     runtime: &Runtime,
     model: &ViewModel,
@@ -33,30 +33,26 @@ pub(super) fn challenge(
                 }
                 { grade.map(|grade| verdict(challenge, grade)) }
             </div>
-            if grade.is_none() {
-                if model.caption.to_string() != task {
-                    <p>{ task }</p>
-                }
-                <ul class="lesson-goals">
-                    { for challenge.goals.iter().map(|goal| html! {
-                        <li>{ translated(text.get(&goal.description_key)) }</li>
-                    }) }
-                </ul>
-                <p class="lesson-hint">
-                    if let (Some(figure), Some(best)) = (challenge.score, challenge.best) {
-                        { text!("Your score is {figure}.", figure = figure.describe()) }{ " " }{ best_known(figure, best) }{ " " }
-                    }
-                    { text!("The challenge lasts {length}. Checking first runs it to the end.", length = challenge.ends_at) }
-                </p>
-            }
             if !is_solved {
-                <div class="run-buttons">{ tools(runtime, &challenge.allowed) }</div>
+                <div class="run-buttons">{ tools(runtime, challenge) }</div>
                 { for text.list("hint").zip(1..).map(|(hint, number): (_, u32)| html! {
                     <details class="lesson-others" name="hint" ontoggle={show_whole_hint}>
                         <summary>{ text!("Hint {number}") }</summary>{ translated(hint) }
                     </details>
                 }) }
                 { puzzle_offer(runtime, lesson) }
+            }
+            // The task comes last, so that it pushes no open hint away when it leaves the caption.
+            if grade.is_none() {
+                if model.caption.to_string() != task {
+                    <p><b>{ task }</b></p>
+                }
+                <p class="lesson-hint">
+                    if let (Some(figure), Some(best)) = (challenge.score, challenge.best) {
+                        { text!("Your score is {figure}.", figure = figure.describe()) }{ " " }{ best_known(figure, best) }{ " " }
+                    }
+                    { text!("The challenge lasts {length}. Checking first runs it to the end.", length = challenge.ends_at) }
+                </p>
             }
             { buttons(runtime, frame, is_solved) }
         </div>
@@ -91,7 +87,7 @@ fn buttons(runtime: &Runtime, frame: &LessonFrame, is_solved: bool) -> Html {
 }
 
 /// Renders the way to the puzzle that teaches the same as the lesson's challenge, if there is one.
-pub(super) fn puzzle_offer(runtime: &Runtime, lesson: &Lesson) -> Html {
+fn puzzle_offer(runtime: &Runtime, lesson: &Lesson) -> Html {
     let level =
         lesson.challenge.as_ref().and_then(|challenge| Level::find(challenge.puzzle.as_deref()?));
     html! {
@@ -109,8 +105,8 @@ fn best_known(figure: Figure, best: f64) -> String {
 }
 
 /// Renders the ways to the allowed commands that the main view lacks.
-fn tools(runtime: &Runtime, allowed: &[String]) -> Html {
-    let has = |names: &[&str]| allowed.iter().any(|name| names.contains(&name.as_str()));
+fn tools(runtime: &Runtime, challenge: &Challenge) -> Html {
+    let has = |names: &[&str]| challenge.allowed.iter().any(|name| names.contains(&name.as_str()));
     let panel = |panel: SidePanel| {
         html! {
             <button type="button" onclick={runtime.send_callback(LayoutMessage::ShowPanel(Some(panel)))}>{ panel.title() }{ "\u{a0}\u{2026}" }</button>
@@ -118,7 +114,10 @@ fn tools(runtime: &Runtime, allowed: &[String]) -> Html {
     };
     html! {
         <>
-            if has(&["leave", "remove", "clock", "slow"]) {
+            { for challenge.look.nodes.iter().map(|&node| html! {
+                <button type="button" onclick={runtime.send_callback(SelectionMessage::InspectNode(node))}>{ text!("Node {node}") }{ "\u{a0}\u{2026}" }</button>
+            }) }
+            if challenge.look.nodes.is_empty() && has(&["leave", "remove", "clock", "slow"]) {
                 <small>{ text!("Click a node for its actions.") }</small>
             }
             if has(&["settings", "coordinator"]) {

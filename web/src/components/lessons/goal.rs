@@ -28,10 +28,10 @@ pub(super) fn goal(runtime: &Runtime, lesson: &Lesson, builds_on: &[Arc<Lesson>]
                 <p>{ translated(lesson.text.get("goal")) }</p>
             }
             <p class="lesson-hint">
-                { text!("{questions}. At each question, the run pauses until you have predicted what happens next.",
+                { text!("{questions}. Tap an underlined word for its meaning.",
                     questions = count!(lesson.question_count() as u64, "# question", "# questions")) }
             </p>
-            <button type="button" onclick={on_present}>{ text!("Show it in a second window") }</button>
+            <button type="button" class="link" onclick={on_present}>{ text!("Show it in a second window") }</button>
             if !lesson.prerequisites.is_empty() {
                 <div class="lesson-before">
                     <p>{ text!("It builds on:") }</p>

@@ -1,7 +1,9 @@
 //! Lessons: a lesson with its questions and its challenge, and the calculator.
 
 mod calculator;
+mod caption;
 mod challenge;
+mod focus;
 mod goal;
 mod outcome;
 mod panel;
@@ -10,5 +12,6 @@ mod rules;
 mod styles;
 
 pub(crate) use calculator::ClockCalculator;
+pub(crate) use caption::lesson_caption;
 pub(crate) use panel::lesson_panel;
 pub(crate) use styles::add_styles;

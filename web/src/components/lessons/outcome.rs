@@ -1,97 +1,77 @@
 //! The outcome of a question: what the run has shown, and why.
 
-use std::rc::Rc;
-
 use ringside_lab::BuiltIn;
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::{Choice, Question, Text};
-use ringside_viewer::features::lessons::Solution;
+use ringside_viewer::Message;
+use ringside_viewer::features::lessons::{LessonFrame, LessonMessage};
 use ringside_viewer::state::view_params::ViewParams;
 use yew::prelude::*;
 
+use super::caption::with_terms;
 use super::panel::NEXT_ID;
 use crate::browser::url::with_fragment;
+use crate::runtime::Runtime;
 
-/// The outcome of a question.
-pub(super) struct Outcome<'a> {
-    /// The texts of the lesson.
-    pub(super) text: &'a Text,
-    pub(super) question: &'a Question,
-    /// Its number in words.
-    pub(super) number: String,
-    /// The choice of the viewer.
-    pub(super) picked: Option<usize>,
-    /// The answer, once it is known.
-    pub(super) solved: Option<Rc<Solution>>,
-    /// Explains the operation that is shown, if any.
-    pub(super) on_why: Option<Callback<MouseEvent>>,
-    /// Leads on.
-    pub(super) on_next: Callback<MouseEvent>,
-}
-
-/// Renders an outcome.
-pub(super) fn outcome(outcome: Outcome) -> Html {
-    let Outcome { text, question, number, picked, solved, on_why, on_next } = outcome;
-    let right = solved.as_ref().and_then(|solved| solved.answer.correct_index());
-    let wrong = question.choices.iter().enumerate().filter(|(index, _)| Some(*index) != right);
-    let own = wrong.clone().find(|(index, _)| Some(*index) == picked).map(|(_, choice)| choice);
-    let others = wrong.filter(|(index, _)| Some(*index) != picked).map(|(_, choice)| choice);
+/// Renders an answered question, with the student's choice and the right one.
+pub(super) fn outcome(
+    runtime: &Runtime,
+    frame: &LessonFrame,
+    text: &Text,
+    question: &Question,
+    number: String,
+    picked: Option<usize>,
+) -> Html {
+    let solution = frame.solution.as_deref();
+    let right = solution.and_then(|solution| solution.answer.correct_index());
+    let explained = |index: usize| {
+        explanation(text, &question.choices[index], Some(index) == picked, Some(index) == right)
+    };
+    let picked = picked.filter(|picked| *picked < question.choices.len());
+    let others: Vec<usize> = (0..question.choices.len())
+        .filter(|index| ![picked, right].contains(&Some(*index)))
+        .collect();
     html! {
-        <div class="lesson-body">
+        <div class="lesson-body lesson-outcome">
             <p class="lesson-number">{ number }</p>
+            <h3>{ with_terms(translated(text.get(&question.id))) }</h3>
             <div role="status">
-                <p class="lesson-verdict">{ verdict(picked, right, question.is_about_run()) }</p>
-                if let Some(right) = right {
-                    <h3>{ translated(text.get(&question.choices[right].id)) }</h3>
-                    <p>{ why(text, &question.choices[right]) }</p>
+                if right.is_some() {
+                    { for picked.filter(|_| picked != right).into_iter().chain(right).map(explained) }
+                } else {
+                    { text!("The run does not make exactly one of these answers correct.") }
                 }
             </div>
-            if let Some(own) = own {
-                { idea(text, own) }
-            }
-            if right.is_some() {
+            if right.is_some() && !others.is_empty() {
                 <details class="lesson-others">
                     <summary>{ text!("The other answers") }</summary>
-                    { for others.map(|choice| idea(text, choice)) }
+                    { for others.into_iter().map(explained) }
                 </details>
             }
             <div class="lesson-buttons">
-                <button type="button" id={NEXT_ID} class="primary" onclick={on_next}>{ text!("Continue") }</button>
-                if let Some(on_why) = on_why.filter(|_| question.has_picture()) {
-                    <button type="button" onclick={on_why}>{ text!("Why?") }</button>
+                <button type="button" id={NEXT_ID} class="primary" onclick={runtime.send_callback(LessonMessage::Next)}>{ text!("Continue") }</button>
+                if let Some(request) = solution.and_then(|solution| solution.request) {
+                    <button type="button" onclick={runtime.send_callback(Message::Explain(request))}>{ text!("Why?") }</button>
                 }
             </div>
         </div>
     }
 }
 
-/// Says whether the picked choice is the correct one. The correct choice comes from the run or from arithmetic.
-fn verdict(picked: Option<usize>, right: Option<usize>, is_about_run: bool) -> &'static str {
-    let Some(right) = right else {
-        return text!("The run does not make exactly one of these answers correct.");
+/// Renders a choice with its verdict and its explanation. A wrong choice may link to a scenario that refutes it.
+fn explanation(text: &Text, choice: &Choice, is_picked: bool, is_right: bool) -> Html {
+    let verdict = match (is_picked, is_right) {
+        (true, true) => text!("\u{2713} Right. You chose:"),
+        (true, false) => text!("\u{2717} Not quite. You chose:"),
+        (false, true) => text!("\u{2713} The right answer:"),
+        (false, false) => "",
     };
-    match (picked.map(|picked| picked == right), is_about_run) {
-        (None, true) => text!("The run shows it:"),
-        (Some(true), true) => text!("Right. The run shows it:"),
-        (Some(false), true) => text!("Not quite. The run shows it:"),
-        (None, false) => text!("The answer is:"),
-        (Some(true), false) => text!("Right. The answer is:"),
-        (Some(false), false) => text!("Not quite. The answer is:"),
-    }
-}
-
-fn why(text: &Text, choice: &Choice) -> String {
-    translated(text.get(&format!("{}.why", choice.id))).to_owned()
-}
-
-/// Renders a wrong idea, with a link to another scenario that shows why the idea is wrong.
-fn idea(text: &Text, choice: &Choice) -> Html {
     let other = choice.refuted_by.as_deref().and_then(BuiltIn::find);
     let other = other.and_then(|built_in| Some((built_in.name, built_in.scenario().ok()?.title)));
     html! {
-        <div class="lesson-idea">
-            <p><b>{ translated(text.get(&choice.id)) }</b></p>
-            <p>{ why(text, choice) }</p>
+        <div class={classes!("lesson-idea", is_right.then_some("is-right"), is_picked.then_some("is-picked"))}>
+            <p><span class="lesson-verdict">{ verdict }</span>{ " " }<b>{ translated(text.get(&choice.id)) }</b></p>
+            <p>{ with_terms(translated(text.get(&format!("{}.why", choice.id)))) }</p>
             if let Some((name, title)) = other {
                 <p>
                     { text!("Compare with this run: ") }
@@ -106,22 +86,4 @@ fn idea(text: &Text, choice: &Choice) -> Html {
 fn story_url(name: &str) -> String {
     let params = ViewParams { scenario: Some(name.to_owned()), ..ViewParams::default() };
     with_fragment(&params.append_to(""))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_the_choice_that_the_run_makes_right_is_called_right() {
-        for (right, is_about_run) in (0..6).flat_map(|right| [(right, false), (right, true)]) {
-            for picked in 0..6 {
-                let text = verdict(Some(picked), Some(right), is_about_run);
-                assert_eq!(text.starts_with("Right."), picked == right, "{picked}, not {right}");
-                assert_eq!(text.contains("run"), is_about_run);
-            }
-            assert!(!verdict(None, Some(right), is_about_run).starts_with("Right."));
-            assert!(!verdict(Some(right), None, is_about_run).starts_with("Right."));
-        }
-    }
 }

@@ -2,17 +2,19 @@
 
 use ringside_language::{text, translated};
 use ringside_teaching::lesson::Lesson;
+use ringside_viewer::ViewModel;
 use ringside_viewer::features::lessons::{LessonFrame, LessonMessage, Progress, QuestionStage};
+use ringside_viewer::features::navigation::StoryMessage;
 use ringside_viewer::guide::StoryState;
 use ringside_viewer::state::lesson::Section;
-use ringside_viewer::{Message, ViewModel};
 use yew::prelude::*;
 
 use super::add_styles;
 use super::challenge::challenge;
+use super::focus::FocusFollower;
 use super::goal::goal;
-use super::outcome::{Outcome, outcome};
-use super::question::question;
+use super::outcome::outcome;
+use super::question::{earlier_captions, question};
 use super::rules::rules;
 use crate::components::widgets::{Picture, icon};
 use crate::runtime::Runtime;
@@ -41,8 +43,17 @@ pub(crate) fn lesson_panel(runtime: &Runtime, model: &ViewModel, frame: &LessonF
         (Section::Rules, _) => rules(runtime, lesson, frame),
         (Section::Challenge, _) => challenge(runtime, model, lesson, frame),
     };
+    let plays_by_itself = matches!(frame.position.section, Section::Run(index) if lesson.runs.get(index).is_some_and(|run| !run.is_self_paced()));
+    let stage = frame
+        .progress
+        .as_ref()
+        .and_then(|progress| progress.stage)
+        .map_or(0, |stage| stage as u8 + 1);
+    let step = model.guide.story().and_then(StoryState::step_index).unwrap_or(0);
+    let place = format!("{} {step} {stage} {}", frame.position.encode(), frame.grade.is_some());
     html! {
-        <section class="lesson" aria-labelledby="lesson-heading">
+        <section class={classes!("lesson", plays_by_itself.then_some("plays-by-itself"))} aria-labelledby="lesson-heading">
+            <FocusFollower {place} begins_at_top={frame.grade.is_none() && frame.position.section != Section::Rules} />
             { heading(&frame.title, &whereabouts(lesson, &frame.position.section), on_close) }
             if model.snapshot.has_second_window {
                 <details class="lesson-notes" open=true>
@@ -95,7 +106,7 @@ fn run(
     progress: &Progress,
 ) -> Html {
     let Some((open, stage)) = progress.open_question().zip(progress.stage) else {
-        return between(runtime, model, frame, progress, index + 1 < lesson.runs.len());
+        return between(runtime, model, frame, progress, lesson, index);
     };
     let before: usize = lesson.runs[..index].iter().map(|run| run.questions.len()).sum();
     let number = text!(
@@ -107,17 +118,7 @@ fn run(
     if stage != QuestionStage::Explain {
         return question(runtime, frame, &lesson.text, asked, number, progress);
     }
-    let operation = model.snapshot.frame.operation.as_ref();
-    outcome(Outcome {
-        text: &lesson.text,
-        question: asked,
-        number,
-        picked: progress.picked_choice,
-        solved: frame.solution.clone(),
-        on_why: operation
-            .map(|operation| runtime.send_callback(Message::Explain(operation.request))),
-        on_next: runtime.send_callback(LessonMessage::Next),
-    })
+    outcome(runtime, frame, &lesson.text, asked, number, progress.picked_choice)
 }
 
 /// Renders the way on, while no question is open.
@@ -126,8 +127,12 @@ fn between(
     model: &ViewModel,
     frame: &LessonFrame,
     progress: &Progress,
-    has_more_runs: bool,
+    lesson: &Lesson,
+    index: usize,
 ) -> Html {
+    let has_more_runs = index + 1 < lesson.runs.len();
+    let is_self_paced = lesson.runs[index].is_self_paced();
+    let action = frame.awaited_action.as_deref();
     let has_more_questions = progress.next_question_step().is_some();
     let story = model.guide.story();
     let is_over = story.is_some_and(StoryState::is_at_end) && !has_more_questions;
@@ -135,7 +140,8 @@ fn between(
         None => text!("Restart this part"),
         Some(_) if is_over && has_more_runs => text!("Next part"),
         Some(_) if is_over => text!("To remember"),
-        Some(_) => text!("Next step"),
+        Some(_) if is_self_paced && model.playing => text!("Skip to the outcome"),
+        Some(_) => action.unwrap_or(text!("Next step")),
     };
     let skip =
         if has_more_questions { text!("Skip to the question") } else { text!("Skip to the end") };
@@ -143,15 +149,20 @@ fn between(
         <div class="lesson-body">
             if story.is_none() {
                 <p class="lesson-hint">{ text!("The story was closed.") }</p>
+            } else if is_self_paced {
+                { earlier_captions(frame) }
             } else if has_more_questions {
                 <p class="lesson-hint">{ text!("Watch the run. A question follows.") }</p>
             }
             <div class="lesson-buttons">
-                <button type="button" id={NEXT_ID} class={classes!(is_over.then_some("primary"))}
+                <button type="button" id={NEXT_ID} class={(is_over || (is_self_paced && !model.playing)).then_some("primary")}
+                    aria-current={action.map(|_| "step")}
                     onclick={runtime.send_callback(LessonMessage::Next)}>
                     { word }
                 </button>
-                if story.is_some() && !is_over && !frame.is_before_class {
+                if is_self_paced {
+                    <button type="button" class="lesson-back" disabled={!model.has_step(false)} onclick={runtime.send_callback(StoryMessage::Previous)}>{ text!("Back") }</button>
+                } else if story.is_some() && !is_over && !frame.is_before_class {
                     <button type="button" onclick={runtime.send_callback(LessonMessage::Skip)}>{ skip }</button>
                 }
             </div>

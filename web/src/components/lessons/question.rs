@@ -6,6 +6,7 @@ use ringside_viewer::features::lessons::{LessonFrame, LessonMessage, Progress, Q
 use web_sys::{HtmlInputElement, SubmitEvent};
 use yew::prelude::*;
 
+use super::caption::with_terms;
 use super::panel::NEXT_ID;
 use crate::components::shell::CHOICES;
 use crate::runtime::Runtime;
@@ -35,17 +36,22 @@ pub(super) fn question(
         QuestionStage::Choose => text!("See what happens"),
         QuestionStage::Await | QuestionStage::Explain => text!("Skip to the outcome"),
     };
+    let count = question.choices.len();
+    let shift = usize::from(frame.is_retry && !frame.is_before_class);
+    let needs_pick = stage == QuestionStage::Choose
+        && progress.picked_choice.is_none()
+        && !frame.is_before_class;
     let choices = html! {
         <div class="lesson-choices" role="radiogroup" aria-labelledby="lesson-question">
-            { for (0..question.choices.len()).map(|index| choice(text, question, index, stage, progress, &act)) }
+            { for (0..count).map(|place| choice(text, question, (place + shift) % count, stage, progress, &act)) }
         </div>
     };
     html! {
         <form id={FORM} class="lesson-body" onsubmit={on_submit}>
             <p class="lesson-number">{ number }</p>
             // Before a class, the question stands above the picture until the run goes on.
-            <h3 id="lesson-question" class={(frame.is_before_class && stage != QuestionStage::Await).then_some("visually-hidden")}
-                aria-live={(!frame.is_before_class).then_some("polite")}>{ translated(text.get(&question.id)) }</h3>
+            <h3 id="lesson-question" tabindex="-1" class={(frame.is_before_class && stage != QuestionStage::Await).then_some("visually-hidden")}
+                aria-live={(!frame.is_before_class).then_some("polite")}>{ with_terms(translated(text.get(&question.id))) }</h3>
             if !frame.is_before_class {
                 { choices }
             } else if stage == QuestionStage::Think {
@@ -60,7 +66,7 @@ pub(super) fn question(
             }
             { earlier_captions(frame) }
             <div class="lesson-buttons">
-                <button type="submit" id={NEXT_ID} class="primary">{ word }</button>
+                <button type="submit" id={NEXT_ID} class="primary" disabled={needs_pick}>{ word }</button>
             </div>
         </form>
     }
@@ -122,10 +128,10 @@ fn hands(
 }
 
 /// Renders what the run has shown before its present caption.
-fn earlier_captions(frame: &LessonFrame) -> Html {
+pub(super) fn earlier_captions(frame: &LessonFrame) -> Html {
     // A class sees the card from afar, so it gets only the last caption.
     let skipped_count =
-        if frame.is_before_class { frame.earlier_captions.len().saturating_sub(1) } else { 0 };
+        frame.earlier_captions.len().saturating_sub(if frame.is_before_class { 1 } else { 4 });
     html! {
         if !frame.earlier_captions.is_empty() {
             <div class="lesson-so-far">

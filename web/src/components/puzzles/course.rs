@@ -3,32 +3,48 @@
 use ringside_language::text;
 use ringside_viewer::LayoutMessage;
 use ringside_viewer::features::navigation::RunMessage;
-use ringside_viewer::features::puzzles::{CourseFrame, PuzzleMessage, UnitCard};
+use ringside_viewer::features::puzzles::{ChapterFrame, CourseFrame, PuzzleMessage, UnitCard};
 use ringside_viewer::state::layout::SidePanel;
 use yew::prelude::*;
 
+use super::chapter_picture::chapter_picture;
 use crate::runtime::Runtime;
 
+fn card(runtime: &Runtime, card: &UnitCard) -> Html {
+    html! {
+        <li class={classes!(card.is_puzzle.then_some("is-puzzle"), card.is_done.then_some("is-done"))}>
+            <button type="button" onclick={runtime.send_callback(card.message.clone())}>
+                <small>{ &card.kind }</small>{ " " }<b>{ &card.title }</b>{ " " }<span>{ card.result.clone() }</span>
+            </button>
+            if let Some(action) = &card.challenge {
+                <button type="button" class="link" aria-label={format!("{}: {}", action.label, card.title)}
+                    onclick={action.message.clone().map(|message| runtime.send_callback(message))}>{ &action.label }</button>
+            }
+        </li>
+    }
+}
+
 pub(super) fn course(runtime: &Runtime, frame: &CourseFrame) -> Html {
-    let card = |card: &UnitCard| {
+    let chapter = |(ChapterFrame { chapter, standing, cards }, number): (&ChapterFrame, usize)| {
         html! {
-            <li>
-                <button type="button" class={classes!(card.is_done.then_some("is-done"))} onclick={runtime.send_callback(card.message.clone())}>
-                    <small>{ &card.kind }</small>{ " " }<b>{ &card.title }</b>{ " " }<span>{ card.result.clone() }</span>
-                </button>
-            </li>
+            <section>
+                { chapter_picture(number - 1) }
+                <h3>{ format!("{number}. {} ", chapter.title.text()) }<small>{ standing }</small></h3>
+                <p>{ chapter.summary.text() }</p>
+                <ol>{ for cards.iter().map(|unit| card(runtime, unit)) }</ol>
+            </section>
         }
     };
     let (heading, about) = if frame.is_from_link {
         (
-            text!("The solutions in this link"),
-            text!("Each solution was replayed. Your own solutions are unchanged."),
+            text!("The progress in this link"),
+            text!("Each solution of a puzzle was replayed. Your own progress is unchanged."),
         )
     } else {
         (
             text!("Learn how replication works"),
             text!(
-                "In a lesson, you predict what the store will do. In a puzzle, you are the network, and try to make it give a wrong answer."
+                "In a lesson, you run a shop\u{2019}s database, and predict what it will do. In a puzzle, you are the network, and try to make it give a wrong answer."
             ),
         )
     };
@@ -41,9 +57,7 @@ pub(super) fn course(runtime: &Runtime, frame: &CourseFrame) -> Html {
                     <button type="button" class="primary" onclick={action.message.clone().map(|message| runtime.send_callback(message))}>{ &action.label }</button>
                 }
             </header>
-            { for frame.chapters.iter().map(|(heading, cards)| html! {
-                <section><h3>{ heading }</h3><ol>{ for cards.iter().map(card) }</ol></section>
-            }) }
+            { for frame.chapters.iter().zip(1..).map(chapter) }
             if !frame.is_from_link {
                 { footer(runtime, frame) }
             }
@@ -60,10 +74,8 @@ fn footer(runtime: &Runtime, frame: &CourseFrame) -> Html {
         <div class="course-more">
             <p>{ text!("A star marks a shortest solution without hints.") }{ " " }{ text!("Your progress stays in this browser.") }</p>
             <button type="button" onclick={on_try}>{ SidePanel::Checklist.title() }</button>
-            if frame.has_solutions {
-                <button type="button" onclick={runtime.send_callback(PuzzleMessage::CopySolutions)}>{ text!("Copy a link with my solutions") }</button>
-            }
             if frame.has_begun {
+                <button type="button" onclick={runtime.send_callback(PuzzleMessage::CopySolutions)}>{ text!("Copy a link with my progress") }</button>
                 <details>
                     <summary>{ text!("Reset my progress") }</summary>
                     <button type="button" onclick={runtime.send_callback(PuzzleMessage::ResetProgress)}>{ text!("Delete my answers and solutions") }</button>

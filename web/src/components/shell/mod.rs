@@ -15,6 +15,6 @@ pub(crate) use help::Help;
 pub(crate) use menus::{MAIN_MENU, main_menu, share_button};
 pub(crate) use notice_bar::notices;
 pub(crate) use run_panel::RunPanel;
-pub(crate) use sentence::{CHOICES, sentence};
+pub(crate) use sentence::{CHOICES, caption_content, sentence, sentence_with};
 pub(crate) use side_panel::PanelFrame;
 pub(crate) use view_tabs::{VIEW_BODY, ViewTabs, back_to_ring, focus_view};

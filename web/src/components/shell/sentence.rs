@@ -16,6 +16,16 @@ pub(crate) const CHOICES: &str = "caption-choices";
 
 /// Renders the sentence, with the actions that it offers. `story_bar` is the way through a story, if one is told.
 pub(crate) fn sentence(runtime: &Runtime, model: &ViewModel, story_bar: Html) -> Html {
+    sentence_with(runtime, model, caption_content(model, |text| text.into()), story_bar)
+}
+
+/// Renders a caption's content, with `below` and the offered actions under it.
+pub(crate) fn sentence_with(
+    runtime: &Runtime,
+    model: &ViewModel,
+    content: Html,
+    below: Html,
+) -> Html {
     // A load would talk over everything else.
     let is_busy = model.playing
         && model.guide.story().is_none()
@@ -26,9 +36,9 @@ pub(crate) fn sentence(runtime: &Runtime, model: &ViewModel, story_bar: Html) ->
         <div class="caption">
             <div class="caption-room" aria-hidden="true" data-longest={longest.map(str::to_owned)} />
             <div class="caption-text" role="status" aria-label={text!("What happens")}
-                aria-live={if is_busy { "off" } else { "polite" }}>{ caption_content(model) }</div>
+                aria-live={if is_busy { "off" } else { "polite" }}>{ content }</div>
             <div class="caption-acts">
-                { story_bar }
+                { below }
                 <div id={CHOICES} />
                 if matches!(model.embedding, None | Some(Embedding::Interactive)) && model.guide.has_row_of_offers() {
                     { offers(runtime, model) }
@@ -38,7 +48,8 @@ pub(crate) fn sentence(runtime: &Runtime, model: &ViewModel, story_bar: Html) ->
     }
 }
 
-fn caption_content(model: &ViewModel) -> Html {
+/// Renders the words of the caption. `narration` renders a text of a story or a lesson.
+pub(crate) fn caption_content(model: &ViewModel, narration: fn(&str) -> Html) -> Html {
     let spoken =
         |label: &str| html! { <span class="visually-hidden">{ format!("{label}: ") }</span> };
     match &model.caption {
@@ -52,8 +63,8 @@ fn caption_content(model: &ViewModel) -> Html {
                 </p>
             }
         }
-        ShownCaption::Title(title) => html! { <p>{ title }</p> },
-        ShownCaption::Step { label, text } => html! { <p>{ spoken(label) }{ text }</p> },
+        ShownCaption::Title(title) => html! { <p>{ narration(title) }</p> },
+        ShownCaption::Step { label, text } => html! { <p>{ spoken(label) }{ narration(text) }</p> },
         ShownCaption::Rules { label, rules, suggestion } => html! {
             <p class="caption-rules">{ spoken(label) }<b>{ rules }</b>{ " " }<small>{ suggestion }</small></p>
         },

@@ -119,7 +119,12 @@ impl ExplainerState {
 
     /// Returns the name, the meaning and the notes for an element's term, or `None` if the element has no term.
     fn tip_texts(&self, term_element: &Element) -> Option<[String; 3]> {
-        let term = Term::find(&term_element.get_attribute(TERM_ATTRIBUTE)?)?;
+        let name = term_element.get_attribute(TERM_ATTRIBUTE)?;
+        // The terms in a lesson's texts bring their meanings along.
+        if let Some(meaning) = term_element.get_attribute("data-meaning") {
+            return Some([name, meaning, String::new()]);
+        }
+        let term = Term::find(&name)?;
         let snapshot = self.snapshot.borrow().clone()?;
         let explanation = term.explain(&snapshot.frame);
         let notes: Vec<String> = term_element

@@ -207,8 +207,8 @@ const ENTRIES: [(Term, Label, Label); 29] = [
         Term::PreferenceList,
         label!("Preference list"),
         label!(
-            "The replicas of a key: the first N different nodes clockwise from its position on the \
-             ring. The first one has no special role."
+            "The different nodes clockwise from a key\u{2019}s position. The first N are its \
+             replicas, and the next ones can take their place."
         ),
     ),
     (
@@ -256,8 +256,8 @@ const ENTRIES: [(Term, Label, Label); 29] = [
         Term::Verdict,
         label!("Verdict"),
         label!(
-            "Whether the key is linearizable: all its answers could have come from a single \
-             server that runs one operation at a time."
+            "Whether the key is linearizable: each request seems to take effect at one instant \
+             between its start and its end."
         ),
     ),
     (

@@ -15,7 +15,7 @@ pub use preview::{Highlight, Preview};
 pub use watcher::Watcher;
 pub use watcher::next_change_before_rest;
 
-use ringside_sim::{ClientId, Endpoint, InFlight};
+use ringside_sim::{ClientId, Endpoint, InFlight, MessageKind};
 use ringside_sorted::sort_by;
 use ringside_store::{Duration, Instant, RequestId};
 
@@ -134,6 +134,22 @@ pub fn pace(lab: &Lab, attention: Attention) -> Stretch {
         Attention::Secondary(request) => pace_of_request(lab, request, |_| MIN_FLIGHT_MS)
             .unwrap_or_else(|| pace_of_all_traffic(lab)),
     }
+}
+
+/// Returns the pace that shows all messages but gossip, and skips the time between them at `idle_us_per_ms`.
+pub(super) fn pace_of_script(lab: &Lab, idle_us_per_ms: f64) -> Stretch {
+    // A workload has too many messages to follow.
+    let mut messages = lab.in_flight().filter(|message| {
+        !lab.workload().on
+            && message.held.is_none()
+            && !matches!(message.kind, MessageKind::Gossip | MessageKind::GossipAnswer)
+    });
+    let soonest = lab.now() + Duration::from_us(1);
+    let until = next_event_time(lab).unwrap_or(Instant::from_us(u64::MAX)).max(soonest);
+    messages.next().map_or(
+        Stretch { until, us_per_ms: idle_us_per_ms.max(REAL_TIME_US_PER_MS), is_skipping: true },
+        |message| pace(lab, Attention::Secondary(message.request)).ending_by(until),
+    )
 }
 
 /// Returns the pace that shows the messages of an operation, or `None` if the operation is over. `real_ms` gives

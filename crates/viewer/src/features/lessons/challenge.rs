@@ -6,27 +6,36 @@ use ringside_lab::story::View;
 use ringside_language::translated;
 use ringside_teaching::lesson::{Challenge, Grader, Lesson, challenge_parameter_value};
 
+use super::goals::LiveGoals;
 use super::{AfterGrading, ChallengeError, Lessons};
+use crate::environment::Deadline;
 use crate::message::FormMessage;
-use crate::session::Session;
+use crate::session::{Playback, Session};
+use crate::state::lesson::{LessonPosition, Section};
 
 impl Session {
     /// Puts a challenge in force in its run, which has just been opened, and goes to its beginning.
     pub(super) fn begin_challenge(&mut self, challenge: &Challenge) {
         self.set_story_view(challenge.look.view.unwrap_or(View::Ring));
         self.reset_form();
-        self.guide.begin_challenge(Rc::new(challenge.clone()));
+        self.guide.begin_challenge(Rc::new(challenge.clone()), self.run.scenario.events.len());
         self.go_to_challenge_start();
         self.select_challenge_key(challenge);
     }
 
     /// Selects the challenge's own key and value, if it has them.
     pub(super) fn select_challenge_key(&mut self, challenge: &Challenge) {
-        self.selection.hidden.clone_from(&challenge.look.hide);
         if let Some(key) = &challenge.look.key {
             self.selection.stop_following();
             self.selection.set_key(key.clone());
         }
+        self.restore_challenge_look(challenge);
+    }
+
+    /// Sets what a link to the challenge does not carry: its value, its highlighted nodes and what its ring hides.
+    fn restore_challenge_look(&mut self, challenge: &Challenge) {
+        self.selection.hidden.clone_from(&challenge.look.hide);
+        self.selection.highlighted = Rc::new(challenge.look.nodes.clone());
         if let Some(value) = &challenge.value {
             self.post(FormMessage::SetValue(value.clone()));
         }
@@ -34,6 +43,28 @@ impl Session {
 }
 
 impl Lessons {
+    /// Opens a lesson's challenge, or its scenario for free experiments if it has none.
+    pub(super) fn open_challenge(&mut self, session: &mut Session, lesson: &Lesson) {
+        let Some(challenge) = &lesson.challenge else { return self.open_free_play(session) };
+        let position = LessonPosition::goal(&lesson.name).at(Section::Challenge);
+        if self.open_scenario_at(session, challenge.scenario(), Some(position)) {
+            session.begin_challenge(challenge);
+        }
+    }
+
+    /// Ticks the goals. A run with a workload never rests, so it stops when a goal's event happens.
+    pub(super) fn update_goals(&mut self, session: &mut Session, deadline: &Deadline) {
+        let Some(challenge) = session.guide.challenge() else {
+            return self.goals = LiveGoals::default();
+        };
+        if self.goals.catch_up(challenge, deadline)
+            && session.lab().workload().on
+            && matches!(session.playback, Playback::Playing)
+        {
+            session.set_playing(false);
+        }
+    }
+
     /// Keeps the challenge in force, shows its task until time has moved, and grades it once it has been run to its end.
     pub(super) fn follow_challenge(
         &mut self,
@@ -42,7 +73,13 @@ impl Lessons {
         challenge: &Challenge,
     ) {
         if !session.guide.is_in_challenge() {
-            session.guide.begin_challenge(Rc::new(challenge.clone()));
+            session
+                .guide
+                .begin_challenge(Rc::new(challenge.clone()), session.run.scenario.events.len());
+            session.restore_challenge_look(challenge);
+        }
+        if !session.is_seeking() {
+            self.goals.follow(challenge, session.lab());
         }
         let has_moved = session.run.timeline.now().since_start() > challenge.begins_at;
         session.guide.set_lesson_caption(

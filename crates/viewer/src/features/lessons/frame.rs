@@ -7,7 +7,7 @@ use ringside_lab::LinkError;
 use ringside_teaching::lesson::{GradeError, Grading, Illustration, Lesson};
 use thiserror::Error;
 
-use super::{Progress, Solution};
+use super::{GoalStanding, Progress, Solution};
 use crate::message::Message;
 use crate::state::lesson::LessonPosition;
 
@@ -24,6 +24,12 @@ pub struct LessonFrame {
     pub prerequisites: Vec<Arc<Lesson>>,
     /// The progress through the questions, while a run of the lesson is shown.
     pub progress: Option<Progress>,
+    /// The label of the button for which the step waits, in the user's language.
+    pub awaited_action: Option<String>,
+    /// Whether a missed question is being asked again. Its choices then have another order.
+    pub is_retry: bool,
+    /// How the goals of the challenge stand. It is empty until time has moved.
+    pub goals: Vec<GoalStanding>,
     /// The picture that replaces the run during a question of arithmetic.
     pub illustration: Option<Illustration>,
     /// The captions of the run that are no longer above the picture, oldest first.

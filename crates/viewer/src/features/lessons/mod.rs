@@ -6,8 +6,10 @@
 
 mod challenge;
 mod frame;
+mod goals;
 mod progress;
 mod quiz;
+mod self_paced;
 
 pub use crate::message::LessonMessage;
 
@@ -17,9 +19,13 @@ use std::sync::Arc;
 use ringside_lab::scenario::duplicate_field_warnings;
 use ringside_lab::{BuiltIn, Lab, Scenario, ScenarioError};
 use ringside_language::{text, translated};
-use ringside_teaching::lesson::{Grader, Grading, Lesson, Question, built_in};
+use ringside_teaching::lesson::{
+    Challenge, Grader, Grading, Lesson, LessonRun, Question, built_in,
+};
 
 pub use frame::{ChallengeError, LessonFrame};
+pub use goals::GoalStanding;
+use goals::LiveGoals;
 use progress::Event;
 pub use progress::{Progress, QuestionStage};
 use quiz::Quiz;
@@ -58,6 +64,7 @@ pub struct Lessons {
     questions_to_retry: Option<Vec<(usize, usize)>>,
     /// The button that leads on in the course, with the name of the lesson that it belongs to.
     way_on: Option<(Rc<str>, (String, Message))>,
+    goals: LiveGoals,
     /// The grader that is still running.
     grader: Option<(Grader, AfterGrading)>,
     /// `Some` while the challenge runs to its end in order to be graded.
@@ -104,20 +111,25 @@ impl Lessons {
 
     /// Opens a lesson at its goal, with its first run waiting behind it.
     fn open(&mut self, session: &mut Session, name: &str) {
+        let lesson = self.load_lesson(name);
         if let Some(Ok(scenario)) =
-            self.load_lesson(name).map(|lesson| lesson.runs[0].scenario(&lesson.text))
+            lesson.as_ref().map(|lesson| lesson.runs[0].scenario(&lesson.text))
         {
             session.open_with_undo(scenario, Origin::Own, false);
-            session.set_view(ViewKind::Ring);
         }
         self.go_to(session, Some(LessonPosition::goal(name)));
+        if let Some(lesson) = lesson {
+            session.preview(&lesson.runs[0]);
+        }
     }
 
     /// Opens a lesson where the student has left it.
     fn resume(&mut self, session: &mut Session, name: &str) {
         self.questions_to_retry = None;
         match (self.load_lesson(name), session.course_progress().lesson(name).place) {
-            (Some(lesson), Some(place)) => self.begin_run(session, &lesson, place),
+            (Some(lesson), Some(place)) if place != (0, 0) && place.0 < lesson.runs.len() => {
+                self.begin_run(session, &lesson, place);
+            }
             _ => self.open(session, name),
         }
     }
@@ -128,11 +140,10 @@ impl Lessons {
         let challenge =
             lesson.challenge.as_ref().filter(|_| position.section == Section::Challenge);
         let run_index = if let Section::Run(index) = position.section { index } else { 0 };
-        let scenario = match (challenge, lesson.runs.get(run_index)) {
-            (Some(challenge), _) => challenge.scenario(),
-            (None, Some(run)) => run.scenario(&lesson.text),
-            (None, None) => return,
-        };
+        // A part that is gone opens the lesson's start.
+        let run_index = if run_index < lesson.runs.len() { run_index } else { 0 };
+        let scenario = challenge
+            .map_or_else(|| lesson.runs[run_index].scenario(&lesson.text), Challenge::scenario);
         let Ok(lab) = scenario.and_then(Lab::open) else { return };
         session.replace_run(Run::new(lab, Origin::Own), None);
         session.show_panel(None);
@@ -143,7 +154,9 @@ impl Lessons {
             let place = session.course_progress().lesson(&lesson.name).place;
             let step = place.filter(|(run, _)| *run == run_index).map_or(0, |(_, step)| step);
             session.tell_story();
-            self.quiz = Some(Quiz::new(position, &lesson.runs[run_index].questions, step));
+            self.quiz = Some(Quiz::new(position, &lesson.runs[run_index], step));
+        } else {
+            session.preview(&lesson.runs[0]);
         }
     }
 
@@ -196,7 +209,7 @@ impl Lessons {
         let Some(run) = lesson.runs.get(index) else { return self.finish(session, lesson) };
         if self.open_scenario_at(session, run.scenario(&lesson.text), Some(position.clone())) {
             session.tell_story();
-            self.quiz = Some(Quiz::new(position, &run.questions, step));
+            self.quiz = Some(Quiz::new(position, run, step));
         }
     }
 
@@ -241,18 +254,11 @@ impl Lessons {
                     self.begin_run(session, &lesson, (run_to_begin, 0));
                 }
             }
-            Section::Rules => {
-                let Some(challenge) = &lesson.challenge else {
-                    return self.open_free_play(session);
-                };
-                if self.open_scenario_at(
-                    session,
-                    challenge.scenario(),
-                    Some(position.at(Section::Challenge)),
-                ) {
-                    session.begin_challenge(challenge);
-                }
-            }
+            Section::Rules => match lesson.challenge.as_ref().and_then(Challenge::replacing_puzzle)
+            {
+                Some(puzzle) => session.post(RunMessage::OpenPuzzle(puzzle.to_owned())),
+                None => self.open_challenge(session, &lesson),
+            },
             Section::Challenge => self.grade_challenge(session, AfterGrading::ShowGrade),
         }
     }
@@ -290,19 +296,28 @@ impl Lessons {
         session.complete_seek();
         self.update(session);
         let quiz = self.quiz.as_mut()?;
-        let questions = &lesson.runs[index].questions;
+        let run = &lesson.runs[index];
+        let questions = &run.questions;
+        let play = |session: &mut Session| {
+            if run.is_self_paced() {
+                session.play_to_next_step();
+            } else {
+                session.set_playing(true);
+            }
+        };
         let is_story_over = session.guide.story().is_some_and(StoryState::is_at_end);
         // `neighbour(true)` is the story position after the current one.
         let next_story_position = session.guide.story().and_then(|story| story.neighbour(true));
         match quiz.progress.stage {
             Some(QuestionStage::Think) => quiz.progress.apply(Event::ShowChoices),
             Some(QuestionStage::Choose)
-                if quiz.open_question(questions).is_some_and(Question::has_picture) =>
+                if quiz.open_question(questions).is_some_and(Question::has_picture)
+                    && (!run.is_self_paced() || session.has_animation_ahead()) =>
             {
                 quiz.progress.apply(Event::Reveal);
-                session.set_playing(true);
+                play(session);
             }
-            // The question has no picture, or the user has clicked again while the run plays. Jump straight to the
+            // There is nothing to watch, or the user has clicked again while the run plays. Jump straight to the
             // story step that shows the answer.
             Some(QuestionStage::Choose | QuestionStage::Await) => {
                 quiz.continue_solving(&session.deadline(f64::INFINITY));
@@ -320,10 +335,16 @@ impl Lessons {
                 if is_story_over && quiz.progress.next_question_step().is_none() {
                     return Some(index + 1);
                 }
-                session.set_playing(!is_story_over);
+                let step = session.guide.story().and_then(StoryState::step_index);
+                let has_more = quiz.progress.next_question_step() == step
+                    || action_key(session, run).is_some();
+                if !is_story_over && !has_more {
+                    play(session);
+                }
             }
             None if session.guide.story().is_none() => return Some(index),
             None if is_story_over => return Some(index + 1),
+            None if run.is_self_paced() => play(session),
             // `true` makes the run continue to play from the new position.
             None => session.go_to_story_position(next_story_position?, true),
         }
@@ -345,10 +366,10 @@ impl Lessons {
         session.change_course_progress(|progress| {
             let record = progress.work_on(&lesson.name);
             record.place = (!is_retry).then_some((index, step));
-            if let (Some(question), Some(is_right)) =
+            if let (Some(question), Some(true)) =
                 (quiz.open_question(questions), quiz.is_answer_right())
             {
-                record.answer(&question.id, is_right);
+                record.add_right_answer(&question.id);
             }
         });
     }
@@ -357,6 +378,9 @@ impl Lessons {
     fn show_run(&self, session: &Session, lesson: &Lesson, index: usize, frame: &mut LessonFrame) {
         let Some(quiz) = &self.quiz else { return };
         let questions = &lesson.runs[index].questions;
+        frame.awaited_action = action_key(session, &lesson.runs[index])
+            .filter(|_| quiz.progress.stage.is_none() && !session.is_playing())
+            .map(|key| translated(lesson.text.get(key)).to_owned());
         let is_answered = quiz.progress.stage == Some(QuestionStage::Explain);
         frame.illustration =
             quiz.open_question(questions).and_then(|question| question.illustration(is_answered));
@@ -382,6 +406,11 @@ impl Lessons {
     }
 }
 
+/// Returns the key of the text of the shown step's action, if the step has one.
+fn action_key<'run>(session: &Session, run: &'run LessonRun) -> Option<&'run str> {
+    run.steps.get(session.guide.story()?.step_index()?)?.action_key.as_deref()
+}
+
 impl Feature for Lessons {
     type Message = LessonMessage;
 
@@ -389,6 +418,11 @@ impl Feature for Lessons {
         match message {
             LessonMessage::Open(name) => self.open(session, &name),
             LessonMessage::Resume(name) => self.resume(session, &name),
+            LessonMessage::OpenChallenge(name) => {
+                if let Some(lesson) = self.load_lesson(&name) {
+                    self.open_challenge(session, &lesson);
+                }
+            }
             LessonMessage::ShowOwnRun => self.show_own_run(session),
             LessonMessage::Skip => self.skip(session),
             LessonMessage::RetryMissed => {
@@ -426,6 +460,7 @@ impl Feature for Lessons {
     fn on_change(&mut self, session: &mut Session, change: Change) {
         if change != Change::Seek {
             self.forget_grade();
+            self.goals = LiveGoals::default();
         }
         if change != Change::Run {
             return;
@@ -446,6 +481,7 @@ impl Feature for Lessons {
         if let Some(quiz) = &mut self.quiz {
             quiz.continue_solving(deadline);
         }
+        self.update_goals(session, deadline);
         let finished_grader = self.grader.take_if(|(grader, _)| {
             deadline.repeat_until(&mut || grader.advance(ENTRIES_PER_DEADLINE_CHECK))
         });
@@ -464,7 +500,9 @@ impl Feature for Lessons {
     }
 
     fn is_busy(&self, _session: &Session) -> bool {
-        self.grader.is_some() || self.quiz.as_ref().is_some_and(Quiz::is_solving)
+        self.goals.is_behind
+            || self.grader.is_some()
+            || self.quiz.as_ref().is_some_and(Quiz::is_solving)
     }
 
     fn update(&mut self, session: &mut Session) {
@@ -513,6 +551,9 @@ impl Feature for Lessons {
             lesson: lesson.clone(),
             prerequisites: Vec::new(),
             progress: self.quiz.as_ref().map(|quiz| quiz.progress.clone()),
+            awaited_action: None,
+            is_retry: self.questions_to_retry.is_some(),
+            goals: self.goals.standings.clone(),
             illustration: None,
             earlier_captions: Vec::new(),
             is_before_class: session.is_before_class(),

@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use ringside_lab::Instant;
-use ringside_teaching::lesson::{Answer, Lesson, Question, Trial};
+use ringside_lab::{Instant, RequestId};
+use ringside_teaching::lesson::{Answer, Lesson, LessonRun, Question, Trial};
 
 use super::ENTRIES_PER_DEADLINE_CHECK;
 use super::progress::{Event, Progress, QuestionStage};
@@ -19,6 +19,8 @@ pub struct Solution {
     pub answer: Answer,
     /// The end of the trial.
     pub until: Instant,
+    /// The request whose answer the question is about, if it is about one.
+    pub request: Option<RequestId>,
 }
 
 impl Solution {
@@ -38,19 +40,25 @@ pub(super) struct Quiz {
     pub(super) solution: Option<Rc<Solution>>,
     /// The step to which the story goes as soon as it is prepared.
     pending_step: Option<usize>,
+    is_self_paced: bool,
+    /// The step that was shown at the last update.
+    shown_step: Option<usize>,
 }
 
 impl Quiz {
     /// Prepares the questions of a run that begins at the step with the index `first_step`.
-    pub(super) fn new(position: LessonPosition, questions: &[Question], first_step: usize) -> Self {
-        let mut progress = Progress::new(questions.iter().map(Question::step_index).collect());
+    pub(super) fn new(position: LessonPosition, run: &LessonRun, first_step: usize) -> Self {
+        let is_self_paced = run.is_self_paced();
+        let mut progress = Progress::new(run.questions.iter().map(Question::step_index).collect());
         progress.skip_before(first_step);
         Self {
             position,
             progress,
             trial: None,
             solution: None,
-            pending_step: Some(first_step).filter(|step| *step > 0),
+            pending_step: Some(first_step).filter(|step| *step > 0 || is_self_paced),
+            is_self_paced,
+            shown_step: None,
         }
     }
 
@@ -73,7 +81,7 @@ impl Quiz {
                 return;
             }
             self.pending_step = None;
-            let should_play = !session.environment.reduced_motion;
+            let should_play = !self.is_self_paced && !session.environment.reduced_motion;
             session
                 .go_to_story_position(StoryPosition::Step(step.min(step_count - 1)), should_play);
             session.complete_seek();
@@ -106,6 +114,13 @@ impl Quiz {
             && matches!(self.progress.stage, Some(QuestionStage::Think | QuestionStage::Explain))
         {
             session.set_playing(false);
+        }
+        let is_new_step = std::mem::replace(&mut self.shown_step, shown) != shown;
+        if self.is_self_paced && session.guide.is_in_control() {
+            if self.progress.stage.map_or(is_new_step, |stage| stage != QuestionStage::Await) {
+                session.set_playing(false);
+            }
+            session.follow_script();
         }
         if !session.is_before_class() {
             self.progress.apply(Event::ShowChoices);
@@ -186,7 +201,8 @@ impl Quiz {
             deadline.repeat_until(&mut || trial.advance(ENTRIES_PER_DEADLINE_CHECK))
         }) {
             let answer = Answer { findings: trial.findings() };
-            self.solution = Some(Rc::new(Solution { answer, until: trial.until() }));
+            let request = answer.correct_index().and_then(|right| trial.deciding_request(right));
+            self.solution = Some(Rc::new(Solution { answer, until: trial.until(), request }));
         }
     }
 

@@ -1,28 +1,37 @@
 //! The list of the course: its chapters, and what the student has done.
 
-use ringside_language::{Label, text};
-use ringside_teaching::course::{CHAPTERS, CourseProgress, Unit};
+use ringside_language::text;
+use ringside_teaching::course::{CHAPTERS, Chapter, CourseProgress, Score, Unit};
 use ringside_teaching::puzzle::{LEVELS, Progress};
 
 use super::frame::Action;
 use crate::features::course::open_unit;
-use crate::message::{Message, PuzzleMessage};
+use crate::message::{LessonMessage, Message, PuzzleMessage};
 
 /// The course, as the app draws it.
 #[derive(Debug)]
 pub struct CourseFrame {
-    /// Each chapter's heading, with its cards.
-    pub chapters: Vec<(String, Vec<UnitCard>)>,
+    /// The chapters.
+    pub chapters: Vec<ChapterFrame>,
     /// The button that starts or continues the course, or that keeps the solutions of a link.
     pub main_action: Option<Action>,
     /// What is done, in a sentence or two.
     pub summary: String,
-    /// Whether any puzzle is solved.
-    pub has_solutions: bool,
     /// Whether there is any progress to reset.
     pub has_begun: bool,
-    /// Whether the list shows the solutions of a link, and not the student's own progress.
+    /// Whether the list shows the progress in a link, and not the student's own.
     pub is_from_link: bool,
+}
+
+/// A chapter in the list.
+#[derive(Debug)]
+pub struct ChapterFrame {
+    /// The chapter's texts.
+    pub chapter: &'static Chapter,
+    /// How long it takes, or how much of it is done.
+    pub standing: String,
+    /// Its lessons and puzzles.
+    pub cards: Vec<UnitCard>,
 }
 
 /// A lesson or a puzzle in the list.
@@ -38,64 +47,64 @@ pub struct UnitCard {
     pub is_done: bool,
     /// The message that opens the unit.
     pub message: Message,
+    /// Whether the unit is a puzzle.
+    pub is_puzzle: bool,
+    /// The way to a lesson's challenge.
+    pub challenge: Option<Action>,
 }
 
 /// Returns the units of each chapter.
 pub(super) fn units_by_chapter() -> Vec<Vec<Unit>> {
     CHAPTERS
         .iter()
-        .map(|(_, names)| names.iter().copied().filter_map(Unit::find).collect())
+        .map(|chapter| chapter.units.iter().copied().filter_map(Unit::find).collect())
         .collect()
 }
 
 impl CourseFrame {
-    /// Builds the list. `course` is `None` if `solutions` come from a link, which has only puzzles.
+    /// Builds the list.
     pub(super) fn new(
         chapters: &[Vec<Unit>],
-        course: Option<&CourseProgress>,
+        progress: &CourseProgress,
         solutions: &Progress,
+        is_from_link: bool,
     ) -> Self {
-        let nothing = CourseProgress::default();
-        let progress = course.unwrap_or(&nothing);
-        let chapter = |((heading, _), (units, number)): (&(Label, _), (&Vec<Unit>, u32))| {
-            let shown = || units.iter().filter(|unit| course.is_some() || unit.level.is_some());
-            let minutes: u16 = shown().map(|unit| unit.minutes).sum();
-            let heading = format!("{number}. {} \u{b7} {}", heading.text(), text!("{minutes} min"));
-            (heading, shown().map(|unit| card(unit, progress, solutions)).collect())
+        let chapter = |(chapter, units): (&'static Chapter, &Vec<Unit>)| {
+            let cards: Vec<_> = units.iter().map(|unit| card(unit, progress, solutions)).collect();
+            let standing = match cards.iter().filter(|card| card.is_done).count() {
+                0 => text!(
+                    "{minutes} min",
+                    minutes = units.iter().map(|unit| unit.minutes).sum::<u16>()
+                ),
+                done => text!("{done} of {all} done", all = cards.len()),
+            };
+            ChapterFrame { chapter, standing, cards }
         };
-        let has_solutions = *solutions != Progress::default();
-        let has_begun = has_solutions || *progress != nothing;
+        let has_begun = *solutions != Progress::default() || *progress != CourseProgress::default();
         let puzzles = text!("Puzzles: {score}.", score = solutions.describe(&LEVELS.each_ref()));
         let lessons = || chapters.iter().flatten().filter(|unit| unit.level.is_none());
         let done = lessons().filter(|unit| progress.is_done(unit.name, solutions)).count();
         let next = progress
             .unit_to_continue(solutions)
             .and_then(|name| chapters.iter().flatten().find(|unit| unit.name == name));
-        let (main_action, summary) = if course.is_none() {
-            (Some(Action::new(text!("Add them to mine"), PuzzleMessage::KeepSolutions)), puzzles)
+        let main_action = if is_from_link {
+            Some(Action::new(text!("Add it to mine"), PuzzleMessage::KeepSolutions))
         } else {
-            let action = next.map(|unit| {
+            next.map(|unit| {
                 let title = &unit.title;
                 Action::new(
                     if has_begun { text!("Continue: {title}") } else { text!("Start: {title}") },
                     open_unit(unit),
                 )
-            });
-            (
-                action,
-                format!(
-                    "{} {puzzles}",
-                    text!("Lessons: {done} of {all} done.", all = lessons().count())
-                ),
-            )
+            })
         };
+        let lessons = text!("Lessons: {done} of {all} done.", all = lessons().count());
         Self {
-            chapters: CHAPTERS.iter().zip(chapters.iter().zip(1..)).map(chapter).collect(),
+            chapters: CHAPTERS.iter().zip(chapters).map(chapter).collect(),
             main_action: main_action.map(Action::primary),
-            summary,
-            has_solutions,
+            summary: format!("{lessons} {puzzles}"),
             has_begun,
-            is_from_link: course.is_none(),
+            is_from_link,
         }
     }
 }
@@ -113,22 +122,15 @@ fn card(unit: &Unit, progress: &CourseProgress, solutions: &Progress) -> UnitCar
         });
         (text!("Puzzle {number}", number = level.number()), result)
     } else if record.is_finished {
-        let right = text!(
-            "{right} of {all} right",
-            right = record.right.len().min(unit.question_count),
-            all = unit.question_count
-        );
-        let challenge = if record.is_challenge_solved {
-            text!("challenge solved")
-        } else {
-            text!("challenge open")
-        };
-        (text!("Lesson").to_owned(), Some(format!("\u{2713} {right}, {challenge}")))
+        let Score { right, all } = record.score(unit.question_count);
+        (text!("Lesson").to_owned(), Some(format!("\u{2713} {}", text!("{right} of {all} right"))))
     } else {
-        (
-            text!("Lesson").to_owned(),
-            record.place.map(|(run, _)| text!("stopped in part {part}", part = run + 1)),
-        )
+        (text!("Lesson").to_owned(), record.place.map(|_| text!("begun").to_owned()))
+    };
+    let challenge = if record.is_challenge_solved {
+        Some(text!("\u{2713} Challenge solved"))
+    } else {
+        unit.has_challenge.then(|| text!("Challenge"))
     };
     UnitCard {
         kind: format!("{kind} \u{b7} {minutes}"),
@@ -136,5 +138,8 @@ fn card(unit: &Unit, progress: &CourseProgress, solutions: &Progress) -> UnitCar
         result,
         is_done: progress.is_done(unit.name, solutions),
         message: open_unit(unit),
+        is_puzzle: unit.level.is_some(),
+        challenge: challenge
+            .map(|label| Action::new(label, LessonMessage::OpenChallenge(unit.name.to_owned()))),
     }
 }

@@ -37,10 +37,10 @@ pub(super) enum Remark {
     Idea,
     /// The model checker's hint.
     Hint(Hint),
-    /// The puzzle can be solved, although the player has denied it.
-    WrongClaim,
-    /// The puzzle is impossible, but for another reason.
-    WrongReason,
+    /// The puzzle can be solved, although the player has denied it for the reason with this index.
+    WrongClaim(Option<usize>),
+    /// The puzzle is impossible, but not for the reason with this index.
+    WrongReason(Option<usize>),
     /// The claim is right. The search has checked this many states.
     RightClaim { reason: Option<usize>, state_count: u32 },
 }
@@ -140,14 +140,15 @@ impl Game {
             }
             PuzzleMessage::Choose(choice) => {
                 self.pending = choice;
-                self.remark.take_if(|remark| matches!(remark, Remark::WrongReason));
+                self.remark.take_if(|remark| matches!(remark, Remark::WrongReason(_)));
             }
             PuzzleMessage::Hint => {
                 self.has_taken_hint = !self.is_tutorial();
                 self.pending = None;
-                // After a wrong answer, the idea is of no use until the player has undone it.
+                // After a wrong answer, the idea is of no use until the player has undone it, unless no answer is right.
+                let is_impossible = self.level.is_some_and(|level| level.par().is_none());
                 let is_open = self.position.standing() == Standing::Open;
-                if is_open
+                if (is_open || is_impossible)
                     && !self.has_seen_idea
                     && self.texts.hint.is_some()
                     && !self.is_tutorial()
@@ -160,7 +161,7 @@ impl Game {
             }
             PuzzleMessage::Claim(reason) => {
                 self.pending = None;
-                self.remark = self.par.map(|_| Remark::WrongClaim);
+                self.remark = self.par.map(|_| Remark::WrongClaim(reason));
                 self.search =
                     self.par.is_none().then(|| Search::Claim(self.solver_from_start(), reason));
             }
@@ -219,12 +220,12 @@ impl Game {
                 self.remark = Some(match verdict {
                     Verdict::Possible(won) => {
                         self.par = Some(won.moves().len());
-                        Remark::WrongClaim
+                        Remark::WrongClaim(*reason)
                     }
                     Verdict::Impossible(state_count) if self.texts.accepts(*reason) => {
                         Remark::RightClaim { reason: *reason, state_count }
                     }
-                    Verdict::Impossible(_) => Remark::WrongReason,
+                    Verdict::Impossible(_) => Remark::WrongReason(*reason),
                     Verdict::Undecided(reason) => Remark::Hint(Hint::Undecided(reason)),
                 });
             }

@@ -4,7 +4,7 @@ use ringside_lab::model_checking::{RunStep, Scope, Standing};
 use ringside_lab::ring::Caption;
 use ringside_lab::settings::ReadRepair;
 use ringside_language::{count, text, translated};
-use ringside_teaching::puzzle::{Hint, Level};
+use ringside_teaching::puzzle::{Hint, Level, objection_to};
 
 use super::board::{Board, Controls, describe_move};
 use super::frame::{Action, Table, describe_proof, describe_search, two_part_caption};
@@ -130,14 +130,22 @@ impl Game {
                     .to_owned()
             }
             Remark::Hint(Hint::Undecided(reason)) => reason.clone(),
-            Remark::WrongClaim => {
-                text!("This puzzle can be solved. Keep looking, or take a hint.").to_owned()
-            }
-            Remark::WrongReason => {
-                text!("It cannot be done, but not for that reason. Try another one.").to_owned()
-            }
+            Remark::WrongClaim(reason) => self.after_objection(
+                *reason,
+                text!("This puzzle can be solved. Keep looking, or take a hint."),
+            ),
+            Remark::WrongReason(reason) => self.after_objection(
+                *reason,
+                text!("It cannot be done, but not for that reason. Try another one."),
+            ),
             Remark::Hint(Hint::Win(_)) | Remark::RightClaim { .. } => String::new(),
         }
+    }
+
+    /// Puts what is wrong with the player's reason before a verdict.
+    fn after_objection(&self, reason: Option<usize>, verdict: &str) -> String {
+        let objection = reason.and_then(|index| objection_to(&self.texts.reasons.get(index)?.text));
+        objection.map_or_else(|| verdict.to_owned(), |objection| format!("{objection} {verdict}"))
     }
 
     fn faults(&self, controls: &Controls) -> Vec<Action> {
@@ -164,7 +172,7 @@ impl Game {
     fn claims(&self) -> Vec<Action> {
         let reasons = &self.texts.reasons;
         if self.pending == Some(PendingChoice::Reason)
-            || matches!(self.remark, Some(Remark::WrongReason))
+            || matches!(self.remark, Some(Remark::WrongReason(_)))
         {
             let reasons = reasons.iter().enumerate();
             let picks = reasons.map(|(index, reason)| {

@@ -13,7 +13,7 @@ mod trial;
 
 pub use crate::message::{PendingChoice, PuzzleMessage};
 pub use board::{Board, BoardMessage, BoardNode, BoardRequest, Tap};
-pub use course_list::{CourseFrame, UnitCard};
+pub use course_list::{ChapterFrame, CourseFrame, UnitCard};
 pub use frame::{Action, PuzzleFrame, Table};
 pub(super) use frame::{describe_proof, describe_search, diagram_of, value_marks};
 
@@ -28,6 +28,7 @@ use ringside_teaching::course::{CourseProgress, Unit};
 use ringside_teaching::example::{PuzzleTexts, TypedPuzzle};
 use ringside_teaching::puzzle::{Finding, Level, Progress, SOLVED_PREFIX, Solution, Task};
 
+use super::course::open_unit;
 use super::{Feature, Snapshot};
 use crate::effect::Timer;
 use crate::environment::Deadline;
@@ -303,14 +304,25 @@ impl Feature for Puzzles {
                     session.post(LessonMessage::Open(level.lesson.to_owned()));
                 }
             }
+            PuzzleMessage::ContinueCourse => {
+                let name = session.course_progress().unit_to_continue(self.progress(session));
+                session.post(match name.and_then(Unit::find) {
+                    Some(unit) => open_unit(&unit),
+                    None => RunMessage::OpenPuzzle(puzzle_address::ALL.to_owned()).into(),
+                });
+            }
             PuzzleMessage::CopySolutions => {
-                let address = format!("{SOLVED_PREFIX}{}", self.progress(session).encode());
+                let link = session.course_progress().to_link(self.progress(session));
+                let address = format!("{SOLVED_PREFIX}{link}");
                 session.copy_fragment(session.puzzle_fragment(&address));
             }
             PuzzleMessage::KeepSolutions => {
                 if let Screen::List(Some(linked)) = &self.screen {
                     let linked = Progress::clone(linked);
                     self.change_progress(session, |progress| progress.merge(linked));
+                    session.change_course_progress(|progress| {
+                        progress.add_link(self.address.as_deref().unwrap_or_default());
+                    });
                     session.post(RunMessage::OpenPuzzle(puzzle_address::ALL.to_owned()));
                 }
             }
@@ -373,12 +385,18 @@ impl Feature for Puzzles {
             Screen::Closed => return,
             Screen::List(linked) => {
                 let solutions = linked.as_deref().cloned();
-                let course = solutions.is_none().then(|| session.course_progress());
+                let is_from_link = solutions.is_some();
+                let mut course = CourseProgress::default();
+                if is_from_link {
+                    course.add_link(self.address.as_deref().unwrap_or_default());
+                } else {
+                    course = session.course_progress();
+                }
                 let solutions = solutions.unwrap_or_else(|| self.progress(session).clone());
                 if self.chapters.is_empty() {
                     self.chapters = course_list::units_by_chapter();
                 }
-                let frame = CourseFrame::new(&self.chapters, course.as_ref(), &solutions);
+                let frame = CourseFrame::new(&self.chapters, &course, &solutions, is_from_link);
                 snapshot.puzzle = Some(Rc::new(PuzzleFrame::Course(Rc::new(frame))));
                 return;
             }

@@ -70,8 +70,12 @@ impl RecentRequests {
     }
 }
 
-/// Builds the chart "Over time", and its caption.
-pub(super) fn over_time_chart(lab: &Lab, slo_status: &SloStatus) -> (Strips, Caption) {
+/// Builds the chart "Over time", and its caption. Its latency is that of reads, unless it `shows_writes`.
+pub(super) fn over_time_chart(
+    lab: &Lab,
+    slo_status: &SloStatus,
+    shows_writes: bool,
+) -> (Strips, Caption) {
     let seconds = lab.recent_seconds();
     let chart = build_chart(lab, Vec::new());
     let recent = RecentRequests::new(lab, &chart, &seconds);
@@ -92,9 +96,13 @@ pub(super) fn over_time_chart(lab: &Lab, slo_status: &SloStatus) -> (Strips, Cap
     let timeout_ms = lab.scenario().cluster.request_timeout.as_ms();
     // This scale is nearly linear up to the given value, and logarithmic above it.
     let scale = Scale::LinearThenLog(timeout_ms / 50.0);
-    let axis = value_axis(text!("Read latency, p99"), Unit::Ms, scale, timeout_ms);
-    // `read_ms` holds the median, p99 and p99.9.
-    let latency = Strip::new(axis, per_second_values(&seconds, |second| second.read_ms[1]), false);
+    let name =
+        if shows_writes { text!("Write latency, median") } else { text!("Read latency, p99") };
+    // `read_ms` and `write_ms` hold the median, p99 and p99.9.
+    let latencies = per_second_values(&seconds, |second| {
+        if shows_writes { second.write_ms[0] } else { second.read_ms[1] }
+    });
+    let latency = Strip::new(value_axis(name, Unit::Ms, scale, timeout_ms), latencies, false);
 
     // After writes on both sides of a partition, all N replicas of a key can lack a write.
     let max_stale_replicas = f64::from(lab.cluster().quorum().n()) * lab.workload().keys as f64;

@@ -22,6 +22,7 @@ use ringside_lab::staleness::{
 };
 use ringside_lab::{Lab, Quorum};
 use ringside_language::text;
+use ringside_teaching::lesson::Figure;
 
 use predictions::WorkerRequests;
 pub use predictions::{ForecastResult, Predictions, SELECTABLE_TIMES_MS, curve_times_ms};
@@ -150,7 +151,11 @@ impl Staleness {
             let (strips, caption) = if session.layout.staleness_chart == StalenessChart::Slos {
                 (live::slos_chart(lab, &slo_status), live::slos_caption(&slo_status))
             } else {
-                live::over_time_chart(lab, &slo_status)
+                let shows_writes = session
+                    .guide
+                    .challenge()
+                    .is_some_and(|challenge| challenge.limits(Figure::WriteP50Ms));
+                live::over_time_chart(lab, &slo_status, shows_writes)
             };
             LiveChart {
                 strips: Rc::new(strips),

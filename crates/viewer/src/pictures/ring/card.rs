@@ -2,6 +2,7 @@
 
 use ringside_lab::format::list;
 use ringside_lab::ring::{Divergence, HeldVersion, HolderFrame, Role, Votes};
+use ringside_lab::story::RingDetail;
 use ringside_lab::{NodeId, Status};
 use ringside_language::text;
 
@@ -158,8 +159,9 @@ pub(super) fn describe_values(values: &[Option<&str>]) -> String {
 
 impl<'view> RingPicture<'view> {
     /// Returns a card for each holder, and one for a coordinator that is no holder.
-    pub(super) fn cards(&self) -> Vec<Card<'view>> {
-        let mut votes = self.ring.answer.as_ref().and_then(|answer| {
+    pub(super) fn cards(&self, hidden: &[RingDetail]) -> Vec<Card<'view>> {
+        let answer = self.ring.answer.as_ref().filter(|_| !hidden.contains(&RingDetail::Votes));
+        let mut votes = answer.and_then(|answer| {
             let coordinator = answer.coordinator.or(answer.person.map(ringside_lab::Person::node));
             coordinator.zip(answer.votes.as_ref())
         });
@@ -169,7 +171,7 @@ impl<'view> RingPicture<'view> {
                 nodes: vec![holder.node],
                 holder: Some(holder),
                 roles: self.roles(holder),
-                flag: self.flag(holder),
+                flag: self.flag(holder, hidden),
                 votes: votes.take_if(|(coordinator, _)| *coordinator == holder.node),
             });
         }
@@ -208,20 +210,21 @@ impl<'view> RingPicture<'view> {
         }
     }
 
-    fn flag(&self, holder: &HolderFrame) -> Option<&'static str> {
+    fn flag(&self, holder: &HolderFrame, hidden: &[RingDetail]) -> Option<&'static str> {
         let state = &self.frame.nodes[holder.node.index()];
         if !state.up || state.paused {
             return format::node_state(state);
         }
-        Some(match holder.divergence? {
+        Some(match holder.divergence.filter(|_| !hidden.contains(&RingDetail::Flags))? {
             Divergence::Stale => text!("stale"),
             Divergence::Concurrent => text!("concurrent"),
         })
     }
 
     /// Tells a screen reader what the cards say, including those that do not fit.
-    pub(super) fn describe_holders(&mut self, shows_stamps: bool) {
-        for card in Card::shared(self.cards()) {
+    pub(super) fn describe_holders(&mut self, hidden: &[RingDetail]) {
+        let shows_stamps = !hidden.contains(&RingDetail::Clocks);
+        for card in Card::shared(self.cards(hidden)) {
             let describe = |version: &HeldVersion| match value_name(version.value.as_deref()) {
                 name if shows_stamps => format!("{name} {}", version.stamp),
                 name => name,

@@ -74,7 +74,7 @@ impl<'view> RingPicture<'view> {
             return;
         }
         let shows_stamps = !model.selection.hidden.contains(&RingDetail::Clocks);
-        self.describe_holders(shows_stamps);
+        self.describe_holders(&model.selection.hidden);
         let room = rooms.cards[0];
         let mut style = CardStyle {
             width: room.width,
@@ -82,7 +82,7 @@ impl<'view> RingPicture<'view> {
             max_versions: 3,
             shows_stamps,
         };
-        let mut cards = self.cards();
+        let mut cards = self.cards(&model.selection.hidden);
         let mut is_shared = false;
         let mut hidden_count = 0;
         let columns = loop {

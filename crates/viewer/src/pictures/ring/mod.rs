@@ -122,7 +122,7 @@ impl<'view> RingPicture<'view> {
         picture.draw_faults();
         picture.draw_nodes(&[]);
         picture.draw_people();
-        picture.describe_holders(false);
+        picture.describe_holders(&[RingDetail::Clocks]);
         picture.begin_layer("figures");
     }
 

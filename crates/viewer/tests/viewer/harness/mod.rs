@@ -341,6 +341,7 @@ fn feature_of(part: Part) -> Option<LoadedFeature> {
         Part::Ranges => LoadedFeature::new::<ranges::Ranges>(),
         Part::Overlays
         | Part::SecondWindow
+        | Part::LessonCaption
         | Part::Illustration
         | Part::Dialog(_)
         | Part::Panel(_)

@@ -199,6 +199,7 @@ impl Claims<'_> {
             self.node(node).up
         } else if let Some(counts) =
             parts::<3>(text, "A partition: Ann reaches * of * replicas, and Ben *.")
+                .or(parts(text, "A partition: one side has * of * replicas, and another *."))
         {
             counts.map(number) == [on_side(0), key.replicas.len(), on_side(1)]
         } else if text == "No heartbeat gets across, so the sides suspect each other." {

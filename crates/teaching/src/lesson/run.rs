@@ -1,0 +1,197 @@
+//! One run of a lesson: a typed example or a scenario, with the steps that narrate it.
+
+use std::sync::Arc;
+
+use ringside_lab::story::{Look, RingDetail, Step, Story, Trigger};
+use ringside_lab::{Command, Duration, Instant, Scenario, ScenarioError};
+use ringside_language::text;
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+
+use super::{Question, Text, source};
+use crate::example::{Example, ExampleError, Script};
+
+/// One run of a lesson, with its steps and questions.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct LessonRun {
+    /// The name of a built-in scenario, or a whole scenario as a JSON object. It is null if the run is an example.
+    #[serde(default, skip_serializing_if = "Value::is_null")]
+    pub scenario: Value,
+    /// The lines of a typed example.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub example: Vec<String>,
+    /// Overrides for the scenario's fields, by path, such as `cluster.r`. They apply before an example's actions run.
+    #[serde(default, skip_serializing_if = "Map::is_empty")]
+    #[serde(rename = "set")]
+    pub overrides: Map<String, Value>,
+    /// What the ring leaves out in all steps.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub hide: Vec<RingDetail>,
+    /// The steps of the story. If the list is empty, the scenario's own story is used.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub steps: Vec<LessonStep>,
+    /// The questions, in the order in which the story asks them.
+    #[serde(default)]
+    pub questions: Vec<Question>,
+}
+
+/// A step of a story that the lesson defines itself. Without `when` and `line`, it has the moment of the step before.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct LessonStep {
+    /// The event that triggers the step.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub when: Option<Trigger>,
+    /// The line of the example at whose end the step is shown, starting at 1.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub line: Option<u32>,
+    /// The key under which the lesson's [`Text`] holds the step's caption.
+    #[serde(rename = "says")]
+    pub caption_key: String,
+    /// The key of the label of the button with which the student plays the run up to the next step.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(rename = "action")]
+    pub action_key: Option<String>,
+    /// What the app shows from this step on: the view, the selected key of the store, and the highlighted nodes.
+    #[serde(default)]
+    pub look: Look,
+    /// The real time that playback takes from the previous step to this step, or `None` for the default speed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(rename = "over")]
+    pub playback_time: Option<Duration>,
+}
+
+impl LessonRun {
+    /// Whether each step waits for the student. A scenario whose steps all have a trigger and no action plays by itself.
+    pub fn is_self_paced(&self) -> bool {
+        !self.example.is_empty()
+            || self.steps.iter().any(|step| step.when.is_none() || step.action_key.is_some())
+    }
+
+    /// Builds the scenario of this run, with a story that pauses at each question.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error that names the invalid field.
+    pub fn scenario(&self, text: &Text) -> Result<Scenario, ScenarioError> {
+        let example = self.compile(text.get("title"))?;
+        let mut steps = Vec::new();
+        for (index, step) in self.steps.iter().enumerate() {
+            let step = step.to_story_step(text, &example, self.is_self_paced());
+            steps.push(step.map_err(|error| error.within(format!("steps[{index}]")))?);
+        }
+        let mut scenario = example.scenario;
+        if steps.is_empty() {
+            let story = scenario.story.as_ref().ok_or_else(|| {
+                let reason = text!("the scenario has no story, so steps are required");
+                ScenarioError::new("steps", reason)
+            })?;
+            steps.clone_from(&story.steps);
+        }
+        for step in &mut steps {
+            step.look.hide.extend(&self.hide);
+        }
+        for question in &self.questions {
+            add_question(&mut steps, question);
+        }
+        // The lesson has its own rules to remember, and its own suggestion of what to try.
+        scenario.story =
+            Some(Arc::new(Story { steps, rules: Vec::new(), suggestion: String::new() }));
+        // With its text, a link to this run would open the editor.
+        scenario.example.take_if(|_| !self.example.is_empty());
+        scenario.check()?;
+        Ok(scenario)
+    }
+
+    /// Compiles the example. A scenario counts as an example without lines.
+    fn compile(&self, title: &str) -> Result<Example, ScenarioError> {
+        if self.example.is_empty() == self.scenario.is_null() {
+            return Err(ScenarioError::new(
+                "",
+                text!("a run needs either a scenario or an example"),
+            ));
+        }
+        if self.example.is_empty() {
+            let scenario = source::read(&self.scenario, &self.overrides)?;
+            return Ok(Example { scenario, steps: Vec::new(), actions_begin_at: Instant::ZERO });
+        }
+        let at_line = |error: ExampleError| {
+            ScenarioError::new(format!("example[{}]", error.line.saturating_sub(1)), error)
+        };
+        let script = Script::parse(&self.example.join("\n")).map_err(at_line)?;
+        let mut setup = script.setup(title).map_err(at_line)?;
+        if !self.overrides.is_empty() {
+            let fields = ringside_lab::scenario::read_json(&setup.to_json())?;
+            setup = source::read(&fields, &self.overrides)?;
+        }
+        script.compile_on(setup).map_err(at_line)
+    }
+}
+
+/// Makes the story stop at a question with the question's look, and play on from there to its answer.
+fn add_question(steps: &mut [Step], question: &Question) {
+    let asked = question.step_index();
+    let answered = question.answer_step_index();
+    if let Some(step) = steps.get_mut(asked) {
+        step.stop = true;
+        step.look.view = question.look.view.or(step.look.view);
+        step.look.nodes.extend(&question.look.nodes);
+        step.look.hide.extend(&question.look.hide);
+    }
+    for step in steps.iter_mut().take(answered.unwrap_or(0)).skip(asked + 1) {
+        step.stop &= !step.is_self_paced;
+    }
+    for index in [asked].into_iter().chain(answered) {
+        if let (Some(step), Some(key)) = (steps.get_mut(index), &question.look.key) {
+            step.look.key = Some(key.clone());
+        }
+    }
+}
+
+impl LessonStep {
+    fn to_story_step(
+        &self,
+        text: &Text,
+        example: &Example,
+        is_self_paced: bool,
+    ) -> Result<Step, ScenarioError> {
+        let mut look = self.look.clone();
+        let when = match (&self.when, self.line) {
+            (Some(_), Some(_)) => {
+                return Err(ScenarioError::new(
+                    "line",
+                    text!("a step has either a line or a condition"),
+                ));
+            }
+            (Some(trigger), None) => trigger.clone(),
+            // A step is never earlier than the step before it.
+            (None, None) => Trigger::At(example.actions_begin_at.since_start()),
+            (None, Some(line)) => {
+                let action = example.steps.iter().find(|action| action.line == line);
+                let action = action.ok_or_else(|| {
+                    ScenarioError::new("line", text!("line {line} is not an action of the example"))
+                })?;
+                look.key = look.key.or_else(|| last_key(&example.scenario, action.end));
+                Trigger::At(action.end.since_start())
+            }
+        };
+        Ok(Step {
+            when,
+            caption: text.get(&self.caption_key).to_owned(),
+            look,
+            playback_time: self.playback_time,
+            stop: is_self_paced,
+            is_self_paced,
+        })
+    }
+}
+
+/// Returns the key of the last request or `show` line up to a moment.
+fn last_key(scenario: &Scenario, until: Instant) -> Option<String> {
+    let mut events = scenario.events.iter().rev().filter(|event| event.at <= until.since_start());
+    events.find_map(|event| match &event.command {
+        Command::Show(key) | Command::ShowClocks(key) => Some(key.clone()),
+        command => Some(command.request()?.key.to_owned()),
+    })
+}

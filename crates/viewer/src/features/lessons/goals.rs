@@ -1,0 +1,64 @@
+//! The goals of a challenge while it is played. The grader's own trial follows the run on screen.
+
+use ringside_lab::{Command, Instant, Lab};
+use ringside_teaching::lesson::{Challenge, Condition, Trial};
+
+use super::ENTRIES_PER_DEADLINE_CHECK;
+use crate::environment::Deadline;
+
+/// How a goal stands so far.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct GoalStanding {
+    /// Whether the goal would be met if the challenge ended now. No goal is met before time has moved.
+    pub is_met: bool,
+    /// The present value of the figure that the goal limits, if it limits one.
+    pub measurement: Option<String>,
+}
+
+/// A replay that keeps up with the student's run.
+#[derive(Default)]
+pub(super) struct LiveGoals {
+    /// The replay, with the commands that it knows.
+    trial: Option<(Trial, Vec<(Instant, Command)>)>,
+    pub(super) is_behind: bool,
+    /// One standing for each goal, or none before time has moved.
+    pub(super) standings: Vec<GoalStanding>,
+}
+
+impl LiveGoals {
+    /// Makes the present moment of `lab` the end of the replay. After a command or a rewind, the replay starts again.
+    pub(super) fn follow(&mut self, challenge: &Challenge, lab: &Lab) {
+        let now = lab.now();
+        match &mut self.trial {
+            _ if now.since_start() <= challenge.begins_at => *self = Self::default(),
+            Some((trial, commands)) if trial.until() <= now && *commands == lab.commands() => {
+                self.is_behind |= trial.until() < now;
+                trial.extend_to(now);
+            }
+            _ => {
+                self.trial = Some((challenge.trial(lab.at_start(), now), lab.commands().to_vec()));
+                self.is_behind = true;
+            }
+        }
+    }
+
+    /// Continues the replay. Returns whether an event that a goal waits for has just happened.
+    pub(super) fn catch_up(&mut self, challenge: &Challenge, deadline: &Deadline) -> bool {
+        let (Some((trial, _)), true) = (&mut self.trial, self.is_behind) else { return false };
+        if !deadline.repeat_until(&mut || trial.advance(ENTRIES_PER_DEADLINE_CHECK)) {
+            return false;
+        }
+        self.is_behind = false;
+        self.standings.resize(challenge.goals.len(), GoalStanding::default());
+        let mut has_happened = false;
+        for (index, (finding, goal)) in trial.findings().iter().zip(&challenge.goals).enumerate() {
+            let standing = &mut self.standings[index];
+            has_happened |= finding.holds
+                && !standing.is_met
+                && matches!(goal.condition, Condition::Happens(_));
+            *standing =
+                GoalStanding { is_met: finding.holds, measurement: trial.measurement(index) };
+        }
+        has_happened
+    }
+}
