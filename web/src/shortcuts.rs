@@ -120,6 +120,11 @@ fn is_taken(event: &KeyboardEvent, model: &ViewModel, led: bool) -> bool {
     let Some(target) = event.target().and_then(|target| target.dyn_into::<Element>().ok()) else {
         return false;
     };
+    // The browser closes an open menu with Escape, even while the menu's button has the focus.
+    let open_menu = || gloo::utils::document().query_selector(":popover-open").ok().flatten();
+    if event.key() == "Escape" && open_menu().is_some() {
+        return true;
+    }
     // The board has only buttons, which work as they do anywhere else.
     if model.guide.is_in_puzzle() && !matches!(event.key().as_str(), "Escape" | "?" | "z" | "Z") {
         return true;
