@@ -61,7 +61,7 @@ test('an address gives a lesson, and a link with a solution its challenge', asyn
   await expect(page.getByRole('heading', { name: 'A write takes time to travel' })).toBeVisible();
   await page.goto('about:blank');
   await page.goto(`./${links['homework stale']}`);
-  await expect(page.getByText('A read is stale', { exact: true })).toBeVisible();
+  await expect(page.getByRole('list', { name: 'The goals so far' })).toHaveText(/met: A read is stale$/);
 });
 
 test('an embedded app can be read-only', async ({ page }) => {
