@@ -32,7 +32,9 @@ fn the_runs_of_all_lessons_show_what_the_texts_explain() {
             "{name}: {story_minutes} min of stories"
         );
         for before in &lesson.prerequisites {
-            let position = |name: &str| LESSONS.iter().position(|other| *other == name);
+            let position = |name: &str| {
+                LESSONS.iter().position(|other| *other == name).expect("it is built in")
+            };
             assert!(position(before) < position(name), "{before} comes before {name}");
         }
     }

@@ -86,9 +86,10 @@ fn only_the_lesson_about_slos_shows_alerts() {
 #[test]
 fn the_captions_of_the_lesson_about_slos_agree_with_its_figure_and_its_alert() {
     let mut tab = Browser::default().open("?lesson=slo");
-    for (caption, is_above_target) in
-        [("The shop sets a target", false), ("The alert has fired", true)]
-    {
+    for (caption, standing, is_above_target) in [
+        ("The shop sets a target", Standing::Fine, false),
+        ("The alert has fired", Standing::Page, true),
+    ] {
         while !tab.caption().contains(caption) {
             assert!(tab.model().is_lesson_shown(), "no step says {caption:?}");
             tab.send(Shortcut::RemoteKey { forward: true });
@@ -97,8 +98,7 @@ fn the_captions_of_the_lesson_about_slos_agree_with_its_figure_and_its_alert() {
         }
         let ViewFrame::Strips(chart) = &tab.model().snapshot.view_frame else { panic!("no chart") };
         let strip = &chart.strips[0];
-        let has_alert = matches!(strip.standing, Some(Standing::Warning | Standing::Page));
-        assert_eq!(has_alert, is_above_target, "{caption}");
+        assert_eq!(strip.standing, Some(standing), "{caption}");
         assert_eq!(strip.is_alarming, is_above_target, "{caption}: {:?}", strip.current_value);
     }
 }

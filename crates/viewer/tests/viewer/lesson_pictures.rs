@@ -73,6 +73,14 @@ fn right_condition(question: &Question) -> &Condition {
         .when
 }
 
+/// Checks that the picture shows the key of the step, if the step has one.
+fn check_key(model: &ViewModel, id: &str) {
+    let step = model.guide.story().and_then(StoryState::step).expect("a step");
+    if let Some(key) = &step.key {
+        assert_eq!(model.selection.shown_key(), Some(key.as_str()), "{id}");
+    }
+}
+
 fn check_question(model: &ViewModel, question: &Question) {
     let id = &question.id;
     let frame = model.snapshot.lesson.as_ref().expect("a lesson");
@@ -83,6 +91,7 @@ fn check_question(model: &ViewModel, question: &Question) {
     }
     let story_view = question.look.view.unwrap_or_else(|| panic!("{id} names no view"));
     assert_eq!(shown_view(model), format!("{story_view:?}"), "{id}");
+    check_key(model, id);
     if let Condition::NodeHolds(_) = right_condition(question) {
         assert_ne!(
             shows(model, right_condition(question)),
@@ -100,6 +109,7 @@ fn check_answer(model: &ViewModel, question: &Question) {
         Some(question.answer_step_index().unwrap_or_else(|| panic!("{id} names no step"))),
         "{id}"
     );
+    check_key(model, id);
     if let Condition::NodeHolds(_) | Condition::Replicas { .. } | Condition::Returns(_) =
         right_condition(question)
     {

@@ -83,12 +83,31 @@ fn a_lesson_goes_on_without_what_the_student_has_tried_on_the_side() {
     assert!(go_to_question(&mut tab) && tab.is_up(D) && !tab.is_up(A));
 }
 
-#[test]
-fn a_stored_lesson_file_still_plays_by_itself() {
+/// Starts a released lesson file, whose steps do not wait for the student.
+fn stored_lesson() -> Tab {
     let mut tab = Tab::first_visit();
     let file = include_str!("../../../../tests/compatibility/lessons/stale.json");
     tab.send(LessonMessage::OpenFile("stale.json".to_owned(), file.to_owned()));
     tab.send(LessonMessage::Next);
+    tab
+}
+
+#[test]
+fn skip_goes_to_the_next_question_of_a_lesson_that_plays_by_itself() {
+    let [mut skipping, mut waiting] = [stored_lesson(), stored_lesson()];
+    for tab in [&mut skipping, &mut waiting] {
+        tab.wait_until(|model| model.guide.story().is_some_and(|story| story.prepared().is_some()));
+    }
+    skipping.send(LessonMessage::Skip);
+    skipping.wait_ms(500);
+    waiting.wait_ms(500);
+    assert_eq!(stage(&skipping.model()), Some(QuestionStage::Choose));
+    assert_eq!(stage(&waiting.model()), None);
+}
+
+#[test]
+fn a_stored_lesson_file_still_plays_by_itself() {
+    let mut tab = stored_lesson();
     tab.wait_until(|model| stage(model) == Some(QuestionStage::Choose));
     assert_eq!(go_to_challenge(&mut tab), 5);
 }

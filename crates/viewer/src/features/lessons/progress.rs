@@ -202,7 +202,16 @@ mod tests {
                 for (step, story_step) in story.steps.iter().enumerate() {
                     progress.apply(Event::Reach(step));
                     let context = format!("{name}, run {}, step {}", index + 1, step + 1);
-                    if progress.stage == Some(QuestionStage::Think) {
+                    let is_asked =
+                        run.questions.iter().any(|question| question.step_index() == step);
+                    assert_eq!(
+                        progress.stage,
+                        is_asked.then_some(QuestionStage::Think),
+                        "{context}"
+                    );
+                    // Only a question or the student's click lets a stopped run go on.
+                    assert!(!story_step.stop || is_asked || story_step.is_self_paced, "{context}");
+                    if is_asked {
                         assert!(story_step.stop, "the run would go past the question: {context}");
                         assert_eq!(progress.open_question(), Some(explained), "{context}");
                         let acts =
