@@ -19,7 +19,10 @@ use crate::components::shell::{MAIN_MENU, main_menu, notices, share_button};
 use crate::components::widgets::{Picture, focus, icon, set_marks};
 use crate::runtime::{Runtime, use_runtime};
 
-const STYLES: &str = include_str!("../../../../static/styles/puzzles.css");
+const STYLES: &str = concat!(
+    include_str!("../../../../static/styles/course.css"),
+    include_str!("../../../../static/styles/puzzles.css")
+);
 
 /// What gets the focus when the focused button has gone, the likeliest first.
 const NEXT_TARGETS: [&str; 5] = [
