@@ -11,8 +11,7 @@ use ringside_store::Instant;
 use super::View;
 use super::timing::{TimedStep, TimedStory};
 use crate::lab::Lab;
-use crate::story::pace::{Attention, Stretch, TimeConverter};
-use crate::story::pace::{pace, pace_of_script};
+use crate::story::pace::{Attention, Stretch, TimeConverter, pace, pace_of_script};
 
 /// The real time that reading any caption takes, before its words are counted, in milliseconds.
 const READING_BASE_MS: f64 = 1_200.0;

@@ -164,7 +164,7 @@ impl CourseProgress {
         serde_json::to_string(self).unwrap_or_default()
     }
 
-    /// Writes all progress as a text that needs no escaping in a URL. [`Progress::decode`] reads its puzzles.
+    /// Writes the results and the solutions as a text that needs no escaping in a URL. [`Progress::decode`] reads its puzzles.
     pub fn to_link(&self, solutions: &Progress) -> String {
         let built_in = self.lessons.iter().filter(|record| LESSONS.contains(&record.name.as_str()));
         solutions.encode_with(built_in.map(LessonRecord::link_entry).collect())

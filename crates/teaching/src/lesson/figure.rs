@@ -103,8 +103,7 @@ impl Figure {
             Self::DifferingHashes => {
                 let trees =
                     merkle::current_merkle_trees(lab, [NodeId(0), NodeId(1)], None)?.trees?;
-                count(trees.nodes.iter().filter(|node| node.hashes[0] != node.hashes[1]).count()
-                    as u64)
+                count(trees.nodes.iter().filter(|node| node.differs()).count() as u64)
             }
             Self::ComparedHashes => {
                 let latest = merkle::exchanges(lab).first()?.id;

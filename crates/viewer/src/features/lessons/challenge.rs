@@ -18,9 +18,14 @@ impl Session {
     pub(super) fn begin_challenge(&mut self, challenge: &Challenge) {
         self.set_story_view(challenge.look.view.unwrap_or(View::Ring));
         self.reset_form();
-        self.guide.begin_challenge(Rc::new(challenge.clone()), self.run.scenario.events.len());
+        self.enforce_challenge(challenge);
         self.go_to_challenge_start();
         self.select_challenge_key(challenge);
+    }
+
+    /// Applies a challenge's rules to the open run, whose scripted events belong to the task.
+    fn enforce_challenge(&mut self, challenge: &Challenge) {
+        self.guide.begin_challenge(Rc::new(challenge.clone()), self.run.scenario.events.len());
     }
 
     /// Selects the challenge's own key and value, if it has them.
@@ -73,9 +78,7 @@ impl Lessons {
         challenge: &Challenge,
     ) {
         if !session.guide.is_in_challenge() {
-            session
-                .guide
-                .begin_challenge(Rc::new(challenge.clone()), session.run.scenario.events.len());
+            session.enforce_challenge(challenge);
             session.restore_challenge_look(challenge);
         }
         if !session.is_seeking() {

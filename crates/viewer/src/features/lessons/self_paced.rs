@@ -40,7 +40,7 @@ impl Session {
             self.selection.set_key(key);
         }
         self.selection.operation = None;
-        // A request that ended before the last stop, such as a starting value, is not what the caption is about.
+        // A finished request that began by the last stop, such as a starting value, is not what the caption is about.
         let now = self.lab().now();
         let story = self.guide.story().and_then(StoryState::prepared);
         let stops = story.iter().flat_map(|story| &story.timed_story.steps).map(|step| step.at);
