@@ -174,6 +174,8 @@ impl RingPicture<'_> {
             outline.grown(if node.has_disc() { 6.0 } else { 14.0 }).overlaps(area)
                 && !outline.overlaps(area)
                 && is_allowed(area)
+                // A font with tall letters reaches beyond the area.
+                && layout.space.room().contains(Rect { height: area.height + 4.0, ..area })
                 && !others.any(|other| other.outline().grown(6.0).overlaps(area))
                 && layout
                     .boundary()
