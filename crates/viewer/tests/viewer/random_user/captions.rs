@@ -203,7 +203,10 @@ impl Claims<'_> {
         {
             counts.map(number) == [on_side(0), key.replicas.len(), on_side(1)]
         } else if text == "No heartbeat gets across, so the sides suspect each other." {
-            let is_member = |node: &NodeId| frame.nodes[node.index()].status == Status::Normal;
+            // A typed example also cuts the links of people, who send no heartbeats.
+            let is_member = |node: &NodeId| {
+                node.person().is_none() && frame.nodes[node.index()].status == Status::Normal
+            };
             let watched = frame.cuts.iter().filter(|(from, to)| {
                 is_member(from) && is_member(to) && frame.nodes[to.index()].up
             });
