@@ -347,6 +347,18 @@ fn the_last_write_wins_only_by_clocks_that_are_right() {
 }
 
 #[test]
+fn a_register_that_may_have_lost_its_ranks_has_no_overlap() {
+    let mut scenario = Scenario::default();
+    scenario.store.quorum.register = true;
+    [scenario.cluster.n, scenario.cluster.r, scenario.cluster.w] = [3, 2, 2];
+    let mut lab = Lab::open(scenario).expect("a valid scenario");
+    lab.command(Command::Wipe(NodeId(0))).expect("a node");
+    assert_eq!(guarantees::read_guarantee(&lab).exceptions, []);
+    lab.command(Command::Wipe(NodeId(1))).expect("a node");
+    assert_eq!(guarantees::read_guarantee(&lab).exceptions, [Exception::RanksLost]);
+}
+
+#[test]
 fn values_that_expire_need_clocks_that_are_right() {
     let scenario = BuiltIn::find("clocks").expect("built in").scenario().expect("a scenario");
     let mut lab = Lab::open(scenario).expect("a run");

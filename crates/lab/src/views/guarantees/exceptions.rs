@@ -6,6 +6,7 @@ use ringside_store::version::Siblings;
 use ringside_store::{Instant, Needed, NodeId, PreferenceList, Quorum, Ring};
 
 use super::Exception;
+use super::invariants::why_all_disks_can_be_lost;
 use super::rings::{missed_change, rings_in_use};
 use crate::lab::Lab;
 use crate::observers::Anomaly;
@@ -46,6 +47,12 @@ pub(super) fn exceptions(lab: &Lab, quorum: Quorum, reads: &[Needed]) -> Vec<Exc
         found.push(Exception::TombstonesDropped(grace));
     } else if has_value_outlived_tombstone(lab) {
         found.push(Exception::ValueOutlivedTombstone);
+    }
+    if settings.quorum.register
+        && has_ordinary_keys(lab)
+        && why_all_disks_can_be_lost(lab).is_some()
+    {
+        found.push(Exception::RanksLost);
     }
     if has_lost_update(lab) {
         found.push(Exception::UpdateLost);

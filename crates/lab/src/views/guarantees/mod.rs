@@ -83,6 +83,8 @@ pub enum Exception {
     ValueOutlivedTombstone,
     /// All clocks are right now, but a wrong clock may have ordered earlier writes.
     ClocksWereWrong,
+    /// A register may have lost its highest rank, which can return from a removed node or a hint.
+    RanksLost,
     /// Last write wins compares wall clocks, and the clocks of these nodes are wrong.
     WrongClocksWithTimestamps(Vec<NodeId>),
     /// Values expire by wall clock time, and the clocks of these nodes are wrong.
@@ -124,6 +126,9 @@ impl Exception {
             Self::RingsDiffer(change) => change.describe(),
             Self::ValueOutlivedTombstone => {
                 text!("A node has kept a deleted value for longer than its tombstone lasted.").to_owned()
+            }
+            Self::RanksLost => {
+                text!("After the loss of a disk, a register may rank a new write below an older one.").to_owned()
             }
             Self::ClocksWereWrong => {
                 text!("A clock was wrong earlier, and its timestamps may still hide later writes.").to_owned()

@@ -17,6 +17,7 @@ use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
 pub use audit::{Audit, Coverage};
+pub(super) use reasons::why_all_disks_can_be_lost;
 
 use crate::format::{client_text, moment};
 use crate::lab::Lab;

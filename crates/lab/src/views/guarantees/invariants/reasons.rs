@@ -129,7 +129,7 @@ fn why_orders_are_mixed(lab: &Lab) -> Option<String> {
 }
 
 /// Returns the reason why all disks that held an acknowledged write may be gone.
-fn why_all_disks_can_be_lost(lab: &Lab) -> Option<String> {
+pub(in crate::views::guarantees) fn why_all_disks_can_be_lost(lab: &Lab) -> Option<String> {
     let lost_disk_count = count_lost_disks(lab);
     let min_replicas = u64::from(min_w(lab)).min(lab.checker.metrics.fewest_replicas.max(1) as u64);
     (lost_disk_count >= min_replicas).then(|| {
