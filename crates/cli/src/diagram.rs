@@ -10,12 +10,15 @@ use crate::answers::printable;
 use crate::arguments::RunArguments;
 use crate::input::title_of;
 use crate::output::{print_json, print_scenario_link};
-use crate::terminal::{print, print_wrapped};
+use crate::terminal::{print, print_wrapped, warn};
 
 /// Answers the diagram `text`, which came from the input `name`.
 pub(crate) fn run_diagram(name: &str, text: &str, arguments: &RunArguments) -> Result<ExitCode> {
     arguments.refuse_run_options("a diagram of events")?;
     let diagram = EventDiagram::parse(text).with_context(|| name.to_owned())?;
+    for warning in diagram.warnings() {
+        warn(&format!("{name}: {}", warning.message()));
+    }
     let title = &diagram.title.clone().unwrap_or_else(|| title_of(name));
     if arguments.link {
         print_scenario_link(text_only_scenario(text, title))?;

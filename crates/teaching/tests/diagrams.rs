@@ -147,3 +147,14 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn a_send_is_paired_with_its_receives_unless_an_arrow_says_otherwise() {
+    let diagram = parse("P1: a send(m)\nP2: recv(m) b");
+    assert_eq!((diagram.order(0, 3), &diagram.events[3].vector), (EventOrder::Before, &vec![2, 2]));
+    assert_eq!(parse("P: Send(M)\nQ: recv1(m)\nR: receive(m)").messages, [[0, 1], [0, 2]]);
+    assert_eq!(parse("P: a send(m)\nQ: recv(m)\na -> recv(m)").messages, [[0, 2]]);
+    assert_eq!(parse("P: send(m)\nQ: recv(m) b\nsend(m) -> b").messages, [[0, 2]]);
+    assert_eq!(parse("P: send1(m) send2(m)\nQ: recv(m)").warnings().len(), 1);
+    assert!(EventDiagram::parse("P: recv(n) send(m)\nQ: recv(m) send(n)").is_err());
+}

@@ -3,7 +3,7 @@
 use proptest::prelude::*;
 use proptest::sample::select;
 use ringside_teaching::example::{
-    STARTERS, Script, TextKind, TextbookHistory, TypedPuzzle, Warning,
+    EventDiagram, STARTERS, Script, TextKind, TextbookHistory, TypedPuzzle, Warning,
 };
 
 use crate::examples::{blocks, compile, last, verdicts};
@@ -15,7 +15,7 @@ fn warnings(lines: &str) -> Vec<String> {
         TextKind::Puzzle => TypedPuzzle::parse(&text).expect(lines).warnings,
         TextKind::History => TextbookHistory::parse(&text).expect(lines).warnings,
         TextKind::Script => Script::parse(&text).expect(lines).warnings(),
-        TextKind::Diagram => Vec::new(),
+        TextKind::Diagram => EventDiagram::parse(&text).expect(lines).warnings(),
     };
     warnings.iter().map(Warning::message).collect()
 }
@@ -184,4 +184,75 @@ proptest! {
         let write = if is_value_first { format!("{value} to {key}") } else { format!("{key} to {value}") };
         prop_assert_eq!(events(write), events(format!("{key} = {value}")));
     }
+}
+
+#[test]
+fn a_doubtful_line_keeps_its_meaning_and_the_warning_has_the_line_to_type() {
+    for (doubtful, advice, corrected) in [
+        (
+            "N=1 / x = v0 / N=3 / show x",
+            "Ann writes x = v0",
+            "N=1 / Ann writes x = v0 / N=3 / show x",
+        ),
+        (
+            "nodes A at 10, B at 70 / show 55",
+            "55 at 55",
+            "nodes A at 10, B at 70 / 55 at 55 / show 55",
+        ),
+        ("nodes 12, 40 / show x", "nodes 12 at 12, 40 at 40", "nodes 12 at 12, 40 at 40 / show x"),
+        (
+            "P: send1 send2 / Q: recv2 b / send1 and b?",
+            "send2 -> recv2",
+            "P: send1 send2 / Q: recv2 b / send2 -> recv2",
+        ),
+        (
+            "P: send(m) / Q: recv(n)",
+            "send(m) -> recv(n)",
+            "P: send(m) / Q: recv(n) / send(m) -> recv(n)",
+        ),
+    ] {
+        let found = warnings(doubtful);
+        assert!(matches!(&found[..], [only] if only.contains(advice)), "{doubtful}: {found:?}");
+        assert_eq!(warnings(corrected), [""; 0], "{corrected}");
+    }
+    assert_eq!(warnings("nodes 1 2 3 / N=3 / N=3 R=1 / show 55"), [""; 0]);
+}
+
+#[test]
+fn a_refusal_says_what_to_do_instead() {
+    for (lines, advice) in [
+        ("Ann writes x = 1 at t=20", "You cannot type the timestamp"),
+        ("x = 1 on A", "only to A"),
+        ("Ann writes x = 1, y = 2", "Each write needs a line of its own"),
+        ("replicas A, B, C, D / show x", "Try: nodes A, B, C, D"),
+        ("ring 4294967296 / nodes A at 0, B at 900", "1 to 1000000000 positions"),
+        ("nodes 12, 40 / x at 20", "nodes 12 at 12, 40 at 40"),
+        ("nodes 4 / x = v / crash D / leave C", "restart D"),
+        ("P1: W x,1 / P2: R x,1", "P1: W(x)a R(x)b"),
+        ("A: <--W(x)1--> / B: <--R(x)0-->", "A bar needs a | at each end"),
+    ] {
+        let text = lines.replace(" / ", "\n");
+        let error = match TextKind::of(&text) {
+            TextKind::History => TextbookHistory::parse(&text).expect_err(lines),
+            _ => compile(&text).expect_err(lines),
+        };
+        assert!(error.to_string().contains(advice), "{lines}: {error}");
+    }
+}
+
+#[test]
+fn the_notations_of_lecture_notes_mean_the_same_as_the_manual() {
+    assert_eq!(operations("P1: put(x,1)\nP2: get(x)->1"), operations("P1: W(x)1\nP2: R(x)1"));
+    assert_eq!(
+        operations("|-Wx4-|  |-Wx5-|\n                   |-Rx4-|"),
+        operations("P1: |-Wx4-|  |-Wx5-|\nP2:                    |-Rx4-|")
+    );
+    assert_eq!(last("replicas P, Q, S / x = 1 / show x"), last("nodes P Q S / x = 1 / show x"));
+}
+
+#[test]
+fn a_tie_break_names_the_value_that_it_drops() {
+    let answer =
+        last("with lww / Ann writes x = b via A / meanwhile Ben writes x = a via B / Cy reads x");
+    assert!(answer.starts_with("a | ") && answer.ends_with("write of b is lost."), "{answer}");
 }

@@ -88,7 +88,10 @@ fn a_join_and_a_leave_name_the_ranges_and_the_keys_that_move() {
 fn a_join_names_all_ranges_that_the_node_replicates() {
     let report =
         &reports("ring 40 / nodes A at 0, B at 10, C at 20, D at 30 / N=2 / join E at 5")[0];
-    assert!(report.reason.ends_with("With N=2, E is a replica of (30, 5]."), "{report:?}");
+    let expected = "With N=2, E is a replica of (30, 5]. B gives up (30, 0], C gives up (0, 5].";
+    assert!(report.reason.ends_with(expected), "{report:?}");
+    let report = &reports("ring 40 / nodes A at 0, B at 10, C at 20, D at 30 / N=2 / leave B")[0];
+    assert!(report.reason.ends_with("C takes over (30, 0], D takes over (0, 10]."), "{report:?}");
 }
 
 #[test]

@@ -142,6 +142,7 @@ impl RingChange<'_> {
             moves = Move::list(&ranges)
         )];
         sentences.extend(self.describe_replicated_ranges());
+        sentences.extend(self.describe_other_replicas());
         if !moved_keys.is_empty() {
             sentences.push(text!("Keys that move: {moves}.", moves = Move::list(&moved_keys)));
         } else if !keys.is_empty() {
@@ -164,6 +165,26 @@ impl RingChange<'_> {
         let from = before.iter().copied().find(|node| !after.contains(node));
         let to = after.iter().copied().find(|node| !before.contains(node));
         from.or(to).map(|_| Move { what: key.to_owned(), from, to })
+    }
+
+    /// Says which node gives up each range after a join, or takes it over after a leave. Returns `None` if N is 1, because
+    /// that node is then the owner.
+    fn describe_other_replicas(&self) -> Option<String> {
+        let joins = self.after.nodes().contains(&self.node);
+        let (with_node, without_node) =
+            if joins { (&self.after, &self.before) } else { (&self.before, &self.after) };
+        let changes = with_node.arcs(self.n).into_iter().filter_map(|(arc, replicas)| {
+            let other_replicas = without_node.preference_list(arc.end, self.n);
+            let node = other_replicas.iter().find(|node| !replicas.contains(node))?;
+            let range = range_name(self.lab.scenario(), arc);
+            Some(if joins {
+                text!("{node} gives up {range}")
+            } else {
+                text!("{node} takes over {range}")
+            })
+        });
+        let changes: Vec<String> = changes.collect();
+        (self.n > 1 && !changes.is_empty()).then(|| format!("{}.", first_few(&changes, MAX_LISTED)))
     }
 
     /// Names all ranges that the node replicates. Returns `None` if N is 1, because it then replicates only what it

@@ -352,10 +352,7 @@ pub(super) fn wait_for_group(
             }
             Statement::Join(_) | Statement::Leave(_) => {
                 if !scheduler.wait_until(&mut is_ring_settled)? {
-                    return Err(parsed.error(
-                        text!("The ranges cannot move, because a node is down."),
-                        "restart A",
-                    ));
+                    return Err(stuck_ranges_error(scheduler, parsed));
                 }
                 scheduler.wait_until(&mut has_no_misplaced_keys)?;
             }
@@ -363,6 +360,19 @@ pub(super) fn wait_for_group(
         }
     }
     scheduler.wait_for_messages()
+}
+
+/// Builds the error for a join or a leave that cannot end.
+fn stuck_ranges_error(scheduler: &Scheduler<'_>, parsed: &ParsedLine) -> ExampleError {
+    let cluster = scheduler.lab.cluster();
+    let is_member = |node: &NodeId| cluster.ring().nodes().contains(node);
+    match cluster.nodes().find(|node| !node.up && is_member(&node.id)) {
+        Some(node) => parsed.error(
+            text!("The ranges cannot move, because {node} is down.", node = node.id),
+            format!("restart {}", node.id),
+        ),
+        None => parsed.run_error(text!("the ranges cannot move")),
+    }
 }
 
 /// Checks that a coordinator which is a replica is named in any `from` or `only to` clause, because it needs no message.

@@ -1,6 +1,8 @@
 //! A cursor that reads the tokens (words and punctuation) of one line of a typed example, from left to right. A typed
 //! example is a short script that a user types, with lines such as `Ann writes x = v1`.
 
+use std::num::IntErrorKind;
+
 use ringside_lab::Duration;
 use ringside_lab::scenario::Skew;
 use ringside_language::text;
@@ -165,8 +167,12 @@ impl<'line> TokenCursor<'line> {
         }
     }
 
+    /// Reads a whole number. A very large one becomes `u32::MAX`, so that the caller's error names the real limit.
     pub(super) fn take_number(&mut self) -> Result<Number, ExampleError> {
-        let value = self.peek(0).and_then(|token| token.text.parse().ok());
+        let value = self.peek(0).and_then(|token| match token.text.parse::<u32>() {
+            Err(error) if *error.kind() == IntErrorKind::PosOverflow => Some(u32::MAX),
+            parsed => parsed.ok(),
+        });
         match (value, self.take_if(|_| value.is_some())) {
             (Some(value), Some(token)) => Ok(Number { value, token: token.clone() }),
             _ => Err(self.error(text!("A whole number is needed here."))),
@@ -272,6 +278,9 @@ impl<'line> TokenCursor<'line> {
     /// word, which has already been read. If no further word can belong to the value, the next token is reported as
     /// unexpected.
     pub(super) fn missing_quotes_error(&self, value: &Token) -> ExampleError {
+        if self.is_assignment() && topic_error(self.line, self.tokens).is_none() {
+            return self.error(text!("A request has one key. Each write needs a line of its own."));
+        }
         let following_tokens = self.tokens.iter().take_while(|token| {
             !token.is_any_keyword(RESERVED_WORDS) || token.is_any_keyword("and")
         });

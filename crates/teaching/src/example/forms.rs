@@ -106,6 +106,12 @@ pub(super) fn unknown_statement_error(
     if let Some(keyword) = closest_match(&first_word.text, &keywords) {
         return line.error_with_correction(first_word, reason, keyword);
     }
+    if first_word.is_any_keyword("replicas") {
+        let reason = text!(
+            "One line names the nodes, and a line such as “N=4” sets the number of replicas."
+        );
+        return line.error_with_correction(first_word, reason, "nodes");
+    }
     if first_word.is_any_keyword("servers") {
         return line.error_with_correction(first_word, reason, "nodes");
     }

@@ -83,6 +83,15 @@ pub(super) fn has_typed_positions(lines: &[ParsedLine]) -> bool {
     new_nodes(lines).any(|(_, node)| !node.positions.is_empty())
 }
 
+/// Returns the line `nodes 12 at 12, 40 at 40` for nodes whose names look like positions: they are numbers, and do not
+/// merely count the nodes.
+pub(super) fn placing_line(names: &[String]) -> Option<String> {
+    let numbers: Vec<usize> = names.iter().map(|name| name.parse().ok()).collect::<Option<_>>()?;
+    let placed: Vec<String> = names.iter().map(|name| format!("{name} at {name}")).collect();
+    let are_positions = numbers.iter().any(|number| *number > names.len());
+    are_positions.then(|| format!("nodes {}", placed.join(", ")))
+}
+
 /// Lists the numbers of all nodes and keys.
 fn typed_numbers(lines: &[ParsedLine]) -> impl Iterator<Item = (&Line, &RingNumber)> {
     let of_nodes = new_nodes(lines)
@@ -99,7 +108,9 @@ fn find_scale(lines: &[ParsedLine]) -> Result<Option<Scale>, ExampleError> {
     for parsed in lines {
         let Statement::Ring(size) = &parsed.statement else { continue };
         if !(1..=MAX_RING_SIZE).contains(&size.value) {
-            let reason = text!("A ring has 1 to {MAX_RING_SIZE} positions.");
+            let reason = text!(
+                "A ring has 1 to {MAX_RING_SIZE} positions. Without this line, positions can be larger, and only their order counts."
+            );
             return Err(parsed.line.error_with_correction(&size.token, reason, "64"));
         }
         let is_signed = numbers.first().is_some_and(|lowest| *lowest < 0);
@@ -193,7 +204,9 @@ impl RingLayout {
             }
             _ => {
                 let reason = text!("A key can have a position only if the nodes have positions.");
-                return Err(parsed.error(reason, NODES_SAMPLE));
+                let initial_nodes = &cast.names.nodes[..cast.initial_node_count.into()];
+                let sample = placing_line(initial_nodes);
+                return Err(parsed.error(reason, sample.as_deref().unwrap_or(NODES_SAMPLE)));
             }
         };
         let mut replicas = Vec::new();

@@ -487,6 +487,14 @@ fn parse_starting_value(cursor: &mut TokenCursor<'_>) -> Result<Statement, Examp
     cursor.sample_line = "x = v0";
     let key = cursor.take_key()?;
     let value = cursor.take_value()?;
+    if let Some(word) = cursor.peek(0).filter(|word| word.is_any_keyword("on"))
+        && cursor.peek(1).is_some()
+    {
+        let reason = text!(
+            "A starting value is on all replicas. To store a value on some of them, let a write reach only those."
+        );
+        return Err(cursor.line.error(word, reason, "Ann writes x = v1, only to A, W=1"));
+    }
     // Words after the value usually mean that quotes are missing, as in `x = hello world`. The exception is a line with
     // two statements, such as `x = 1, y = 2`. `parse` reports that mistake when it checks for the end of the line.
     let has_another_key =

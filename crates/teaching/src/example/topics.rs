@@ -71,7 +71,7 @@ const TOPICS: &[Topic] = &[
         "meanwhile Ben writes x = v2",
     ),
     topic(
-        "clock clocks skew skewed drift ahead behind timestamp timestamps ts",
+        "clock clocks skew skewed drift ahead behind timestamp timestamps ts t",
         label!(
             "A write gets its timestamp from a clock, which a line can set ahead or behind. You cannot type the timestamp."
         ),

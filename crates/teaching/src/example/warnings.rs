@@ -9,6 +9,8 @@ use super::cast::Cast;
 use super::error::{Warning, closest_match, displayed_word};
 use super::line::{Line, Token, TokenKind};
 use super::request::{Request, Wording};
+use super::ring::{has_typed_positions, placing_line};
+use super::setup::first_action_index;
 use super::statement::{NewNode, ParsedLine, Statement};
 
 /// The maximum number of warnings for one text.
@@ -52,7 +54,60 @@ pub(super) fn find(lines: &[ParsedLine], cast: &Cast) -> Vec<Warning> {
         };
         about_statement.into_iter().chain(about_comment(&parsed.line))
     });
-    about_lines.chain(about_unwritten_keys(&uses)).take(MAX_WARNINGS).collect()
+    about_lines
+        .chain(about_replaced_sizes(lines))
+        .chain(about_numbers_as_names(lines, cast, &uses))
+        .chain(about_unwritten_keys(&uses))
+        .take(MAX_WARNINGS)
+        .collect()
+}
+
+/// Warns about an N, R or W that a later line of the setup replaces before it has had any effect.
+fn about_replaced_sizes(lines: &[ParsedLine]) -> Vec<Warning> {
+    let mut warnings = Vec::new();
+    let mut earlier_sizes = [None; 3];
+    for ParsedLine { line, statement, .. } in &lines[..first_action_index(lines)] {
+        let Statement::QuorumSizes(sizes) = statement else { continue };
+        for (index, letter) in ["N", "R", "W"].into_iter().enumerate() {
+            let Some(size) = &sizes[index] else { continue };
+            if let Some(earlier) = earlier_sizes[index].replace(size.value)
+                && earlier != size.value
+            {
+                let reason = text!(
+                    "This replaces {letter}={earlier} from the start. To change {letter} during the run, put a request such as “Ann writes x = v0” above this line."
+                );
+                warnings.push(line.warning(&size.token, reason));
+            }
+        }
+    }
+    warnings
+}
+
+/// Warns about nodes and keys whose names are numbers, which an exercise means as their positions on the ring.
+fn about_numbers_as_names(lines: &[ParsedLine], cast: &Cast, uses: &KeyUses<'_>) -> Vec<Warning> {
+    let reason = |line: &str| {
+        text!("This number is only a name. To make it a position on the ring, type “{line}”.")
+    };
+    if !has_typed_positions(lines) {
+        let placing = placing_line(&cast.names.nodes[..cast.initial_node_count.into()]);
+        let about_nodes = lines.iter().filter_map(|parsed| match &parsed.statement {
+            Statement::Nodes(nodes) => {
+                Some(parsed.line.warning(&nodes[0].name, reason(placing.as_ref()?)))
+            }
+            _ => None,
+        });
+        return about_nodes.collect();
+    }
+    let is_placed = |wanted: &Token| {
+        lines.iter().any(|parsed| {
+            matches!(&parsed.statement, Statement::KeyAtPosition { key, .. } | Statement::KeyOnNodes { key, .. }
+                if key.text == wanted.text)
+        })
+    };
+    uses.values()
+        .filter(|key_use| key_use.key.is_number() && !is_placed(key_use.key))
+        .map(|KeyUse { line, key, .. }| line.warning(key, reason(&format!("{0} at {0}", key.text))))
+        .collect()
 }
 
 /// Returns the reason for a warning about a `#` directly after a word.

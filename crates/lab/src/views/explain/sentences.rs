@@ -32,7 +32,7 @@ pub(crate) fn dropped_write(
     let won = name_of(dropped.winner);
     match dropped.tiebreak {
         Tiebreak::SameTimestamp => text!(
-            "Last write wins: {won} and {lost} have the same timestamp, and a tie-break drops the second."
+            "Last write wins: {won} and {lost} have the same timestamp, and a tie-break decides that {lost} is lost."
         ),
         Tiebreak::SkewedClock => text!(
             "Last write wins: {lost} came after {won}, but it got an earlier timestamp, so it is lost."

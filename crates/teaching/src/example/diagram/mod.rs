@@ -11,6 +11,7 @@
 //! Every event, also a send or a receive, advances the clocks of its process by one. An event is named by its index in
 //! [`EventDiagram::events`].
 
+mod named_messages;
 mod parse;
 mod timestamps;
 
@@ -102,8 +103,8 @@ impl TimedEvent {
 }
 
 impl EventDiagram {
-    /// Whether a text is meant as a diagram: it has a line for a process, and an arrow line or a question about two
-    /// events. No valid example or history has such lines.
+    /// Whether a text is meant as a diagram: it has a line for a process, and an arrow line, a `send(m)` or a question
+    /// about two events. No valid example or history has such lines.
     pub fn looks_like_diagram(text: &str) -> bool {
         parse::looks_like_diagram(text)
     }

@@ -6,7 +6,7 @@ use ringside_lab::scenario::MAX_EXAMPLE_BYTES;
 use ringside_language::text;
 use ringside_sorted::sort_by_key;
 
-use super::{EventDiagram, EventQuestion, TimedEvent};
+use super::{EventDiagram, EventQuestion, TimedEvent, named_messages};
 use crate::example::error::{ExampleError, Suggestion};
 use crate::example::line::{ARROWS, Line, MAX_LINES, normalized, strip_bullets};
 use crate::example::puzzle_lines::refusal;
@@ -41,8 +41,10 @@ pub(super) fn looks_like_diagram(text: &str) -> bool {
         // `title -> x` and `x = a->b` belong to other kinds of text.
         let has_other_meaning = || is_example_line(line) || TextbookHistory::parse(line).is_ok();
         match parse_line(1, &clean(line)) {
-            Ok(Some(DiagramLine::Process(..))) => {
+            Ok(Some(DiagramLine::Process(_, events))) => {
                 has_process = has_process || !is_example_line(line);
+                let sends = events.into_iter().any(named_messages::sends_named_message);
+                has_relation = has_relation || (sends && !has_other_meaning());
             }
             Ok(Some(DiagramLine::Messages(_) | DiagramLine::Question(_))) => {
                 has_relation = has_relation || !has_other_meaning();
@@ -166,6 +168,11 @@ pub(super) fn parse(text: &str) -> Result<(EventDiagram, Vec<u32>), ExampleError
                 diagram.questions.push(EventQuestion { line: number, events });
             }
         }
+    }
+    for [sender, receiver] in named_messages::pairs(&diagram) {
+        diagram.events[receiver].senders.push(sender);
+        diagram.messages.push([sender, receiver]);
+        message_lines.push(diagram.events[receiver].line);
     }
     Ok((diagram, message_lines))
 }

@@ -6,7 +6,7 @@ use super::error;
 use super::operation::{Operation, skip_gap};
 use crate::example::error::ExampleError;
 
-const SAMPLE: &str = "C1: |--W(x)1--|  |--R(x)1--|";
+pub(super) const SAMPLE: &str = "C1: |--W(x)1--|  |--R(x)1--|";
 
 /// The time of an operation, in columns of the text.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -23,6 +23,12 @@ const OVERHANG: f64 = 0.25;
 /// Whether the operations of a process begin with a bar.
 pub(super) fn begins_with_bar(operations: &str) -> bool {
     skip_gap(operations).starts_with('|')
+}
+
+/// Whether a line begins with a bar around an operation, and not with the name of a process.
+pub(super) fn is_unnamed(line: &str) -> bool {
+    let inside = line.trim_start().strip_prefix('|').and_then(|rest| rest.split('|').next());
+    inside.is_some_and(|inside| Operation::parse(skip_gap(inside)).is_some())
 }
 
 /// Parses the bars of one line. `operations` is the part of `line` after the name of the process.

@@ -18,7 +18,9 @@ use super::line::{check_size_and_characters, normalized, strip_bullets};
 use super::{line::Line, statement};
 use crate::ordering::Consistency;
 pub use bars::Bar;
-use operation::{Operation, parse_start, parse_whole_value, skip_gap};
+use operation::{
+    Operation, begins_with_other_bar, lacks_brackets, parse_start, parse_whole_value, skip_gap,
+};
 use processes::{ProcessLine, Processes};
 
 /// The keywords of the line that gives the keys an initial value other than `NIL`. Longer spellings come first.
@@ -69,21 +71,27 @@ impl TextbookHistory {
     }
 
     /// Whether `text` looks like a textbook history: one of its first lines starts with a process name, a colon and an
-    /// operation, as in `P1: W(`, `P1: Wx1` or `P1: |--`. Lines with a title or initial values do not count.
+    /// operation, as in `P1: W(`, `P1: Wx1` or `P1: |--`, or starts with a bar.
+    /// Lines with a title or initial values do not count.
     pub fn looks_like_history(text: &str) -> bool {
         let beginning = normalized(&text.chars().take(MAX_EXAMPLE_BYTES).collect::<String>());
         let lines = beginning.lines().take(super::MAX_LINES).map(strip_decoration).filter(|line| {
             !line.is_empty() && strip_keyword(line, "title").or(initial_assignments(line)).is_none()
         });
         lines.take(MAX_LEADING_LINES).any(|line| {
+            if bars::is_unnamed(line) {
+                return true;
+            }
             let Some((name, rest)) = line.split_once(':') else { return false };
             // `nodes: Wx1` is a line of an example.
             let is_example_line = || Line::tokenize(1, line).and_then(statement::parse).is_ok();
-            let is_short_or_bar =
-                Operation::parse_short(skip_gap(rest)).is_some() || bars::begins_with_bar(rest);
+            let is_short_or_bar = Operation::parse_short(skip_gap(rest)).is_some()
+                || bars::begins_with_bar(rest)
+                || lacks_brackets(skip_gap(rest));
             !name.contains(['{', '"'])
                 && (1..=2).contains(&name.split_whitespace().count())
                 && (parse_start(skip_gap(rest)).is_some()
+                    || begins_with_other_bar(skip_gap(rest))
                     || (is_short_or_bar && !is_example_line()))
         })
     }
@@ -106,9 +114,10 @@ impl TextbookHistory {
             } else if let Some(rest) = initial_assignments(line) {
                 initial_values.add_line(number, rest)?;
             } else if !skip_gap(line).is_empty() {
-                process_lines.push(ProcessLine::split(number, whole_line)?);
+                process_lines.push((number, whole_line));
             }
         }
+        let process_lines = ProcessLine::split_all(&process_lines)?;
         let has_bars = process_lines.iter().any(|line| bars::begins_with_bar(line.operations));
         let mut processes = Processes::default();
         for line in &process_lines {

@@ -54,10 +54,25 @@ pub(super) fn parse_start(text: &str) -> Option<(bool, &str)> {
     let (verb, rest) = text.split_at(text.find(|letter: char| !letter.is_alphanumeric())?);
     let rest = rest.trim_start().strip_prefix('(')?;
     match verb.trim_end_matches(char::is_numeric).to_lowercase().as_str() {
-        "w" | "write" => Some((true, rest)),
-        "r" | "read" => Some((false, rest)),
+        "w" | "write" | "put" => Some((true, rest)),
+        "r" | "read" | "get" => Some((false, rest)),
         _ => None,
     }
+}
+
+/// Whether a text begins with an operation such as `W x,1`.
+pub(super) fn lacks_brackets(text: &str) -> bool {
+    text.strip_prefix(['W', 'R']).is_some_and(|rest| {
+        rest.starts_with(' ') && rest.contains(|next: char| next == ',' || next.is_ascii_digit())
+    })
+}
+
+/// Whether a text begins with a bar that has other ends than `|`, such as `<--W(x)1-->`.
+pub(super) fn begins_with_other_bar(text: &str) -> bool {
+    let inside = text.strip_prefix(['<', '[', '\u{2190}']).map(skip_gap);
+    inside.is_some_and(|inside| {
+        parse_start(inside).is_some() || Operation::parse_short(inside).is_some()
+    })
 }
 
 /// Skips the spaces, commas, semicolons and marks at the start of `text`.

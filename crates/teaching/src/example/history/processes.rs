@@ -7,7 +7,7 @@ use ringside_language::text;
 use ringside_sorted::sort_by;
 
 use super::bars::{self, Bar};
-use super::operation::{Operation, skip_gap};
+use super::operation::{Operation, begins_with_other_bar, skip_gap};
 use super::{error, strip_decoration};
 use crate::example::error::{ExampleError, Suggestion};
 
@@ -19,19 +19,33 @@ pub(super) struct ProcessLine<'text> {
     number: u32,
     /// The line as it was typed, in which the columns count.
     whole_line: &'text str,
-    name: &'text str,
+    name: String,
     pub(super) operations: &'text str,
 }
 
 impl<'text> ProcessLine<'text> {
-    pub(super) fn split(number: u32, whole_line: &'text str) -> Result<Self, ExampleError> {
+    /// Splits numbered lines. If all of them begin with a bar, each line is a process of its own.
+    pub(super) fn split_all(lines: &[(u32, &'text str)]) -> Result<Vec<Self>, ExampleError> {
+        if !lines.iter().all(|(_, line)| bars::begins_with_bar(strip_decoration(line))) {
+            return lines.iter().map(|(number, line)| Self::split(*number, line)).collect();
+        }
+        let processes = lines.iter().zip(1..).map(|(&(number, whole_line), process)| Self {
+            number,
+            whole_line,
+            name: format!("P{process}"),
+            operations: strip_decoration(whole_line),
+        });
+        Ok(processes.collect())
+    }
+
+    fn split(number: u32, whole_line: &'text str) -> Result<Self, ExampleError> {
         let line = strip_decoration(whole_line);
         let is_name = |name: &str| !name.contains('(') && !name.trim().is_empty();
         let Some((name, operations)) = line.split_once(':').filter(|(name, _)| is_name(name))
         else {
             return Err(missing_name_error(number, line));
         };
-        Ok(Self { number, whole_line, name: name.trim(), operations })
+        Ok(Self { number, whole_line, name: name.trim().to_owned(), operations })
     }
 
     /// Parses the operations of a line without bars.
@@ -39,6 +53,10 @@ impl<'text> ProcessLine<'text> {
         let mut operations = Vec::new();
         let mut rest = skip_gap(self.operations);
         while !rest.is_empty() {
+            if begins_with_other_bar(rest) {
+                let reason = text!("A bar needs a | at each end.");
+                return Err(error(self.number, rest, reason, bars::SAMPLE));
+            }
             let Some(operation) = Operation::parse(rest) else {
                 let reason =
                     text!("An operation is a write W(x)a or a read R(x)a, with a key and a value.");
@@ -84,13 +102,13 @@ pub(super) struct Processes<'text> {
 impl<'text> Processes<'text> {
     pub(super) fn add_line(
         &mut self,
-        line: &ProcessLine<'text>,
+        line: &'text ProcessLine<'text>,
         has_bars: bool,
     ) -> Result<(), ExampleError> {
         let next_number = self.names.len() as u64;
         let process = *self.numbers.entry(line.name.to_lowercase()).or_insert(next_number);
         if process == next_number {
-            self.names.push(line.name);
+            self.names.push(&line.name);
         }
         let operations = if !has_bars {
             // Without bars, each operation ends before the next one begins.
@@ -98,7 +116,7 @@ impl<'text> Processes<'text> {
             let bars = times.map(|start| Bar { start, end: start + 0.5 });
             line.plain_operations()?.into_iter().zip(bars).collect()
         } else if line.name.contains('|') {
-            return Err(missing_name_error(line.number, line.name));
+            return Err(missing_name_error(line.number, &line.name));
         } else {
             bars::parse_line(line.number, line.whole_line, line.operations)?
         };

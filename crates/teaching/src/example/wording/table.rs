@@ -202,6 +202,9 @@ pub(super) const WORDINGS: &[(&str, &str)] = &[
         "N=$number",
     ),
     ("use/with? $number replicas", "N=$number"),
+    // With more than three names, the default N would not make each of them a replica.
+    ("replicas $node ,? $node2 ,? and? $name", "nodes $node $node2 $name"),
+    ("replicas $node ,? and? $node2", "nodes $node $node2"),
     ("set/change? the? read quorum size? is/of/to/=? $number", "R=$number"),
     ("set/change? the? write quorum size? is/of/to/=? $number", "W=$number"),
     ("set/change/use/with/let $letter:n/r/w =/to $number ...", "$letter=$number"),

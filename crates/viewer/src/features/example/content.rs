@@ -63,7 +63,11 @@ impl ParsedText {
             TextKind::Diagram => {
                 let diagram = EventDiagram::parse(&text)?;
                 let scenario = text_only(diagram.title.as_deref());
-                (scenario, Vec::new(), Content::Diagram(Box::new(DiagramSlides::new(diagram))))
+                (
+                    scenario,
+                    diagram.warnings(),
+                    Content::Diagram(Box::new(DiagramSlides::new(diagram))),
+                )
             }
             TextKind::History => {
                 let history = TextbookHistory::parse(&text)?;
