@@ -220,3 +220,19 @@ fn the_texts_of_users_stay_text() {
     let marked = Scratch::new("marked.json", &text.replace("Watch it run.", "Type <key>\\n# now"));
     assert!(said(&["lesson", "guide", marked.name()]).0.contains(r"Type \<key\> \# now"));
 }
+
+#[test]
+fn an_object_store_has_its_reads_and_writes_kept_apart() {
+    let operations = [("GetObject", [0, 100, 100, 100, 100]), ("PutObject", [0, 0, 0, 300, 300])];
+    for label in ["api_endpoint", "api", "operation"] {
+        let mut lines = Vec::new();
+        for (operation, counts) in operations {
+            for (bound, count) in ["0.001", "0.002", "0.02", "0.03", "+Inf"].iter().zip(counts) {
+                let labels = format!("{label}=\"{operation}\",le=\"{bound}\"");
+                lines.push(format!("api_s3_request_duration_bucket{{{labels}}} {count}\n"));
+            }
+        }
+        let file = Scratch::new("objects.prom", &lines.concat());
+        assert_read(file.name(), &["--unit", "s"], [1.5, 25.0], "GetObject");
+    }
+}

@@ -9,10 +9,10 @@ use super::problem::LatencyProblem;
 use super::{Note, Unit, selection};
 
 /// Words that name a read.
-const READ_WORDS: [&str; 8] =
-    ["read", "reads", "readlatency", "get", "gets", "getitem", "select", "selects"];
+const READ_WORDS: [&str; 9] =
+    ["read", "reads", "readlatency", "get", "gets", "getitem", "getobject", "select", "selects"];
 /// Words that name a write.
-const WRITE_WORDS: [&str; 12] = [
+const WRITE_WORDS: [&str; 13] = [
     "write",
     "writes",
     "put",
@@ -24,6 +24,7 @@ const WRITE_WORDS: [&str; 12] = [
     "mutation",
     "upsert",
     "putitem",
+    "putobject",
     "writelatency",
 ];
 /// Words that mark a series as something other than ordinary reads or writes: a special or failed operation, or a

@@ -23,7 +23,7 @@ use super::series::{self, Series, SeriesKind, has_word, split_words};
 use super::{Format, Latencies, LatencyFileError, Options, Unit, columns};
 
 /// The labels whose values name operations.
-const OPERATION_LABELS: [&str; 11] = [
+const OPERATION_LABELS: [&str; 16] = [
     "scope",
     "clientrequest",
     "operation",
@@ -35,6 +35,11 @@ const OPERATION_LABELS: [&str; 11] = [
     "command",
     "request",
     "verb",
+    "api",
+    "api_endpoint",
+    "action",
+    "cmd",
+    "grpc_method",
 ];
 /// A metric whose name contains one of these words does not measure the latency of operations.
 const NON_LATENCY_WORDS: [&str; 7] = ["gc", "bytes", "size", "rows", "count", "cells", "batch"];
