@@ -122,9 +122,25 @@ impl TwinSetting {
         })
     }
 
-    /// Returns the setting's name as it is written in URLs.
+    /// Returns the setting's name as it is written in URLs. Unlike its label, it never changes.
     pub const fn url_name(self) -> &'static str {
-        self.label().english()
+        match self {
+            Self::N(_) => "N",
+            Self::R(_) => "R",
+            Self::W(_) => "W",
+            Self::Sloppy(_) => "Quorum",
+            Self::Ask(_) => "Reads ask",
+            Self::ReadRepair(_) => "Read repair",
+            Self::Hints(_) => "Hinted handoff",
+            Self::AntiEntropy(_) => "Anti-entropy",
+            Self::Gossip(_) => "Gossip",
+            Self::Streaming(_) => "Streaming",
+            Self::Versions(_) => "Versions",
+            Self::Register(_) => "Linearizable register",
+            Self::Latency(_) => "Latency",
+            Self::Loss(_) => "Loss",
+            Self::Coordinator(_) => "Coordinator",
+        }
     }
 
     /// Returns the setting's name in the reader's language.
@@ -154,14 +170,39 @@ impl TwinSetting {
 
     /// Returns the setting's value as it is written in URLs.
     pub fn url_value(self) -> String {
-        match self {
-            Self::N(count) | Self::R(count) | Self::W(count) => count.to_string(),
-            Self::Loss(share) => format!("{}%", (share * 1e4).round() / 1e2),
-            Self::Latency(Some(preset)) => preset.name().to_owned(),
-            // The displayed value is "not a replica", but existing URLs have this older spelling and must stay valid.
-            Self::Coordinator(CoordinatorChoice::Apart) => "no replica".to_owned(),
-            _ => self.value_label().map(Label::english).unwrap_or_default().to_owned(),
-        }
+        let word = match self {
+            Self::N(count) | Self::R(count) | Self::W(count) => return count.to_string(),
+            Self::Loss(share) => return format!("{}%", (share * 1e4).round() / 1e2),
+            Self::Latency(Some(preset)) => preset.name(),
+            Self::Sloppy(true) => "sloppy",
+            Self::Sloppy(false) => "strict",
+            Self::Ask(Ask::All) => "all N",
+            Self::Ask(Ask::Quorum) => "R only",
+            Self::ReadRepair(ReadRepair::Off) => "off",
+            Self::ReadRepair(ReadRepair::Asynchronous) => "after the reply",
+            Self::ReadRepair(ReadRepair::Blocking) => "before the reply",
+            Self::Versions(Order::Dotted) => "dotted vectors",
+            Self::Versions(Order::Plain) => "plain vectors",
+            Self::Versions(Order::LastWriteWins) => "last write wins",
+            Self::Latency(None) => "the network\u{2019}s own",
+            Self::Coordinator(CoordinatorChoice::Replica) => "a replica",
+            Self::Coordinator(CoordinatorChoice::Any) => "any node",
+            Self::Coordinator(CoordinatorChoice::Fixed) => "always the same",
+            Self::Coordinator(CoordinatorChoice::Fastest) => "the fastest",
+            Self::Coordinator(CoordinatorChoice::Apart) => "no replica",
+            Self::Hints(on)
+            | Self::AntiEntropy(on)
+            | Self::Gossip(on)
+            | Self::Streaming(on)
+            | Self::Register(on) => {
+                if on {
+                    "on"
+                } else {
+                    "off"
+                }
+            }
+        };
+        word.to_owned()
     }
 
     /// Returns the setting's value in the reader's language.

@@ -232,6 +232,27 @@ fn every_value_in_a_url_keeps_its_meaning() {
 }
 
 #[test]
+fn every_name_that_an_address_can_have_is_pinned() {
+    let pinned: Vec<&str> =
+        include_str!("../../../../tests/compatibility/addresses.txt").lines().collect();
+    for parameter in &pinned {
+        let fragment = format!("?{parameter}");
+        assert_eq!(view(&fragment).append_to(""), fragment);
+    }
+    let tab = open("?scenario=healthy");
+    let mut twins = TwinSetting::alternatives(tab.viewer.lab()).concat();
+    twins.extend(TwinSetting::all_current(tab.viewer.lab()));
+    twins.retain(|twin| !matches!(twin, TwinSetting::N(_) | TwinSetting::R(_) | TwinSetting::W(_)));
+    let twins =
+        twins.into_iter().map(|twin| ViewParams { twin: Some(twin), ..ViewParams::default() });
+    let views = ViewKind::ALL.map(|view| ViewParams { view: Some(view), ..ViewParams::default() });
+    for params in twins.chain(views) {
+        let fragment = params.append_to("");
+        assert!(pinned.contains(&&fragment[1..]), "addresses.txt lacks {fragment}");
+    }
+}
+
+#[test]
 fn the_parameters_before_the_fragment_embed_the_app() {
     for (parameters, embedding) in [
         ("?embed=1", Embedding::Interactive),
