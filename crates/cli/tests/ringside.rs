@@ -8,6 +8,7 @@ mod export;
 mod files;
 mod find;
 mod history;
+mod homework;
 mod input;
 mod invariants;
 mod lesson;

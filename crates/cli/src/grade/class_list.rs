@@ -1,13 +1,18 @@
 //! Reads class lists, which have one line or row for each student, with a link somewhere in it.
 
-use ringside_lab::{Lab, has_link};
-use ringside_teaching::puzzle::Progress;
+use super::html;
+use super::links::{join_wrapped_links, link_score};
 
 /// Words that mark a column header as a student's name, in English and German.
 const NAME_HEADERS: [&str; 8] =
     ["name", "surname", "firstname", "lastname", "fullname", "student", "vorname", "nachname"];
 /// Words that mark a column header as the link, in English and German.
 const LINK_HEADERS: [&str; 5] = ["link", "links", "url", "submission", "abgabe"];
+/// The headers of a column with a student's account, without spaces and hyphens.
+const ACCOUNT_HEADERS: [&str; 5] =
+    ["email", "emailaddress", "emailadresse", "username", "nutzername"];
+/// The first header of the table that a form fills, with a row for each response.
+const FORM_HEADERS: [&str; 2] = ["timestamp", "zeitstempel"];
 /// Words that mark a row above the students as a title, in English and German.
 const TITLE_WORDS: [&str; 14] = [
     "homework",
@@ -30,10 +35,6 @@ const NAME_PARTICLES: [&str; 14] =
     ["al", "bin", "da", "de", "del", "della", "di", "dos", "du", "el", "la", "le", "van", "von"];
 /// The beginnings of code fences, and of the line in which Excel declares the separator.
 const MARKUP_PREFIXES: [&str; 5] = ["```", "~~~", "{code", "{noformat}", "sep="];
-/// The minimum length of a bare link, which is an encoded run without a URL in front.
-const MIN_BARE_LINK_LENGTH: usize = 40;
-/// The maximum number of extra lines over which a mail program may have wrapped a link.
-const MAX_WRAPPED_LINES: usize = 200;
 
 /// A student's entry.
 #[derive(Debug, PartialEq, Eq)]
@@ -41,6 +42,8 @@ pub(super) struct StudentEntry {
     /// The student's name, which is empty if the list has no names.
     pub(super) name: String,
     pub(super) link: Option<String>,
+    /// The student's email address or user name, if a column has it.
+    pub(super) account: Option<String>,
 }
 
 /// The students of a class list, and what else the list contains.
@@ -48,6 +51,8 @@ pub(super) struct ClassList {
     pub(super) entries: Vec<StudentEntry>,
     /// The text of each title and remark. The caller shows them, because one could be a student without a link.
     pub(super) remarks: Vec<String>,
+    /// Whether the rows are the responses to a form, which a student may send several times.
+    pub(super) is_form: bool,
 }
 
 /// Reads a class list. Cells may be separated by tabs, semicolons, commas or bars. The list may have a header, with
@@ -59,7 +64,7 @@ pub(super) fn read(text: &str) -> ClassList {
     reader.has_headers(false).flexible(true).delimiter(separator as u8);
     // Reading cannot fail, because the text is in memory and rows may differ in length.
     let records = reader.from_reader(text.as_bytes()).into_records().flatten();
-    let rows = records.map(|record| record.iter().map(str::to_owned).collect::<Vec<_>>());
+    let rows = records.map(|record| record.iter().map(cell_text).collect::<Vec<_>>());
     let rows: Vec<Vec<String>> = rows.filter(|row| !is_decoration(row)).collect();
     let first_run = rows.iter().position(|row| best_link_score(row) == 2).unwrap_or(rows.len());
     let header_index = find_header(&rows[..first_run]);
@@ -68,7 +73,9 @@ pub(super) fn read(text: &str) -> ClassList {
         has_word(&header[*column], &NAME_HEADERS) && !has_word(&header[*column], &LINK_HEADERS)
     };
     let name_columns: Vec<usize> = (0..header.len()).filter(is_name_column).collect();
-    let mut list = ClassList { entries: Vec::new(), remarks: Vec::new() };
+    let account_column = header.iter().position(|cell| is_one_of(cell, &ACCOUNT_HEADERS));
+    let is_form = header.first().is_some_and(|cell| is_one_of(cell, &FORM_HEADERS));
+    let mut list = ClassList { entries: Vec::new(), remarks: Vec::new(), is_form };
     for (index, row) in rows.into_iter().enumerate().filter(|(_, row)| *row != header) {
         let is_above_students = index < first_run && list.entries.is_empty();
         let is_above_header = header_index.is_some_and(|header_index| index < header_index);
@@ -77,10 +84,32 @@ pub(super) fn read(text: &str) -> ClassList {
         if is_above_header || (best_link_score(&row) == 0 && is_other_text) {
             list.remarks.push(filled_cells(&row).collect::<Vec<_>>().join(", "));
         } else {
-            list.entries.push(parse_row(row, &name_columns, separator));
+            let account = account_column.and_then(|column| row.get(column));
+            let account =
+                account.map(|cell| cell.trim().to_owned()).filter(|cell| !cell.is_empty());
+            let mut entry = StudentEntry { account, ..parse_row(row, &name_columns, separator) };
+            if let Some(account) = &entry.account
+                && (entry.name.is_empty() || (is_form && name_columns.is_empty()))
+            {
+                entry.name.clone_from(account);
+            }
+            list.entries.push(entry);
         }
     }
     list
+}
+
+/// Removes the HTML from a cell with a link. Any other cell stays as it is, because it may be a name.
+fn cell_text(cell: &str) -> String {
+    if html::has_tags(cell) && cell.split_whitespace().any(|word| link_score(word) > 0) {
+        html::to_text(cell)
+    } else {
+        cell.to_owned()
+    }
+}
+
+fn is_one_of(cell: &str, headers: &[&str]) -> bool {
+    headers.contains(&&*cell.to_lowercase().replace([' ', '-'], ""))
 }
 
 fn filled_cells(row: &[String]) -> impl Iterator<Item = &str> {
@@ -143,21 +172,6 @@ fn is_remark(row: &[String]) -> bool {
         || (begins_like_sentence && has_more_than_a_name)
 }
 
-/// Scores how much a word looks like a link: 2 for an encoded run or solutions of puzzles, 1 for any other URL, and 0 for anything else.
-pub(super) fn link_score(word: &str) -> u8 {
-    let encoded_run = word.split('?').next().unwrap_or_default();
-    let is_bare = encoded_run.len() >= MIN_BARE_LINK_LENGTH
-        && encoded_run.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
-    if is_bare || has_link(word) || Progress::find_in_link(word).is_some() {
-        2
-    } else {
-        u8::from(
-            word.contains("://")
-                || word.strip_prefix('#').is_some_and(|fragment| fragment.starts_with('A')),
-        )
-    }
-}
-
 /// Extracts the name and the link from a row. If no name columns are known, the name is the text before the link, or
 /// else the first text after it.
 fn parse_row(mut row: Vec<String>, name_columns: &[usize], separator: char) -> StudentEntry {
@@ -194,17 +208,25 @@ fn parse_row(mut row: Vec<String>, name_columns: &[usize], separator: char) -> S
             name_columns.iter().filter_map(|column| row.get(*column)).map(|cell| cell.trim());
         cells.filter(|cell| !cell.is_empty()).collect::<Vec<_>>().join(" ")
     };
-    StudentEntry { name, link: best_link.map(|(_, link)| link.trim_matches('"').to_owned()) }
+    StudentEntry {
+        name,
+        link: best_link.map(|(_, link)| link.trim_matches('"').to_owned()),
+        account: None,
+    }
 }
 
 /// Whether a row holds column headers. A cell such as "Student 1" counts as a name, not as a header.
 fn is_header(row: &[String]) -> bool {
     let has_links = best_link_score(row) > 0;
-    let is_link_header = |cell: &String| LINK_HEADERS.contains(&&*cell.trim().to_lowercase());
+    let is_known_header = |cell: &String| {
+        is_one_of(cell, &LINK_HEADERS)
+            || is_one_of(cell, &ACCOUNT_HEADERS)
+            || is_one_of(cell, &FORM_HEADERS)
+    };
     let has_name = row.iter().any(|cell| has_word(cell, &NAME_HEADERS));
     let has_numbered_student =
         row.iter().any(|cell| has_word(cell, &["student"]) && cell.ends_with(char::is_numeric));
-    !has_links && ((has_name && !has_numbered_student) || row.iter().any(is_link_header))
+    !has_links && ((has_name && !has_numbered_student) || row.iter().any(is_known_header))
 }
 
 fn has_word(cell: &str, keywords: &[&str]) -> bool {
@@ -215,8 +237,9 @@ fn has_word(cell: &str, keywords: &[&str]) -> bool {
 /// Returns the separator that occurs in the most lines.
 fn detect_separator(text: &str) -> char {
     let count_lines = |separator: &char| {
-        // Proofpoint's mail filter adds `__;` to links, and that semicolon is not a separator.
-        text.lines().filter(|line| line.replace("__;", "").contains(*separator)).count()
+        // Proofpoint's mail filter adds `__;` to links, and HTML has entities. Their semicolons separate nothing.
+        let plain = |line: &str| line.replace("__;", "").replace("&amp;", "").replace("&nbsp;", "");
+        text.lines().filter(|line| plain(line).contains(*separator)).count()
     };
     let most_frequent = ['|', ',', ';', '\t']
         .into_iter()
@@ -225,38 +248,9 @@ fn detect_separator(text: &str) -> char {
     most_frequent.unwrap_or(',')
 }
 
-/// Joins links that a mail program has wrapped over several lines. A link is complete once its checksum is valid.
-fn join_wrapped_links(text: &str) -> String {
-    let lines: Vec<&str> = text.lines().collect();
-    let mut joined = String::new();
-    let mut line_index = 0;
-    while let Some(line) = lines.get(line_index) {
-        let pieces = lines[line_index + 1..]
-            .iter()
-            .map(|line| line.trim_start_matches(['>', ' ']).trim_end());
-        let is_piece =
-            |piece: &&str| !piece.is_empty() && !piece.contains([' ', '\t', ',', ';', '#']);
-        let pieces: Vec<&str> = pieces.take_while(is_piece).take(MAX_WRAPPED_LINES).collect();
-        let link_start =
-            line.split_whitespace().last().filter(|word| word.contains('#') && !pieces.is_empty());
-        let is_valid_link = |start: &str, count: usize| {
-            let link = format!("{start}{}", pieces[..count].concat());
-            Lab::open_link(&link).is_ok() || Progress::from_link(&link).is_ok()
-        };
-        let piece_count = link_start
-            .and_then(|start| (0..=pieces.len()).find(|count| is_valid_link(start, *count)))
-            .unwrap_or(0);
-        joined += line.trim_end_matches(' ');
-        joined += &pieces[..piece_count].concat();
-        joined.push('\n');
-        line_index += 1 + piece_count;
-    }
-    joined
-}
-
 #[cfg(test)]
 mod tests {
-    use ringside_lab::{BuiltIn, clean_link};
+    use ringside_lab::{BuiltIn, Lab, clean_link};
 
     use super::*;
 
@@ -322,7 +316,7 @@ mod tests {
         }
         let list = read("Spring 2027,,\n,,\nName,Email,Link\nVorname,E-Mail,Abgabe\nAnn,,");
         assert_eq!(list.remarks, ["Spring 2027", "Vorname, E-Mail, Abgabe"]);
-        assert_eq!(list.entries, [StudentEntry { name: "Ann".into(), link: None }]);
+        assert_eq!(list.entries, [StudentEntry { name: "Ann".into(), link: None, account: None }]);
     }
 
     #[test]

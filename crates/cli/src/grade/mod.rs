@@ -3,31 +3,31 @@
 
 mod class_list;
 mod grading;
+mod html;
+mod links;
+mod platforms;
+mod submissions;
 
-use std::path::Path;
 use std::process::ExitCode;
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Result, anyhow, bail};
 use clap::Args;
-use ringside_lab::format::shortened;
 use serde_json::json;
 
-use crate::input;
 use crate::output::{print_json, spreadsheet_text};
 use crate::terminal::{coloured, note, print, print_wrapped};
 use grading::{Assignment, Criterion, Grading};
+use submissions::Submission;
 
 /// The exit status if a link does not meet all criteria.
 const EXIT_FAILED: u8 = 1;
-/// The number of characters that a note quotes from a line of a class list.
-const MAX_REMARK_CHARACTERS: usize = 60;
 
 #[derive(Args, Debug)]
 pub(crate) struct Grade {
     /// The name of a built-in lesson, a lesson file, or "puzzles"
     lesson: String,
 
-    /// Links in quotes, or class lists with a line or a CSV row for each student; - for stdin
+    /// Links in quotes, class lists, or the files or folders that students handed in; - for stdin
     #[arg(required = true, num_args = 1.., value_name = "LINK")]
     links: Vec<String>,
 
@@ -39,7 +39,7 @@ pub(crate) struct Grade {
     #[arg(long)]
     csv: bool,
 
-    /// Print the result of one link in the format of Gradescope's autograder
+    /// Print the result of one student in the format of Gradescope's autograder
     #[arg(long, conflicts_with = "csv")]
     gradescope: bool,
 
@@ -48,33 +48,23 @@ pub(crate) struct Grade {
     json: bool,
 }
 
-/// A student's submission.
-struct Submission {
-    /// The student's name. If the name is unknown, this is the name of the file that held the link, or else the
-    /// submission's number, counted from 1.
-    name: String,
-    /// `None` if the student's entry in the class list has no link.
-    link: Option<String>,
-}
-
 /// The grading of a link, or the reason why the link could not be graded.
 type GradeResult = Result<Grading>;
 
 /// Replays each link, and grades it.
 pub(crate) fn grade(arguments: &Grade) -> Result<ExitCode> {
-    let assignment = Assignment::open(&arguments.lesson, &arguments.levels)?;
-    let mut submissions = Vec::new();
-    for link_or_file in &arguments.links {
-        collect_submissions(link_or_file, &mut submissions)?;
+    if arguments.gradescope {
+        return grade_for_gradescope(arguments);
     }
+    let assignment = Assignment::open(&arguments.lesson, &arguments.levels)?;
+    let submissions = submissions::of_class(&arguments.links)?;
     if submissions.is_empty() {
         bail!("there are no links to grade: give them as arguments or in a file");
     }
     let results: Vec<(Submission, GradeResult)> = submissions
         .into_iter()
         .map(|submission| {
-            let link = submission.link.as_deref().context("there is no link");
-            let result = link.and_then(|link| assignment.grade(link));
+            let result = best_result(&assignment, &submission);
             (submission, result)
         })
         .collect();
@@ -82,53 +72,50 @@ pub(crate) fn grade(arguments: &Grade) -> Result<ExitCode> {
         print(csv_table(&results)?.trim_end())?;
     } else if arguments.json {
         print_json(&results.iter().map(json_row).collect::<Vec<_>>())?;
-    } else if arguments.gradescope {
-        let [(_, result)] = &results[..] else {
-            bail!("--gradescope grades one submission, so it takes one link");
-        };
-        print(&gradescope_json(assignment.title(), result)?)?;
     } else {
         print_wrapped(&results.iter().map(format_result).collect::<Vec<_>>().join("\n"))?;
     }
-    let all_passed = results.iter().all(|(_, result)| failure_reason(result).is_none());
-    Ok(if all_passed { ExitCode::SUCCESS } else { ExitCode::from(EXIT_FAILED) })
+    Ok(exit_code(results.iter().all(|(_, result)| failure_reason(result).is_none())))
 }
 
-/// Adds the submissions of one command-line argument to `submissions`. The argument is either a link, or a class list:
-/// a file with a name and a link for each student.
-fn collect_submissions(argument: &str, submissions: &mut Vec<Submission>) -> Result<()> {
-    let path = Path::new(argument);
-    let next_numbered_name = |submissions: &[Submission]| (submissions.len() + 1).to_string();
-    // An argument such as `class.csv` is treated as a file even if it does not exist, so that the user gets an error
-    // about the missing file.
-    let looks_like_link = argument.contains('#') || class_list::link_score(argument) != 0;
-    let looks_like_file_name = path.extension().is_some() && !looks_like_link;
-    if !input::is_standard_stream(path) && !path.exists() && !looks_like_file_name {
-        submissions.push(Submission {
-            name: next_numbered_name(submissions),
-            link: Some(argument.to_owned()),
-        });
-        return Ok(());
+fn exit_code(has_passed: bool) -> ExitCode {
+    if has_passed { ExitCode::SUCCESS } else { ExitCode::from(EXIT_FAILED) }
+}
+
+/// Grades one student. Gradescope shows her only the results, so they are written after an error too.
+fn grade_for_gradescope(arguments: &Grade) -> Result<ExitCode> {
+    let graded = Assignment::open(&arguments.lesson, &arguments.levels).and_then(|assignment| {
+        let result = best_result(&assignment, &submissions::of_one_student(&arguments.links)?);
+        Ok((assignment, result))
+    });
+    match graded {
+        Ok((assignment, result)) => {
+            print(&gradescope_json(assignment.title(), &result)?)?;
+            Ok(exit_code(failure_reason(&result).is_none()))
+        }
+        Err(error) => {
+            let title = "The autograder could not run. Tell your teacher.";
+            print(&gradescope_json(title, &Err(anyhow!("{error:#}")))?)?;
+            Err(error)
+        }
     }
-    let class_list::ClassList { entries, remarks } = class_list::read(&input::read_whole(path)?);
-    for remark in remarks {
-        let remark = shortened(&remark, MAX_REMARK_CHARACTERS);
-        note(&format!("{}: `{remark}` is not read as a student", input::name(path)));
+}
+
+/// Grades a student's links, and returns the result that meets the most criteria. Of equal results, the last counts.
+fn best_result(assignment: &Assignment, submission: &Submission) -> GradeResult {
+    let results: Vec<GradeResult> =
+        submission.links.iter().map(|link| assignment.grade(link)).collect();
+    let graded_count = results.iter().flatten().count();
+    if graded_count > 1 {
+        let name = if submission.name.is_empty() { "the submission" } else { &submission.name };
+        note(&format!("{name} has {graded_count} different links, and the best one counts"));
     }
-    // A file with a single entry is probably named after its student. If that entry has no name, use the file's name.
-    let is_single_entry_file = entries.len() == 1 && !input::is_standard_stream(path);
-    let file_stem = path
-        .file_stem()
-        .filter(|_| is_single_entry_file)
-        .map(|stem| stem.to_string_lossy().into_owned());
-    for class_list::StudentEntry { name, link } in entries {
-        let name = Some(name).filter(|name| !name.is_empty()).or_else(|| file_stem.clone());
-        submissions.push(Submission {
-            name: name.unwrap_or_else(|| next_numbered_name(submissions)),
-            link,
-        });
-    }
-    Ok(())
+    let met_count =
+        |grading: &Grading| grading.criteria.iter().filter(|criterion| criterion.is_met).count();
+    let best = results.into_iter().max_by_key(|result| result.as_ref().ok().map(met_count));
+    best.unwrap_or_else(|| {
+        bail!("{}", submission.file_error.as_deref().unwrap_or("there is no link"))
+    })
 }
 
 /// Returns the reason why a link does not pass, or `None` if the link passes.

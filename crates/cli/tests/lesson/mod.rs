@@ -93,8 +93,6 @@ fn links_are_graded_one_by_one_and_as_tables() {
     let results = ringside(&["grade", "stale", link.trim(), "--gradescope"]).stdout;
     let results: serde_json::Value = serde_json::from_slice(&results).expect("JSON");
     assert_eq!(results["tests"][0]["status"], "failed");
-    let two = ["grade", "stale", link.trim(), link.trim(), "--gradescope"];
-    assert!(refused(&two).contains("takes one link"));
 }
 
 #[test]

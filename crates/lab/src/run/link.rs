@@ -196,6 +196,9 @@ fn fragment(text: &str) -> &str {
 
 /// Cleans both parts of a link, and joins them with a question mark.
 fn clean_run_and_view(run_part: &str, view_part: &str) -> String {
+    // The HTML or Markdown around a link ends it.
+    let markup_start = ["<", "\"", "]("].iter().filter_map(|mark| view_part.find(mark)).min();
+    let view_part = view_part[..markup_start.unwrap_or(view_part.len())].replace("&amp;", "&");
     // Remove trailing punctuation and encoded white space, which come from the surrounding text. This is safe because
     // the app percent-encodes all punctuation in values except the dot, and never ends a link with a dot or an encoded
     // space.
@@ -263,6 +266,9 @@ mod tests {
             format!("  {url}\r\n"),
             format!("<{url}>"),
             format!("See {url}."),
+            format!("<p>{url}</p>"),
+            format!("<a href=\"{}\">my run</a>", url.replace('&', "&amp;")),
+            format!("[{url}]({url})"),
             format!("(\u{201c}{url}\u{201d})!"),
             url.replace("-x_", "-x_\n> "),
             url.replace("-x_", "-x_=\r\n"),

@@ -1,0 +1,138 @@
+//! `ringside grade` on what learning platforms deliver. Each case runs with a lesson's link and with a puzzle's link.
+
+use std::fs;
+use std::process::Command;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use serde_json::Value;
+
+use super::{in_repository, ringside};
+
+const PAGE: &str = "<!DOCTYPE html><html><head><meta charset=\"UTF-8\"></head><body><p>Here:&nbsp;ESCAPED</p></body></html>";
+const CANVAS_PAGE: &str = "<html>\n<head>\n<meta http-equiv=\"Refresh\" content=\"0; url=ESCAPED\">\n<title>Homework: Mia Stone</title>\n</head>\n<body>\nA URL was submitted.\n<a href=\"ESCAPED\">Go on</a>\n</body>\n</html>";
+
+/// Grades files in which `LINK` stands for a passing link, and `ESCAPED` for its form in HTML.
+fn graded(files: &[(&str, &str)], arguments: &[&str]) -> [Value; 2] {
+    static NEXT_FOLDER: AtomicUsize = AtomicUsize::new(0);
+    let homework =
+        fs::read_to_string(in_repository("tests/compatibility/homework.txt")).expect("links");
+    let lesson_link =
+        homework.lines().find_map(|line| line.strip_prefix("quorums\t")).expect("a link");
+    let puzzle_link = "#?lang=de&puzzle=solved~1~old-news.s0c.s1a~fc8a61c7";
+    [("quorums", lesson_link), ("puzzles --levels old-news", puzzle_link)].map(
+        |(assignment, fragment)| {
+            let link = format!("https://ringside.example/{fragment}");
+            let number = NEXT_FOLDER.fetch_add(1, Ordering::Relaxed);
+            let folder = std::env::temp_dir()
+                .join(format!("ringside-homework-{}-{number}", std::process::id()));
+            for (name, text) in files {
+                let path = folder.join(name);
+                let text =
+                    text.replace("LINK", &link).replace("ESCAPED", &link.replace('&', "&amp;"));
+                fs::create_dir_all(path.parent().expect("a folder")).expect("a temporary folder");
+                fs::write(path, text).expect("a temporary file");
+            }
+            let mut command = Command::new(env!("CARGO_BIN_EXE_ringside"));
+            command.arg("grade").args(assignment.split(' ')).args(arguments).current_dir(&folder);
+            let output = command.output().expect("the program starts");
+            fs::remove_dir_all(folder).expect("the folder is there");
+            serde_json::from_slice(&output.stdout).unwrap_or_else(|_| panic!("{output:?}"))
+        },
+    )
+}
+
+#[track_caller]
+fn assert_rows(files: &[(&str, &str)], arguments: &[&str], expected: &[&str]) {
+    for rows in graded(files, &[arguments, &["--json"]].concat()) {
+        let describe = |row: &Value| {
+            ["name", "result"].map(|field| row[field].as_str().expect("text")).join(": ")
+        };
+        let found: Vec<String> = rows.as_array().expect("rows").iter().map(describe).collect();
+        assert_eq!(found, expected, "{rows:#}");
+    }
+}
+
+/// Checks the rows for the whole folder, and for its files as a shell lists them.
+#[track_caller]
+fn assert_download(files: &[(&str, &str)], expected: &[&str]) {
+    assert_rows(files, &["."], expected);
+    assert_rows(files, &files.iter().map(|(name, _)| *name).collect::<Vec<_>>(), expected);
+}
+
+#[test]
+fn a_download_from_moodle_has_a_row_for_each_student() {
+    let files = [
+        ("all/Mia Stone_11_assignsubmission_file/shot.png", "\0\0\0\u{1}"),
+        ("all/Mia Stone_11_assignsubmission_onlinetext/onlinetext.html", PAGE),
+        ("all/Mia Stone_12_assignsubmission_file_/link.txt", "Hello,\nmy link: LINK\nMia"),
+        ("all/Tom Reed_13_assignsubmission_onlinetext_onlinetext.html", "<p>Sorry</p><p>Tom</p>"),
+    ];
+    assert_download(
+        &files,
+        &["Mia Stone (11): pass", "Mia Stone (12): pass", "Tom Reed (13): refused"],
+    );
+}
+
+#[test]
+fn a_download_from_canvas_has_a_row_for_each_student() {
+    let files = [
+        ("leeann_13_507_first.txt", "LINK"),
+        ("leeann_13_508_notes.txt", "See the other file"),
+        ("reedtom_LATE_12_text.html", PAGE),
+        ("stonemia_11_link.html", CANVAS_PAGE),
+    ];
+    assert_download(&files, &["leeann (13): pass", "reedtom (12): pass", "stonemia (11): pass"]);
+}
+
+#[test]
+fn a_file_or_a_folder_names_its_student() {
+    let files = [("ann.txt", ""), ("mia.txt", "Mia Stone\nLINK"), ("tom.html", PAGE)];
+    assert_download(&files, &["ann: refused", "mia: pass", "tom: pass"]);
+    let files = [
+        (".DS_Store", "x"),
+        ("a/mia/link.txt", "LINK"),
+        ("a/mia/notes.txt", "Hi"),
+        ("a/tom/link.txt", "LINK"),
+    ];
+    assert_rows(&files, &["."], &["mia: pass", "tom: pass"]);
+    assert_rows(
+        &files,
+        &[files[1].0, files[3].0],
+        &["a/mia/link.txt: pass", "a/tom/link.txt: pass"],
+    );
+}
+
+#[test]
+fn a_form_has_a_row_for_each_account() {
+    let form = "Timestamp,Email Address,Paste your link\n10:00,mia@example.org,oops\n10:02,tom@example.org,\n10:05,Mia@example.org,LINK";
+    assert_download(&[("form.csv", form)], &["mia@example.org: pass", "tom@example.org: refused"]);
+    let form = "Zeitstempel,Nutzername,Name,Dein Link\n10:00,m1,Mia,LINK\n10:02,m2,Mia,LINK";
+    assert_download(&[("form.csv", form)], &["Mia (m1): pass", "Mia (m2): pass"]);
+}
+
+#[test]
+fn a_table_may_have_html() {
+    let cells = "Mia,<p>ESCAPED</p>\n<b>Tom</b>,\"<p><a href=\"\"ESCAPED\"\">ESCAPED</a><br></p>\"";
+    assert_download(&[("class.csv", cells)], &["Mia: pass", "<b>Tom</b>: pass"]);
+    let page = "<table><tr><th>Name</th><th>Link</th></tr><tr><td>Zo&euml;</td><td><p>ESCAPED</p></td></tr><tr><td>Tom</td><td><a href='ESCAPED'>here</a></td></tr></table>";
+    assert_download(&[("class.html", page)], &["Zoë: pass", "Tom: pass"]);
+}
+
+#[test]
+fn gradescope_always_gets_a_result() {
+    for (text, argument, status, output) in [
+        ("Mia Stone\nLINK\nLINK", "answer.txt", "passed", ""),
+        ("See https://example.org and LINK", ".", "passed", ""),
+        ("", "answer.txt", "failed", "there is no link"),
+        ("LINK", "link.txt", "failed", "link.txt: there is no such file"),
+    ] {
+        for results in graded(&[("answer.txt", text)], &[argument, "--gradescope"]) {
+            assert_eq!(results["tests"][0]["status"], status, "{results}");
+            assert!(results["tests"][0]["output"].to_string().contains(output), "{results}");
+        }
+    }
+    let output = ringside(&["grade", "nothing", "#A", "--gradescope"]);
+    let results: Value = serde_json::from_slice(&output.stdout).expect("JSON");
+    assert_eq!(output.status.code(), Some(2));
+    assert!(results["tests"][0]["output"].to_string().contains("nothing"), "{results}");
+}
