@@ -17,6 +17,8 @@ env:
   CARGO_TERM_COLOR: always
   # Each crate is compiled once here, so that incremental compilation would gain nothing.
   CARGO_INCREMENTAL: 0
+  # The tests may install missing browsers.
+  RINGSIDE_SUDO: 1
 
 jobs:
   gate:
@@ -62,6 +64,20 @@ jobs:
           name: browser-results
           path: tests/results
           if-no-files-found: ignore
+
+  other-systems:
+    if: github.ref_type == 'branch'
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [windows-latest, macos-latest]
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - run: rustup toolchain install
+      - run: cargo xtask build
+      - run: cargo xtask test --only tests
 
   swarm:
     if: github.event_name == 'schedule'

@@ -110,5 +110,8 @@ impl TextFile {
 
 /// Reads a text file; the error names the file.
 pub(crate) fn read(path: &Path) -> Result<String> {
-    fs::read_to_string(path).map_err(|error| anyhow!("{} can't be read ({error}).", path.display()))
+    let text = fs::read_to_string(path)
+        .map_err(|error| anyhow!("{} can't be read ({error}).", path.display()))?;
+    // A browser hashes a page's scripts and styles with LF, whatever an editor has saved.
+    Ok(text.replace("\r\n", "\n"))
 }

@@ -218,5 +218,5 @@ fn a_bad_file_exits_with_2_and_names_the_line() {
         assert!(message.contains(file.name()) && message.contains(line), "{message}");
     }
     assert!(refused(&["check", "/nowhere/at/all"]).contains("/nowhere/at/all"));
-    assert!(refused(&["check", "/dev/null", "--model", "queue"]).contains("--model"));
+    assert!(refused(&["check", "-", "--model", "queue"]).contains("--model"));
 }

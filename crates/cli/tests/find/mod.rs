@@ -1,7 +1,5 @@
 //! `ringside find`.
 
-use std::process::{Command, Stdio};
-
 use ringside_lab::{BuiltIn, Lab};
 use ringside_teaching::find::{Found, Progress, Query, Scan, parse};
 use serde_json::Value;
@@ -97,8 +95,11 @@ fn a_wrong_condition_is_refused_with_those_that_there_are() {
     assert!(refused(&["find", "nowhere", "stale-read"]).contains("no file or built-in scenario"));
 }
 
+#[cfg(unix)]
 #[test]
 fn a_stopped_search_says_how_far_it_went() {
+    use std::process::{Command, Stdio};
+
     let mut command = Command::new(env!("CARGO_BIN_EXE_ringside"));
     // A run of days, in which nothing is ever wiped.
     let endless = ["find", "healthy", "changed wipe", "--until", "900d", "--threads", "2"];

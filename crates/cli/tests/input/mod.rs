@@ -118,6 +118,11 @@ fn outputs_never_share_a_file() {
     }
     assert_eq!(std::fs::read_to_string(one.name()).expect("it is there"), "precious");
     assert!(!std::path::Path::new(&new).exists());
+}
+
+#[cfg(unix)]
+#[test]
+fn several_outputs_may_go_to_the_null_device() {
     json(&[
         "run",
         "healthy",
@@ -131,6 +136,7 @@ fn outputs_never_share_a_file() {
     ]);
 }
 
+#[cfg(unix)]
 #[test]
 fn a_file_that_was_cut_short_ends_at_the_end_of_a_line() {
     // One journal is stopped by a signal, the other by a limit on the size of files.
@@ -147,12 +153,10 @@ fn a_file_that_was_cut_short_ends_at_the_end_of_a_line() {
     let output = child.wait_with_output().expect("it ends");
     assert_eq!(output.status.code(), Some(130));
     assert!(String::from_utf8_lossy(&output.stderr).contains("interrupted at"));
-    let limited = format!(
-        "trap '' XFSZ; ulimit -f 300; exec {} run healthy --until 20s --journal {}",
-        env!("CARGO_BIN_EXE_ringside"),
-        full.name()
-    );
-    let output = Command::new("bash").args(["-c", &limited]).output().expect("it starts");
+    let limited =
+        r#"trap '' XFSZ; ulimit -f 300; exec "$0" run healthy --until 20s --journal "$1""#;
+    let arguments = ["-c", limited, env!("CARGO_BIN_EXE_ringside"), full.name()];
+    let output = Command::new("bash").args(arguments).output().expect("it starts");
     assert_eq!(output.status.code(), Some(2));
     assert!(String::from_utf8_lossy(&output.stderr).contains("--journal"));
     for file in [&stopped, &full] {
