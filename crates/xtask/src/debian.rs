@@ -10,21 +10,21 @@ use crate::invocation::Invocation;
 use crate::program;
 use crate::project::Project;
 
-/// The right to install packages.
+/// A way to install packages.
 #[derive(Debug)]
 pub(crate) struct Installer {
-    /// The words before apt-get: none for root, or sudo if it asks for no password.
+    /// The words before apt-get: none for root, or else sudo.
     prefix: &'static [&'static str],
 }
 
-/// Returns the right to install packages, or `None` if this is no Debian system, or one where xtask may not.
+/// Returns a way to install packages, or `None` if this is not a Debian system, or has no sudo. It does not run sudo.
 pub(crate) fn installer() -> Option<Installer> {
     if !Path::new("/etc/debian_version").exists() || program::find("apt-get").is_none() {
         None
     } else if is_root() {
         Some(Installer { prefix: &[] })
-    } else if program::succeeds("sudo", &["-n", "true"]) {
-        Some(Installer { prefix: &["sudo", "-n"] })
+    } else if program::find("sudo").is_some() {
+        Some(Installer { prefix: &["sudo"] })
     } else {
         None
     }
@@ -46,6 +46,10 @@ fn folder(package: &str) -> String {
 }
 
 impl Installer {
+    pub(crate) const fn needs_sudo(&self) -> bool {
+        !self.prefix.is_empty()
+    }
+
     /// Installs some packages, and unpacks others below `.tools/`: their programs can run, and none of their services starts.
     ///
     /// # Errors

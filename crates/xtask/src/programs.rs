@@ -1,7 +1,7 @@
 //! Finds and installs the external programs that some checks need besides cargo and Node.js: browsers, a font and promtool.
 //!
 //! On Debian, all missing programs are installed at once, before the first check. If a terminal is attached, xtask asks
-//! the user first.
+//! the user first. It never uses sudo without a yes, or [`CONSENT_VARIABLE`].
 
 use std::env;
 use std::io::{self, IsTerminal, Write};
@@ -12,6 +12,9 @@ use anyhow::{Result, anyhow, bail};
 use crate::debian;
 use crate::program::find as find_on_path;
 use crate::project::Project;
+
+/// The environment variable by which a build server allows sudo.
+const CONSENT_VARIABLE: &str = "RINGSIDE_SUDO";
 
 /// An external program, with the places to look for it and the packages that install it.
 #[derive(Debug)]
@@ -152,7 +155,7 @@ impl Program {
 
     /// Returns an error message that says which executables are missing, and how to install them.
     pub(crate) fn not_found_message(&self) -> String {
-        let executables = self.executable_names[..1].iter().chain(self.required_executables);
+        let executables = self.executable_names.iter().take(1).chain(self.required_executables);
         let missing: Vec<&str> =
             executables.copied().filter(|name| find_on_path(name).is_none()).collect();
         format!(
@@ -166,8 +169,25 @@ impl Program {
     }
 }
 
-/// Installs each of `programs` that is missing. Asks the user first if a terminal is attached. Installs nothing
-/// unless this is a Debian system and xtask runs as root or can use sudo without a password.
+/// What xtask does about missing programs.
+#[derive(Debug, PartialEq, Eq)]
+enum Consent {
+    Given,
+    Ask,
+    Missing,
+}
+
+impl Consent {
+    const fn of(needs_sudo: bool, has_terminal: bool, is_variable_set: bool) -> Self {
+        match (needs_sudo, has_terminal, is_variable_set) {
+            (_, _, true) | (false, false, false) => Self::Given,
+            (_, true, false) => Self::Ask,
+            (true, false, false) => Self::Missing,
+        }
+    }
+}
+
+/// Installs each of `programs` that is missing, if this is a Debian system and there is [`Consent`].
 ///
 /// Returns `false` only if the user declined.
 pub(crate) fn install_missing(project: &Project, programs: &[&Program]) -> Result<bool> {
@@ -184,15 +204,25 @@ pub(crate) fn install_missing(project: &Project, programs: &[&Program]) -> Resul
     for program in &missing {
         println!("  {:10} {}", program.title, program.packages.join(" "));
     }
-    if io::stdin().is_terminal() && io::stdout().is_terminal() {
-        print!("Install them now? Without them, some checks can't run. [Y/n] ");
-        let mut answer = String::new();
-        io::stdout().flush().and_then(|()| io::stdin().read_line(&mut answer).map(|_| ()))?;
-        if !is_yes(&answer) {
-            return Ok(false);
+    let has_terminal = io::stdin().is_terminal() && io::stdout().is_terminal();
+    let is_variable_set = env::var_os(CONSENT_VARIABLE).is_some_and(|value| value == "1");
+    match Consent::of(installer.needs_sudo(), has_terminal, is_variable_set) {
+        Consent::Given => println!("They are installed now."),
+        Consent::Ask => {
+            let how = if installer.needs_sudo() { " with sudo" } else { "" };
+            print!("Install them now{how}? Without them, some checks can't run. [Y/n] ");
+            let mut answer = String::new();
+            io::stdout().flush().and_then(|()| io::stdin().read_line(&mut answer).map(|_| ()))?;
+            if !is_yes(&answer) {
+                return Ok(false);
+            }
         }
-    } else {
-        println!("There is no terminal to ask, so they are installed now.");
+        Consent::Missing => {
+            println!(
+                "There is no terminal to ask. Install them, or allow sudo with {CONSENT_VARIABLE}=1."
+            );
+            return Ok(true);
+        }
     }
     let (to_unpack, to_install): (Vec<&Program>, Vec<&Program>) =
         missing.into_iter().partition(|program| program.path_in_package.is_some());
@@ -251,6 +281,15 @@ mod tests {
     fn only_what_is_missing_is_named() {
         let message = program(&["cargo"], &[MISSING]).not_found_message();
         assert!(message.contains("Not on the PATH: ringside-no-such-program. "), "{message}");
+    }
+
+    #[test]
+    fn sudo_needs_a_yes_or_the_variable() {
+        assert_eq!(Consent::of(true, false, false), Consent::Missing);
+        assert_eq!(Consent::of(true, true, false), Consent::Ask);
+        assert_eq!(Consent::of(true, false, true), Consent::Given);
+        assert_eq!(Consent::of(false, true, false), Consent::Ask);
+        assert_eq!(Consent::of(false, false, false), Consent::Given);
     }
 
     #[test]
