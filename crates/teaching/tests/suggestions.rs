@@ -78,7 +78,7 @@ fn a_line_without_a_harmless_correction_gets_a_sample_of_its_form() {
         ("Alice writes x = 2 A B", "Ann writes x = \"two words\""),
         ("Alice writes x = \"two, lost to A", "Ann writes x = \"two words\""),
         ("Alice writes 5 x", "Ann writes x = v1 via A, lost to B"),
-        ("y = 5 on A", "x = v0"),
+        ("y = 5 on A", "Ann writes x = v1, only to A, W=1"),
         ("y = 1, z = 2", "x = v0"),
         ("meanwhile y = 1", "meanwhile Ann writes x = v1"),
         ("Alice reads x from node Z", "Ann reads x from A B"),

@@ -233,6 +233,6 @@ fn an_object_store_has_its_reads_and_writes_kept_apart() {
             }
         }
         let file = Scratch::new("objects.prom", &lines.concat());
-        assert_read(file.name(), &["--unit", "s"], [1.5, 25.0], "GetObject");
+        assert_read(file.name(), &["--unit", "s"], [1.5, 25.0], "; writes: api_s3");
     }
 }
