@@ -17,9 +17,9 @@ const test = base.extend({
     let document;
     const server = createServer((request, response) => response.writeHead(200, { 'content-type': 'text/html; charset=utf-8' }).end(document));
     await once(server.listen(0, '127.0.0.1'), 'listening');
-    await use(async (body) => {
+    await use(async (body, hash = '') => {
       document = `<!doctype html><title>Slides</title>${body}`;
-      await page.goto(`http://localhost:${server.address().port}/`);
+      await page.goto(`http://localhost:${server.address().port}/${hash}`);
     });
     server.close();
   },
@@ -27,7 +27,7 @@ const test = base.extend({
 
 const deck = (frame) => `<style>${asset('reveal.css')}</style>
   <div class="reveal"><div class="slides"><section>Before</section><section>${frame}</section><section>After</section></div></div>
-  <script>${asset('reveal.js')}</script><script>Reveal.initialize({ transition: 'none' })</script>`;
+  <script>${asset('reveal.js')}</script><script>Reveal.initialize({ transition: 'none', hash: true })</script>`;
 const embed = (baseURL, fragment) => `<iframe src="${baseURL}?embed=1#${fragment}" width="640" height="400" title="Ringside"></iframe>`;
 const caption = (page) => page.frameLocator('iframe').getByRole('status', { name: 'What happens' });
 const slide = (page) => page.evaluate(() => Reveal.getIndices().h);
@@ -66,6 +66,30 @@ test('the remote steps through a story, and then through the deck', async ({ pag
   await expect.poll(() => slide(page)).toBe(2);
   await press(page, 'PageUp');
   await expect.poll(() => slide(page)).toBe(1);
+});
+
+test.describe('in real time', () => {
+  // reveal.js has timers of its own.
+  test.use({ hasRealClock: true });
+
+  for (const attribute of ['src', 'data-src', 'data-preload data-src']) {
+    for (const first of [0, 1]) {
+      test(`the remote steps a frame with ${attribute} in a deck that opens at slide ${first}`, async ({ page, host, baseURL }) => {
+        await host(deck(embed(baseURL, STORY).replace('src', attribute)), `#/${first}`);
+        await expect.poll(() => page.evaluate(() => Reveal.isReady())).toBe(true);
+        if (first === 0) await page.keyboard.press('PageDown');
+        const hasKeys = () => page.evaluate(() => document.activeElement.tagName === 'IFRAME');
+        await expect.poll(hasKeys).toBe(true);
+        // For about a second, reveal.js takes the focus away from frames.
+        await page.waitForTimeout(1_500);
+        await expect.poll(hasKeys).toBe(true);
+        await page.keyboard.press('PageDown');
+        await page.keyboard.press('PageDown');
+        await expect(caption(page)).toContainText(/Step [2-6] of 6/);
+        expect(await slide(page)).toBe(1);
+      });
+    }
+  }
 });
 
 test('a typed example is presented in its frame', async ({ page, host }) => {
