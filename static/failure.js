@@ -6,6 +6,8 @@ const sayWhy = (event) => {
 };
 addEventListener('unhandledrejection', sayWhy);
 addEventListener('error', sayWhy);
+// After an update, a cached page may name a program that is gone. The error of its script does not bubble.
+addEventListener('error', (event) => event.target instanceof HTMLScriptElement && sayWhy(event), { capture: true });
 
 // With `?heard`, what a screen reader finds is shown beside the app. Both `start.js` and trunk's loader send this event.
 if (new URLSearchParams(location.search).has('heard')) {

@@ -9,10 +9,21 @@ const PATIENCE_MS = 3_000;
 /** The beginning of the names of this copy's caches. Another path of the same host may have a copy with caches of its own. */
 const OWN = `${registration.scope} `;
 const CACHE = OWN + BUILD;
+const PROGRAM = /\/program-[0-9a-f]+\//;
 
-addEventListener('install', (event) => {
-  event.waitUntil(caches.open(CACHE).then((kept) => kept.addAll(FILES)));
-});
+addEventListener('install', (event) => event.waitUntil(keepFiles()));
+
+/** Keeps all files of this build, or none. After a failure, the browser tries again at the next visit. */
+async function keepFiles() {
+  // The HTTP cache may have files of the previous build, and so may a proxy.
+  const page = await fetch('./', { cache: 'reload' });
+  const program = FILES.find((file) => PROGRAM.test(file)).match(PROGRAM)[0];
+  if (!page.ok || !(await page.clone().text()).includes(program)) throw new Error('The page is of another build.');
+  const request = (file) => new Request(file, { cache: PROGRAM.test(file) ? 'default' : 'reload' });
+  const cache = await caches.open(CACHE);
+  await cache.addAll(FILES.filter((file) => file !== './').map(request));
+  await cache.put('./', page);
+}
 
 // An older build's files are in use as long as one of its pages is open, and this event waits for that.
 addEventListener('activate', (event) => {
@@ -21,6 +32,8 @@ addEventListener('activate', (event) => {
     return /^ringside-[0-9a-f]{16}$/.test(name) && forgetShared(name);
   };
   event.waitUntil(caches.keys().then((names) => Promise.all(names.map(forgotten))));
+  // The tab that saved the app may still have parts to load.
+  event.waitUntil(clients.claim());
 });
 
 /** Deletes this copy's files from a cache of an earlier version, which all deployments of one build shared. */
@@ -40,11 +53,12 @@ const kept = async (request) => (await caches.open(CACHE)).match(request, { igno
 /** Whether an address is that of this copy's page, and not of another copy in a folder of it. */
 const isPage = (url) => url.replace(/[?#].*$/, '').replace(/index\.html$/, '') === registration.scope;
 
-/** Asks the network first, so that a new build is found, and returns the kept file if there is no answer. */
+/** Asks the network first, so that a new build is found, and returns the kept file after an error. */
 async function newest(request) {
   const file = isPage(request.url) ? './' : request;
   try {
-    return await fetch(request, { signal: AbortSignal.timeout(PATIENCE_MS) });
+    const answer = await fetch(request, { cache: 'no-cache', signal: AbortSignal.timeout(PATIENCE_MS) });
+    return answer.status < 400 ? answer : ((await kept(file)) ?? answer);
   } catch (error) {
     const old = await kept(file);
     if (old) return old;
@@ -61,7 +75,7 @@ const withoutAddress = async (answer) => {
 addEventListener('fetch', (event) => {
   const { request } = event;
   if (request.method !== 'GET' || !request.url.startsWith(registration.scope)) return;
-  const isProgram = /\/program-[0-9a-f]+\//.test(request.url);
+  const isProgram = PROGRAM.test(request.url);
   const answer = isProgram ? kept(request).then((file) => file ?? fetch(request)) : newest(request);
   event.respondWith(request.destination === 'worker' ? withoutAddress(answer) : answer);
 });

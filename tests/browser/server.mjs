@@ -50,14 +50,14 @@ export function fileFor(folder, url) {
 }
 
 /** Answers a request with a file of a folder, or with 404. */
-export function answerFrom(folder, request, response) {
+export function answerFrom(folder, request, response, cacheControl = 'no-store') {
   const file = fileFor(folder, request.url);
   if (!file) {
     response.writeHead(404, { 'content-type': 'text/plain' }).end('There is no such file.\n');
     return;
   }
   const type = TYPES[extname(file)] ?? 'application/octet-stream';
-  response.writeHead(200, { 'content-type': type, 'cache-control': 'no-store' });
+  response.writeHead(200, { 'content-type': type, 'cache-control': cacheControl });
   createReadStream(file).pipe(response);
 }
 

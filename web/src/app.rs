@@ -8,6 +8,7 @@ mod view;
 
 use ringside_language::text;
 use ringside_viewer::state::layout::Dialog;
+use ringside_viewer::state::notice::Notice;
 use ringside_viewer::{BrowserMessage, Part, ViewModel};
 use yew::prelude::*;
 
@@ -66,8 +67,9 @@ fn part(runtime: &Runtime, model: &ViewModel, part: Part) -> Html {
     if model.has_download_failed(part) {
         return html! {
             <div class="awaited" role="alert">
-                <p>{ text!("This part of the app could not be loaded.") }</p>
+                <p>{ Notice::missing_code().text }</p>
                 <button type="button" onclick={runtime.send_callback(BrowserMessage::RetryParts)}>{ text!("Try again") }</button>
+                <button type="button" onclick={runtime.send_callback(BrowserMessage::Reload)}>{ text!("Reload") }</button>
             </div>
         };
     }

@@ -18,11 +18,13 @@ pub(crate) async fn run() {
         // Without the texts, the answers are English.
         _ = language.load().await;
     }
-    // If the code does not arrive, the app goes on without this worker.
-    if let Ok(worker) = loading.await {
-        Host::install(worker);
-        Host::registrar().encoding::<Postcard>().register();
-    }
+    let Ok(worker) = loading.await else {
+        // worker.js passes an unhandled rejection on to the app, which offers a reload.
+        _ = js_sys::Promise::reject(&"its code did not arrive".into());
+        return;
+    };
+    Host::install(worker);
+    Host::registrar().encoding::<Postcard>().register();
 }
 
 fn load(kind: WorkerKind) -> Loading<Box<dyn Worker>> {

@@ -13,7 +13,6 @@ use ringside_lab::Lab;
 use ringside_lab::frame::LogLine;
 use ringside_lab::ring::ShownMessage;
 use ringside_lab::twins::Companion;
-use ringside_language::text;
 
 use crate::effect::{Effect, Timer};
 use crate::environment::{Clock, Environment};
@@ -261,10 +260,10 @@ impl Viewer {
         }
         // `Part::Url` only saves the run in the URL, so its failure gets no notice: the user did not ask for the save,
         // and the next change of the run tries again.
-        if is_story_waiting || (self.waiting_messages.len() < count_before && part != Part::Url) {
-            let text =
-                text!("Part of the app could not be loaded. Check the network and try again.");
-            self.session.notify_while(Notice::refused(text), Cause::MissingPart(part));
+        let is_action_dropped = self.waiting_messages.len() < count_before && part != Part::Url;
+        // `Part::Overlays` is loaded once, at the first input. A reload at that moment has no actions to lose.
+        if is_story_waiting || is_action_dropped || part == Part::Overlays {
+            self.session.notify_while(Notice::missing_code(), Cause::MissingPart(part));
         }
     }
 

@@ -52,6 +52,12 @@ pub(crate) fn start(kind: WorkerKind, on_answer: impl Fn(Vec<u8>) + 'static) -> 
     Host::spawner().encoding::<Postcard>().callback(on_answer).spawn_with_loader(&url)
 }
 
+/// Whether an error that has reached the window comes from the script that starts the workers.
+pub(crate) fn is_start_failure(error: &web_sys::Event) -> bool {
+    let file = Reflect::get(error, &"filename".into()).ok().and_then(|file| file.as_string());
+    file.is_some_and(|file| file.contains(SCRIPT))
+}
+
 /// In a worker, returns what [`start`] has written into its address: its kind, and its language unless that is English.
 pub(crate) fn own_task() -> Option<(WorkerKind, Option<LanguageFile>)> {
     let location = Reflect::get(&js_sys::global(), &"location".into()).ok()?;

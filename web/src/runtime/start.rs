@@ -13,7 +13,7 @@ use wasm_bindgen_futures::spawn_local;
 use web_sys::MediaQueryList;
 
 use super::{PartCode, Runtime, RuntimeState, clock_ms};
-use crate::browser::{history, storage, url};
+use crate::browser::{history, storage, url, workers};
 use crate::lazy::{Loading, Missing};
 use crate::translations::LanguageFile;
 
@@ -76,6 +76,13 @@ impl Runtime {
                 runtime.send(Message::Stored(key, storage::load(key).unwrap_or_default()));
             }
         });
+        let runtime = self.clone();
+        EventListener::new(&window, "error", move |event| {
+            if workers::is_start_failure(event) {
+                runtime.send(BrowserMessage::WorkerMissing);
+            }
+        })
+        .forget();
         for name in INPUTS {
             let runtime = self.clone();
             EventListener::once(&window, name, move |_| runtime.send(BrowserMessage::FirstInput))

@@ -334,6 +334,10 @@ pub enum BrowserMessage {
     PartMissing(Part),
     /// The user asks to download the missing parts again.
     RetryParts,
+    /// The code of a worker did not arrive.
+    WorkerMissing,
+    /// Reloads the app, because an update has removed the parts that it still needs.
+    Reload,
     /// The browser has refused to change the URL.
     UrlRefused,
     /// The system's setting for reduced motion has changed.

@@ -252,6 +252,12 @@ impl Session {
                     self.load_part(part);
                 }
             }
+            BrowserMessage::WorkerMissing => self.notify(Notice::missing_code()),
+            BrowserMessage::Reload => {
+                // A run that is on its way to a moment would not be stored.
+                self.complete_seek();
+                self.emit(Effect::Reload);
+            }
             BrowserMessage::UrlRefused => self.url_state.on_write_refused(),
             BrowserMessage::ReducedMotion(is_reduced) => {
                 self.environment.reduced_motion = is_reduced;

@@ -20,17 +20,27 @@ pub struct Notice {
     pub text: String,
     /// Whether the run that was left can be brought back.
     pub can_undo: bool,
+    /// Whether reloading the app may help.
+    pub offers_reload: bool,
 }
 
 impl Notice {
     /// Creates a notice that something was done.
     pub fn info(text: impl Into<String>) -> Self {
-        Self { tone: NoticeTone::Info, text: text.into(), can_undo: false }
+        Self { tone: NoticeTone::Info, text: text.into(), can_undo: false, offers_reload: false }
     }
 
     /// Creates a notice that another run was opened, with a button that brings back the one that was left.
     pub fn undoable(text: impl Into<String>) -> Self {
         Self { can_undo: true, ..Self::info(text) }
+    }
+
+    /// Creates a notice that some of the app's code did not arrive.
+    pub fn missing_code() -> Self {
+        let text = ringside_language::text!(
+            "Part of the app could not be loaded. Check the network, or reload in case the app was updated."
+        );
+        Self { offers_reload: true, ..Self::refused(text) }
     }
 
     /// Creates a notice that something was refused.
@@ -39,11 +49,12 @@ impl Notice {
             tone: NoticeTone::Refused,
             text: ringside_lab::format::shortened_message(&text.into()),
             can_undo: false,
+            offers_reload: false,
         }
     }
 
     /// Creates a notice that the app could not open the run in its URL.
     pub fn damaged(text: impl Into<String>) -> Self {
-        Self { tone: NoticeTone::Damaged, text: text.into(), can_undo: false }
+        Self { tone: NoticeTone::Damaged, text: text.into(), can_undo: false, offers_reload: false }
     }
 }

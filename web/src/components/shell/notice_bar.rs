@@ -2,7 +2,7 @@
 
 use ringside_language::text;
 use ringside_viewer::state::notice::{Notice, NoticeTone};
-use ringside_viewer::{Message, ViewModel};
+use ringside_viewer::{BrowserMessage, Message, ViewModel};
 use yew::prelude::*;
 
 use crate::components::widgets::{Picture, icon};
@@ -44,6 +44,9 @@ fn shown(runtime: &Runtime, notice: &Notice) -> Html {
     html! {
         <p {class}>
             <span>{ &notice.text }</span>
+            if notice.offers_reload {
+                <button type="button" onclick={runtime.send_callback(BrowserMessage::Reload)}>{ text!("Reload") }</button>
+            }
             if notice.can_undo {
                 <button type="button" onclick={runtime.send_callback(Message::Undo)}>{ text!("Undo") }</button>
             }
