@@ -208,7 +208,7 @@ for (const [words, viewport, questions] of [
   // Here axe would check the same elements and colours again.
   ['a laptop at 200%', { width: 683, height: 384 }, [tooSmall, cutOff]],
 ]) {
-  test(`every screen is accessible on ${words}`, async ({ page }) => {
+  test(`every screen is accessible on ${words}`, { tag: '@long' }, async ({ page }) => {
     test.setTimeout(240_000);
     await page.setViewportSize(viewport);
     const ringside = await lively(page);

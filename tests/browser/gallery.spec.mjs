@@ -5,7 +5,7 @@ import { expect, runUntilText, settle, test } from './clock.mjs';
 // A first visit: the automatic pace is in force.
 test.use({ storageState: { cookies: [], origins: [] } });
 
-test('the gallery opens by keyboard, and a card tells the story of its run', async ({ page }) => {
+test('the gallery opens by keyboard, and a card tells the story of its run', { tag: '@release' }, async ({ page }) => {
   const pictures = [];
   page.on('request', (request) => {
     if (request.url().includes('split_gallery')) pictures.push(request.url());

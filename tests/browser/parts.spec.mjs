@@ -12,7 +12,7 @@ function asked(page) {
   return names;
 }
 
-test.describe('on a first visit', () => {
+test.describe('on a first visit', { tag: '@release' }, () => {
   test.use({ storageState: { cookies: [], origins: [] } });
 
   test('only watching the opening loads no more of the app', async ({ page }) => {
@@ -33,7 +33,7 @@ test.describe('on a first visit', () => {
   });
 });
 
-test('a view that does not arrive says so in its place, and can be asked for again', async ({ page }) => {
+test('a view that does not arrive says so in its place, and can be asked for again', { tag: '@release' }, async ({ page }) => {
   await page.route('**/split_views.wasm', (route) => route.abort());
   const ringside = await Ringside.open(page);
   await ringside.look('Merkle trees');

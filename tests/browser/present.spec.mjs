@@ -66,7 +66,7 @@ for (const [mode, actions, begin] of [
   ['a typed example', 10, type('Ann writes x = 1, lost to B\nBen reads x')],
   ['a diagram of events', 6, type('P1: a b\nP2: c d\nb -> c')],
 ]) {
-  test(`in ${mode}, both windows show the same after each action of a random user`, async ({ page }) => {
+  test(`in ${mode}, both windows show the same after each action of a random user`, { tag: '@long' }, async ({ page }) => {
     await page.goto('./');
     const screen = await present(page);
     await begin(page);

@@ -87,7 +87,7 @@ test('on a first visit no view pauses the run, and each has a text equivalent', 
   }
 });
 
-test('axe finds nothing in any view or its details, and nothing sticks out', async ({ page }) => {
+test('axe finds nothing in any view or its details, and nothing sticks out', { tag: '@long' }, async ({ page }) => {
   test.slow();
   const ringside = await openStory(page, 'anti-entropy', 5);
   await ringside.pause();

@@ -82,6 +82,7 @@ fn wins(lesson: &Arc<Lesson>, commands: &[(Instant, Command)]) -> bool {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn only_the_listed_single_commands_win() {
     let mut lines = Vec::new();
     for name in LESSONS {

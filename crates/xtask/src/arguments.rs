@@ -52,7 +52,7 @@ pub(crate) struct ServeOptions {
 
 #[derive(Args, Debug)]
 pub(crate) struct TestOptions {
-    /// Also run the long checks: other browsers, trunk, the tests in wasm, the docs and more.
+    /// Run every check: also the lints, the release site, the long random runs, other browsers and more.
     #[arg(long)]
     pub(crate) all: bool,
     /// Run only this check and the checks that it needs; may be repeated.

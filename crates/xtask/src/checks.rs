@@ -26,9 +26,12 @@ use crate::wars;
 /// The environment variable from which proptest takes its random seed. `.cargo/config.toml` gives it a fixed value.
 const PROPTEST_SEED_VARIABLE: &str = "PROPTEST_RNG_SEED";
 
-/// The environment variable that makes the random tests in `crates/viewer`, which simulate a user, run a thousand cases
-/// each instead of a few.
+/// The environment variable that makes the long random tests run all their cases instead of a few.
 const THOROUGH_VARIABLE: &str = "RINGSIDE_THOROUGH";
+
+/// The one ignored test that takes too long even for `--all`.
+const MANUAL_TEST: &str =
+    "three_operations_on_three_nodes_have_the_same_outcomes_without_any_saving";
 
 /// The name of the cargo profile in which the tests are compiled.
 const TEST_PROFILE: &str = "checked";
@@ -54,11 +57,14 @@ struct Check {
 
 /// All checks, in the order in which they run. Each check comes after its prerequisites.
 #[rustfmt::skip]
-const CHECKS: [Check; 22] = [
+const CHECKS: [Check; 25] = [
     Check { name: "tidy", description: "the house rules", prerequisites: &[], programs: &[], is_affected_by: |_| true, run: check_tidy },
     Check { name: "format", description: "rustfmt", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_formatting, run: check_format },
     Check { name: "clippy", description: "lints, natively", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_packages_outside_web, run: check_clippy },
     Check { name: "tests", description: "unit, property and whole-cluster tests", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_native_tests, run: check_tests },
+    Check { name: "served-app", description: "the app as `serve` builds it", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_site, run: check_served_app },
+    Check { name: "served-browser", description: "that build in Chromium", prerequisites: &["served-app"], programs: &[CHROMIUM], is_affected_by: Changes::affects_site, run: check_served_browser },
+    Check { name: "bundler", description: "the tests of the bundler", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_site_build, run: check_bundler },
     Check { name: "doctests", description: "the examples in the docs", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_packages_outside_web, run: check_doctests },
     Check { name: "benches", description: "the benchmarks compile", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_core, run: check_benches },
     Check { name: "swarm", description: "random clusters under random faults", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_core, run: swarm::check },
@@ -79,22 +85,14 @@ const CHECKS: [Check; 22] = [
     Check { name: "webkit", description: "the smoke test of the app in WebKit", prerequisites: &["site"], programs: &[CHROMIUM, WEBKIT], is_affected_by: Changes::affects_site_build, run: check_webkit },
 ];
 
-/// The checks that run only with `--all`, or by name.
-const OPTIONAL_CHECKS: [&str; 13] = [
-    "doctests",
-    "benches",
-    "prediction-accuracy",
-    "languages",
-    "rules",
-    "docs",
-    "wasm",
-    "wide-font",
-    "smoke",
-    "trunk",
-    "single-file",
-    "firefox",
-    "webkit",
-];
+/// The checks of a plain `cargo xtask test`.
+const DEFAULT_CHECKS: [&str; 3] = ["tests", "served-app", "served-browser"];
+
+/// The checks that `--all` leaves out, because `site` and `browser` do the same and more with the release site.
+const SERVED_CHECKS: [&str; 2] = ["served-app", "served-browser"];
+
+/// The checks that `--changed` adds to the default ones.
+const LINTS: [&str; 4] = ["tidy", "format", "clippy", "clippy-wasm"];
 
 /// Former names of checks, which `--only` still accepts. Each former name is paired with the current names that replace
 /// it.
@@ -111,12 +109,17 @@ const ALIASES: [(&str, &[&str]); 3] = [
 pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
     if options.list {
         for check in CHECKS {
-            let suffix = if OPTIONAL_CHECKS.contains(&check.name) { " (with --all)" } else { "" };
-            println!("{:12} {}{suffix}", check.name, check.description);
+            let suffix = if DEFAULT_CHECKS.contains(&check.name) { "" } else { " (with --all)" };
+            println!("{:20} {}{suffix}", check.name, check.description);
         }
         return Ok(true);
     }
-    let mut checks = select_checks(&options.only, options.all)?;
+    context.is_thorough.set(options.all);
+    let mut names = options.only.clone();
+    if names.is_empty() && !options.all && options.changed.is_some() {
+        names.extend(LINTS.into_iter().chain(DEFAULT_CHECKS).map(str::to_owned));
+    }
+    let mut checks = select_checks(&names, options.all)?;
     if let Some(base) = &options.changed {
         let changes = Changes::since(&context.project, base)?;
         checks = affected_checks(checks, &changes);
@@ -125,10 +128,13 @@ pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
     }
     let programs: Vec<&Program> = checks.iter().flat_map(|check| check.programs).collect();
     let has_declined_install = !programs::install_missing(&context.project, &programs)?;
-    // Start to build the site in the background while the earlier checks run. With --fail-fast this could be wasted
-    // work, because a failure may stop the run before the check `site`.
-    if !options.fail_fast && checks.iter().any(|check| check.name == "site") {
-        context.background_build.replace(Some(BackgroundBuild::start(context)?));
+    // Start to build the app in the background while the earlier checks run. With --fail-fast this could be wasted
+    // work, because a failure may stop the run before the app is needed.
+    let build_index = checks.iter().position(|check| ["served-app", "site"].contains(&check.name));
+    if let Some(index) = build_index.filter(|index| *index > 0 && !options.fail_fast) {
+        context
+            .background_build
+            .replace(Some(BackgroundBuild::start(context, checks[index].name)?));
     }
     let mut report = Report::default();
     for check in checks {
@@ -174,7 +180,13 @@ fn select_checks(names: &[String], all: bool) -> Result<Vec<Check>> {
     if names.is_empty() {
         return Ok(CHECKS
             .into_iter()
-            .filter(|check| all || !OPTIONAL_CHECKS.contains(&check.name))
+            .filter(|check| {
+                if all {
+                    !SERVED_CHECKS.contains(&check.name)
+                } else {
+                    DEFAULT_CHECKS.contains(&check.name)
+                }
+            })
             .collect());
     }
     let mut wanted: Vec<&str> = Vec::new();
@@ -237,7 +249,10 @@ fn check_clippy_wasm(context: &Context) -> Result<()> {
 }
 
 fn check_tests(context: &Context) -> Result<()> {
-    run_native_tests(context, None, SEE_ABOVE)?;
+    run_native_tests(context, None, SEE_ABOVE)
+}
+
+fn check_bundler(context: &Context) -> Result<()> {
     let bundler_tests = Invocation::cargo(&context.project).args(["test", "-p", site::BUNDLER]);
     context.times.run_tests(bundler_tests, SEE_ABOVE)
 }
@@ -262,7 +277,15 @@ pub(crate) fn run_native_tests(context: &Context, seed: Option<u64>, advice: &st
         cargo.args(TESTED_PACKAGES).args(targets)
     };
     context.times.run_compilation(cargo().arg("--no-run"), SEE_ABOVE)?;
-    let mut tests = cargo().env(THOROUGH_VARIABLE, "1");
+    let mut tests = cargo().arg("--no-fail-fast");
+    if context.is_thorough.get() || seed.is_some() {
+        tests = tests.env(THOROUGH_VARIABLE, "1").args([
+            "--",
+            "--include-ignored",
+            "--skip",
+            MANUAL_TEST,
+        ]);
+    }
     if let Some(seed) = seed {
         tests = tests.env(PROPTEST_SEED_VARIABLE, seed.to_string());
     }
@@ -345,13 +368,34 @@ fn check_site(context: &Context) -> Result<()> {
     context.background_build.take().map_or_else(|| site::build(context), BackgroundBuild::finish)
 }
 
-fn check_browser(context: &Context) -> Result<()> {
-    // The texts and figures that the app shows come from libraries, which are tested natively. So the smoke test is
-    // enough if only a library has changed.
-    let is_app_unchanged = context.changes().is_some_and(|changes| !changes.affects_app());
-    browser::playwright(context, "chromium", |playwright| {
-        playwright.args(is_app_unchanged.then_some("browser/smoke.spec.mjs"))
+/// Returns the folder of the build that the default checks test. A running `serve` has another one.
+fn served_folder(context: &Context) -> Result<PathBuf> {
+    Ok(context.packages()?.target.join("serve-tested"))
+}
+
+fn check_served_app(context: &Context) -> Result<()> {
+    let build = || site::build_in(context, Profile::LOCAL, &served_folder(context)?);
+    context.background_build.take().map_or_else(build, BackgroundBuild::finish)
+}
+
+fn check_served_browser(context: &Context) -> Result<()> {
+    let folder = served_folder(context)?;
+    browser::playwright(context, "served", |playwright| {
+        playwright.args(only_browser_test(context)).env("RINGSIDE_DIST", folder)
     })
+}
+
+fn check_browser(context: &Context) -> Result<()> {
+    browser::playwright(context, "chromium", |playwright| {
+        playwright.args(only_browser_test(context))
+    })
+}
+
+/// Returns the smoke test if only a library has changed. That test is then enough, because the texts and figures of
+/// libraries are tested natively.
+fn only_browser_test(context: &Context) -> Option<&'static str> {
+    let is_app_unchanged = context.changes().is_some_and(|changes| !changes.affects_app());
+    is_app_unchanged.then_some("browser/smoke.spec.mjs")
 }
 
 /// Runs the smoke test in Chromium. The test is in the folder `engines/`, because it runs in every browser engine. The
@@ -410,19 +454,13 @@ mod tests {
 
     #[test]
     fn the_long_checks_run_only_with_all() {
-        let default = [
-            "tidy",
-            "format",
-            "clippy",
-            "tests",
-            "swarm",
-            "clippy-wasm",
-            "site",
-            "bundle-size",
-            "browser",
-        ];
-        assert_eq!(names(&[]), default);
-        assert_eq!(select_checks(&[], true).unwrap().len(), CHECKS.len());
+        assert_eq!(names(&[]), ["tests", "served-app", "served-browser"]);
+        let all = select_checks(&[], true).unwrap();
+        let left_out = CHECKS
+            .iter()
+            .map(|check| check.name)
+            .filter(|name| all.iter().all(|check| check.name != *name));
+        assert_eq!(left_out.collect::<Vec<_>>(), ["served-app", "served-browser"]);
     }
 
     #[test]

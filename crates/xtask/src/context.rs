@@ -1,6 +1,6 @@
 //! State that several tasks share. Each value is computed once, on first use.
 
-use std::cell::{OnceCell, RefCell};
+use std::cell::{Cell, OnceCell, RefCell};
 use std::sync::Arc;
 
 use anyhow::Result;
@@ -24,6 +24,8 @@ pub(crate) struct Context {
     pub(crate) background_build: RefCell<Option<BackgroundBuild>>,
     /// The progress of the site's build.
     pub(crate) progress: Arc<Progress>,
+    /// Whether the random tests run all their cases.
+    pub(crate) is_thorough: Cell<bool>,
     changes: OnceCell<Changes>,
     tools: OnceCell<Tools>,
     packages: OnceCell<Packages>,
@@ -38,6 +40,7 @@ impl Context {
             times: Times::default(),
             background_build: RefCell::new(None),
             progress: Arc::default(),
+            is_thorough: Cell::new(false),
             changes: OnceCell::new(),
             tools: OnceCell::new(),
             packages: OnceCell::new(),

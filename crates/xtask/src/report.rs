@@ -122,7 +122,7 @@ impl Report {
     /// One line per check, the slowest tests, and a last line with the counts alone.
     fn summary(&self, slowest: &[TestTime]) -> String {
         // Writing to a String can't fail.
-        let mut text = format!("== summary\n{:22} {:>9} {:>9}\n", "", "compiling", "running");
+        let mut text = format!("== summary\n{:30} {:>9} {:>9}\n", "", "compiling", "running");
         for CheckRow { name, outcome, took, compiling } in &self.rows {
             let (result, why) = match outcome {
                 CheckOutcome::Passed => ("passed", ""),
@@ -132,11 +132,11 @@ impl Report {
             };
             let running = seconds(took.saturating_sub(*compiling));
             let line =
-                format!("{name:12} {result:9} {:>9} {running:>9}  {why}", seconds(*compiling));
+                format!("{name:20} {result:9} {:>9} {running:>9}  {why}", seconds(*compiling));
             let _ = writeln!(text, "{}", line.trim_end());
         }
         let total: Duration = self.rows.iter().map(|row| row.took).sum();
-        let _ = writeln!(text, "{:32} {:>9}", "together", seconds(total));
+        let _ = writeln!(text, "{:40} {:>9}", "together", seconds(total));
         if !slowest.is_empty() {
             text.push_str("\n== the slowest tests\n");
         }

@@ -10,7 +10,7 @@ use crate::checks;
 use crate::context::Context;
 use crate::invocation::Invocation;
 
-/// The number of seeds that `cargo xtask test` runs: a minute at most on two cores.
+/// The number of seeds that `cargo xtask test --all` runs: a minute at most on two cores.
 const SEEDS_IN_TEST: &str = "2000";
 
 /// The advice if a seed fails.
@@ -38,7 +38,7 @@ pub(crate) fn swarm(context: &Context, options: &SwarmOptions) -> Result<()> {
     Ok(())
 }
 
-/// Runs the seeds of `cargo xtask test`: the saved failures, and a fixed range.
+/// Runs the seeds of `cargo xtask test --all`: the saved failures, and a fixed range.
 pub(crate) fn check(context: &Context) -> Result<()> {
     program(context)?
         .args(["--saved", "--seeds", SEEDS_IN_TEST, "--check-every", "8"])

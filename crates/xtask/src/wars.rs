@@ -11,7 +11,7 @@ use crate::invocation::Invocation;
 /// The part of the 0.3 allowed points that sampling noise may take: half a minute on two cores.
 const NOISE_POINTS: &str = "0.15";
 
-/// Measures every setup with the number of trials of `cargo xtask test`.
+/// Measures every setup with the number of trials of `cargo xtask test --all`.
 pub(crate) fn check(context: &Context) -> Result<()> {
     Invocation::new(&context.project, checks::build_binary(context, "wars")?)
         .args(["--noise", NOISE_POINTS, "--fewest", "5000"])

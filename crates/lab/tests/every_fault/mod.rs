@@ -225,16 +225,19 @@ fn every_sentence_is_true_with_strict_quorums() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn every_sentence_is_true_with_strict_quorums_and_hints() {
     check_every_fault(Quorums::StrictWithHints);
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn every_sentence_is_true_with_sloppy_quorums() {
     check_every_fault(Quorums::Sloppy);
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn every_sentence_is_true_when_a_fallback_votes() {
     check_every_fault(Quorums::SloppyWithFallback);
 }

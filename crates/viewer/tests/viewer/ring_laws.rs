@@ -378,6 +378,7 @@ impl Dice {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn the_ring_is_right_in_300_random_clusters() {
     choose_language();
     let mut dice = Dice(TestRunner::deterministic());
@@ -415,6 +416,7 @@ fn the_ring_is_right_in_300_random_clusters() {
 
 /// A process has only one language, so the other tests of this file run again in a process of their own.
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn all_that_holds_in_german_too() {
     let mut tests = process::Command::new(env::current_exe().expect("the tests are a program"));
     let output = tests

@@ -19,20 +19,22 @@ pub(crate) struct BackgroundBuild {
 }
 
 impl BackgroundBuild {
-    /// Starts `cargo xtask build`.
-    pub(crate) fn start(context: &Context) -> Result<Self> {
+    /// Starts the check that builds the app.
+    pub(crate) fn start(context: &Context, check: &str) -> Result<Self> {
         let target = &context.packages()?.target;
         fs::create_dir_all(target)?;
         let output = target.join("site.log");
         let file = File::create(&output)?;
         let build = Command::new(env::current_exe()?)
-            .arg("build")
+            .args(["test", "--only", check])
             .current_dir(context.project.root())
             .stdin(Stdio::null())
             .stdout(file.try_clone()?)
             .stderr(file)
             .spawn()?;
-        println!("The app is built in the background; its output follows with the check `site`.");
+        println!(
+            "The app is built in the background; its output follows with the check `{check}`."
+        );
         Ok(Self { build, output })
     }
 

@@ -39,7 +39,7 @@ fn every_picture() -> impl Iterator<Item = Action> {
     messages.map(|message| Action::Send(message.into()))
 }
 
-/// `cargo xtask test` runs optimised code, and sets `RINGSIDE_THOROUGH` for a thousand visits of each test.
+/// `cargo xtask test --all` sets `RINGSIDE_THOROUGH` for a thousand visits of each test.
 fn config() -> ProptestConfig {
     let cases = if std::env::var_os("RINGSIDE_THOROUGH").is_some() { 1_000 } else { VISITS };
     ProptestConfig::with_cases(cases)
