@@ -9,6 +9,7 @@ import { installClock, runFor, runUntilText, runUntilVisible, settle } from '../
 import { headless } from '../browser/headless.mjs';
 import { Ringside } from '../browser/ringside.mjs';
 import { goOnTo } from '../browser/placement.mjs';
+import { saveLabelledRing } from './legend.mjs';
 
 const [folder] = process.argv.slice(2);
 if (!folder) throw new Error('Name the folder to write to.');
@@ -45,7 +46,7 @@ async function toQuestion({ page }) {
 
 /** For each picture, the fragment to open and the steps that lead to it. */
 const PICTURES = {
-  ring: ['?scenario=partition', (ringside) => toStep(ringside, 3)],
+  ring: ['', (ringside) => captionSays(ringside, 'a stale value')],
   messages: ['', (ringside) => afterOpening(ringside, 'Messages')],
   versions: ['', async (ringside) => {
     await afterOpening(ringside, 'Versions');
@@ -106,7 +107,9 @@ await headless(async (browser, baseURL) => {
     await page.mouse.move(0, 0);
     await page.evaluate(() => document.activeElement.blur());
     await settle(page);
-    await page.screenshot({ path: join(folder, `${name}.png`), animations: 'disabled' });
+    const path = join(folder, `${name}.png`);
+    if (name === 'ring') await saveLabelledRing(new Ringside(page), path);
+    else await page.screenshot({ path, animations: 'disabled' });
     await page.close();
   }
 });
