@@ -36,13 +36,18 @@ struct Measured {
     library_ms: f64,
 }
 
+/// Compiles `ringside` and its baseline. All benchmarks use this one build, because each other one takes minutes.
+pub(super) fn build(context: &Context) -> Result<()> {
+    Invocation::cargo(&context.project)
+        .args(["build", "--release", "-p", "ringside-cli", "-p", "ringside-tests"])
+        .args(["--bin", "ringside", "--bin", "library"])
+        .run(ADVICE)
+}
+
 /// Measures each command and prints the table.
 pub(crate) fn measure(context: &Context) -> Result<()> {
     let project = &context.project;
-    Invocation::cargo(project)
-        .args(["build", "--release", "-p", "ringside-cli", "-p", "ringside-tests"])
-        .args(["--bin", "ringside", "--bin", "library"])
-        .run(ADVICE)?;
+    build(context)?;
     let target = &context.packages()?.target;
     let folder = target.join("commands");
     fs::create_dir_all(&folder)

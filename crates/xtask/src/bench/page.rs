@@ -27,8 +27,7 @@ pub(crate) fn measure(context: &Context, minutes: u32, beside: Option<&Path>) ->
     let chromium = CHROMIUM.find_or_install(project)?;
     node::install_packages(project)?;
     site::build(context)?;
-    let advice = "The message above says why.";
-    Invocation::cargo(project).args(["build", "--release", "-p", "ringside-cli"]).run(advice)?;
+    super::commands::build(context)?;
     let ringside = context.packages()?.target.join("release/ringside");
     println!("Measuring in Chromium, for some minutes.");
     let output = Invocation::new(project, "node")
