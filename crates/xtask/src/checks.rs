@@ -253,7 +253,8 @@ fn check_tests(context: &Context) -> Result<()> {
 }
 
 fn check_bundler(context: &Context) -> Result<()> {
-    let bundler_tests = Invocation::cargo(&context.project).args(["test", "-p", site::BUNDLER]);
+    let bundler_tests =
+        Invocation::cargo(&context.project).args(["test", "--profile", "dev", "-p", site::BUNDLER]);
     context.times.run_tests(bundler_tests, SEE_ABOVE)
 }
 
