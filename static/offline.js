@@ -16,10 +16,10 @@ addEventListener('install', (event) => event.waitUntil(keepFiles()));
 /** Keeps all files of this build, or none. After a failure, the browser tries again at the next visit. */
 async function keepFiles() {
   // The HTTP cache may have files of the previous build, and so may a proxy.
-  const page = await fetch('./', { cache: 'reload' });
+  const page = await fetch('./', { cache: 'no-store' });
   const program = FILES.find((file) => PROGRAM.test(file)).match(PROGRAM)[0];
   if (!page.ok || !(await page.clone().text()).includes(program)) throw new Error('The page is of another build.');
-  const request = (file) => new Request(file, { cache: PROGRAM.test(file) ? 'default' : 'reload' });
+  const request = (file) => new Request(file, { cache: 'no-store' });
   const cache = await caches.open(CACHE);
   await cache.addAll(FILES.filter((file) => file !== './').map(request));
   await cache.put('./', page);
