@@ -420,7 +420,7 @@ fn the_ring_is_right_in_300_random_clusters() {
 fn all_that_holds_in_german_too() {
     let mut tests = process::Command::new(env::current_exe().expect("the tests are a program"));
     let output = tests
-        .arg("ring_laws::the_ring_is_right")
+        .args(["ring_laws::the_ring_is_right", "--include-ignored"])
         .env(GERMAN_VARIABLE, "1")
         .output()
         .expect("it starts");
