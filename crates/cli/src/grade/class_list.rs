@@ -53,6 +53,8 @@ pub(super) struct ClassList {
     pub(super) remarks: Vec<String>,
     /// Whether the rows are the responses to a form, which a student may send several times.
     pub(super) is_form: bool,
+    /// Whether a header names several columns, which a student's own text would not do.
+    pub(super) has_named_columns: bool,
 }
 
 /// Reads a class list. Cells may be separated by tabs, semicolons, commas or bars. The list may have a header, with
@@ -75,7 +77,9 @@ pub(super) fn read(text: &str) -> ClassList {
     let name_columns: Vec<usize> = (0..header.len()).filter(is_name_column).collect();
     let account_column = header.iter().position(|cell| is_one_of(cell, &ACCOUNT_HEADERS));
     let is_form = header.first().is_some_and(|cell| is_one_of(cell, &FORM_HEADERS));
-    let mut list = ClassList { entries: Vec::new(), remarks: Vec::new(), is_form };
+    let has_named_columns = is_clear_header(&header) && column_name_count(&header) > 1;
+    let mut list =
+        ClassList { entries: Vec::new(), remarks: Vec::new(), is_form, has_named_columns };
     for (index, row) in rows.into_iter().enumerate().filter(|(_, row)| *row != header) {
         let is_above_students = index < first_run && list.entries.is_empty();
         let is_above_header = header_index.is_some_and(|header_index| index < header_index);

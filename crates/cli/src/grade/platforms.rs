@@ -1,6 +1,7 @@
 //! Recognises a student in the names that learning platforms give to downloaded files.
 
-use std::path::Path;
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 
 /// Returns `Mia Stone (11)` for a path in which a name begins with `Mia Stone_11_assignsubmission_`.
 pub(super) fn moodle_student(path: &Path) -> Option<String> {
@@ -14,18 +15,40 @@ pub(super) fn moodle_student(path: &Path) -> Option<String> {
 
 /// Returns `stonemia (11)` for `stonemia_11_link.html`, `stonemia_LATE_11_text.html` or `stonemia_11_507_any.txt`.
 pub(super) fn canvas_student(path: &Path) -> Option<String> {
-    let file_name = path.file_name()?.to_string_lossy();
-    let parts: Vec<&str> =
-        file_name.split('_').filter(|part| !part.eq_ignore_ascii_case("late")).collect();
-    let is_number = |part: &str| part.parse::<u64>().is_ok();
-    match parts[..] {
-        [name, id, "link.html" | "text.html"] if is_number(id) => Some(format!("{name} ({id})")),
-        // Canvas counts attachments across all courses, so `sheet_1_2_mia.txt` is somebody's own name for a file.
-        [name, id, attachment, _, ..]
-            if is_number(id) && is_number(attachment) && attachment.len() > 2 =>
-        {
-            Some(format!("{name} ({id})"))
-        }
-        _ => None,
+    CanvasFile::parse(path).map(|file| format!("{} ({})", file.student, file.id))
+}
+
+/// Whether files come from Canvas. The name of one attachment cannot show that, because `hw_1_1001_mia.txt` has the
+/// same form. A download has one of Canvas's own pages, or several students who each have their own number.
+pub(super) fn is_canvas_download(paths: &[PathBuf]) -> bool {
+    let files: Vec<_> = paths.iter().filter_map(|path| CanvasFile::parse(path)).collect();
+    let names: BTreeSet<_> = files.iter().map(|file| file.student).collect();
+    let ids: BTreeSet<_> = files.iter().map(|file| file.id).collect();
+    let students: BTreeSet<_> = files.iter().map(|file| (file.student, file.id)).collect();
+    files.iter().any(|file| !file.is_attachment) || (names.len() > 1 && ids.len() == students.len())
+}
+
+/// The parts of a file name in the form of Canvas.
+struct CanvasFile<'a> {
+    student: &'a str,
+    id: u64,
+    is_attachment: bool,
+}
+
+impl<'a> CanvasFile<'a> {
+    fn parse(path: &'a Path) -> Option<Self> {
+        let parts = path.file_name()?.to_str()?.split('_');
+        let parts: Vec<&str> = parts.filter(|part| !part.eq_ignore_ascii_case("late")).collect();
+        let (student, id, is_attachment) = match parts[..] {
+            [student, id, "link.html" | "text.html"] => (student, id, false),
+            [student, id, number, _, ..] if is_attachment_number(number) => (student, id, true),
+            _ => return None,
+        };
+        Some(Self { student, id: id.parse().ok()?, is_attachment })
     }
+}
+
+/// Canvas counts attachments across all courses, so `sheet_1_2_mia.txt` is somebody's own name for a file.
+fn is_attachment_number(text: &str) -> bool {
+    text.parse::<u64>().is_ok_and(|number| number >= 100)
 }

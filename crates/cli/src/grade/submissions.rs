@@ -9,7 +9,7 @@ use ringside_lab::format::shortened;
 use walkdir::WalkDir;
 
 use super::class_list::{self, ClassList};
-use super::platforms::{canvas_student, moodle_student};
+use super::platforms::{canvas_student, is_canvas_download, moodle_student};
 use super::{html, links};
 use crate::input;
 use crate::terminal::note;
@@ -47,7 +47,11 @@ impl Submission {
 
 /// Reads the arguments of `ringside grade` as the work of a class.
 pub(super) fn of_class(arguments: &[String]) -> Result<Vec<Submission>> {
-    let mut class = Class::default();
+    let mut files = Vec::new();
+    for path in arguments.iter().map(PathBuf::from) {
+        files.extend(if path.is_dir() { files_in(&path)? } else { vec![path] });
+    }
+    let mut class = Class { is_from_canvas: is_canvas_download(&files), ..Class::default() };
     for argument in arguments {
         let path = Path::new(argument);
         if is_link(argument) {
@@ -69,20 +73,12 @@ pub(super) fn of_one_student(arguments: &[String]) -> Result<Submission> {
         if is_link(argument) {
             submission.merge(Submission { links: vec![argument.clone()], ..Submission::default() });
         } else if path.is_dir() {
-            submission.merge(of_files(&files_in(path)?));
+            submission.merge(Folder::read(path)?.work);
         } else {
             submission.merge(Submission::of_text(&read_text(path)));
         }
     }
     Ok(submission)
-}
-
-fn of_files(files: &[PathBuf]) -> Submission {
-    let mut submission = Submission::default();
-    for file in files {
-        submission.merge(Submission::of_text(&read_text(file)));
-    }
-    submission
 }
 
 /// Whether an argument is meant as a link. `class.csv` is a file even if it is missing, so that the error says so.
@@ -133,11 +129,30 @@ fn is_clearly_list(path: &Path, list: &ClassList) -> bool {
         .filter(|entry| entry.link.as_deref().is_some_and(links::is_homework_link));
     let mut names = with_link.map(|entry| &entry.name).filter(|name| !name.is_empty());
     let first_name = names.next();
-    has_extension(path, &["csv", "tsv"]) || names.any(|name| Some(name) != first_name)
+    has_extension(path, &["csv", "tsv"])
+        || list.has_named_columns
+        || names.any(|name| Some(name) != first_name)
 }
 
-fn platform_student(path: &Path) -> Option<String> {
-    moodle_student(path).or_else(|| canvas_student(path))
+/// The files below a folder, read as if they were one student's.
+struct Folder {
+    files: Vec<PathBuf>,
+    files_with_link: usize,
+    work: Submission,
+}
+
+impl Folder {
+    fn read(path: &Path) -> Result<Self> {
+        let files = files_in(path)?;
+        let mut work = Submission::default();
+        let mut files_with_link = 0;
+        for file in &files {
+            let part = Submission::of_text(&read_text(file));
+            files_with_link += usize::from(!part.links.is_empty());
+            work.merge(part);
+        }
+        Ok(Self { files, files_with_link, work })
+    }
 }
 
 /// The submissions that have been read so far.
@@ -146,9 +161,14 @@ struct Class {
     submissions: Vec<Submission>,
     /// The index of the submission of each student whom a platform or a form identifies.
     indices: BTreeMap<String, usize>,
+    is_from_canvas: bool,
 }
 
 impl Class {
+    fn platform_student(&self, path: &Path) -> Option<String> {
+        moodle_student(path).or_else(|| canvas_student(path).filter(|_| self.is_from_canvas))
+    }
+
     /// Adds a submission, or merges it into an earlier one with the same `identity`.
     fn add(&mut self, identity: Option<String>, mut submission: Submission) {
         let next = self.submissions.len();
@@ -164,7 +184,7 @@ impl Class {
 
     /// Adds the work in one student's file or folder, whose path names her.
     fn add_at(&mut self, path: &Path, work: Submission) {
-        let student = platform_student(path);
+        let student = self.platform_student(path);
         let own_name = if path.is_dir() { path.file_name() } else { path.file_stem() };
         let name = student
             .clone()
@@ -174,31 +194,43 @@ impl Class {
 
     /// Adds a folder that has a file or a folder for each student.
     fn add_folder(&mut self, folder: &Path) -> Result<()> {
-        for path in entries_in(folder, 1)? {
-            if !path.is_dir() {
-                self.add_found_file(&path);
-                continue;
-            }
-            let files = files_in(&path)?;
-            let has_link =
-                |file: &&PathBuf| !Submission::of_text(&read_text(file)).links.is_empty();
-            let is_of_several = files.iter().filter(has_link).count() > 1
-                || files.iter().any(|file| {
-                    platform_student(file).is_some() || has_extension(file, &["csv", "tsv"])
-                });
-            if is_of_several && !path.is_symlink() {
-                self.add_folder(&path)?;
-                continue;
-            }
-            if files.len() > 1 {
-                note(&format!(
-                    "{}: its {} files are read as the work of one student",
-                    input::name(&path),
-                    files.len()
-                ));
-            }
-            self.add_at(&path, of_files(&files));
+        let paths = entries_in(folder, 1)?;
+        let mut folders = BTreeMap::new();
+        for path in paths.iter().filter(|path| path.is_dir()) {
+            folders.insert(path, Folder::read(path)?);
         }
+        // A folder with links in several files is a group's, unless most folders beside it are single students'.
+        let single = folders.values().filter(|folder| folder.files_with_link == 1).count();
+        let are_personal = single * 2 > folders.len();
+        for path in &paths {
+            match folders.remove(path) {
+                Some(folder) => self.add_found_folder(path, folder, are_personal)?,
+                None => self.add_found_file(path),
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds the folder of a student or of a group, with a note wherever it could be the other.
+    fn add_found_folder(&mut self, path: &Path, folder: Folder, is_personal: bool) -> Result<()> {
+        let name = input::name(path);
+        let names_students = |file: &PathBuf| {
+            self.platform_student(file).is_some() || has_extension(file, &["csv", "tsv"])
+        };
+        // A symbolic link could lead back to a folder above it.
+        if !path.is_symlink() {
+            if folder.files.iter().any(names_students) {
+                return self.add_folder(path);
+            }
+            if folder.files_with_link > 1 && !is_personal {
+                note(&format!("{name} is read as the work of several students"));
+                return self.add_folder(path);
+            }
+        }
+        if let count @ 2.. = folder.files.len() {
+            note(&format!("{name}: its {count} files are read as the work of one student"));
+        }
+        self.add_at(path, folder.work);
         Ok(())
     }
 
@@ -209,15 +241,23 @@ impl Class {
         let is_personal =
             moodle_student(path).is_some() || (is_page(path) && canvas_student(path).is_some());
         let list = text.as_deref().ok().map(class_list::read);
-        match list.filter(|list| !is_personal && is_clearly_list(path, list)) {
-            Some(list) => self.add_list(path, list),
-            None => self.add_at(path, Submission::of_text(&text)),
+        match list.filter(|_| !is_personal) {
+            Some(list) if is_clearly_list(path, &list) => self.add_list(path, list),
+            list => self.add_own_file(path, &text, list.as_ref()),
         }
+    }
+
+    /// Adds one student's file, with a note if it could also be read as a `list` of several.
+    fn add_own_file(&mut self, path: &Path, text: &Result<String>, list: Option<&ClassList>) {
+        if list.is_some_and(|list| list.entries.len() > 1) {
+            note(&format!("{} is read as the work of one student", input::name(path)));
+        }
+        self.add_at(path, Submission::of_text(text));
     }
 
     /// Adds a file from the command line, which is a class list unless it clearly is one student's.
     fn add_named_file(&mut self, path: &Path, is_one_of_several: bool) -> Result<()> {
-        if path.is_file() && (is_page(path) || platform_student(path).is_some()) {
+        if path.is_file() && (is_page(path) || self.platform_student(path).is_some()) {
             self.add_found_file(path);
             return Ok(());
         }
@@ -232,12 +272,9 @@ impl Class {
         let is_table = list.entries.len() > 1 && is_clearly_list(path, &list);
         if !is_personal || is_table || input::is_standard_stream(path) {
             self.add_list(path, list);
-            return Ok(());
+        } else {
+            self.add_own_file(path, &Ok(text), Some(&list));
         }
-        if list.entries.len() > 1 {
-            note(&format!("{} is read as the work of one student", input::name(path)));
-        }
-        self.add_at(path, Submission::of_text(&Ok(text)));
         Ok(())
     }
 

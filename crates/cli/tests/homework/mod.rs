@@ -82,6 +82,38 @@ fn a_download_from_canvas_has_a_row_for_each_student() {
         ("stonemia_11_link.html", CANVAS_PAGE),
     ];
     assert_download(&files, &["leeann (13): pass", "reedtom (12): pass", "stonemia (11): pass"]);
+    let attachments = [files[0], files[1], ("reedtom_12_509_first.txt", "LINK")];
+    assert_download(&attachments, &["leeann (13): pass", "reedtom (12): pass"]);
+}
+
+#[test]
+fn numbered_files_that_only_look_like_canvas_stay_apart() {
+    let files = [
+        ("hw_1_1001_mia.txt", "LINK"),
+        ("hw_1_1002_tom.txt", ""),
+        ("sheet_1_1003_zoe.txt", "LINK"),
+    ];
+    let rows = ["hw_1_1001_mia: pass", "hw_1_1002_tom: refused", "sheet_1_1003_zoe: pass"];
+    assert_download(&files[..2], &rows[..2]);
+    assert_download(&files, &rows);
+}
+
+#[test]
+fn a_folder_with_several_links_is_read_like_the_folders_beside_it() {
+    let rows = ["ann: pass", "mia: pass", "tom: pass"];
+    let students = ["ann/link.txt", "mia/first.txt", "mia/second.txt", "tom/link.txt"];
+    assert_rows(&students.map(|name| (name, "LINK")), &["."], &rows);
+    let mixed = ["monday/ann.txt", "monday/mia.txt", "tom/link.txt"];
+    assert_rows(&mixed.map(|name| (name, "LINK")), &["."], &rows);
+}
+
+#[test]
+fn a_list_with_a_header_keeps_its_students_if_only_one_has_a_link() {
+    let page = "<table><tr><th>Name</th><th>Link</th></tr><tr><td>Mia</td><td>ESCAPED</td></tr><tr><td>Tom</td><td></td></tr></table>";
+    for file in [("class.html", page), ("class.txt", "Name,Link\nMia,LINK\nTom,")] {
+        assert_download(&[file], &["Mia: pass", "Tom: refused"]);
+    }
+    assert_rows(&[("mia.txt", "Name: Mia\nLink: LINK\nThanks")], &["."], &["mia: pass"]);
 }
 
 #[test]
