@@ -275,12 +275,7 @@ impl Trees<'_> {
         let Some(root) = self.nodes.first().filter(|_| self.frame.is_compared) else { return };
         let hashes = self.frame.hashes(&root.node);
         let differs = hashes[0] != hashes[1];
-        let y = if differs && !scene.size.is_narrow() && self.leaf_keys.is_empty() {
-            self.deepest_y()
-        } else {
-            TOP_MARGIN
-        };
-        let at = Point::new(scene.size.width / 2.0, y);
+        let at = Point::new(scene.size.width / 2.0, TOP_MARGIN);
         scene.try_text(
             Text::new(TextStyle::Huge, at, if differs { "\u{2260}" } else { "=" }).bad_if(differs),
         );
