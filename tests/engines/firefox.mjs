@@ -3,6 +3,7 @@
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { expect } from '@playwright/test';
 import WebSocket from 'ws';
 import { Child, removeFolder, scratchFolder } from './child.mjs';
 import { COMMAND_MS, WebDriver, selectorOf } from './webdriver.mjs';
@@ -39,6 +40,18 @@ const GUESS = `(selector, wanted, isBeginning) => {
   }
   return null;
 }`;
+
+/** A function of the document that shows an element, and says whether it stands still and uncovered in the next frame. */
+const IS_CLICKABLE = `async (element) => {
+  element.scrollIntoView({ block: 'nearest' });
+  const before = element.getBoundingClientRect();
+  await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+  const { x, y, width, height } = element.getBoundingClientRect();
+  return x === before.x && y === before.y && element.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+}`;
+
+/** The errors with which a document that is left reports the parts and workers that it was still loading. */
+const CANCELLED_LOAD = /AbortError|TypeError: NetworkError|TypeError: error loading dynamically imported module/;
 
 /** The interface of a driver, on a Firefox of its own. */
 export class Firefox extends WebDriver {
@@ -77,8 +90,7 @@ export class Firefox extends WebDriver {
     for (const url of ['about:blank', address]) {
       await this.#command('browsingContext.navigate', { url, wait: 'complete' });
     }
-    // The document that is left reports the parts that it was still loading.
-    const others = this.#errors.splice(before).filter((error) => !/^AbortError|^TypeError: NetworkError/.test(error));
+    const others = this.#errors.splice(before).filter((error) => !CANCELLED_LOAD.test(error));
     this.#errors.push(...others);
   }
 
@@ -88,13 +100,25 @@ export class Firefox extends WebDriver {
   }
 
   async click(role, name) {
-    await this.#click(await this.findOne(role, name));
+    let element;
+    // Firefox clicks a position, and does not report a miss.
+    await expect(async () => {
+      element = await this.findOne(role, name);
+      const { value } = await this.#apply(IS_CLICKABLE, element);
+      expect(value, `The ${role} “${name.starts ?? name}” moves or is covered.`).toBe(true);
+    }).toPass({ timeout: COMMAND_MS });
+    await this.#click(element);
   }
 
   async text(role, name) {
-    const found = await this.find(role, name);
-    if (found === undefined) return undefined;
-    return (await this.#apply('(element) => element.innerText', found)).value;
+    try {
+      const found = await this.find(role, name);
+      return found && (await this.#apply('(element) => element.innerText', found)).value;
+    } catch (error) {
+      // The app has replaced the element since the search.
+      if (!error.message.includes('no such node')) throw error;
+      return this.text(role, name);
+    }
   }
 
   async errors() {
@@ -133,7 +157,6 @@ export class Firefox extends WebDriver {
   }
 
   async #click(element) {
-    await this.#apply("(element) => element.scrollIntoView({ block: 'nearest' })", element);
     const pointer = [
       { type: 'pointerMove', x: 0, y: 0, origin: { type: 'element', element } },
       { type: 'pointerDown', button: 0 },
@@ -152,7 +175,7 @@ export class Firefox extends WebDriver {
       functionDeclaration,
       arguments: args,
       target: { context: this.#context },
-      awaitPromise: false,
+      awaitPromise: true,
     });
     if (exceptionDetails) throw new Error(exceptionDetails.text);
     return result;

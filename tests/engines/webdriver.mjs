@@ -1,4 +1,5 @@
 // The common parts of the drivers by the two protocols of WebDriver.
+import { expect } from '@playwright/test';
 
 /** The time that a command has. */
 export const COMMAND_MS = 30_000;
@@ -57,10 +58,11 @@ export class WebDriver {
     await this.perform(replacing(text));
   }
 
-  /** Finds an element that must be in the document. */
+  /** Waits for an element, as Playwright does. It may belong to a part that is still loading. */
   async findOne(role, name) {
-    const found = await this.find(role, name);
-    if (found === undefined) throw new Error(`There is no ${role} “${name.starts ?? name}”.`);
+    let found;
+    const message = `There is no ${role} “${name.starts ?? name}”.`;
+    await expect.poll(async () => (found = await this.find(role, name)), { message, timeout: 10_000 }).toBeDefined();
     return found;
   }
 }
