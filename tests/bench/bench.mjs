@@ -156,7 +156,6 @@ async function views(browser, base) {
     const beside = other && (await viewFrames(browser, other, view));
     measured.push({ view: view.name, throttle: view.throttle, aim: view.aim, ...work, beside });
   }
-  other.close();
   return measured;
 }
 
