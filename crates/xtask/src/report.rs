@@ -13,6 +13,8 @@ use anyhow::Result;
 
 use crate::times::{TestTime, Times};
 
+pub(crate) const SUMMARY_HEADING: &str = "== summary";
+
 #[derive(Debug)]
 enum CheckOutcome {
     /// It ran and found no fault.
@@ -122,7 +124,8 @@ impl Report {
     /// One line per check, the slowest tests, and a last line with the counts alone.
     fn summary(&self, slowest: &[TestTime]) -> String {
         // Writing to a String can't fail.
-        let mut text = format!("== summary\n{:30} {:>9} {:>9}\n", "", "compiling", "running");
+        let mut text =
+            format!("{SUMMARY_HEADING}\n{:30} {:>9} {:>9}\n", "", "compiling", "running");
         for CheckRow { name, outcome, took, compiling } in &self.rows {
             let (result, why) = match outcome {
                 CheckOutcome::Passed => ("passed", ""),

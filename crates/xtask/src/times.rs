@@ -8,12 +8,15 @@
 use std::cell::{Cell, RefCell};
 use std::time::{Duration, Instant};
 
-use anyhow::{Result, bail};
+use anyhow::{Result, anyhow, bail};
 
 use crate::invocation::Invocation;
 
 /// The number of tests that are named.
 const NAMED: usize = 10;
+
+/// The number of lines that the summary repeats of a browser test's failure.
+const FAILURE_LINES: usize = 20;
 
 /// The times of the checks so far.
 #[derive(Debug, Default)]
@@ -47,13 +50,16 @@ impl Times {
         let mut program = String::new();
         let mut passed = 0;
         let mut tests = self.tests.borrow_mut();
-        command.run_and_watch(advice, |line| {
+        let mut failure = FirstFailure::default();
+        let done = command.run_and_watch(advice, |line| {
+            failure.read(line);
             if let Some(name) = line.trim_start().strip_prefix("Running ") {
                 name.split(" (").next().unwrap_or_default().clone_into(&mut program);
             }
             passed += passed_in(line);
             tests.extend(time_of(line, &program));
-        })?;
+        });
+        done.map_err(|error| anyhow!("{error}{}", failure.text))?;
         if passed == 0 {
             bail!("No test ran. Look for a #[cfg(...)] that hides them all.");
         }
@@ -71,6 +77,22 @@ impl Times {
         tests.sort_by(|a, b| b.seconds.total_cmp(&a.seconds));
         tests.truncate(NAMED);
         tests
+    }
+}
+
+/// The beginning of Playwright's first failure. The summary repeats it, because it is hard to find in a long log.
+#[derive(Default)]
+struct FirstFailure {
+    text: String,
+}
+
+impl FirstFailure {
+    fn read(&mut self, line: &str) {
+        let has_begun = !self.text.is_empty() || line.starts_with("  1) [");
+        if has_begun && !line.trim().is_empty() && self.text.lines().count() <= FAILURE_LINES {
+            self.text.push('\n');
+            self.text.push_str(line.trim_end());
+        }
     }
 }
 
@@ -111,6 +133,17 @@ fn seconds_of(time: &str) -> Option<f64> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_the_beginning_of_the_first_failure_is_kept() {
+        let mut failure = FirstFailure::default();
+        let output = ["Running 1 test", "  1) [firefox] › a test", "", "    Error: no button"];
+        for line in output.into_iter().chain(["    at a place"; 100]) {
+            failure.read(line);
+        }
+        assert!(failure.text.starts_with("\n  1) [firefox] › a test\n    Error: no button\n"));
+        assert_eq!(failure.text.trim().lines().count(), FAILURE_LINES);
+    }
 
     #[test]
     fn times_are_read_from_the_output_of_each_test_runner() {

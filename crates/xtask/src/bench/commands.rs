@@ -36,7 +36,7 @@ struct Measured {
     library_ms: f64,
 }
 
-/// Compiles `ringside` and its baseline. All benchmarks use this one build, because each other one takes minutes.
+/// Compiles `ringside` and its baseline. The browser's benchmark uses the same build, which saves minutes.
 pub(super) fn build(context: &Context) -> Result<()> {
     Invocation::cargo(&context.project)
         .args(["build", "--release", "-p", "ringside-cli", "-p", "ringside-tests"])

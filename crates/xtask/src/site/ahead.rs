@@ -9,6 +9,7 @@ use anyhow::{Result, bail};
 
 use super::read;
 use crate::context::Context;
+use crate::report::SUMMARY_HEADING;
 
 /// A build in the background.
 #[derive(Debug)]
@@ -41,7 +42,12 @@ impl BackgroundBuild {
     /// Waits for the end of the build, and prints its output.
     pub(crate) fn finish(mut self) -> Result<()> {
         let status = self.build.wait()?;
-        print!("{}", String::from_utf8_lossy(&read(&self.output)?));
+        let output = read(&self.output)?;
+        // A second summary would look like the end of the whole run.
+        print!(
+            "{}",
+            String::from_utf8_lossy(&output).split(SUMMARY_HEADING).next().unwrap_or_default()
+        );
         if !status.success() {
             bail!("The app could not be built. The message above says why.");
         }
