@@ -36,7 +36,7 @@ jobs:
             target
           key: gate-${{ hashFiles('Cargo.lock', 'rust-toolchain.toml') }}
           restore-keys: gate-
-      - run: cargo xtask test --only tidy --only format --only clippy --only tests
+      - run: cargo xtask test --all --only tidy --only format --only clippy --only tests --only bundler
 
   checks:
     if: github.ref_type == 'branch'
