@@ -253,9 +253,13 @@ impl Node {
     }
 
     /// Declares another node gone, on an administrator's command. Gossip then spreads the removal. Data that only the
-    /// removed node held is lost.
+    /// removed node held is lost. The last member cannot be removed, because this node would have nobody left to gossip
+    /// with or to hand its keys to.
     pub fn remove(&mut self, now: Instant, node: NodeId) {
-        self.set_status(now, node, Status::Removed);
+        let is_other_member = |member: &Member| member.node != node && !member.status.is_gone();
+        if self.replica.disk.membership.iter().any(is_other_member) {
+            self.set_status(now, node, Status::Removed);
+        }
     }
 
     /// Returns the node's own status, or `None` if it was never in the cluster.

@@ -165,6 +165,17 @@ fn the_last_node_stays() {
 }
 
 #[test]
+fn a_node_that_has_left_cannot_remove_the_last_member() {
+    let mut cluster = cluster(2);
+    leave(&mut cluster, 1);
+    runs_until(&mut cluster, |cluster| status(cluster, 1, 1) == Some(Status::Left));
+    cluster.drive(NodeId(1), |node, now| node.remove(now, NodeId(0)));
+    cluster.run(Duration::from_secs(120));
+    assert_eq!(status(&cluster, 1, 0), Some(Status::Normal));
+    assert_eq!([0, 1].map(|node| cluster.node(node).disk().live_keys()), [u32::from(KEYS), 0]);
+}
+
+#[test]
 fn a_joining_node_can_leave_at_once() {
     let mut cluster = cluster(3);
     cluster.join(3);
