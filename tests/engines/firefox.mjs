@@ -51,7 +51,8 @@ const IS_CLICKABLE = `async (element) => {
 }`;
 
 /** The errors with which a document that is left reports the parts and workers that it was still loading. */
-const CANCELLED_LOAD = /AbortError|TypeError: NetworkError|TypeError: error loading dynamically imported module/;
+const CANCELLED_LOAD =
+  /^(Error: The worker could not start: )?(AbortError|TypeError: (NetworkError|error loading dynamically imported))/;
 
 /** The interface of a driver, on a Firefox of its own. */
 export class Firefox extends WebDriver {
