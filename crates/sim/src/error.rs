@@ -67,7 +67,7 @@ pub enum ClusterError {
     IsMember(NodeId),
     /// The node is not a member, or is leaving already.
     NotMember(NodeId),
-    /// The last member can't leave.
+    /// The last member can't leave or be removed.
     LastNode(NodeId),
     /// A node can't remove itself.
     SelfRemoval(NodeId),

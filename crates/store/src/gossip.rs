@@ -253,13 +253,18 @@ impl Node {
     }
 
     /// Declares another node gone, on an administrator's command. Gossip then spreads the removal. Data that only the
-    /// removed node held is lost. The last member cannot be removed, because this node would have nobody left to gossip
-    /// with or to hand its keys to.
+    /// removed node held is lost. Does nothing unless [`Node::can_remove`] allows it.
     pub fn remove(&mut self, now: Instant, node: NodeId) {
-        let is_other_member = |member: &Member| member.node != node && !member.status.is_gone();
-        if self.replica.disk.membership.iter().any(is_other_member) {
+        if self.can_remove(node) {
             self.set_status(now, node, Status::Removed);
         }
+    }
+
+    /// Whether a member would remain without `node`. Otherwise this node would have nobody left to gossip with or to
+    /// hand its keys to.
+    pub fn can_remove(&self, node: NodeId) -> bool {
+        let is_other_member = |member: &Member| member.node != node && !member.status.is_gone();
+        self.replica.disk.membership.iter().any(is_other_member)
     }
 
     /// Returns the node's own status, or `None` if it was never in the cluster.

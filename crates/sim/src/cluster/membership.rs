@@ -68,8 +68,8 @@ impl Cluster {
     ///
     /// # Errors
     ///
-    /// Refuses if gossip is off, unknown nodes, a node that is no member in the view of `by`, and a
-    /// `by` that is stopped, paused or the node itself; nothing has changed then.
+    /// Refuses if gossip is off, unknown nodes, a node that is no member or the last member in the
+    /// view of `by`, and a `by` that is stopped, paused or the node itself; nothing has changed then.
     pub fn remove(&mut self, id: NodeId, by: Option<NodeId>) -> Result<(), ClusterError> {
         self.check_gossip()?;
         self.check_node(id)?;
@@ -85,6 +85,9 @@ impl Cluster {
         let remover = self.hosts[by].node();
         if !remover.and_then(|remover| status(remover, id)).is_some_and(is_in) {
             return Err(ClusterError::NotMember(id));
+        }
+        if !remover.is_some_and(|remover| remover.can_remove(id)) {
+            return Err(ClusterError::LastNode(id));
         }
         self.record_intervention(Intervention::Remove { node: id, by });
         self.call_node(by, |node, now| node.remove(now, id));
@@ -122,7 +125,7 @@ impl Cluster {
     }
 
     /// Returns the node in whose view observers see the cluster: the lowest-numbered one that is up
-    /// and, in its own view, in the ring, because a node that has left receives no more gossip.
+    /// and, in its own view, in the ring, because nobody starts gossip with a node that has left.
     fn reference_node(&self, except: Option<NodeId>) -> Option<&Node> {
         let up = || {
             let up = self.hosts.members.iter().filter_map(Host::node);

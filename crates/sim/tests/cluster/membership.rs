@@ -139,3 +139,30 @@ fn the_ring_is_that_of_a_node_in_it() {
     }
     assert_eq!(cluster.ring().nodes().len(), 5, "with every node stopped, the first ring");
 }
+
+#[test]
+fn the_last_member_cannot_be_removed() {
+    let [a, b] = [0, 1].map(NodeId);
+    let quorum = ringside_store::Quorum::new(1, 1, 1).expect("possible");
+    let mut cluster = start(Config { nodes: 2, quorum, ..gossiping() });
+    cluster.leave(a).expect("it is in");
+    until(&mut cluster, |cluster| !in_ring(cluster, 0));
+    let entries = cluster.journal().written();
+    for by in [None, Some(a)] {
+        assert_eq!(cluster.remove(b, by), Err(ClusterError::LastNode(b)));
+    }
+    assert_eq!(cluster.journal().written(), entries);
+}
+
+#[test]
+fn a_newcomer_can_be_removed_after_the_first_node_has_left() {
+    let [a, f] = [0, 5].map(NodeId);
+    let mut cluster = start(gossiping());
+    cluster.leave(a).expect("it is in");
+    run_for(&mut cluster, 30_000);
+    cluster.join(f).expect("the next number");
+    until(&mut cluster, |cluster| in_ring(cluster, 5));
+    cluster.crash(f).expect("it runs");
+    cluster.remove(f, None).expect("it is a member");
+    until(&mut cluster, |cluster| !in_ring(cluster, 5));
+}
