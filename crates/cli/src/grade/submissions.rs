@@ -185,6 +185,16 @@ impl Class {
     /// Adds the work in one student's file or folder, whose path names her.
     fn add_at(&mut self, path: &Path, work: Submission) {
         let student = self.platform_student(path);
+        // Other names can have the form of Canvas's by chance, and a student must not vanish without a word.
+        if let Some(student) = &student
+            && self.indices.contains_key(student)
+            && moodle_student(path).is_none()
+        {
+            note(&format!(
+                "{} is read as another Canvas file of {student}; rename it if it is somebody else's",
+                input::name(path)
+            ));
+        }
         let own_name = if path.is_dir() { path.file_name() } else { path.file_stem() };
         let name = student
             .clone()
@@ -238,8 +248,8 @@ impl Class {
     fn add_found_file(&mut self, path: &Path) {
         let text = read_text(path);
         // The pages of Canvas have their own words beside the link.
-        let is_personal =
-            moodle_student(path).is_some() || (is_page(path) && canvas_student(path).is_some());
+        let is_personal = moodle_student(path).is_some()
+            || (is_page(path) && self.platform_student(path).is_some());
         let list = text.as_deref().ok().map(class_list::read);
         match list.filter(|_| !is_personal) {
             Some(list) if is_clearly_list(path, &list) => self.add_list(path, list),

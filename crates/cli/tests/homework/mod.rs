@@ -1,7 +1,7 @@
 //! `ringside grade` on what learning platforms deliver. Each case runs with a lesson's link and with a puzzle's link.
 
 use std::fs;
-use std::process::Command;
+use std::process::{Command, Output};
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use serde_json::Value;
@@ -12,7 +12,7 @@ const PAGE: &str = "<!DOCTYPE html><html><head><meta charset=\"UTF-8\"></head><b
 const CANVAS_PAGE: &str = "<html>\n<head>\n<meta http-equiv=\"Refresh\" content=\"0; url=ESCAPED\">\n<title>Homework: Mia Stone</title>\n</head>\n<body>\nA URL was submitted.\n<a href=\"ESCAPED\">Go on</a>\n</body>\n</html>";
 
 /// Grades files in which `LINK` stands for a passing link, and `ESCAPED` for its form in HTML.
-fn graded(files: &[(&str, &str)], arguments: &[&str]) -> [Value; 2] {
+fn grade(files: &[(&str, &str)], arguments: &[&str]) -> [Output; 2] {
     static NEXT_FOLDER: AtomicUsize = AtomicUsize::new(0);
     let homework =
         fs::read_to_string(in_repository("tests/compatibility/homework.txt")).expect("links");
@@ -36,9 +36,15 @@ fn graded(files: &[(&str, &str)], arguments: &[&str]) -> [Value; 2] {
             command.arg("grade").args(assignment.split(' ')).args(arguments).current_dir(&folder);
             let output = command.output().expect("the program starts");
             fs::remove_dir_all(folder).expect("the folder is there");
-            serde_json::from_slice(&output.stdout).unwrap_or_else(|_| panic!("{output:?}"))
+            output
         },
     )
+}
+
+fn graded(files: &[(&str, &str)], arguments: &[&str]) -> [Value; 2] {
+    grade(files, arguments).map(|output| {
+        serde_json::from_slice(&output.stdout).unwrap_or_else(|_| panic!("{output:?}"))
+    })
 }
 
 #[track_caller]
@@ -99,6 +105,16 @@ fn numbered_files_that_only_look_like_canvas_stay_apart() {
 }
 
 #[test]
+fn a_note_names_each_file_that_is_merged_by_its_canvas_name() {
+    let names = ["hw_1_1001_mia.txt", "hw_1_1002_tom.txt", "lab_2_1003_zoe.txt"];
+    for output in grade(&names.map(|name| (name, "LINK")), &["."]) {
+        let notes = String::from_utf8_lossy(&output.stderr);
+        assert!(notes.contains("tom.txt is read as another Canvas file of hw (1)"), "{notes}");
+        assert_eq!(notes.matches("Canvas").count(), 1, "{notes}");
+    }
+}
+
+#[test]
 fn a_folder_with_several_links_is_read_like_the_folders_beside_it() {
     let rows = ["ann: pass", "mia: pass", "tom: pass"];
     let students = ["ann/link.txt", "mia/first.txt", "mia/second.txt", "tom/link.txt"];
@@ -110,7 +126,11 @@ fn a_folder_with_several_links_is_read_like_the_folders_beside_it() {
 #[test]
 fn a_list_with_a_header_keeps_its_students_if_only_one_has_a_link() {
     let page = "<table><tr><th>Name</th><th>Link</th></tr><tr><td>Mia</td><td>ESCAPED</td></tr><tr><td>Tom</td><td></td></tr></table>";
-    for file in [("class.html", page), ("class.txt", "Name,Link\nMia,LINK\nTom,")] {
+    for file in [
+        ("class.html", page),
+        ("hw_1_2026_class.html", page),
+        ("class.txt", "Name,Link\nMia,LINK\nTom,"),
+    ] {
         assert_download(&[file], &["Mia: pass", "Tom: refused"]);
     }
     assert_rows(&[("mia.txt", "Name: Mia\nLink: LINK\nThanks")], &["."], &["mia: pass"]);
