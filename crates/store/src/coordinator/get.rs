@@ -65,20 +65,26 @@ impl Node {
         self.keep_if_unfinished(Box::new(operation));
     }
 
-    /// Returns the replicas that a get asks first, and the spare replicas that it may ask later. Replicas whose answers
-    /// would not count, such as remote replicas at `LOCAL_QUORUM`, are left out.
-    fn read_targets(&self, key: &Key, needed: &Needed) -> (PreferenceList, PreferenceList) {
+    /// Returns the nodes that a read may ask: the key's replicas, or under a sloppy quorum the first N nodes that are
+    /// believed to be up. Nodes whose answers would not count, such as remote replicas at `LOCAL_QUORUM`, are left out.
+    pub(super) fn read_candidates(&self, key: &Key, needed: &Needed) -> PreferenceList {
         let n = self.config.quorum.n();
         let ring = self.cluster_view.ring();
-        let quorum_settings = &self.config.settings.quorum;
-        let mut candidates = if quorum_settings.sloppy {
+        let mut candidates = if self.config.settings.quorum.sloppy {
             let is_up = |node| self.cluster_view.believes_up(node);
             ring.walk(key.position(), is_up, usize::from(n))
         } else {
             ring.preference_list(key.position(), n)
         };
         candidates.retain(|node| needed.counts(*node));
-        if quorum_settings.ask == Ask::All || candidates.len() <= usize::from(needed.total()) {
+        candidates
+    }
+
+    /// Returns the nodes that a get asks first, and the spare nodes that it may ask later.
+    fn read_targets(&self, key: &Key, needed: &Needed) -> (PreferenceList, PreferenceList) {
+        let mut candidates = self.read_candidates(key, needed);
+        let asks_all = self.config.settings.quorum.ask == Ask::All;
+        if asks_all || candidates.len() <= usize::from(needed.total()) {
             return (candidates, PreferenceList::new());
         }
         // Prefer this node, then the nodes that are believed to be up. The sort is stable, so each group stays in

@@ -74,9 +74,7 @@ impl Node {
         }
         put.read_first();
         let needed = self.config.needed(Operation::Get, self.replica.id);
-        let mut asked =
-            self.cluster_view.ring().preference_list(key.position(), self.config.quorum.n());
-        asked.retain(|node| needed.counts(*node));
+        let asked = self.read_candidates(&key, &needed);
         let mut operation = Coordination::new(now, request, key, options, needed, Core::Put(put));
         self.begin_reading(now, &mut operation, &asked);
         if !operation.is_over {

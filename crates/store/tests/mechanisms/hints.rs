@@ -183,6 +183,24 @@ fn hints_are_delivered_no_faster_than_the_limit() {
     assert!(all.iter().all(|key| cluster.held(3, key) == ["v"]));
 }
 
+#[test]
+fn the_read_before_a_registers_write_asks_fallbacks_only_in_a_sloppy_quorum() {
+    for sloppy in [false, true] {
+        let mut cluster = TestCluster::with(4, quorum(3, 3, 1), |settings| {
+            settings.quorum.register = true;
+            settings.quorum.sloppy = sloppy;
+            settings.gossip.on = true;
+            settings.gossip.detection = Detection::Timeout { after: Duration::from_secs(5) };
+        });
+        let replicas = cluster.preference_list("k");
+        cluster.run(Duration::from_secs(3));
+        cluster.crash(replicas[2]);
+        cluster.run(Duration::from_secs(20));
+        let stored = cluster.complete(replicas[0], put("k", "v"));
+        assert_eq!(stored.is_ok(), sloppy, "sloppy {sloppy}: {stored:?}");
+    }
+}
+
 /// With three nodes and N = 3 there is no fallback.
 #[test]
 fn a_sloppy_quorum_without_fallbacks_uses_the_nodes_that_are_up() {
