@@ -263,6 +263,35 @@ fn a_lost_write_is_found_when_no_coordinator_is_a_replica() {
     }
 }
 
+/// If both writes had the same timestamp in the search, the delete would win there, but lose in the replay.
+#[test]
+fn a_write_that_its_coordinator_only_keeps_as_a_hint_gets_its_own_timestamp() {
+    use ringside_lab::{Command, NodeId, Operation};
+    let fields = [
+        "cluster.nodes=2",
+        "store.versions.order=last_write_wins",
+        "store.quorum.sloppy=true",
+        "store.gossip.on=true",
+    ];
+    for coordinator in [NodeId(0), NodeId(1)] {
+        let mut lab = run([1, 1, 1], &fields);
+        for (person, operation, value) in [
+            (Person::SECOND, Operation::Delete, None),
+            (Person::FIRST, Operation::Put, Some("v".to_owned())),
+            (Person::FIRST, Operation::Get, None),
+        ] {
+            let key = "k".to_owned();
+            let through = Some(coordinator);
+            let request = Command::Ask { person, operation, key, value, through, ttl: None };
+            lab.command(request).unwrap();
+        }
+        let scheduled = Lab::open(lab.to_scenario()).unwrap();
+        let inquiry = Inquiry::of_scenario(&scheduled, Question::Siblings, NONE, Limits::default());
+        let result = inquiry.unwrap().finish();
+        assert_eq!(result.is_possible(), Some(false), "through {coordinator}: {result:?}");
+    }
+}
+
 #[test]
 fn a_run_that_is_found_after_the_limit_is_not_called_the_shortest() {
     let sloppy = ["store.quorum.sloppy=true", "store.gossip.on=true", "store.hints.on=true"];

@@ -217,7 +217,9 @@ impl Interner {
                     effect.answers.push((operation_of(id), Answer::from(&response)));
                 }
                 Output::Event(Event::Coordinating { dot: Some(_), .. }) => assigns_dot = true,
-                Output::Event(Event::Stored { .. }) => stores_or_sends_version = true,
+                Output::Event(Event::Stored { .. } | Event::HintKept { .. }) => {
+                    stores_or_sends_version = true;
+                }
                 Output::Event(_) => {}
             }
         }
