@@ -10,7 +10,7 @@
 
 use anyhow::{Context, Result, bail, ensure};
 use ringside_lab::model_checking::{
-    Faults, Inquiry, Limits, ModelCheckResult, ModelSetup, Question,
+    Faults, Inquiry, Limits, ModelCheckResult, ModelSetup, Question, is_partition_detected,
 };
 use ringside_lab::scenario::{Clock, LatencyModel, Skew};
 use ringside_lab::settings::{Ask, Order, ReadRepair, Truncation};
@@ -30,8 +30,10 @@ const LIMITS: Limits = Limits { states: 20_000, megabytes: 50 };
 const KEY: &str = "colour";
 /// A time that is longer than any message delay and any clock lag.
 const SETTLE_TIME: Duration = Duration::from_secs(2);
-/// The time that the nodes on both sides of a partition need to notice the partition.
+/// The time that the nodes on both sides of a partition usually need to notice the partition.
 const DETECTION_TIME: Duration = Duration::from_secs(8);
+/// The time within which they must notice it.
+const MAX_DETECTION_TIME: Duration = Duration::from_secs(60);
 
 /// A request that one of the two people (clients) in a run makes.
 #[derive(Clone, Copy, Debug)]
@@ -243,8 +245,12 @@ fn run_requests(
     let side: Vec<NodeId> =
         (0..scenario.cluster.nodes).map(NodeId).filter(|_| draws.below(2) == 0).collect();
     // The cluster refuses a partition if `side` has no node or all nodes. The run then continues without a partition.
-    if should_partition && lab.command(Command::Partition(side)).is_ok() {
-        wait(&mut lab, DETECTION_TIME);
+    if should_partition && lab.command(Command::Partition(side.clone())).is_ok() {
+        let deadline = lab.now() + MAX_DETECTION_TIME;
+        while !is_partition_detected(&lab, &side) {
+            assert!(lab.now() < deadline, "the partition is not detected #{}", lab.link());
+            wait(&mut lab, DETECTION_TIME);
+        }
     }
     let replicas = lab.cluster().preference_list(&Key::new(KEY));
     let mut pending_requests: Vec<RequestId> = Vec::new();

@@ -50,3 +50,4 @@ pub use search::{OutcomeSearch, SearchProgress};
 pub use setup::{MAX_NODES, MAX_REPLICAS, ModelSetup};
 pub use shortest_run::ShortestRun;
 pub use solver::{Solver, Verdict};
+pub use start::is_partition_detected;

@@ -330,8 +330,9 @@ impl StartState {
     }
 }
 
-/// Whether every node suspects exactly the nodes on the other side of a partition.
-fn is_partition_detected(lab: &Lab, side: &[NodeId]) -> bool {
+/// Whether every node suspects exactly the nodes on the other side of a partition. A search under a sloppy quorum
+/// covers a partition only in this state.
+pub fn is_partition_detected(lab: &Lab, side: &[NodeId]) -> bool {
     let nodes = || lab.cluster().nodes().filter_map(|view| view.node);
     nodes().all(|node| {
         let is_same_side = |other: NodeId| side.contains(&other) == side.contains(&node.id());
