@@ -437,3 +437,55 @@ fn own_writes_of_one_instant_have_an_order() {
     assert!(!scenario.read(20, 1, &versions[0]).missed_own, "either may be the last");
     assert!(scenario.read(20, 1, &versions[1]).missed_own, "but not both");
 }
+
+#[test]
+fn an_acknowledgement_and_a_write_of_one_instant_have_an_order() {
+    for first in [0, DELETES] {
+        for is_acknowledged_first in [false, true] {
+            let mut scenario = Scenario::new();
+            let version = Versions::of(first, []);
+            let is_delete = first == DELETES;
+            let acknowledge = |scenario: &mut Scenario| {
+                scenario.oracle.wrote(20, 0, first, &version, is_delete.then_some(20));
+            };
+            scenario.oracle.invoked(10, 0, 2, &KEY, OperationKind::Write, is_delete);
+            if is_acknowledged_first {
+                acknowledge(&mut scenario);
+            }
+            scenario.invoke(20, 1, OperationKind::Write);
+            if !is_acknowledged_first {
+                acknowledge(&mut scenario);
+            }
+            scenario.end_write(30, &Versions::of(1, []), &[A], None);
+            assert_eq!(scenario.read(40, 1, &version).missed_own, is_acknowledged_first, "{first}");
+        }
+    }
+}
+
+#[test]
+fn a_read_of_nothing_that_overlaps_the_read_of_a_value_may_be_the_older() {
+    let mut scenario = Scenario::new();
+    let v = chain(1);
+    scenario.vanishing(10, 1, &v[0], &[A, B, C], Some(15));
+    let overlapping = scenario.invoke(20, 2, OperationKind::Read);
+    scenario.read(21, 2, &v[0]);
+    scenario.answer(22, overlapping, &nothing());
+    assert!(!scenario.read(30, 2, &v[0]).went_back);
+    scenario.read(40, 2, &nothing());
+    assert!(scenario.read(50, 2, &v[0]).went_back, "these reads did not overlap");
+}
+
+#[test]
+fn a_wiped_delete_can_be_missed_only_if_a_value_remains() {
+    for does_value_remain in [false, true] {
+        let mut scenario = Scenario::new();
+        let holders: &[u8] = if does_value_remain { &[A, B, C, D] } else { &[A, B, C] };
+        scenario.write(10, 1, &Versions::of(0, []), holders);
+        scenario.delete(20, 1, &Versions::of(DELETES, [0]), &[A, B, C]);
+        let is_lost_after_wipe = [A, B, C].map(|node| {
+            scenario.oracle.wiped(30, node);
+            scenario.oracle.key_statuses().any(|status| status.is_lost())
+        });
+        assert_eq!(is_lost_after_wipe, [false, false, does_value_remain]);
+    }
+}

@@ -197,15 +197,24 @@ impl<S: StoreModel> KeyState<S> {
         let no_versions = S::Copy::default();
         let had_hints = self.hints.iter().any(|(hint_holder, _)| *hint_holder == node);
         let holder = self.holders.iter_mut().find(|holder| holder.node == node);
-        let had_versions =
-            holder.is_some_and(|holder| !is_empty::<S>(&std::mem::take(&mut holder.versions)));
+        let wiped = holder.map(|holder| std::mem::take(&mut holder.versions)).unwrap_or_default();
+        let had_versions = !is_empty::<S>(&wiped);
         if had_versions {
             self.hints.retain(|(hint_holder, _)| *hint_holder != node);
+            self.has_unrecovered_loss |= self.has_lost_needed_delete(at, &wiped);
             self.set_versions(at, node, &no_versions, ledger);
         } else if had_hints {
             self.set_hints(at, node, &no_versions, ledger);
         }
         had_versions || had_hints
+    }
+
+    /// Whether the `wiped` versions were the last copy of a delete, while a value remains that reads can return instead.
+    fn has_lost_needed_delete(&self, at: u64, wiped: &S::Copy) -> bool {
+        let held = || self.holders.iter().map(|holder| &holder.versions);
+        let is_lost = |write| S::has(wiped, write) && !held().any(|other| S::has(other, write));
+        self.frontier.writes_at(at).any(|(write, has_vanished)| has_vanished && is_lost(write))
+            && held().chain(self.hints.iter().map(|(_, versions)| versions)).any(S::has_value)
     }
 
     /// Records an acknowledged write. `committed_at` is the time at which the write reached its quorum at the

@@ -110,7 +110,7 @@ impl<'a, S: StoreModel> KeyStatus<'a, S> {
         self.state.has_outlived_tombstone
     }
 
-    /// Whether every read misses a write that was lost with its disks: the last acknowledged write, or any acknowledged
+    /// Whether reads can miss a write that was lost with its disks: the last acknowledged write, or any acknowledged
     /// update of a counter or a set.
     pub const fn is_lost(&self) -> bool {
         self.state.has_unrecovered_loss

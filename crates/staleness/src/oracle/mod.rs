@@ -88,7 +88,7 @@ use self::key_index::KeyIndex;
 use self::key_state::KeyState;
 use self::ledger::Ledger;
 use self::open_operation::{OpenOperation, OpenOperations};
-use self::session::{ReadAnswer, SessionState, SessionTable};
+use self::session::{Invocation, ReadAnswer, SessionState, SessionTable};
 use self::updates::Lacking;
 use self::write_history::{AcknowledgedWrite, Comparison, NEVER};
 use crate::report::Sessions;
@@ -218,17 +218,15 @@ impl<S: StoreModel> Oracle<S> {
         let operation_count = &mut self.keys[key_index as usize].operation_count;
         *operation_count = operation_count.saturating_add(1);
         let session_slot = self.sessions.find_or_create(key_index, client);
-        let (newest_write, session_at_start) = match kind {
-            OperationKind::Read => {
-                let newest_write = self.keys[key_index as usize].history.newest();
-                (newest_write, self.sessions.get_mut(session_slot).state.clone())
-            }
+        let newest_write = self.keys[key_index as usize].history.newest();
+        let session_at_start = match kind {
+            OperationKind::Read => self.sessions.get_mut(session_slot).state.clone(),
             OperationKind::Write => {
                 self.keys[key_index as usize]
                     .overwrites
                     .causality
                     .begin_write(request.into(), client);
-                (None, SessionState::default())
+                SessionState::default()
             }
         };
         let operation = OpenOperation {
@@ -349,7 +347,9 @@ impl<S: StoreModel> Oracle<S> {
             schedule_wake_up(state, key_index, at, &mut self.wake_ups);
             let session_slot = self.sessions.find_again(session_slot, key_index, client);
             let session = self.sessions.get_mut(session_slot);
-            session.state.last_write_began_at = session.state.last_write_began_at.max(Some(start));
+            let acknowledged_count = operation.newest_write.map_or(0, |newest| newest.number);
+            let invocation = Invocation { at: start, acknowledged_count };
+            session.state.last_write = session.state.last_write.max(Some(invocation));
             session.own_writes.add(write, sequence, self.operations.next_sequence());
             self.remember_write(key_index);
         }

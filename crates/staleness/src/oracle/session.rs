@@ -39,16 +39,6 @@ pub(super) enum SeenValue {
     NeverRead,
 }
 
-impl SeenValue {
-    /// Returns the new state after a read that began at `at` has found no value.
-    const fn after_read_without_value(self, at: u64) -> Self {
-        match self {
-            Self::Present | Self::Gone(_) => Self::Gone(at),
-            Self::NeverRead => Self::NeverRead,
-        }
-    }
-}
-
 /// A version that a read returned to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct SeenVersion<W> {
@@ -76,13 +66,21 @@ pub(super) struct SessionState<S: StoreModel> {
     /// The versions that the client has read, oldest first. A version is removed once a later nonempty answer contains
     /// or replaces it.
     pub(super) seen_versions: SmallVec<[SeenVersion<S::Write>; 1]>,
-    /// The latest invocation time among the client's acknowledged writes.
-    pub(super) last_write_began_at: Option<u64>,
+    /// The latest invocation among the client's acknowledged writes.
+    pub(super) last_write: Option<Invocation>,
+}
+
+/// The moment at which a client invoked a write.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Invocation {
+    pub(super) at: u64,
+    /// How many writes to the key had been acknowledged, which orders the acknowledgements of the same instant.
+    pub(super) acknowledged_count: u64,
 }
 
 impl<S: StoreModel> Default for SessionState<S> {
     fn default() -> Self {
-        Self { seen_versions: SmallVec::new(), last_write_began_at: None }
+        Self { seen_versions: SmallVec::new(), last_write: None }
     }
 }
 
@@ -91,7 +89,7 @@ impl<S: StoreModel> Clone for SessionState<S> {
         // `from_slice` is much faster than cloning each element.
         Self {
             seen_versions: SmallVec::from_slice(&self.seen_versions),
-            last_write_began_at: self.last_write_began_at,
+            last_write: self.last_write,
         }
     }
 }
@@ -292,11 +290,25 @@ impl<'a, S: StoreModel> ReadAnswer<'a, S> {
     /// Whether the answer violates read-your-writes. It does if its versions had already reached some client before
     /// this client's latest write began, because the versions are then older than that write.
     pub(super) fn missed_own(&self, state: &SessionState<S>) -> bool {
-        // `adjusted_start` normally returns `write_began_at` unchanged. For an answer without a value, it turns time 0
+        // `adjusted_start` normally returns `write.at` unchanged. For an answer without a value, it turns time 0
         // into 1, so that the key's initial empty state counts as older even than a write at time 0.
-        state.last_write_began_at.is_some_and(|write_began_at| {
-            self.known_at < adjusted_start::<S>(self.versions, write_began_at)
+        state.last_write.is_some_and(|write| {
+            self.known_at < adjusted_start::<S>(self.versions, write.at)
+                || self.known_at == write.at && self.is_from_first_writes(write.acknowledged_count)
         })
+    }
+
+    /// Whether the answer can only come from the key's first `count` acknowledged writes.
+    fn is_from_first_writes(&self, count: u64) -> bool {
+        let history = self.history;
+        if S::has_value(self.versions) {
+            S::writes(self.versions)
+                .all(|write| history.number_of(write).is_some_and(|number| number <= count))
+        } else {
+            history
+                .newest()
+                .is_some_and(|newest| history.highest_vanished(&newest, self.known_at) <= count)
+        }
     }
 }
 
@@ -319,21 +331,25 @@ impl<S: StoreModel> SessionState<S> {
             value,
             is_superseded: false,
         };
+        // A read without a value shows that a value is gone only if the client had read the value before it began.
+        let after_read_without_value = |seen: &SeenVersion<S::Write>| {
+            let mut earlier = state_at_start.seen_versions.iter();
+            if earlier.any(|old| old.write == seen.write && old.value != SeenValue::NeverRead) {
+                SeenValue::Gone(read_began_at)
+            } else {
+                seen.value
+            }
+        };
         let returned: SmallVec<[SeenVersion<S::Write>; 1]> = if has_value {
             S::values(answer.versions)
                 .map(|write| seen_version_of(write, SeenValue::Present))
                 .collect()
         } else {
-            let previous_value = |write| {
+            let seen_value_of = |write| {
                 self.seen_versions
                     .iter()
                     .find(|version| version.write == write)
-                    .map(|version| version.value)
-            };
-            let seen_value_of = |write| {
-                previous_value(write)
-                    .unwrap_or(SeenValue::NeverRead)
-                    .after_read_without_value(read_began_at)
+                    .map_or(SeenValue::NeverRead, after_read_without_value)
             };
             S::writes(answer.versions)
                 .map(|write| seen_version_of(write, seen_value_of(write)))
@@ -348,7 +364,7 @@ impl<S: StoreModel> SessionState<S> {
             self.seen_versions.retain(|seen| !answer.includes(seen) || !seen.last_read_had_value());
         } else if answer.vanished_up_to.is_some() {
             for seen in self.seen_versions.iter_mut().filter(|seen| answer.includes(seen)) {
-                seen.value = seen.value.after_read_without_value(read_began_at);
+                seen.value = after_read_without_value(seen);
             }
         } else {
             self.seen_versions.retain(|seen| !answer.includes(seen));

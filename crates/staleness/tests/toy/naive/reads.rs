@@ -6,6 +6,14 @@ use ringside_staleness::oracle::StoreModel;
 use super::{Naive, Returned};
 use crate::toy::{Call, Toy, Versions, is_delete};
 
+/// What a client remembers of a write: the log position of the latest read that returned it, whether there is a value
+/// for the client since, and the beginning of the latest read that found it gone.
+type Memory = (usize, bool, Option<u64>);
+
+const fn has_read_value((_, has_value, gone): Memory) -> bool {
+    has_value || gone.is_some()
+}
+
 impl Naive {
     /// Returns the number up to which an empty answer has all writes.
     fn vanished(&self, read: &Returned<'_>) -> usize {
@@ -119,30 +127,48 @@ impl Naive {
             })
     }
 
-    /// Returns the log position of the latest read before `at` that returned a write to a client, if no later one has
-    /// replaced it, whether there is a value for the client since, and the beginning of the latest read that found it gone.
-    fn remembered(
-        &self,
-        client: (u8, u8),
-        write: u32,
-        at: usize,
-    ) -> Option<(usize, bool, Option<u64>)> {
-        let reads = (0..at).filter_map(|index| self.returned(index));
-        reads.filter(|other| (other.client, other.key) == client).fold(None, |seen, read| {
-            if read.answer.0.contains_key(&write) {
-                let has_value = Toy::has_value(read.answer);
-                return (!is_delete(write) || !has_value).then_some((read.ended, has_value, None));
-            }
-            let (seen, has_value, gone) = seen?;
-            match self.has_seen(&read, write, seen) {
-                false => Some((seen, has_value, gone)),
-                true if read.answer.0.is_empty() => {
-                    let is_gone = has_value || gone.is_some();
-                    Some((seen, false, is_gone.then_some(read.start)))
+    /// Returns what a client remembers of a write before the log position `at`, if no later read has replaced it.
+    fn remembered(&self, client: (u8, u8), write: u32, at: usize) -> Option<Memory> {
+        // The memory before each position in the log.
+        let mut memories: Vec<Option<Memory>> = vec![None];
+        for index in 0..at {
+            let read = self.returned(index).filter(|read| (read.client, read.key) == client);
+            memories.push(match (read, memories[index]) {
+                (Some(read), _) if read.answer.0.contains_key(&write) => {
+                    let has_value = Toy::has_value(read.answer);
+                    (!is_delete(write) || !has_value).then_some((read.ended, has_value, None))
                 }
-                true => None,
-            }
-        })
+                (Some(read), Some((seen, ..))) if self.has_seen(&read, write, seen) => {
+                    if !read.answer.0.is_empty() {
+                        None
+                    } else if memories[read.began].is_some_and(has_read_value) {
+                        Some((seen, false, Some(read.start)))
+                    } else {
+                        memories[index]
+                    }
+                }
+                (_, memory) => memory,
+            });
+        }
+        memories[at]
+    }
+
+    /// Whether a read's answer is older than the write that was acknowledged at this log position, although the answer
+    /// became known at the very instant of that write's invocation.
+    fn is_just_older(&self, read: &Returned<'_>, acknowledged: usize) -> bool {
+        let Call::Wrote { request, .. } = self.events[acknowledged].1 else {
+            unreachable!("it is a write")
+        };
+        let (invoked, invoked_at, ..) = self.began(request);
+        let writes = self.acknowledged(read.key, read.ended);
+        let is_earlier =
+            |write: &u32| writes.iter().any(|entry| entry.0 == *write && entry.2 < invoked);
+        let are_sources_earlier = if Toy::has_value(read.answer) {
+            read.answer.0.keys().all(is_earlier)
+        } else {
+            writes.iter().all(|entry| !is_delete(entry.0) || is_earlier(&entry.0))
+        };
+        self.known_since(read) == invoked_at && are_sources_earlier
     }
 
     /// Whether all that a read returned had been returned before, and then something else, which may be newer, or nothing.
@@ -214,7 +240,9 @@ impl Naive {
         let shows_more = |other: &Returned<'_>, write: u32| {
             let is_emptied = earlier.iter().any(|next| {
                 let is_empty = next.ended > other.ended && next.answer.0.is_empty();
-                is_empty && self.has_seen(next, write, other.ended)
+                is_empty
+                    && self.has_seen(next, write, other.ended)
+                    && self.remembered((client, key), write, next.began).is_some_and(has_read_value)
             });
             Toy::has_value(other.answer) && !is_emptied
         };
@@ -224,7 +252,9 @@ impl Naive {
                 && (has_value || shows_more(other, write))
                 && !self.has_seen(&read, write, other.ended)
         }) || self.returns_to_left(&read);
-        let is_older = known.iter().any(|entry| entry.1 == client && since < begun(entry.6));
+        let is_older = known.iter().any(|entry| {
+            entry.1 == client && (since < begun(entry.6) || self.is_just_older(&read, entry.2))
+        });
         let missed_own = is_older || self.contradicts(&read);
         Read {
             latency_us: self.events[ended].0 - start,
