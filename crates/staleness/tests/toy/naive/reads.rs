@@ -123,7 +123,10 @@ impl Naive {
             && others.any(|other| {
                 let reads = || reads_of(other.0, other.2);
                 let accepted = reads().filter(|read| !is_refuted(read)).count();
-                reads().any(|read| read.began > shown.2) && accepted > refuted
+                // A later delete could explain an answer without a value that overlaps this read.
+                let is_certain =
+                    reads().all(|other| Toy::has_value(other.answer) || other.ended < read.began);
+                is_certain && reads().any(|read| read.began > shown.2) && accepted > refuted
             })
     }
 
