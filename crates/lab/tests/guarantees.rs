@@ -359,6 +359,20 @@ fn a_register_that_may_have_lost_its_ranks_has_no_overlap() {
 }
 
 #[test]
+fn a_register_loses_a_rank_with_its_tombstone_although_all_replicas_had_it() {
+    let mut scenario = Scenario::default();
+    scenario.store.quorum.register = true;
+    scenario.store.deletes.grace = Some(Duration::from_secs(2));
+    [scenario.cluster.n, scenario.cluster.r, scenario.cluster.w] = [3, 1, 3];
+    let mut lab = Lab::open(scenario).expect("a valid scenario");
+    lab.command(Command::Delete { key: "k".to_owned(), through: None }).expect("a request");
+    lab.advance_to(lab.now() + Duration::from_secs(1));
+    assert_eq!(guarantees::read_guarantee(&lab).exceptions, []);
+    lab.advance_to(lab.now() + Duration::from_secs(5));
+    assert_eq!(guarantees::read_guarantee(&lab).exceptions, [Exception::RanksLost]);
+}
+
+#[test]
 fn values_that_expire_need_clocks_that_are_right() {
     let scenario = BuiltIn::find("clocks").expect("built in").scenario().expect("a scenario");
     let mut lab = Lab::open(scenario).expect("a run");

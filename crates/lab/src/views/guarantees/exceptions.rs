@@ -36,8 +36,7 @@ pub(super) fn exceptions(lab: &Lab, quorum: Quorum, reads: &[Needed]) -> Vec<Exc
         found.push(Exception::ClocksWereWrong);
     }
     let has_deleted = || {
-        let dropped = lab.checker.summary.mechanisms().tombstones.collected > 0;
-        dropped || lab.run.cluster.nodes().any(|view| view.disk.tombstones() > 0)
+        has_dropped_tombstone(lab) || lab.run.cluster.nodes().any(|view| view.disk.tombstones() > 0)
     };
     // A delete that has failed is on fewer replicas, however high W is.
     if let Some(grace) = settings.deletes.grace
@@ -50,7 +49,7 @@ pub(super) fn exceptions(lab: &Lab, quorum: Quorum, reads: &[Needed]) -> Vec<Exc
     }
     if settings.quorum.register
         && has_ordinary_keys(lab)
-        && why_all_disks_can_be_lost(lab).is_some()
+        && (has_dropped_tombstone(lab) || why_all_disks_can_be_lost(lab).is_some())
     {
         found.push(Exception::RanksLost);
     }
@@ -145,8 +144,12 @@ fn under_replicated_keys(
     can_miss.count() as u64
 }
 
-pub(super) fn has_value_outlived_tombstone(lab: &Lab) -> bool {
+fn has_dropped_tombstone(lab: &Lab) -> bool {
     lab.checker.summary.mechanisms().tombstones.collected > 0
+}
+
+pub(super) fn has_value_outlived_tombstone(lab: &Lab) -> bool {
+    has_dropped_tombstone(lab)
         && lab.checker.metrics.key_statuses().any(|status| status.has_outlived_tombstone())
 }
 

@@ -83,7 +83,7 @@ pub enum Exception {
     ValueOutlivedTombstone,
     /// All clocks are right now, but a wrong clock may have ordered earlier writes.
     ClocksWereWrong,
-    /// A register may have lost its highest rank, which can return from a removed node or a hint.
+    /// A register may have lost its highest rank with a disk or a tombstone. The rank can return from another node.
     RanksLost,
     /// Last write wins compares wall clocks, and the clocks of these nodes are wrong.
     WrongClocksWithTimestamps(Vec<NodeId>),
@@ -128,7 +128,7 @@ impl Exception {
                 text!("A node has kept a deleted value for longer than its tombstone lasted.").to_owned()
             }
             Self::RanksLost => {
-                text!("After the loss of a disk, a register may rank a new write below an older one.").to_owned()
+                text!("After the loss of a disk or a tombstone, a register may rank a new write below an older one.").to_owned()
             }
             Self::ClocksWereWrong => {
                 text!("A clock was wrong earlier, and its timestamps may still hide later writes.").to_owned()
