@@ -23,6 +23,8 @@ use ringside_lab::{BuiltIn, Scenario};
 const MAX_WRITES: u64 = 60;
 /// The maximum number of distinct node names in the two clocks together.
 const MAX_NAMES: usize = 26;
+/// The brackets that may enclose a clock. The last two are the mathematical angle brackets.
+const BRACKETS: &str = "{}()[]<>\u{27e8}\u{27e9}";
 /// The time between two commands of a generated scenario.
 const COMMAND_INTERVAL: Duration = Duration::from_ms(200);
 /// The key that a generated scenario reads and writes.
@@ -90,7 +92,7 @@ enum ClockMistake {
 
 impl Clocks {
     /// Parses two clocks such as `A:2,B:7`. Braces and brackets around a clock are ignored. Counters without a name
-    /// belong to A, B, C and so on, as in `(2,7)`. The notation of the Dynamo paper also works: `[(A,2),(B,7)]`.
+    /// belong to A, B, C and so on, as in `(2,7)`. The notation of the Dynamo paper also works: `D3([A,2],[B,7])`.
     ///
     /// # Errors
     ///
@@ -387,6 +389,7 @@ fn pairs_with_colons(text: &str) -> String {
             // Rewrite only a name followed by a number. `(2,7)` and `(A:2,7)` are whole clocks, and stay as they are.
             Some((before, (name, counter)))
                 if !name.contains([':', '='])
+                    && !before.trim_end().ends_with(char::is_alphanumeric)
                     && name.trim().parse::<u64>().is_err()
                     && counter.trim().parse::<u64>().is_ok() =>
             {
@@ -401,13 +404,19 @@ fn pairs_with_colons(text: &str) -> String {
     rewritten
 }
 
+/// Removes the name that figure 3 of the Dynamo paper puts before a list of pairs: the `D1` of `D1([Sx,1])`.
+fn without_version_name(text: &str) -> &str {
+    let clock = text.trim_start().trim_start_matches(char::is_alphanumeric).trim_start();
+    let is_list = clock
+        .strip_prefix(['(', '['])
+        .is_some_and(|rest| rest.trim_start().starts_with(['(', '[']));
+    if is_list { clock } else { text }
+}
+
 /// Parses one clock, and appends any new node names to `names`.
 fn parse_clock(text: &str, names: &mut Vec<String>) -> Result<VersionVector, ClockMistake> {
-    // The two escaped characters are the mathematical angle brackets.
-    let is_padding = |character: char| {
-        character.is_whitespace() || "{}()[]<>\u{27e8}\u{27e9}".contains(character)
-    };
-    let with_colons = pairs_with_colons(text);
+    let is_padding = |character: char| character.is_whitespace() || BRACKETS.contains(character);
+    let with_colons = pairs_with_colons(without_version_name(text));
     let inner = with_colons.trim_matches(is_padding);
     let mut clock = VersionVector::new();
     if inner.is_empty() {
@@ -422,6 +431,9 @@ fn parse_clock(text: &str, names: &mut Vec<String>) -> Result<VersionVector, Clo
         };
         let counter: u64 =
             counter.parse().map_err(|_| ClockMistake::InvalidEntry { entry: entry.to_owned() })?;
+        if name.contains(|character| BRACKETS.contains(character)) {
+            return Err(ClockMistake::InvalidEntry { entry: entry.to_owned() });
+        }
         if name.is_empty() {
             return Err(ClockMistake::MissingName { entry: entry.to_owned() });
         }
@@ -464,6 +476,21 @@ mod tests {
         assert_eq!(relation("(2,7,3)", "(5,7,3)"), Relation::Before);
         assert_eq!(relation("A:1,B:3", "{C:3, A:1}"), Relation::Concurrent);
         assert_eq!(relation("{}", "A:0"), Relation::Equal);
+    }
+
+    #[test]
+    fn the_clocks_of_figure_3_of_the_dynamo_paper_are_read() {
+        assert_eq!(relation("D1([Sx,1])", "D2 ([Sx, 2])"), Relation::Before);
+        assert_eq!(relation("D3([Sx,2],[Sy,1])", "D4([Sx,2],[Sz,1])"), Relation::Concurrent);
+        assert_eq!(relation("D5([Sx,3],[Sy,1][Sz,1])", "D3([Sx,2],[Sy,1])"), Relation::After);
+        assert_eq!(relation("D1([Sx,1])", "Sx:1"), Relation::Equal);
+    }
+
+    #[test]
+    fn a_stray_bracket_in_a_name_is_refused() {
+        for clock in ["D1(Sx:1)", "D1[Sx,1]", "D1 (Sx,1)", "A:1,(B:2", "A]:1", "v{A:1}"] {
+            assert!(Clocks::parse(clock, "A:1").is_err(), "{clock}");
+        }
     }
 
     #[test]
