@@ -93,6 +93,21 @@ fn what_makes_a_lesson_hard_to_take_alone_is_a_warning() {
 }
 
 #[test]
+fn a_wrong_expected_answer_is_a_warning() {
+    let lines = lesson("stale").runs.remove(0).example;
+    let index = lines.iter().position(|line| line.contains(" writes ")).expect("a write");
+    let [right, wrong] = ["ok", "fails"].map(|answer| {
+        let line = json!(format!("{} -> {answer}", lines[index]));
+        warnings_after("stale", &[(&format!("/runs/0/example/{index}"), line)])
+    });
+    assert_eq!(right, "");
+    assert!(
+        wrong.contains(&format!("runs[0].example[{index}]: the line expects fails")),
+        "{wrong}"
+    );
+}
+
+#[test]
 fn a_goal_that_cannot_fail_is_a_warning() {
     for condition in [
         json!({ "never": { "at": "50s" } }),

@@ -127,6 +127,8 @@ impl Lesson {
         for (index, run) in self.runs.iter().enumerate() {
             let path = format!("runs[{index}]");
             let scenario = run.scenario(&self.text).map_err(|error| error.within(&path))?;
+            let unexpected = run.unexpected_answers(&self.text)?;
+            report.warnings.extend(unexpected.into_iter().map(|warning| warning.within(&path)));
             // `time_story` runs the scenario to find the time of each story step.
             let Some(timed_story) = scenario.time_story()? else { continue };
             if let Some(unreached) = &timed_story.unreached {

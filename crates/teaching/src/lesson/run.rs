@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use ringside_lab::answers::answers_of;
 use ringside_lab::story::{Look, RingDetail, Step, Story, Trigger};
 use ringside_lab::{Command, Duration, Instant, Scenario, ScenarioError};
 use ringside_language::text;
@@ -9,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use super::{Question, Text, source};
-use crate::example::{Example, ExampleError, Script};
+use crate::example::{Example, ExampleError, Expectation, Script};
 
 /// One run of a lesson, with its steps and questions.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -104,6 +105,28 @@ impl LessonRun {
         Ok(scenario)
     }
 
+    /// Lists the lines of the example that get another answer than they expect.
+    pub(super) fn unexpected_answers(
+        &self,
+        text: &Text,
+    ) -> Result<Vec<ScenarioError>, ScenarioError> {
+        if self.example.is_empty() {
+            return Ok(Vec::new());
+        }
+        let mut answers = answers_of(self.compile(text.get("title"))?.scenario)?;
+        let expectations = self.script()?.review(&mut answers);
+        let unmet = expectations.into_iter().filter(|expectation| !expectation.is_met);
+        let warning = |Expectation { line, expected, .. }| {
+            let reason = format!("the line expects {expected}, but the run gives another answer");
+            ScenarioError::new(line_path(line), reason)
+        };
+        Ok(unmet.map(warning).collect())
+    }
+
+    fn script(&self) -> Result<Script, ScenarioError> {
+        Script::parse(&self.example.join("\n")).map_err(at_line)
+    }
+
     /// Compiles the example. A scenario counts as an example without lines.
     fn compile(&self, title: &str) -> Result<Example, ScenarioError> {
         if self.example.is_empty() == self.scenario.is_null() {
@@ -116,10 +139,7 @@ impl LessonRun {
             let scenario = source::read(&self.scenario, &self.overrides)?;
             return Ok(Example { scenario, steps: Vec::new(), actions_begin_at: Instant::ZERO });
         }
-        let at_line = |error: ExampleError| {
-            ScenarioError::new(format!("example[{}]", error.line.saturating_sub(1)), error)
-        };
-        let script = Script::parse(&self.example.join("\n")).map_err(at_line)?;
+        let script = self.script()?;
         let mut setup = script.setup(title).map_err(at_line)?;
         if !self.overrides.is_empty() {
             let fields = ringside_lab::scenario::read_json(&setup.to_json())?;
@@ -127,6 +147,14 @@ impl LessonRun {
         }
         script.compile_on(setup).map_err(at_line)
     }
+}
+
+fn line_path(line: u32) -> String {
+    format!("example[{}]", line.saturating_sub(1))
+}
+
+fn at_line(error: ExampleError) -> ScenarioError {
+    ScenarioError::new(line_path(error.line), error)
 }
 
 /// Makes the story stop at a question with the question's look, and play on from there to its answer.
