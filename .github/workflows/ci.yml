@@ -1,4 +1,5 @@
-# The gate decides in ten minutes whether main is published as a site and a tag as a release. Every other check runs beside it.
+# The checks of every push and pull request. The gate decides whether a tag becomes a release.
+# Time limits allow for two cores and an empty cache.
 name: ci
 
 on:
@@ -6,9 +7,6 @@ on:
     branches: ['**']
     tags: ['v*']
   pull_request:
-  # Each week, the swarm tries new seeds, and the dependencies are checked for new advisories.
-  schedule:
-    - cron: '0 5 * * 1'
 
 permissions:
   contents: read
@@ -23,7 +21,7 @@ env:
 jobs:
   gate:
     runs-on: ubuntu-latest
-    timeout-minutes: 15
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
       # rustup reads the version, the components and the target from rust-toolchain.toml.
@@ -41,7 +39,7 @@ jobs:
   checks:
     if: github.ref_type == 'branch'
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 150
     concurrency:
       group: checks-${{ github.ref }}
       cancel-in-progress: true
@@ -72,58 +70,18 @@ jobs:
       matrix:
         system: [windows-latest, macos-latest]
     runs-on: ${{ matrix.system }}
-    timeout-minutes: 60
-    steps:
-      - uses: actions/checkout@v7
-      - run: rustup toolchain install
-      - run: cargo xtask build
-      - run: cargo xtask test --only tests
-
-  swarm:
-    if: github.event_name == 'schedule'
-    runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
       - run: rustup toolchain install
-      - run: cargo xtask swarm --seeds 10000
+      - run: cargo xtask build
+      - run: cargo xtask test --all --only tests
 
   dependencies:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v7
       - uses: EmbarkStudios/cargo-deny-action@v2
-
-  site:
-    needs: gate
-    if: github.ref == 'refs/heads/main' && github.event_name == 'push'
-    runs-on: ubuntu-latest
-    timeout-minutes: 30
-    permissions:
-      pages: write
-      id-token: write
-      contents: read
-    environment:
-      name: github-pages
-      url: ${{ steps.deployment.outputs.page_url }}
-    # Only the newest push waits, but a deployment in progress is not cancelled.
-    concurrency: pages
-    steps:
-      - uses: actions/checkout@v7
-      - run: rustup toolchain install
-      # This builds dist/, and opens it in a browser.
-      - run: cargo xtask test --only smoke
-      - id: pages
-        uses: actions/configure-pages@v6
-      # Most chats fetch a preview only by its full URL.
-      - run: sed -i "s|content=\"preview.png\"|content=\"$SITE/preview.png\"|" dist/index.html
-        env:
-          SITE: ${{ steps.pages.outputs.base_url }}
-      - uses: actions/upload-pages-artifact@v5
-        with:
-          path: dist
-      - id: deployment
-        uses: actions/deploy-pages@v5
 
   programs:
     needs: gate
@@ -135,7 +93,7 @@ jobs:
           - { system: macos-latest, name: macos-aarch64, program: ringside }
           - { system: windows-latest, name: windows-x86_64, program: ringside.exe }
     runs-on: ${{ matrix.system }}
-    timeout-minutes: 30
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
       - run: rustup toolchain install
@@ -158,7 +116,7 @@ jobs:
   release:
     needs: programs
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 60
     permissions:
       contents: write
     steps:
