@@ -77,7 +77,9 @@ test('a text that is too long is shortened with a word', async ({ page }) => {
   await expect(field(page, 'Value')).toHaveValue('v'.repeat(200));
   await expect(page.getByText('Value: the maximum is 200 characters, so the last 30 were left out.')).toBeVisible();
   await field(page, 'Key').fill('k'.repeat(64));
-  await field(page, 'Key').press('Home');
+  // On macOS, Home does not move the cursor.
+  await field(page, 'Key').press('ControlOrMeta+A');
+  await page.keyboard.press('ArrowLeft');
   await page.keyboard.type('x');
   await expect(field(page, 'Key')).toHaveValue('k'.repeat(64));
   await expect(page.getByText('Key: the maximum is 64 characters, so the last 1 were left out.')).toBeVisible();

@@ -122,7 +122,7 @@ test('Space plays and pauses, but not while typing', async ({ page }) => {
 test('a whole operation can be done by keyboard', async ({ page }) => {
   const ringside = await Ringside.open(page);
   await page.getByRole('textbox', { name: 'Key', exact: true }).focus();
-  await page.keyboard.press('Control+A');
+  await page.keyboard.press('ControlOrMeta+A');
   await page.keyboard.type('fruit');
   await page.keyboard.press('Tab');
   await page.keyboard.type('plum');

@@ -45,6 +45,9 @@ pub(crate) fn read_bytes(path: &Path) -> Result<Vec<u8>> {
         }
         let mut bytes = Vec::new();
         io::stdin().lock().read_to_end(&mut bytes).map(|_| bytes)
+    } else if path.is_dir() {
+        // Windows would report a missing permission.
+        Err(ErrorKind::IsADirectory.into())
     } else {
         fs::read(path)
     };

@@ -99,7 +99,7 @@ fn a_link_is_read_as_people_pass_it_on() {
 fn outputs_never_share_a_file() {
     let one = Scratch::new("one", "precious");
     let other = Scratch::new("scenario.json", &scenario().to_string());
-    let (folder, file) = one.name().rsplit_once('/').expect("a path");
+    let (folder, file) = one.name().rsplit_once(std::path::is_separator).expect("a path");
     let again = format!("{folder}/./{file}");
     let new = format!("{folder}/ringside-never-made-{}", std::process::id());
     let new_again = new.replace("/ringside-", "//ringside-");
