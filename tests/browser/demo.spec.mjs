@@ -8,7 +8,7 @@ test.use({ storageState: { cookies: [], origins: [] }, viewport: { width: 1280, 
 /** The time for an operation at the automatic pace, on the app's clock. */
 const SLOWLY = { timeout: 40_000 };
 
-test('a teacher gives the whole demo by mouse', async ({ page }) => {
+test('a teacher gives the whole demo by mouse', { tag: '@quick' }, async ({ page }) => {
   await page.addInitScript(() => localStorage.setItem('ringside.speed', 'auto~4'));
   await page.goto('./');
   const ringside = new Ringside(page);

@@ -3,7 +3,7 @@ import { expect, test } from './clock.mjs';
 import { ringside as command } from './command.mjs';
 import { Ringside, show } from './ringside.mjs';
 
-test('the app and the command line see the same run, to the last byte', async ({ page }) => {
+test('the app and the command line see the same run, to the last byte', { tag: '@quick' }, async ({ page }) => {
   // The command line may have to be compiled first.
   test.slow();
   const ringside = await Ringside.open(page, { quiet: false });

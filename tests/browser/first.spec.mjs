@@ -28,7 +28,7 @@ async function atFirstAnswer(page) {
 
 const seats = (page) => page.getByRole('region', { name: 'Quorum' }).getByRole('img');
 
-test('a student sees a stale value without a click, prevents it, and goes through a lesson to its challenge', async ({ page }) => {
+test('a student sees a stale value without a click, prevents it, and goes through a lesson to its challenge', { tag: '@quick' }, async ({ page }) => {
   const ringside = await visit(page);
   const said = 'The read gets blue, a stale value. Nothing is lost: yellow is still on its way to C.';
   await runUntilVisible(ringside.button('Play'), SLOWLY);

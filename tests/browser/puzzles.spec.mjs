@@ -34,7 +34,7 @@ async function followHints(page, press, check = async () => {}) {
   await expect(page.locator('.puzzle.is-solved')).toBeVisible();
 }
 
-test('the top bar leads to the first level, which is played with one key and remembered', async ({ page }) => {
+test('the top bar leads to the first level, which is played with one key and remembered', { tag: '@quick' }, async ({ page }) => {
   await page.goto('./');
   await button(page, 'Learn').click();
   await expectNoViolations(page, 'the list');

@@ -31,7 +31,7 @@ async function open(page, baseURL, path = '/') {
   return wrong;
 }
 
-test('the app loads without an error, and axe finds nothing at any size', async ({ page, baseURL }) => {
+test('the app loads without an error, and axe finds nothing at any size', { tag: '@quick' }, async ({ page, baseURL }) => {
   const wrong = await open(page, baseURL);
   await expect(page).toHaveTitle(/Ringside/);
   for (const size of SIZES) {
@@ -41,11 +41,11 @@ test('the app loads without an error, and axe finds nothing at any size', async 
   expect(wrong).toEqual([]);
 });
 
-test('the app works below a path', async ({ page, baseURL }) => {
+test('the app works below a path', { tag: '@quick' }, async ({ page, baseURL }) => {
   expect(await open(page, baseURL, SUB_PATH)).toEqual([]);
 });
 
-test('an app that cannot start says so', async ({ page }) => {
+test('an app that cannot start says so', { tag: '@quick' }, async ({ page }) => {
   await page.route('**/*.wasm', (route) => route.abort());
   await page.goto('./#?scenario=healthy');
   await expect(page.getByRole('status')).toContainText('Ringside could not start');

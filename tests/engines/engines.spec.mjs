@@ -39,7 +39,7 @@ async function checked(driver, address) {
   return moments;
 }
 
-test('the app works, and its run is that of Chromium and of the command line', async ({
+test('the app works, and its run is that of Chromium and of the command line', { tag: '@quick' }, async ({
   page,
   other,
   baseURL,

@@ -2,11 +2,12 @@
 #![cfg(not(target_arch = "wasm32"))]
 
 use proptest::prelude::*;
+use ringside_test_size::size;
 use ringside_tests::swarm;
 
 proptest! {
     // A smaller seed is no simpler run.
-    #![proptest_config(ProptestConfig { cases: 16, max_shrink_iters: 0, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: size(3, 16), max_shrink_iters: 0, ..ProptestConfig::default() })]
 
     #[test]
     fn a_random_cluster_obeys_the_laws_of_counters_and_checkers(seed: u32) {

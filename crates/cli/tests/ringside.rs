@@ -29,6 +29,7 @@ mod workload;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
+use ringside_test_size::one_in;
 use serde_json::Value;
 
 fn ringside(arguments: &[&str]) -> Output {
@@ -98,7 +99,7 @@ fn the_version_names_the_formats() {
 
 #[test]
 fn running_a_built_in_scenario_twice_prints_the_same_digest() {
-    for row in json(&["scenarios", "--json"]).as_array().expect("an array") {
+    for row in one_in(10, json(&["scenarios", "--json"]).as_array().expect("an array")) {
         let name = row["name"].as_str().expect("a name");
         assert!(!row["title"].as_str().expect("a title").is_empty());
         let first = json(&["run", name, "--json"]);

@@ -11,6 +11,7 @@ use ringside_lab::{
 };
 use ringside_sim::{EntryKind, Outcome};
 use ringside_store::Response;
+use ringside_test_size::size;
 
 /// An action of the user in the app.
 #[derive(Clone, Debug)]
@@ -128,7 +129,7 @@ fn describe_answer(outcome: &Outcome) -> String {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(12))]
+    #![proptest_config(ProptestConfig::with_cases(size(2, 12)))]
 
     #[test]
     fn a_twin_equals_a_separate_run(seed in 0..1_000_u64, moves in moves()) {

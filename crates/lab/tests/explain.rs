@@ -286,6 +286,7 @@ fn assert_is_short(explanation: &Explanation, scenario: &str) {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn every_card_of_the_built_in_scenarios_is_short() {
     const STEP: Duration = Duration::from_ms(250);
     let mut kinds = BTreeSet::new();

@@ -190,6 +190,7 @@ fn check_change(nodes: u16, change: &Command) {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn a_join_keeps_its_word_under_every_fault() {
     for nodes in [3, 4] {
         check_change(nodes, &Command::Join(NodeId(nodes)));
@@ -197,6 +198,7 @@ fn a_join_keeps_its_word_under_every_fault() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn a_leave_keeps_its_word_under_every_fault() {
     for nodes in [3, 4] {
         (0..nodes).for_each(|node| check_change(nodes, &Command::Leave(NodeId(node))));
@@ -204,6 +206,7 @@ fn a_leave_keeps_its_word_under_every_fault() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn a_removal_keeps_its_word_under_every_fault() {
     for nodes in [3, 4] {
         for node in (0..nodes).map(NodeId) {

@@ -10,6 +10,7 @@ use ringside_lab::model_checking::{
     SearchProgress,
 };
 use ringside_lab::{BuiltIn, Lab, Scenario};
+use ringside_test_size::size;
 
 const NONE: Faults = Faults { losses: 0, duplicates: 0, crashes: 0, wipes: 0, timeouts: 0 };
 
@@ -213,16 +214,18 @@ fn prove(all: impl Iterator<Item = [u16; 3]>, fields: &[&str]) -> Vec<String> {
 
 #[test]
 fn the_guarantees_of_the_plain_store_are_proved() {
-    assert_eq!(prove(all_sizes(), &[]), [""; 0]);
+    assert_eq!(prove(all_sizes().filter(|[n, ..]| size(*n < 3, true)), &[]), [""; 0]);
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn the_guarantees_of_blocking_repair_are_proved() {
     // Two reads overlap there, though a read can miss a write: the guarantee is more cautious than necessary.
     assert_eq!(prove(all_sizes(), &["store.read_repair=blocking"]), ["[3, 2, 1] monotonic_reads"]);
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn the_guarantees_of_the_last_write_are_proved() {
     let unbroken = prove(all_sizes(), &["store.versions.order=last_write_wins"]);
     // With exact clocks and no timeout, reads of all replicas are linearizable.

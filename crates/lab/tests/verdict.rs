@@ -17,6 +17,7 @@ use ringside_lab::{
     Operation, Person, RequestId, Scenario,
 };
 use ringside_sim::EntryKind;
+use ringside_test_size::size;
 
 use crate::naive_sessions::{
     AnsweredOperation, answered_operations, by_stamp, causally, guarantees_hold,
@@ -198,7 +199,7 @@ fn commands() -> impl Strategy<Value = Vec<(u64, Command)>> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(96))]
+    #![proptest_config(ProptestConfig::with_cases(size(12, 96)))]
 
     #[test]
     fn verdicts_agree_with_the_transcript_and_with_the_naive_record(

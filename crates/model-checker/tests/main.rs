@@ -13,6 +13,7 @@ use ringside_store::{
     Config, Disk, Duration, Instant, Key, Levels, Node, NodeId, Operation, Partitioning, Quorum,
     Rings, Settings, Value,
 };
+use ringside_test_size::size;
 
 use naive::{Naive, Outcomes};
 
@@ -104,7 +105,7 @@ const TWO_PUTS: [&str; 3] = ["0a", "1b", "0!"];
 
 #[test]
 fn a_put_and_a_get_have_the_same_outcomes_without_any_saving() {
-    agree_up_to(3, &["0a", "1!"], true);
+    agree_up_to(size(2, 3), &["0a", "1!"], true);
     agree_up_to(3, &["0a", "1"], false);
 }
 
@@ -122,6 +123,7 @@ fn three_operations_on_three_nodes_have_the_same_outcomes_without_any_saving() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn other_mechanisms_and_faults_have_the_same_outcomes_without_any_saving() {
     let changes: [fn(&mut Settings); 6] = [
         |settings| settings.read_repair = ReadRepair::Blocking,

@@ -72,6 +72,7 @@ fn solve(plan: &Plan, steps: &[RunStep]) -> Option<Vec<RunStep>> {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn random_puzzles_have_the_same_shortest_win_from_any_position_without_any_saving() {
     let mut counts = [0; 2];
     for seed in 0..300 {

@@ -132,6 +132,7 @@ fn is_within(band: Option<Band>, [low, high]: [f64; 2]) -> bool {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn what_nobody_measured_decides_nothing() {
     let verdict =
         |slo: &str, sizes| row(&measured(NODETOOL, Setup::default(), slo, 0), sizes).verdict();
@@ -275,6 +276,7 @@ fn a_run_of_a_row_measures_what_the_row_predicts() {
 
 /// Every node is a replica, and each client always uses the same node, which is the case that the guarantee covers.
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn a_client_that_always_asks_one_replica_has_monotonic_reads_where_a_row_says_so() {
     let legs = Legs::slow_writes(
         Delay::Exponential { mean_ms: 200.0 },

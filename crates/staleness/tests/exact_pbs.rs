@@ -151,6 +151,7 @@ impl Grid {
 
 /// The paper's fits at R = W = 1, by sampling and by convolution; and the exact t-visibility at 99.9%.
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn the_papers_fits_agree_with_a_numerical_convolution() {
     let exact =
         [(Preset::LnkdSsd, Some(1.97)), (Preset::LnkdDisk, Some(52.0)), (Preset::Ymmr, None)];

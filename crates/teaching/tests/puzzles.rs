@@ -199,6 +199,7 @@ fn symmetry_hides_no_shorter_win() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn a_random_player_gets_only_true_hints() {
     let mut random = 1_u64;
     let mut counts = [0; 3];

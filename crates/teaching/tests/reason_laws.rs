@@ -7,6 +7,7 @@ use ringside_lab::Operation;
 use ringside_lab::answers::{
     Answer, AnswerSubject, KeyHoldings, NodeHolding, RequestResult, Status,
 };
+use ringside_test_size::size;
 
 use crate::examples::{answers_in, compile};
 
@@ -485,7 +486,7 @@ fn check(lines: &[String]) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(2_000))]
+    #![proptest_config(ProptestConfig::with_cases(size(200, 2_000)))]
 
     #[test]
     fn every_reason_agrees_with_its_example(lines in example()) {

@@ -4,6 +4,7 @@
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use ringside_teaching::example::{ExampleError, Script, Suggestion, statement_of};
+use ringside_test_size::size;
 
 use crate::examples::compile;
 
@@ -124,7 +125,7 @@ fn a_clock_of_an_unknown_name_explains_both_meanings() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(2_000))]
+    #![proptest_config(ProptestConfig::with_cases(size(100, 2_000)))]
 
     #[test]
     fn the_suggestion_for_an_action_with_stray_words_is_harmless(

@@ -17,7 +17,7 @@ pub(crate) enum Task {
     Serve(ServeOptions),
     /// Build the static site into dist/.
     Build(BuildOptions),
-    /// Run the checks; the last line counts those that passed, failed and were skipped.
+    /// Run the quick suite, or the checks that the options choose.
     Test(TestOptions),
     /// Run random clusters under random faults, and then the property tests, with new seeds.
     Swarm(SwarmOptions),

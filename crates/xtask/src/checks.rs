@@ -4,6 +4,7 @@ use std::env;
 use std::path::PathBuf;
 
 use anyhow::{Result, bail};
+use ringside_test_size::THOROUGH_VARIABLE;
 
 use crate::arguments::TestOptions;
 use crate::bench;
@@ -26,12 +27,12 @@ use crate::wars;
 /// The environment variable from which proptest takes its random seed. `.cargo/config.toml` gives it a fixed value.
 const PROPTEST_SEED_VARIABLE: &str = "PROPTEST_RNG_SEED";
 
-/// The environment variable that makes the long random tests run all their cases instead of a few.
-const THOROUGH_VARIABLE: &str = "RINGSIDE_THOROUGH";
-
 /// The one ignored test that takes too long even for `--all`.
 const MANUAL_TEST: &str =
     "three_operations_on_three_nodes_have_the_same_outcomes_without_any_saving";
+
+/// The argument with which Playwright runs only the browser tests of the quick suite.
+const QUICK_TESTS: &str = "--grep=@quick";
 
 /// The name of the cargo profile in which the tests are compiled.
 const TEST_PROFILE: &str = "checked";
@@ -57,13 +58,14 @@ struct Check {
 
 /// All checks, in the order in which they run. Each check comes after its prerequisites.
 #[rustfmt::skip]
-const CHECKS: [Check; 25] = [
+const CHECKS: [Check; 26] = [
     Check { name: "tidy", description: "the house rules", prerequisites: &[], programs: &[], is_affected_by: |_| true, run: check_tidy },
     Check { name: "format", description: "rustfmt", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_formatting, run: check_format },
     Check { name: "clippy", description: "lints, natively", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_packages_outside_web, run: check_clippy },
     Check { name: "tests", description: "unit, property and whole-cluster tests", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_native_tests, run: check_tests },
     Check { name: "served-app", description: "the app as `serve` builds it", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_site, run: check_served_app },
-    Check { name: "served-browser", description: "that build in Chromium", prerequisites: &["served-app"], programs: &[CHROMIUM], is_affected_by: Changes::affects_site, run: check_served_browser },
+    Check { name: "quick-browser", description: "its start, digests, demo, a lesson and a puzzle in Chromium", prerequisites: &["served-app"], programs: &[CHROMIUM], is_affected_by: Changes::affects_site, run: check_quick_browser },
+    Check { name: "served-browser", description: "all of that build in Chromium", prerequisites: &["served-app"], programs: &[CHROMIUM], is_affected_by: Changes::affects_site, run: check_served_browser },
     Check { name: "bundler", description: "the tests of the bundler", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_site_build, run: check_bundler },
     Check { name: "doctests", description: "the examples in the docs", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_packages_outside_web, run: check_doctests },
     Check { name: "benches", description: "the benchmarks compile", prerequisites: &[], programs: &[], is_affected_by: Changes::affects_core, run: check_benches },
@@ -86,13 +88,18 @@ const CHECKS: [Check; 25] = [
 ];
 
 /// The checks of a plain `cargo xtask test`.
-const DEFAULT_CHECKS: [&str; 3] = ["tests", "served-app", "served-browser"];
+const DEFAULT_CHECKS: [&str; 3] = ["tests", "served-app", "quick-browser"];
+
+/// The last lines of a plain `cargo xtask test`.
+const WHAT_ALL_ADDS: &str = "This was the quick suite. `cargo xtask test --all` adds the slow tests at their full sizes,\n\
+    all browser tests, the lints, the swarm, the release site, Firefox and WebKit.";
 
 /// The checks that `--all` leaves out, because `site` and `browser` do the same and more with the release site.
-const SERVED_CHECKS: [&str; 2] = ["served-app", "served-browser"];
+const SERVED_CHECKS: [&str; 3] = ["served-app", "quick-browser", "served-browser"];
 
-/// The checks that `--changed` adds to the default ones.
-const LINTS: [&str; 4] = ["tidy", "format", "clippy", "clippy-wasm"];
+/// The checks from which `--changed` chooses.
+const CHANGED_CHECKS: [&str; 6] =
+    ["tidy", "format", "clippy", "clippy-wasm", "tests", "served-browser"];
 
 /// Former names of checks, which `--only` still accepts. Each former name is paired with the current names that replace
 /// it.
@@ -109,7 +116,13 @@ const ALIASES: [(&str, &[&str]); 3] = [
 pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
     if options.list {
         for check in CHECKS {
-            let suffix = if DEFAULT_CHECKS.contains(&check.name) { "" } else { " (with --all)" };
+            let suffix = if DEFAULT_CHECKS.contains(&check.name) {
+                ""
+            } else if SERVED_CHECKS.contains(&check.name) {
+                " (with --changed)"
+            } else {
+                " (with --all)"
+            };
             println!("{:20} {}{suffix}", check.name, check.description);
         }
         return Ok(true);
@@ -117,7 +130,7 @@ pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
     context.is_thorough.set(options.all);
     let mut names = options.only.clone();
     if names.is_empty() && !options.all && options.changed.is_some() {
-        names.extend(LINTS.into_iter().chain(DEFAULT_CHECKS).map(str::to_owned));
+        names.extend(CHANGED_CHECKS.map(str::to_owned));
     }
     let mut checks = select_checks(&names, options.all)?;
     if let Some(base) = &options.changed {
@@ -156,7 +169,11 @@ pub(crate) fn test(context: &Context, options: &TestOptions) -> Result<bool> {
             report.run_check(check.name, check.description, &context.times, run);
         }
     }
-    Ok(report.finish_with_summary(&context.times))
+    let has_passed = report.finish_with_summary(&context.times);
+    if names.is_empty() && !options.all {
+        println!("\n{WHAT_ALL_ADDS}");
+    }
+    Ok(has_passed)
 }
 
 /// Returns the checks that the changes can break, with their prerequisites, and prints the skipped checks.
@@ -265,7 +282,15 @@ pub(crate) fn run_native_tests(context: &Context, seed: Option<u64>, advice: &st
     let app = &context.packages()?.app()?.name;
     let is_only_app_affected =
         context.changes().is_some_and(|changes| !changes.affects_tests_outside_web());
-    let targets: &[&str] = if is_only_app_affected { &["--bin", app] } else { &["--tests"] };
+    let is_thorough = context.is_thorough.get() || seed.is_some();
+    let targets: &[&str] = if is_only_app_affected {
+        &["--bin", app]
+    } else if is_thorough || context.changes().is_some() {
+        // The unit tests of `lab` and of the app run only if their targets are named.
+        &["--tests", "--lib", "--bin", app]
+    } else {
+        &["--tests"]
+    };
     let has_nextest = crate::program::succeeds("cargo", &["nextest", "--version"]);
     let (subcommand, profile_flag): (&[&str], _) = if has_nextest {
         (&["nextest", "run"], "--cargo-profile")
@@ -279,7 +304,7 @@ pub(crate) fn run_native_tests(context: &Context, seed: Option<u64>, advice: &st
     };
     context.times.run_compilation(cargo().arg("--no-run"), SEE_ABOVE)?;
     let mut tests = cargo().arg("--no-fail-fast");
-    if context.is_thorough.get() || seed.is_some() {
+    if is_thorough {
         tests = tests.env(THOROUGH_VARIABLE, "1").args([
             "--",
             "--include-ignored",
@@ -379,6 +404,13 @@ fn check_served_app(context: &Context) -> Result<()> {
     context.background_build.take().map_or_else(build, BackgroundBuild::finish)
 }
 
+fn check_quick_browser(context: &Context) -> Result<()> {
+    let folder = served_folder(context)?;
+    browser::playwright(context, "served", |playwright| {
+        playwright.arg(QUICK_TESTS).env("RINGSIDE_DIST", folder)
+    })
+}
+
 fn check_served_browser(context: &Context) -> Result<()> {
     let folder = served_folder(context)?;
     browser::playwright(context, "served", |playwright| {
@@ -392,11 +424,11 @@ fn check_browser(context: &Context) -> Result<()> {
     })
 }
 
-/// Returns the smoke test if only a library has changed. That test is then enough, because the texts and figures of
+/// Selects the quick tests if only a library has changed. They are then enough, because the texts and figures of
 /// libraries are tested natively.
 fn only_browser_test(context: &Context) -> Option<&'static str> {
     let is_app_unchanged = context.changes().is_some_and(|changes| !changes.affects_app());
-    is_app_unchanged.then_some("browser/smoke.spec.mjs")
+    is_app_unchanged.then_some(QUICK_TESTS)
 }
 
 /// Runs the smoke test in Chromium. The test is in the folder `engines/`, because it runs in every browser engine. The
@@ -455,13 +487,13 @@ mod tests {
 
     #[test]
     fn the_long_checks_run_only_with_all() {
-        assert_eq!(names(&[]), ["tests", "served-app", "served-browser"]);
+        assert_eq!(names(&[]), ["tests", "served-app", "quick-browser"]);
         let all = select_checks(&[], true).unwrap();
         let left_out = CHECKS
             .iter()
             .map(|check| check.name)
             .filter(|name| all.iter().all(|check| check.name != *name));
-        assert_eq!(left_out.collect::<Vec<_>>(), ["served-app", "served-browser"]);
+        assert_eq!(left_out.collect::<Vec<_>>(), ["served-app", "quick-browser", "served-browser"]);
     }
 
     #[test]

@@ -13,7 +13,7 @@ use std::process::{Command, ExitStatus, Stdio};
 
 use anyhow::{Result, bail};
 
-use crate::progress::Progress;
+use crate::progress::{Progress, plain};
 use crate::project::Project;
 
 /// A program with its arguments, environment and working folder.
@@ -116,7 +116,7 @@ impl Invocation {
         self.check_status(status, advice).map(|()| text)
     }
 
-    /// Runs the program with its output on the screen, and calls `on_line` with each line of stdout and stderr.
+    /// Runs the program, and calls `on_line` with each line of stdout and stderr instead of printing it.
     ///
     /// # Errors
     ///
@@ -140,8 +140,7 @@ impl Invocation {
         };
         for line in BufReader::new(pipe_reader).lines() {
             let Ok(line) = line else { break };
-            println!("{line}");
-            on_line(&line);
+            on_line(&plain(&line));
         }
         let status = child.wait();
         self.check_status(status, advice)

@@ -104,7 +104,7 @@ impl Build {
 }
 
 /// Returns a text without the codes for colours and for clearing a line, which end with a letter.
-fn plain(text: &str) -> String {
+pub(crate) fn plain(text: &str) -> String {
     let mut parts = text.split("\u{1b}[");
     let first = parts.next().unwrap_or_default().to_owned();
     let after = |part: &str| {

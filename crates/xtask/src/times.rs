@@ -6,6 +6,7 @@
 )]
 
 use std::cell::{Cell, RefCell};
+use std::fmt;
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, anyhow, bail};
@@ -13,10 +14,28 @@ use anyhow::{Result, anyhow, bail};
 use crate::invocation::Invocation;
 
 /// The number of tests that are named.
-const NAMED: usize = 10;
+const NAMED: usize = 5;
+
+/// The time between two lines of progress.
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(10);
 
 /// The number of lines that the summary repeats of a browser test's failure.
 const FAILURE_LINES: usize = 20;
+
+/// The words with which cargo announces a crate.
+const COMPILER_STEPS: [&str; 3] = ["Compiling ", "Checking ", "Documenting "];
+
+/// The beginnings of the other routine lines of cargo, cargo-nextest and Playwright.
+const OTHER_STEPS: [&str; 8] = [
+    "Downloaded ",
+    "Executable ",
+    "Finished `",
+    "Running ",
+    "running ",
+    "test result: ok.",
+    "PASS [",
+    "✓",
+];
 
 /// The times of the checks so far.
 #[derive(Debug, Default)]
@@ -36,7 +55,13 @@ impl Times {
     /// Runs a command that only compiles.
     pub(crate) fn run_compilation(&self, command: Invocation, advice: &str) -> Result<()> {
         let start = Instant::now();
-        let done = command.run(advice);
+        let mut output = Output::new();
+        let mut crates = 0;
+        let done = command.run_and_watch(advice, |line| {
+            crates +=
+                u32::from(COMPILER_STEPS.iter().any(|step| line.trim_start().starts_with(step)));
+            output.show(line, format_args!("compiling: {crates} crates so far"));
+        });
         self.compiling.set(self.compiling.get() + start.elapsed());
         done
     }
@@ -49,6 +74,7 @@ impl Times {
     pub(crate) fn run_tests(&self, command: Invocation, advice: &str) -> Result<()> {
         let mut program = String::new();
         let mut passed = 0;
+        let mut output = Output::new();
         let mut tests = self.tests.borrow_mut();
         let mut failure = FirstFailure::default();
         let done = command.run_and_watch(advice, |line| {
@@ -57,12 +83,14 @@ impl Times {
                 name.split(" (").next().unwrap_or_default().clone_into(&mut program);
             }
             passed += passed_in(line);
+            output.show(line, format_args!("testing: {passed} passed so far"));
             tests.extend(time_of(line, &program));
         });
         done.map_err(|error| anyhow!("{error}{}", failure.text))?;
         if passed == 0 {
             bail!("No test ran. Look for a #[cfg(...)] that hides them all.");
         }
+        println!("    {passed} tests passed");
         Ok(())
     }
 
@@ -78,6 +106,39 @@ impl Times {
         tests.truncate(NAMED);
         tests
     }
+}
+
+/// Prints the output of a compiler or a test runner, with a line of progress in place of its routine lines.
+struct Output {
+    progress_at: Instant,
+    is_in_message: bool,
+}
+
+impl Output {
+    fn new() -> Self {
+        Self { progress_at: Instant::now(), is_in_message: false }
+    }
+
+    fn show(&mut self, line: &str, progress: fmt::Arguments<'_>) {
+        // An empty line belongs to the line before it.
+        if !line.is_empty() {
+            self.is_in_message = !is_routine(line);
+        }
+        if self.is_in_message {
+            println!("{line}");
+        } else if self.progress_at.elapsed() >= PROGRESS_INTERVAL {
+            self.progress_at = Instant::now();
+            println!("    {progress}");
+        }
+    }
+}
+
+/// Whether a line says only that a step has begun or has gone well.
+fn is_routine(line: &str) -> bool {
+    let line = line.trim();
+    let is_result = line.ends_with(" ... ok") || line.contains(" ... ignored");
+    COMPILER_STEPS.iter().chain(&OTHER_STEPS).any(|step| line.starts_with(step))
+        || (line.starts_with("test ") && is_result)
 }
 
 /// The beginning of Playwright's first failure. The summary repeats it, because it is hard to find in a long log.
@@ -168,6 +229,17 @@ mod tests {
             assert_eq!(time, Some(TestTime { name: name.to_owned(), seconds }), "{line}");
         }
         assert_eq!(time_of("test a ... ok", ""), None);
+    }
+
+    #[test]
+    fn failures_and_warnings_are_never_hidden() {
+        for line in ["test a ... ok", "  PASS [ 0.1s] a b", "  ✓  1 a (1s)", "   Compiling syn"] {
+            assert!(is_routine(line), "{line}");
+        }
+        for line in ["test a ... FAILED", "  FAIL [ 0.1s] a b", "  ✘  1 a (1s)", "warning: unused"]
+        {
+            assert!(!is_routine(line), "{line}");
+        }
     }
 
     #[test]

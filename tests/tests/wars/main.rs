@@ -104,21 +104,25 @@ fn lnkd_ssd_is_as_predicted() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn lnkd_disk_is_as_predicted() {
     check(Preset::LnkdDisk, Coordinator::Apart, &[(3, 2, 1), (3, 2, 2)]);
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn ymmr_is_as_predicted() {
     check(Preset::Ymmr, Coordinator::Apart, &[(3, 1, 2), (3, 2, 1), (3, 2, 2)]);
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn wan_is_as_predicted() {
     check(Preset::Wan, Coordinator::Apart, &[(3, 1, 2), (3, 2, 1), (3, 2, 2)]);
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn coordination_by_replicas_or_any_node_is_as_predicted() {
     check(Preset::LnkdSsd, Coordinator::Replica, &[(3, 1, 2)]);
     check(Preset::Ymmr, Coordinator::Replica, &[(3, 1, 2)]);

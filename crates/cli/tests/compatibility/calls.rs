@@ -13,6 +13,7 @@ use crate::program::{parse, run};
 use crate::scratch::Scratch;
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn command_lines_are_accepted() {
     let scratch = Scratch::new("accept");
     all_hold("accept", |call| {

@@ -1,8 +1,8 @@
 //! Compatibility with a release: command lines, programs, links and files that were made with it keep working.
 //!
 //! `tests/compatibility/` has them, and its README describes each file.
-//! `RINGSIDE_BLESS=1 cargo test -p ringside-cli --test compatibility` records what this build does. With
-//! `-- --nocapture` the test also prints the results that differ and may do so, such as digests.
+//! `RINGSIDE_BLESS=1 cargo test -p ringside-cli --test compatibility -- --include-ignored` records what this build does.
+//! With `--nocapture` the test also prints the results that differ and may do so, such as digests.
 
 mod calls;
 mod command_line;

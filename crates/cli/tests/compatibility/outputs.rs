@@ -18,6 +18,7 @@ use crate::scratch::Scratch;
 type Add = fn(&mut Fields, &str) -> Result<()>;
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn json_outputs_keep_their_fields() {
     keeps("json", |fields, output| {
         fields.add(&parse(output)?);
@@ -26,6 +27,7 @@ fn json_outputs_keep_their_fields() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn lines_of_journals_and_histories_keep_their_fields() {
     keeps("lines", add_lines);
 }

@@ -14,6 +14,7 @@ const BUSY: [&str; 2] = ["/pbs.json", "/pbs-wan.json"];
 const QUIET: [&str; 2] = ["--set", "load.rate=100"];
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn tell_accepts_the_stories_of_scenario_files() {
     let files = scenarios().into_iter().filter(|file| text(file).contains("\"story\""));
     all_open(files.map(|file| (format!("story {file}"), file)), |file| {

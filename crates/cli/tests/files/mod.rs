@@ -11,6 +11,7 @@ fn path(name: &str) -> String {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn one_replica_is_as_fast_as_its_file_says() {
     for (name, more, p99_ms) in [
         ("indented-table.txt", &["--rtt", "1ms"][..], 3.0),

@@ -43,6 +43,7 @@ fn assert_read(file: &str, options: &[&str], expected: [f64; 2], expected_text: 
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn latencies_are_read_rightly_and_one_line_says_how() {
     let metric = "org_apache_cassandra_metrics_client_request_latency";
     for (file, options, expected, expected_text) in [
@@ -71,6 +72,7 @@ fn latencies_are_read_rightly_and_one_line_says_how() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn other_cells_give_neither_a_unit_nor_a_meaning() {
     for (text, options, expected, expected_text) in [
         (
@@ -222,6 +224,7 @@ fn the_texts_of_users_stay_text() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn an_object_store_has_its_reads_and_writes_kept_apart() {
     let operations = [("GetObject", [0, 100, 100, 100, 100]), ("PutObject", [0, 0, 0, 300, 300])];
     for label in ["api_endpoint", "api", "operation"] {

@@ -110,6 +110,7 @@ fn what_only_the_run_shows_is_not_decided_and_names_what_was_left_out() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn quorum_covers_every_starting_state() {
     let ahead =
         answers(["2", "2"], &[LAST_WRITE_WINS, r#"cluster.clocks=[{"node":"A","skew":"500ms"}]"#]);

@@ -2,6 +2,7 @@
 
 mod couchdb;
 
+use ringside_test_size::size;
 use serde_json::Value;
 
 use crate::{Scratch, json, refused, ringside};
@@ -205,6 +206,7 @@ fn what_a_file_does_not_say_is_asked_for_by_its_option() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn what_was_measured_can_be_said() {
     let file = Scratch::new("level.txt", PROXY);
     let quorums = ["--latency", file.name(), "--r", "2", "--w", "2"];
@@ -238,7 +240,7 @@ fn times_of_hours_raise_a_doubt_and_keep_their_columns() {
 
 #[test]
 fn no_error_repeats_a_long_line() {
-    for line in ["a".repeat(200_000), "a ".repeat(100_000)] {
+    for line in ["a".repeat(size(10_000, 200_000)), "a ".repeat(size(5_000, 100_000))] {
         let file = Scratch::new("long.txt", &line);
         for task in [
             &["check"][..],

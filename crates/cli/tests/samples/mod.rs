@@ -1,7 +1,7 @@
 //! The samples in the manual. Every `sh` block that calls `ringside` is run, and must succeed.
 //!
 //! A line that ends in `# exits with 1` must have that status instead. If a `text` block follows, it must be the output.
-//! `RINGSIDE_BLESS=1 cargo test -p ringside-cli --test ringside samples` writes the output into the pages.
+//! `RINGSIDE_BLESS=1 cargo test -p ringside-cli --test ringside samples -- --include-ignored` writes the output into the pages.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -64,16 +64,28 @@ impl Drop for Folder {
 }
 
 #[test]
+fn the_sample_of_the_readme_succeeds_and_prints_what_follows_it() {
+    assert!(check_samples(vec![in_repository("README.md")], "readme") > 0);
+}
+
+#[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn the_samples_of_the_manual_succeed_and_print_what_follows_them() {
-    let mut pages = vec![in_repository("README.md")];
+    let mut pages = Vec::new();
     for folder in ["docs", "docs/teaching"] {
         let entries = fs::read_dir(in_repository(folder)).expect("the manual");
         let paths = entries.map(|entry| entry.expect("a file").path());
         pages.extend(paths.filter(|path| path.extension().is_some_and(|ending| ending == "md")));
     }
+    let samples = check_samples(pages, "samples");
+    assert!(samples > 15, "only {samples} samples were found");
+}
+
+/// Runs the samples of some pages in a temporary folder, and returns their number.
+fn check_samples(pages: Vec<PathBuf>, folder_name: &str) -> usize {
     let mut samples = 0;
     for path in pages {
-        let folder = Folder::new("samples");
+        let folder = Folder::new(folder_name);
         let page = fs::read_to_string(&path).expect("a page is text");
         let expected = with_output(&page, |script| {
             samples += 1;
@@ -81,7 +93,7 @@ fn the_samples_of_the_manual_succeed_and_print_what_follows_them() {
         });
         assert_current(&path, &expected);
     }
-    assert!(samples > 15, "only {samples} samples were found");
+    samples
 }
 
 #[test]

@@ -220,6 +220,7 @@ fn check_every_fault(quorums: Quorums) {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn every_sentence_is_true_with_strict_quorums() {
     check_every_fault(Quorums::Strict);
 }

@@ -376,6 +376,8 @@ mod tests {
     }
 
     proptest! {
+        #![proptest_config(ProptestConfig::with_cases(ringside_test_size::size(16, 256)))]
+
         #[test]
         fn a_histogram_has_the_quantiles_of_its_writer(
             values in prop::collection::vec((0_u32..62, any::<u64>(), 1_u64..1_000), 1..60),

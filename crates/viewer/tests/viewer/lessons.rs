@@ -106,6 +106,7 @@ fn skip_goes_to_the_next_question_of_a_lesson_that_plays_by_itself() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn a_stored_lesson_file_still_plays_by_itself() {
     let mut tab = stored_lesson();
     tab.wait_until(|model| stage(model) == Some(QuestionStage::Choose));

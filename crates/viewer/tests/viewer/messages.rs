@@ -8,6 +8,7 @@ use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;
 use ringside_lab::{BUILT_IN, MessageKind};
 use ringside_teaching::example::{STARTERS, Script};
+use ringside_test_size::{one_in, size};
 use ringside_viewer::features::example::ExampleMessage;
 use ringside_viewer::features::messages::{AllMessagesMessage, MessagesFrame, Paging};
 use ringside_viewer::guide::StoryState;
@@ -96,7 +97,7 @@ fn count_shapes(scene: &Scene, wanted: Paint) -> usize {
 
 #[test]
 fn nothing_overlaps_at_any_step_of_any_story() {
-    for built_in in BUILT_IN {
+    for built_in in one_in(10, BUILT_IN) {
         let mut tab = Browser::default().open(&format!("?scenario={}", built_in.name));
         tab.wait_until(|model| {
             model.guide.story().is_some_and(|story| story.step_index().is_some())
@@ -181,8 +182,8 @@ fn nothing_overlaps_at_any_line_of_200_random_examples() {
         std::iter::repeat_with(|| strategy.new_tree(&mut runner).expect("a text").current());
     let is_valid =
         |text: &String| Script::parse(text).is_ok_and(|script| script.compile("Random").is_ok());
-    let valid_texts: Vec<String> = texts.take(5_000).filter(is_valid).take(200).collect();
-    assert_eq!(valid_texts.len(), 200);
+    let valid_texts: Vec<String> = texts.take(5_000).filter(is_valid).take(size(20, 200)).collect();
+    assert_eq!(valid_texts.len(), size(20, 200));
     let mut tab = typed("");
     for text in valid_texts {
         tab.send(ExampleMessage::Edit(text.clone(), 1));

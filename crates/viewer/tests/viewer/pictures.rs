@@ -1,6 +1,7 @@
 //! Every scene can be read: in every built-in scenario, and on a laptop, on Stage and on a phone.
 
 use ringside_lab::{BUILT_IN, Command, NodeId};
+use ringside_test_size::one_in;
 use ringside_viewer::Shortcut;
 use ringside_viewer::guide::StoryState;
 use ringside_viewer::pictures::scene::{Scene, Size};
@@ -66,7 +67,7 @@ pub(crate) fn assert_has_few_words(scene: &Scene, context: &str) {
 
 #[test]
 fn every_view_can_be_read_at_every_step_of_every_story() {
-    for built_in in BUILT_IN {
+    for built_in in one_in(10, BUILT_IN) {
         let mut tab = Browser::default().open(&format!("?scenario={}", built_in.name));
         tab.wait_until(|model| {
             model.guide.story().is_some_and(|story| story.step_index().is_some())

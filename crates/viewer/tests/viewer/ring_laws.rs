@@ -11,6 +11,7 @@ use ringside_lab::ring::{Role, StepKind};
 use ringside_lab::scenario::{Cluster, Tokens};
 use ringside_lab::{BUILT_IN, Command, Lab, Names, NodeId, Operation, Person, Regions, Scenario};
 use ringside_lab::{Duration, settings::Order};
+use ringside_test_size::one_in;
 use ringside_viewer::features::navigation::RunMessage;
 use ringside_viewer::guide::StoryState;
 use ringside_viewer::pictures::ring::{PlacedNode, RingLayout};
@@ -273,7 +274,7 @@ fn choose_language() {
 #[test]
 fn the_ring_is_right_at_every_step_of_every_story() {
     choose_language();
-    for built_in in BUILT_IN {
+    for built_in in one_in(10, BUILT_IN) {
         let mut tab = Browser::default().open(&format!("?scenario={}", built_in.name));
         tab.wait_until(|model| {
             model.guide.story().is_some_and(|story| story.step_index().is_some())

@@ -51,6 +51,7 @@ fn each_caption_of_the_first_stories_has_its_moment_its_view_and_its_key() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn each_caption_of_the_other_stories_has_its_moment_its_view_and_its_key() {
     for built_in in BUILT_IN.iter().skip(1).step_by(2) {
         check_story(built_in.name);

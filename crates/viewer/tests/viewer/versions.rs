@@ -123,6 +123,7 @@ fn twelve_siblings_with_long_values_are_three_cards_and_a_count() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn a_history_of_500_versions_is_three_cards_and_a_count() {
     let mut tab = Tab::quiet();
     for _ in 0..500 {

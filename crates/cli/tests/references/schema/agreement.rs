@@ -162,6 +162,7 @@ fn the_schema_accepts_the_examples_and_the_built_in_scenarios() {
 }
 
 #[test]
+#[ignore = "a long run: `cargo xtask test --all` includes it"]
 fn the_schema_and_the_program_agree_after_any_one_change() {
     let validator = Validator::new(schema());
     let replacements = replacements();
