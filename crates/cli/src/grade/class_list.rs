@@ -1,7 +1,7 @@
 //! Reads class lists, which have one line or row for each student, with a link somewhere in it.
 
-use super::html;
-use super::links::{join_wrapped_links, link_score};
+use super::links::{distinct, is_homework_link, join_wrapped_links, link_score};
+use super::{html, names};
 
 /// Words that mark a column header as a student's name, in English and German.
 const NAME_HEADERS: [&str; 8] =
@@ -30,9 +30,8 @@ const TITLE_WORDS: [&str; 14] = [
     "blatt",
     "kurs",
 ];
-/// Lower-case words that can follow a first name.
-const NAME_PARTICLES: [&str; 14] =
-    ["al", "bin", "da", "de", "del", "della", "di", "dos", "du", "el", "la", "le", "van", "von"];
+/// What tables have in place of an account that they do not know, without spaces and hyphens.
+const MISSING_ACCOUNTS: [&str; 7] = ["", "?", "n/a", "none", "unknown", "anonymous", "anonym"];
 /// The beginnings of code fences, and of the line in which Excel declares the separator.
 const MARKUP_PREFIXES: [&str; 5] = ["```", "~~~", "{code", "{noformat}", "sep="];
 
@@ -41,7 +40,7 @@ const MARKUP_PREFIXES: [&str; 5] = ["```", "~~~", "{code", "{noformat}", "sep="]
 pub(super) struct StudentEntry {
     /// The student's name, which is empty if the list has no names.
     pub(super) name: String,
-    pub(super) link: Option<String>,
+    pub(super) links: Vec<String>,
     /// The student's email address or user name, if a column has it.
     pub(super) account: Option<String>,
 }
@@ -51,10 +50,23 @@ pub(super) struct ClassList {
     pub(super) entries: Vec<StudentEntry>,
     /// The text of each title and remark. The caller shows them, because one could be a student without a link.
     pub(super) remarks: Vec<String>,
-    /// Whether the rows are the responses to a form, which a student may send several times.
-    pub(super) is_form: bool,
-    /// Whether a header names several columns, which a student's own text would not do.
-    pub(super) has_named_columns: bool,
+    /// Whether a header names the columns of a table of students, which a student's own text would not do.
+    pub(super) has_student_columns: bool,
+}
+
+impl ClassList {
+    /// Lists the text beside the links of each row that has a run or solutions.
+    pub(super) fn link_labels(&self) -> impl Iterator<Item = &str> {
+        let has_link =
+            |entry: &&StudentEntry| entry.links.iter().any(|link| is_homework_link(link));
+        self.entries.iter().filter(has_link).map(|entry| entry.name.as_str())
+    }
+
+    /// Whether the links have labels such as "First try", and no label names a person.
+    pub(super) fn has_only_own_labels(&self) -> bool {
+        self.link_labels().any(names::is_own_label)
+            && self.link_labels().all(|label| names::person_in(label).is_none())
+    }
 }
 
 /// Reads a class list. Cells may be separated by tabs, semicolons, commas or bars. The list may have a header, with
@@ -77,9 +89,12 @@ pub(super) fn read(text: &str) -> ClassList {
     let name_columns: Vec<usize> = (0..header.len()).filter(is_name_column).collect();
     let account_column = header.iter().position(|cell| is_one_of(cell, &ACCOUNT_HEADERS));
     let is_form = header.first().is_some_and(|cell| is_one_of(cell, &FORM_HEADERS));
-    let has_named_columns = is_clear_header(&header) && column_name_count(&header) > 1;
-    let mut list =
-        ClassList { entries: Vec::new(), remarks: Vec::new(), is_form, has_named_columns };
+    let has_names = is_clear_header(&header) && !name_columns.is_empty();
+    let has_links =
+        first_run < rows.len() || header.iter().any(|cell| has_word(cell, &LINK_HEADERS));
+    let has_student_columns =
+        header.len() > 1 && (account_column.is_some() || (has_links && (has_names || is_form)));
+    let mut list = ClassList { entries: Vec::new(), remarks: Vec::new(), has_student_columns };
     for (index, row) in rows.into_iter().enumerate().filter(|(_, row)| *row != header) {
         let is_above_students = index < first_run && list.entries.is_empty();
         let is_above_header = header_index.is_some_and(|header_index| index < header_index);
@@ -89,8 +104,9 @@ pub(super) fn read(text: &str) -> ClassList {
             list.remarks.push(filled_cells(&row).collect::<Vec<_>>().join(", "));
         } else {
             let account = account_column.and_then(|column| row.get(column));
-            let account =
-                account.map(|cell| cell.trim().to_owned()).filter(|cell| !cell.is_empty());
+            let account = account
+                .map(|cell| cell.trim().to_owned())
+                .filter(|cell| !is_one_of(cell, &MISSING_ACCOUNTS));
             let mut entry = StudentEntry { account, ..parse_row(row, &name_columns, separator) };
             if let Some(account) = &entry.account
                 && (entry.name.is_empty() || (is_form && name_columns.is_empty()))
@@ -167,27 +183,25 @@ fn is_title(row: &[String]) -> bool {
 /// Whether a row begins like a comment or a sentence, and not like a name.
 fn is_remark(row: &[String]) -> bool {
     let Some(first_cell) = filled_cells(row).next() else { return false };
-    let is_lower_case = |word: &str| word.starts_with(char::is_lowercase);
-    let words: Vec<&str> = first_cell.split_whitespace().collect();
-    let begins_like_sentence = matches!(words[..], [first, second, ..]
-        if !is_lower_case(first) && is_lower_case(second) && !NAME_PARTICLES.contains(&second));
-    let has_more_than_a_name = words.len() > 3 || first_cell.ends_with(['.', ':', '!']);
+    let has_more_than_a_name =
+        first_cell.split_whitespace().count() > 3 || first_cell.ends_with(['.', ':', '!']);
     ["# ", "## ", "//", "("].iter().any(|prefix| first_cell.starts_with(prefix))
-        || (begins_like_sentence && has_more_than_a_name)
+        || (names::begins_like_sentence(first_cell) && has_more_than_a_name)
 }
 
-/// Extracts the name and the link from a row. If no name columns are known, the name is the text before the link, or
-/// else the first text after it.
+/// Extracts the name and the links from a row. If no name columns are known, the name is the text before the first
+/// link, or else the first text after it.
 fn parse_row(mut row: Vec<String>, name_columns: &[usize], separator: char) -> StudentEntry {
     let words = row
         .iter()
         .enumerate()
         .flat_map(|(column, cell)| cell.split_whitespace().map(move |word| (column, word)));
-    let best_link =
-        words.filter(|(_, word)| link_score(word) > 0).max_by_key(|(_, word)| link_score(word));
-    let best_link = best_link.map(|(column, word)| (column, word.to_owned()));
+    let best_score = best_link_score(&row).max(1);
+    let mut found = words.filter(|(_, word)| link_score(word) == best_score).peekable();
+    let first_link = found.peek().map(|(column, word)| (*column, (*word).to_owned()));
+    let links = distinct(found.map(|(_, link)| link.trim_matches('"').to_owned()));
     let mut cells_after_link = Vec::new();
-    if let Some((column, link)) = &best_link {
+    if let Some((column, link)) = &first_link {
         let cell = row[*column].clone();
         let (text_before, text_after) = cell.split_once(&**link).unwrap_or_default();
         cells_after_link.push(text_after.to_owned());
@@ -201,22 +215,18 @@ fn parse_row(mut row: Vec<String>, name_columns: &[usize], separator: char) -> S
         .to_owned()
     };
     let name = if name_columns.is_empty() {
-        let end = best_link.as_ref().map_or(row.len(), |(column, _)| column + 1);
+        let end = first_link.as_ref().map_or(row.len(), |(column, _)| column + 1);
         let text_before = trim_punctuation(&row[..end].join(&separator.to_string()));
         std::iter::once(text_before)
             .chain(cells_after_link.iter().map(|cell| trim_punctuation(cell)))
-            .find(|name| !name.is_empty())
+            .find(|name| !name.is_empty() && !name.split_whitespace().any(is_homework_link))
             .unwrap_or_default()
     } else {
         let cells =
             name_columns.iter().filter_map(|column| row.get(*column)).map(|cell| cell.trim());
         cells.filter(|cell| !cell.is_empty()).collect::<Vec<_>>().join(" ")
     };
-    StudentEntry {
-        name,
-        link: best_link.map(|(_, link)| link.trim_matches('"').to_owned()),
-        account: None,
-    }
+    StudentEntry { name, links, account: None }
 }
 
 /// Whether a row holds column headers. A cell such as "Student 1" counts as a name, not as a header.
@@ -233,7 +243,7 @@ fn is_header(row: &[String]) -> bool {
     !has_links && ((has_name && !has_numbered_student) || row.iter().any(is_known_header))
 }
 
-fn has_word(cell: &str, keywords: &[&str]) -> bool {
+pub(super) fn has_word(cell: &str, keywords: &[&str]) -> bool {
     cell.split(|character: char| !character.is_alphabetic())
         .any(|word| keywords.contains(&&*word.to_lowercase()))
 }
@@ -267,9 +277,8 @@ mod tests {
     fn entries(text: &str) -> Vec<(String, bool)> {
         let link = link();
         let text = text.replace("LINK", &format!("http://localhost/#{link}")).replace("RUN", &link);
-        let is_whole =
-            |found: Option<String>| found.is_some_and(|found| clean_link(&found) == link);
-        read(&text).entries.into_iter().map(|entry| (entry.name, is_whole(entry.link))).collect()
+        let is_whole = |found: &[String]| matches!(found, [found] if clean_link(found) == link);
+        read(&text).entries.into_iter().map(|entry| (entry.name, is_whole(&entry.links))).collect()
     }
 
     #[test]
@@ -320,7 +329,10 @@ mod tests {
         }
         let list = read("Spring 2027,,\n,,\nName,Email,Link\nVorname,E-Mail,Abgabe\nAnn,,");
         assert_eq!(list.remarks, ["Spring 2027", "Vorname, E-Mail, Abgabe"]);
-        assert_eq!(list.entries, [StudentEntry { name: "Ann".into(), link: None, account: None }]);
+        assert_eq!(
+            list.entries,
+            [StudentEntry { name: "Ann".into(), links: Vec::new(), account: None }]
+        );
     }
 
     #[test]

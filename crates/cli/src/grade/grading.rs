@@ -1,5 +1,6 @@
 //! What `ringside grade` checks: a lesson's challenge, or levels of the puzzles.
 
+use std::cmp::Ordering;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -27,6 +28,17 @@ pub(super) struct Grading {
     pub(super) failure: Option<String>,
     /// A rating that is independent of whether the link passes.
     pub(super) score: Option<String>,
+    /// The score as a number, of which less is better.
+    cost: f64,
+}
+
+impl Grading {
+    /// Orders two gradings by the criteria that they meet, and then by their scores. The better one is greater.
+    pub(super) fn compare(&self, other: &Self) -> Ordering {
+        let met =
+            |grading: &Self| grading.criteria.iter().filter(|criterion| criterion.is_met).count();
+        met(self).cmp(&met(other)).then(other.cost.total_cmp(&self.cost))
+    }
 }
 
 /// A criterion of a challenge, or a level.
@@ -97,7 +109,12 @@ impl Assignment {
                 let criteria = verdicts.map(|verdict| {
                     Criterion::of_challenge(verdict.description, verdict.met, verdict.at)
                 });
-                Grading { criteria: criteria.collect(), failure, score: grading.score }
+                Grading {
+                    criteria: criteria.collect(),
+                    failure,
+                    score: grading.score,
+                    cost: grading.score_value.unwrap_or(f64::INFINITY),
+                }
             }
             Self::Puzzles(levels) => {
                 let progress = Progress::from_link(link)?;
@@ -106,10 +123,13 @@ impl Assignment {
                 let numbers: Vec<usize> = unsolved.map(|level| level.number()).collect();
                 let failure =
                     (!numbers.is_empty()).then(|| format!("not solved: {}", list(&numbers)));
+                let has_star =
+                    |level: &Level| progress.score(level).is_some_and(|score| score.has_star);
                 Grading {
                     criteria: criteria.collect(),
                     failure,
                     score: Some(progress.describe(levels)),
+                    cost: levels.iter().filter(|level| !has_star(level)).count() as f64,
                 }
             }
         })

@@ -2,9 +2,11 @@
 //! an exercise in which a student must produce a run that meets a list of criteria. The student's link records that run.
 
 mod class_list;
+mod files;
 mod grading;
 mod html;
 mod links;
+mod names;
 mod platforms;
 mod submissions;
 
@@ -101,7 +103,7 @@ fn grade_for_gradescope(arguments: &Grade) -> Result<ExitCode> {
     }
 }
 
-/// Grades a student's links, and returns the result that meets the most criteria. Of equal results, the last counts.
+/// Grades a student's links, and returns the best result. Of equal results, the last counts.
 fn best_result(assignment: &Assignment, submission: &Submission) -> GradeResult {
     let results: Vec<GradeResult> =
         submission.links.iter().map(|link| assignment.grade(link)).collect();
@@ -110,9 +112,10 @@ fn best_result(assignment: &Assignment, submission: &Submission) -> GradeResult 
         let name = if submission.name.is_empty() { "the submission" } else { &submission.name };
         note(&format!("{name} has {graded_count} different links, and the best one counts"));
     }
-    let met_count =
-        |grading: &Grading| grading.criteria.iter().filter(|criterion| criterion.is_met).count();
-    let best = results.into_iter().max_by_key(|result| result.as_ref().ok().map(met_count));
+    let best = results.into_iter().max_by(|one, other| match (one, other) {
+        (Ok(one), Ok(other)) => one.compare(other),
+        _ => one.is_ok().cmp(&other.is_ok()),
+    });
     best.unwrap_or_else(|| {
         bail!("{}", submission.file_error.as_deref().unwrap_or("there is no link"))
     })

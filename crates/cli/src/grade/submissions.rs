@@ -6,18 +6,16 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Result, bail};
 use ringside_lab::format::shortened;
-use walkdir::WalkDir;
 
-use super::class_list::{self, ClassList};
+use super::class_list::ClassList;
+use super::files::{Content, Item, Neighbours, Owner};
 use super::platforms::{canvas_student, is_canvas_download, moodle_student};
-use super::{html, links};
+use super::{links, names};
 use crate::input;
 use crate::terminal::note;
 
 /// The number of characters that a note quotes from a line of a class list.
 const MAX_REMARK_CHARACTERS: usize = 60;
-/// What operating systems leave in folders, besides names that begin with a dot.
-const SYSTEM_FILES: [&str; 3] = ["__MACOSX", "Thumbs.db", "desktop.ini"];
 
 /// What one student has handed in.
 #[derive(Default)]
@@ -32,11 +30,20 @@ pub(super) struct Submission {
 }
 
 impl Submission {
-    fn of_text(text: &Result<String>) -> Self {
-        match text {
-            Ok(text) => Self { links: links::find_all(text), ..Self::default() },
-            Err(error) => Self { file_error: Some(format!("{error:#}")), ..Self::default() },
+    fn of_link(link: &str) -> Self {
+        Self { links: vec![link.to_owned()], ..Self::default() }
+    }
+
+    fn of_item(item: &Item) -> Self {
+        let mut submission = Self::default();
+        match &item.content {
+            Content::Text { links, .. } => submission.links.clone_from(links),
+            Content::Unreadable(error) => submission.file_error = Some(format!("{error:#}")),
+            Content::Folder(items) => {
+                items.iter().for_each(|item| submission.merge(Self::of_item(item)));
+            }
         }
+        submission
     }
 
     fn merge(&mut self, other: Self) {
@@ -47,19 +54,20 @@ impl Submission {
 
 /// Reads the arguments of `ringside grade` as the work of a class.
 pub(super) fn of_class(arguments: &[String]) -> Result<Vec<Submission>> {
-    let mut files = Vec::new();
-    for path in arguments.iter().map(PathBuf::from) {
-        files.extend(if path.is_dir() { files_in(&path)? } else { vec![path] });
-    }
-    let mut class = Class { is_from_canvas: is_canvas_download(&files), ..Class::default() };
+    let paths = arguments.iter().filter(|argument| !is_link(argument));
+    let items = paths.map(|path| Item::read(Path::new(path))).collect::<Result<Vec<_>>>()?;
+    let personal = items
+        .iter()
+        .flat_map(Item::files)
+        .filter(|file| file.is_page() || file.owner() != Owner::Class);
+    let personal: Vec<PathBuf> = personal.map(|file| file.path.clone()).collect();
+    let mut class = Class { is_from_canvas: is_canvas_download(&personal), ..Class::default() };
+    let neighbours = Neighbours::of(&items);
+    let mut items = items.iter().peekable();
     for argument in arguments {
-        let path = Path::new(argument);
-        if is_link(argument) {
-            class.add(None, Submission { links: vec![argument.clone()], ..Submission::default() });
-        } else if path.is_dir() {
-            class.add_folder(path)?;
-        } else {
-            class.add_named_file(path, arguments.len() > 1)?;
+        match items.next_if(|item| item.path.as_os_str() == argument.as_str()) {
+            Some(item) => class.add_argument(item, &neighbours, arguments.len() == 1)?,
+            None => class.add(None, Submission::of_link(argument)),
         }
     }
     Ok(class.with_distinct_names())
@@ -69,14 +77,11 @@ pub(super) fn of_class(arguments: &[String]) -> Result<Vec<Submission>> {
 pub(super) fn of_one_student(arguments: &[String]) -> Result<Submission> {
     let mut submission = Submission::default();
     for argument in arguments {
-        let path = Path::new(argument);
-        if is_link(argument) {
-            submission.merge(Submission { links: vec![argument.clone()], ..Submission::default() });
-        } else if path.is_dir() {
-            submission.merge(Folder::read(path)?.work);
+        submission.merge(if is_link(argument) {
+            Submission::of_link(argument)
         } else {
-            submission.merge(Submission::of_text(&read_text(path)));
-        }
+            Submission::of_item(&Item::read(Path::new(argument))?)
+        });
     }
     Ok(submission)
 }
@@ -90,68 +95,13 @@ fn is_link(argument: &str) -> bool {
         && (looks_like_link || path.extension().is_none())
 }
 
-fn has_extension(path: &Path, extensions: &[&str]) -> bool {
-    path.extension()
-        .is_some_and(|own| extensions.iter().any(|other| own.eq_ignore_ascii_case(other)))
-}
-
-fn is_page(path: &Path) -> bool {
-    has_extension(path, &["html", "htm"])
-}
-
-fn read_text(path: &Path) -> Result<String> {
-    if has_extension(path, &["zip"]) {
-        bail!("{}: unpack this archive, and grade its folder", input::name(path));
-    }
-    let text = input::read_whole(path)?;
-    Ok(if is_page(path) { html::to_text(&text) } else { text })
-}
-
-/// Lists the files and folders below a folder by name, down to a depth.
-fn entries_in(folder: &Path, max_depth: usize) -> Result<Vec<PathBuf>> {
-    let walk = WalkDir::new(folder).min_depth(1).max_depth(max_depth).sort_by_file_name();
-    let entries = walk.into_iter().filter_entry(|entry| {
-        let name = entry.file_name().to_string_lossy();
-        !name.starts_with('.') && !SYSTEM_FILES.contains(&&*name)
-    });
-    entries.map(|entry| Ok(entry?.into_path())).collect()
-}
-
-fn files_in(folder: &Path) -> Result<Vec<PathBuf>> {
-    Ok(entries_in(folder, usize::MAX)?.into_iter().filter(|path| path.is_file()).collect())
-}
-
-/// Whether a file is a class list wherever it lies: it is a table, or has links beside different names.
-fn is_clearly_list(path: &Path, list: &ClassList) -> bool {
-    let with_link = list
-        .entries
-        .iter()
-        .filter(|entry| entry.link.as_deref().is_some_and(links::is_homework_link));
-    let mut names = with_link.map(|entry| &entry.name).filter(|name| !name.is_empty());
-    let first_name = names.next();
-    has_extension(path, &["csv", "tsv"])
-        || list.has_named_columns
-        || names.any(|name| Some(name) != first_name)
-}
-
-/// The files below a folder, read as if they were one student's.
-struct Folder {
-    files: Vec<PathBuf>,
-    files_with_link: usize,
-    work: Submission,
-}
-
-impl Folder {
-    fn read(path: &Path) -> Result<Self> {
-        let files = files_in(path)?;
-        let mut work = Submission::default();
-        let mut files_with_link = 0;
-        for file in &files {
-            let part = Submission::of_text(&read_text(file));
-            files_with_link += usize::from(!part.links.is_empty());
-            work.merge(part);
-        }
-        Ok(Self { files, files_with_link, work })
+/// Whether a file that the teacher has named herself is a class list, although it is not clearly a table of students.
+fn is_named_list(list: &ClassList, is_alone: bool) -> bool {
+    let with_link: Vec<_> = list.entries.iter().filter(|entry| !entry.links.is_empty()).collect();
+    if is_alone {
+        !list.has_only_own_labels() && !matches!(with_link[..], [only] if only.name.is_empty())
+    } else {
+        with_link.len() == 1 && list.entries.iter().all(|entry| names::is_full_name(&entry.name))
     }
 }
 
@@ -159,7 +109,7 @@ impl Folder {
 #[derive(Default)]
 struct Class {
     submissions: Vec<Submission>,
-    /// The index of the submission of each student whom a platform or a form identifies.
+    /// The index of the submission of each student whom a platform or an account identifies.
     indices: BTreeMap<String, usize>,
     is_from_canvas: bool,
 }
@@ -183,7 +133,8 @@ impl Class {
     }
 
     /// Adds the work in one student's file or folder, whose path names her.
-    fn add_at(&mut self, path: &Path, work: Submission) {
+    fn add_student(&mut self, item: &Item) {
+        let path = &item.path;
         let student = self.platform_student(path);
         // Other names can have the form of Canvas's by chance, and a student must not vanish without a word.
         if let Some(student) = &student
@@ -195,115 +146,92 @@ impl Class {
                 input::name(path)
             ));
         }
-        let own_name = if path.is_dir() { path.file_name() } else { path.file_stem() };
-        let name = student
-            .clone()
-            .unwrap_or_else(|| own_name.unwrap_or_default().to_string_lossy().into_owned());
-        self.add(student, Submission { name, longer_name: Some(input::name(path)), ..work });
-    }
-
-    /// Adds a folder that has a file or a folder for each student.
-    fn add_folder(&mut self, folder: &Path) -> Result<()> {
-        let paths = entries_in(folder, 1)?;
-        let mut folders = BTreeMap::new();
-        for path in paths.iter().filter(|path| path.is_dir()) {
-            folders.insert(path, Folder::read(path)?);
-        }
-        // A folder with links in several files is a group's, unless most folders beside it are single students'.
-        let single = folders.values().filter(|folder| folder.files_with_link == 1).count();
-        let are_personal = single * 2 > folders.len();
-        for path in &paths {
-            match folders.remove(path) {
-                Some(folder) => self.add_found_folder(path, folder, are_personal)?,
-                None => self.add_found_file(path),
-            }
-        }
-        Ok(())
-    }
-
-    /// Adds the folder of a student or of a group, with a note wherever it could be the other.
-    fn add_found_folder(&mut self, path: &Path, folder: Folder, is_personal: bool) -> Result<()> {
-        let name = input::name(path);
-        let names_students = |file: &PathBuf| {
-            self.platform_student(file).is_some() || has_extension(file, &["csv", "tsv"])
+        let has_several_parts = match &item.content {
+            Content::Text { list, .. } => list.entries.len() > 1,
+            _ => item.files().len() > 1,
         };
-        // A symbolic link could lead back to a folder above it.
-        if !path.is_symlink() {
-            if folder.files.iter().any(names_students) {
-                return self.add_folder(path);
-            }
-            if folder.files_with_link > 1 && !is_personal {
-                note(&format!("{name} is read as the work of several students"));
-                return self.add_folder(path);
-            }
-        }
-        if let count @ 2.. = folder.files.len() {
-            note(&format!("{name}: its {count} files are read as the work of one student"));
-        }
-        self.add_at(path, folder.work);
-        Ok(())
-    }
-
-    /// Adds a file that is one student's, unless it clearly is a class list.
-    fn add_found_file(&mut self, path: &Path) {
-        let text = read_text(path);
-        // The pages of Canvas have their own words beside the link.
-        let is_personal = moodle_student(path).is_some()
-            || (is_page(path) && self.platform_student(path).is_some());
-        let list = text.as_deref().ok().map(class_list::read);
-        match list.filter(|_| !is_personal) {
-            Some(list) if is_clearly_list(path, &list) => self.add_list(path, list),
-            list => self.add_own_file(path, &text, list.as_ref()),
-        }
-    }
-
-    /// Adds one student's file, with a note if it could also be read as a `list` of several.
-    fn add_own_file(&mut self, path: &Path, text: &Result<String>, list: Option<&ClassList>) {
-        if list.is_some_and(|list| list.entries.len() > 1) {
+        if has_several_parts && student.is_none() {
             note(&format!("{} is read as the work of one student", input::name(path)));
         }
-        self.add_at(path, Submission::of_text(text));
+        let name = student.clone().unwrap_or_else(|| item.name());
+        let longer_name = Some(input::name(path));
+        self.add(student, Submission { name, longer_name, ..Submission::of_item(item) });
     }
 
-    /// Adds a file from the command line, which is a class list unless it clearly is one student's.
-    fn add_named_file(&mut self, path: &Path, is_one_of_several: bool) -> Result<()> {
-        if path.is_file() && (is_page(path) || self.platform_student(path).is_some()) {
-            self.add_found_file(path);
-            return Ok(());
-        }
-        let text = read_text(path)?;
-        let list = class_list::read(&text);
-        let with_link: Vec<_> = list.entries.iter().filter(|entry| entry.link.is_some()).collect();
-        let is_personal = match with_link[..] {
-            [] => is_one_of_several,
-            [only] => only.name.is_empty(),
-            _ => false,
-        };
-        let is_table = list.entries.len() > 1 && is_clearly_list(path, &list);
-        if !is_personal || is_table || input::is_standard_stream(path) {
-            self.add_list(path, list);
-        } else {
-            self.add_own_file(path, &Ok(text), Some(&list));
+    /// Adds a file or a folder from the command line.
+    fn add_argument(&mut self, item: &Item, neighbours: &Neighbours, is_alone: bool) -> Result<()> {
+        let is_from_platform = self.platform_student(&item.path).is_some();
+        match &item.content {
+            Content::Unreadable(error)
+                if !item.path.is_file() || (is_alone && !is_from_platform) =>
+            {
+                bail!("{error:#}")
+            }
+            // A shell turns `class/*` into the folders of the students.
+            Content::Folder(items) if is_alone || !neighbours.make_personal(item) => {
+                self.add_all(items);
+            }
+            Content::Text { list, .. }
+                if input::is_standard_stream(&item.path)
+                    || (!is_from_platform && !item.is_page() && is_named_list(list, is_alone)) =>
+            {
+                self.add_list(&item.path, list);
+            }
+            _ => self.add_item(item, neighbours),
         }
         Ok(())
     }
 
-    fn add_list(&mut self, path: &Path, list: ClassList) {
-        for remark in list.remarks {
-            let remark = shortened(&remark, MAX_REMARK_CHARACTERS);
+    fn add_all(&mut self, items: &[Item]) {
+        let neighbours = Neighbours::of(items);
+        for item in items {
+            self.add_item(item, &neighbours);
+        }
+    }
+
+    /// Adds the work of one student or of several, with a note wherever it could be the other.
+    fn add_item(&mut self, item: &Item, neighbours: &Neighbours) {
+        let is_from_platform = |file: &&Item| self.platform_student(&file.path).is_some();
+        let has_several_students = match item.owner() {
+            _ if item.files().iter().any(is_from_platform) => item.is_folder(),
+            Owner::Class => true,
+            Owner::Unclear if !neighbours.make_personal(item) => {
+                note(&format!(
+                    "{} is read as the work of several students",
+                    input::name(&item.path)
+                ));
+                true
+            }
+            Owner::Unclear | Owner::Student => false,
+        };
+        match &item.content {
+            Content::Folder(items) if has_several_students => self.add_all(items),
+            Content::Text { list, .. } if has_several_students => self.add_list(&item.path, list),
+            _ => self.add_student(item),
+        }
+    }
+
+    fn add_list(&mut self, path: &Path, list: &ClassList) {
+        for remark in &list.remarks {
+            let remark = shortened(remark, MAX_REMARK_CHARACTERS);
             note(&format!("{}: `{remark}` is not read as a student", input::name(path)));
         }
         let file_name = (list.entries.len() == 1).then(|| input::name(path));
-        for entry in list.entries {
+        for entry in &list.entries {
+            let name = entry.name.clone();
             let detail = entry.account.as_ref().or(file_name.as_ref());
-            let longer_name = detail.map(|detail| format!("{} ({detail})", entry.name));
-            let identity =
-                entry.account.filter(|_| list.is_form).map(|account| account.to_lowercase());
-            let links = Vec::from_iter(entry.link);
-            self.add(
-                identity,
-                Submission { name: entry.name, links, file_error: None, longer_name },
-            );
+            let longer_name = detail.map(|detail| format!("{name} ({detail})"));
+            let identity = entry.account.as_ref().map(|account| account.to_lowercase());
+            if let Some(index) = identity.as_ref().and_then(|account| self.indices.get(account))
+                && let earlier = &self.submissions[*index].name
+                && !earlier.eq_ignore_ascii_case(&name)
+            {
+                note(&format!(
+                    "{name} has the account of {earlier}, so both rows are read as one student"
+                ));
+            }
+            let links = entry.links.clone();
+            self.add(identity, Submission { name, links, file_error: None, longer_name });
         }
     }
 

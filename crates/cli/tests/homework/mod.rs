@@ -1,23 +1,28 @@
 //! `ringside grade` on what learning platforms deliver. Each case runs with a lesson's link and with a puzzle's link.
 
+mod classes;
+
 use std::fs;
 use std::process::{Command, Output};
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
-use super::{in_repository, ringside};
+use super::{Scratch, in_repository, ringside};
 
 const PAGE: &str = "<!DOCTYPE html><html><head><meta charset=\"UTF-8\"></head><body><p>Here:&nbsp;ESCAPED</p></body></html>";
 const CANVAS_PAGE: &str = "<html>\n<head>\n<meta http-equiv=\"Refresh\" content=\"0; url=ESCAPED\">\n<title>Homework: Mia Stone</title>\n</head>\n<body>\nA URL was submitted.\n<a href=\"ESCAPED\">Go on</a>\n</body>\n</html>";
 
-/// Grades files in which `LINK` stands for a passing link, and `ESCAPED` for its form in HTML.
+/// Grades files in which `LINK` stands for a passing link, `ESCAPED` for its form in HTML, and `OTHER` for a link
+/// to another task.
 fn grade(files: &[(&str, &str)], arguments: &[&str]) -> [Output; 2] {
     static NEXT_FOLDER: AtomicUsize = AtomicUsize::new(0);
     let homework =
         fs::read_to_string(in_repository("tests/compatibility/homework.txt")).expect("links");
     let lesson_link =
         homework.lines().find_map(|line| line.strip_prefix("quorums\t")).expect("a link");
+    let other_link =
+        homework.lines().find_map(|line| line.strip_prefix("stale\t")).expect("a link");
     let puzzle_link = "#?lang=de&puzzle=solved~1~old-news.s0c.s1a~fc8a61c7";
     [("quorums", lesson_link), ("puzzles --levels old-news", puzzle_link)].map(
         |(assignment, fragment)| {
@@ -27,8 +32,10 @@ fn grade(files: &[(&str, &str)], arguments: &[&str]) -> [Output; 2] {
                 .join(format!("ringside-homework-{}-{number}", std::process::id()));
             for (name, text) in files {
                 let path = folder.join(name);
-                let text =
-                    text.replace("LINK", &link).replace("ESCAPED", &link.replace('&', "&amp;"));
+                let text = text
+                    .replace("LINK", &link)
+                    .replace("ESCAPED", &link.replace('&', "&amp;"))
+                    .replace("OTHER", other_link);
                 fs::create_dir_all(path.parent().expect("a folder")).expect("a temporary folder");
                 fs::write(path, text).expect("a temporary file");
             }
@@ -187,4 +194,57 @@ fn gradescope_always_gets_a_result() {
     let results: Value = serde_json::from_slice(&output.stdout).expect("JSON");
     assert_eq!(output.status.code(), Some(2));
     assert!(results["tests"][0]["output"].to_string().contains("nothing"), "{results}");
+}
+
+#[test]
+fn lists_without_a_header_stay_lists_among_other_files() {
+    let list = ("monday.txt", "Mia Stone: LINK\nTom Reed: LINK");
+    assert_download(
+        &[list, ("zoe.txt", "LINK")],
+        &["Mia Stone: pass", "Tom Reed: pass", "zoe: pass"],
+    );
+    let rows = ["mia: pass", "tom: pass", "ann: pass", "zoe: pass"];
+    for [first, second] in [
+        ["monday.txt", "tuesday.txt"],
+        ["monday/all.csv", "tuesday/all.csv"],
+        ["hw_1_2026_monday.csv", "lab_2_2026_tuesday.csv"],
+    ] {
+        assert_download(&[(first, "mia,LINK\ntom,LINK"), (second, "ann,LINK\nzoe,LINK")], &rows);
+    }
+}
+
+#[test]
+fn labels_are_not_students() {
+    assert_download(&[("mia.txt", "First try: OTHER\nFinal answer: LINK")], &["mia: pass"]);
+    let unknown = "Alpha: LINK\nBeta: OTHER";
+    for other in [unknown, "LINK"] {
+        assert_download(&[("mia.txt", unknown), ("tom.txt", other)], &["mia: pass", "tom: pass"]);
+    }
+}
+
+#[test]
+fn rows_without_an_account_stay_apart() {
+    let table = "Name,Email,Link\nMia,-,LINK\nTom,-,\nAnn,anonymous,LINK\nZoe,anonymous,";
+    assert_download(
+        &[("class.csv", table)],
+        &["Mia: pass", "Tom: refused", "Ann: pass", "Zoe: refused"],
+    );
+}
+
+#[test]
+fn of_two_passing_links_the_better_score_counts() {
+    let lesson = ringside_teaching::lesson::built_in("merkle").expect("built in").expect("valid");
+    let [frequent, rare] = ["3s", "12s"].map(|period| {
+        let anti_entropy = json!({ "on": true, "period": period, "depth": 4 });
+        let settings = json!({ "read_repair": "off", "anti_entropy": anti_entropy });
+        let command = serde_json::from_value(json!({ "settings": settings })).expect("a command");
+        lesson
+            .attempt_link(&[(ringside_lab::Instant::from_us(18_000_000), command)])
+            .expect("a run")
+    });
+    let table = format!("Ann,{rare}\nBen,{frequent}\nMia,{rare},{frequent}\nTom,{frequent} {rare}");
+    let rows =
+        super::json(&["grade", "merkle", Scratch::new("scores.csv", &table).name(), "--json"]);
+    let is_best = [0, 1, 2, 3].map(|row| rows[row]["score"] == rows[0]["score"]);
+    assert_eq!(is_best, [true, false, true, true], "{rows:#}");
 }
