@@ -293,11 +293,11 @@ impl OperationContext<'_> {
     fn fresh_read_caption(&self, value: &str) -> Caption {
         let voters = &self.analysis.voters;
         let nodes = list_nodes(voters);
-        // These replicas both have the write and answered the read.
+        // These nodes both have the write and answered the read, even if they are no replicas now.
         let in_both_quorums = self
             .holders
             .iter()
-            .filter(|holder| holder.is_in_both_quorums())
+            .filter(|holder| holder.has_write && holder.counted_for_read)
             .map(|holder| holder.node);
         let in_both_quorums: Vec<NodeId> = in_both_quorums.collect();
         let detail = if !self.operation.anomalies.is_empty() {

@@ -5,6 +5,7 @@ use proptest::sample::{Index, select};
 use proptest::strategy::Union;
 use ringside_lab::twins::TwinSetting;
 use ringside_lab::{Command, Duration, Instant, NodeId, Person, Planned};
+use ringside_teaching::lesson::LESSONS;
 use ringside_viewer::WindowMessage;
 use ringside_viewer::features::find::FindMessage;
 use ringside_viewer::features::gossip::GossipViewMessage;
@@ -28,8 +29,6 @@ use crate::harness::Tab;
 
 pub(super) const SCENARIOS: [&str; 5] =
     ["healthy", "partition", "lecture-cart", "sloppy-quorum", "failed-write"];
-
-pub(super) const LESSONS: [&str; 3] = ["stale", "quorums", "hints"];
 
 /// A step of a visit. What depends on the view is chosen when the step is performed.
 #[derive(Clone, Debug)]
@@ -213,7 +212,7 @@ fn guides() -> BoxedStrategy<Action> {
         1 => one_of([Shortcut::RemoteKey { forward: false }, Shortcut::TellStory]),
         2 => one_of([StoryMessage::Close, StoryMessage::Resume(StoryPosition::Step(1)), StoryMessage::Resume(StoryPosition::Summary)]),
         1 => one_of([Message::CloseTour, RunMessage::OpenTour(4).into()]),
-        1 => one_of(LESSONS.map(|name| LessonMessage::Open(name.to_owned()))),
+        1 => one_of(LESSONS.iter().map(|&name| LessonMessage::Open(name.to_owned()))),
         1 => one_of([LessonMessage::Close, LessonMessage::Pick(0), LessonMessage::OpenFreePlay, LessonMessage::GradeAndShare]),
     ]
     .boxed()

@@ -1,19 +1,27 @@
 //! The law about captions: it reads the words as a student would, and looks each claim up in the cluster.
 
 use ringside_lab::frame::{Frame, KeyFrame, OperationFrame, VersionFrame};
-use ringside_lab::{Anomaly, NodeId, Operation, Person, Status};
-use ringside_viewer::{Mechanism, ViewModel};
+use ringside_lab::{Anomaly, Lab, NodeId, Operation, Person, Status};
+use ringside_viewer::Mechanism;
 
-pub(super) fn every_caption_agrees_with_the_run(model: &ViewModel) {
+use crate::harness::Tab;
+
+pub(super) fn every_caption_agrees_with_the_run(tab: &Tab) {
+    let model = tab.model();
     let snapshot = &model.snapshot;
     let sentence = &snapshot.ring.caption;
-    let claims = Claims { frame: &snapshot.frame, sides: &snapshot.sides };
-    let point =
-        claims.of_request(&sentence.headline).or_else(|| claims.of_cluster(&sentence.headline));
-    assert_eq!(point, Some(true), "{sentence:?} is unknown or untrue");
-    let detail =
-        claims.of_request(&sentence.detail).or_else(|| claims.of_cluster(&sentence.detail));
-    assert_ne!(detail, Some(false), "{sentence:?} is untrue");
+    let lab =
+        Some(tab.viewer.lab()).filter(|lab| lab.digest().to_string() == snapshot.frame.digest);
+    let claims = Claims {
+        frame: &snapshot.frame,
+        sides: &snapshot.sides,
+        lab,
+        headline: &sentence.headline,
+    };
+    let check = |text: &str| claims.of_request(text).or_else(|| claims.of_cluster(text));
+    assert_eq!(check(&sentence.headline), Some(true), "{sentence:?} is unknown or untrue");
+    let reason = claims.of_reason(&sentence.detail).or_else(|| check(&sentence.detail));
+    assert_eq!(reason, Some(true), "the reason in {sentence:?} is unknown or untrue");
 }
 
 /// Returns the parts of a text that stand where a pattern has `*`, or `None` if the text has another form.
@@ -43,7 +51,7 @@ pub(super) fn items(list: &str) -> Vec<String> {
 }
 
 /// Whether a caption names exactly the values of these versions.
-fn names_values(named: &str, versions: &[VersionFrame]) -> bool {
+pub(super) fn names_values(named: &str, versions: &[VersionFrame]) -> bool {
     let mut values: Vec<String> =
         versions.iter().filter_map(|version| version.value.clone()).collect();
     values.sort();
@@ -55,13 +63,16 @@ fn names_values(named: &str, versions: &[VersionFrame]) -> bool {
     }
 }
 
-struct Claims<'view> {
-    frame: &'view Frame,
-    sides: &'view [Vec<NodeId>],
+pub(super) struct Claims<'view> {
+    pub(super) frame: &'view Frame,
+    pub(super) sides: &'view [Vec<NodeId>],
+    /// The run, unless it is some frames ahead of the view.
+    pub(super) lab: Option<&'view Lab>,
+    pub(super) headline: &'view str,
 }
 
 impl Claims<'_> {
-    fn node(&self, name: &str) -> &ringside_lab::frame::NodeFrame {
+    pub(super) fn node(&self, name: &str) -> &ringside_lab::frame::NodeFrame {
         self.frame
             .nodes
             .iter()
@@ -70,7 +81,7 @@ impl Claims<'_> {
     }
 
     /// Returns the versions of the key at a node, or `None` if it is no replica.
-    fn held(&self, name: &str) -> Option<&[VersionFrame]> {
+    pub(super) fn held(&self, name: &str) -> Option<&[VersionFrame]> {
         let replicas = &self.frame.key.as_ref()?.replicas;
         Some(&replicas.iter().find(|replica| replica.node.to_string() == name)?.versions)
     }
@@ -83,6 +94,15 @@ impl Claims<'_> {
         let Some(outcome) = &operation.outcome else {
             let does = match &operation.value {
                 _ if is_read => "reads".to_owned(),
+                Some(value) if operation.operation == Operation::Add => {
+                    format!("adds {value} to {}", operation.key)
+                }
+                Some(value) if operation.operation == Operation::Subtract => {
+                    format!("subtracts {value} from {}", operation.key)
+                }
+                Some(value) if operation.operation == Operation::Remove => {
+                    format!("removes {value} from {}", operation.key)
+                }
                 Some(value) => format!("writes {value}"),
                 None => "deletes the value".to_owned(),
             };
@@ -100,6 +120,10 @@ impl Claims<'_> {
             outcome.description.starts_with("no answer")
         } else if text.ends_with("delete succeeds, and leaves a tombstone.") {
             outcome.ok && operation.operation == Operation::Delete
+        } else if let Some([node, _]) =
+            parts(text, "* has applied the update, and its new state is *.")
+        {
+            outcome.ok && operation.operation.is_update() && self.held(node) != Some(&[])
         } else if text == "The write was confirmed, and is lost." {
             has(|anomaly| matches!(anomaly, Anomaly::Lost { .. }))
         } else if let Some([value]) = parts(text, "The read gets *, a stale value.")
@@ -119,8 +143,6 @@ impl Claims<'_> {
         } else if let Some([value]) = parts(text, "The read gets *.") {
             gets(value) && !is_stale
         } else if let Some([nodes]) = parts(text, "The answer came from *.") {
-            names_voters(nodes, operation)
-        } else if let Some((nodes, _)) = text.split_once(" confirmed it.") {
             names_voters(nodes, operation)
         } else if let Some([node]) = parts(text, "Sloppy quorum: the fallback * counts as a vote.")
         {
@@ -235,6 +257,8 @@ impl Claims<'_> {
             parts(text, "* is paused: it keeps its memory and handles nothing.")
         {
             self.node(node).paused
+        } else if let Some([node]) = parts(text, "* is told to join the cluster.") {
+            !self.node(node).status.is_gone()
         } else if let Some([node]) = parts(text, "* resumed.") {
             !self.node(node).paused
         } else if let Some([node]) = parts(text, "* is leaving, and hands over its keys.") {
@@ -265,7 +289,6 @@ impl Claims<'_> {
         };
         Some(if let Some([kind]) = parts(text, "The quorum is *.") {
             (kind == "sloppy") == frame.settings.quorum.sloppy
-                || kind.starts_with(|letter: char| letter.is_ascii_digit())
         } else if let Some([title]) = parts(text, "* is on.") {
             is_on(title)
         } else if let Some([title]) = parts(text, "* is off.") {
@@ -295,16 +318,21 @@ impl Claims<'_> {
     }
 }
 
-/// Whether a caption names all voters, or names some and counts the others: `A, B and 2 more`.
-fn names_voters(named: &str, operation: &OperationFrame) -> bool {
-    let voters = voters(operation);
-    let Some([first, more]) = parts(named, "* and * more") else { return items(named) == voters };
-    let first = items(first);
-    let others = voters.iter().filter(|voter| !first.contains(voter)).count();
-    more.parse() == Ok(others) && first.len() + others == voters.len()
+pub(super) fn names_voters(named: &str, operation: &OperationFrame) -> bool {
+    names_nodes(named, operation.counted_votes.iter().map(|vote| vote.node))
 }
 
-fn voters(operation: &OperationFrame) -> Vec<String> {
+/// Whether a caption names all these nodes, or names some and counts the others: `A, B and 2 more`.
+pub(super) fn names_nodes(named: &str, nodes: impl Iterator<Item = NodeId>) -> bool {
+    let mut nodes: Vec<String> = nodes.map(|node| node.to_string()).collect();
+    nodes.sort();
+    let Some([first, more]) = parts(named, "* and * more") else { return items(named) == nodes };
+    let first = items(first);
+    let others = nodes.iter().filter(|node| !first.contains(node)).count();
+    more.parse() == Ok(others) && first.len() + others == nodes.len()
+}
+
+pub(super) fn voters(operation: &OperationFrame) -> Vec<String> {
     let mut voters: Vec<String> =
         operation.counted_votes.iter().map(|vote| vote.node.to_string()).collect();
     voters.sort();

@@ -53,7 +53,7 @@ impl Laws {
         a_paused_viewer_asks_for_no_frame(before, action, tab);
         a_request_starts_on_the_side_of_its_person(before, action, tab);
         the_answer_shown_is_the_one_in_the_run(tab);
-        super::captions::every_caption_agrees_with_the_run(&tab.model());
+        super::captions::every_caption_agrees_with_the_run(tab);
         super::every_view_caption_agrees_with_its_picture(&tab.model());
         self.no_notice_outlives_its_cause(action, tab);
         every_scene_can_be_read(tab);

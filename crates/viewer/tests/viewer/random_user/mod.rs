@@ -3,9 +3,12 @@
 mod actions;
 mod captions;
 mod laws;
+mod reasons;
 mod view_captions;
 
 use proptest::prelude::*;
+use ringside_teaching::lesson::LESSONS;
+use ringside_test_size::size;
 use ringside_viewer::state::layout::StalenessChart;
 use ringside_viewer::state::view::ViewKind;
 use ringside_viewer::{LayoutMessage, TimeMessage};
@@ -15,13 +18,15 @@ use actions::{Action, action};
 use laws::Laws;
 pub(crate) use view_captions::every_view_caption_agrees_with_its_picture;
 
-/// The number of visits of each test in the inner loop.
-const VISITS: u32 = 60;
-
 fn visit(fragment: &str, is_fixed_speed: bool, reduced_motion: bool, actions: &[Action]) {
     let mut browser = if is_fixed_speed { Browser::with_fixed_speed() } else { Browser::default() };
     browser.reduced_motion = reduced_motion;
     let mut tab = browser.open(fragment);
+    assert_eq!(
+        tab.model().guide.lesson().is_some(),
+        fragment.starts_with("?lesson="),
+        "{fragment}"
+    );
     let mut laws = Laws::default();
     // Last, she pauses and everything that is on its way arrives, so that every visit ends with a saved URL.
     for action in actions.iter().chain([&Action::Settle]) {
@@ -39,18 +44,12 @@ fn every_picture() -> impl Iterator<Item = Action> {
     messages.map(|message| Action::Send(message.into()))
 }
 
-/// `cargo xtask test --all` sets `RINGSIDE_THOROUGH` for a thousand visits of each test.
-fn config() -> ProptestConfig {
-    let cases = if std::env::var_os("RINGSIDE_THOROUGH").is_some() { 1_000 } else { VISITS };
-    ProptestConfig::with_cases(cases)
-}
-
 fn actions() -> impl Strategy<Value = Vec<Action>> {
     prop::collection::vec(action(), 1..30)
 }
 
 proptest! {
-    #![proptest_config(config())]
+    #![proptest_config(ProptestConfig::with_cases(size(12, 1_000)))]
 
     #[test]
     fn on_a_first_visit(is_fixed_speed: bool, reduced_motion: bool, actions in actions()) {
@@ -73,9 +72,15 @@ proptest! {
         actions.extend(every_picture());
         visit(&format!("?scenario={name}"), true, false, &actions);
     }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(size(1, 60)))]
 
     #[test]
-    fn in_a_lesson(name in prop::sample::select(&actions::LESSONS[..]), actions in actions()) {
-        visit(&format!("?lesson={name}"), false, false, &actions);
+    fn in_every_lesson(visits in prop::collection::vec(actions(), LESSONS.len())) {
+        for (name, actions) in LESSONS.iter().zip(visits) {
+            visit(&format!("?lesson={name}"), false, false, &actions);
+        }
     }
 }
