@@ -8,23 +8,25 @@ use crate::session::Session;
 use crate::state::puzzle_address;
 use crate::state::storage::StorageKey;
 
-impl Session {
-    pub(super) fn course_progress(&self) -> CourseProgress {
-        self.environment
-            .storage
-            .get(StorageKey::Course)
-            .map(CourseProgress::decode)
-            .unwrap_or_default()
-    }
+pub(super) fn course_progress(session: &Session) -> CourseProgress {
+    session
+        .environment
+        .storage
+        .get(StorageKey::Course)
+        .map(CourseProgress::decode)
+        .unwrap_or_default()
+}
 
-    /// Changes the progress, and stores it if it differs afterwards.
-    pub(super) fn change_course_progress(&mut self, change: impl FnOnce(&mut CourseProgress)) {
-        let before = self.course_progress();
-        let mut progress = before.clone();
-        change(&mut progress);
-        if progress != before {
-            self.save_in_browser(StorageKey::Course, &progress.encode());
-        }
+/// Changes the progress, and stores it if it differs afterwards.
+pub(super) fn change_course_progress(
+    session: &mut Session,
+    change: impl FnOnce(&mut CourseProgress),
+) {
+    let before = course_progress(session);
+    let mut progress = before.clone();
+    change(&mut progress);
+    if progress != before {
+        session.save_in_browser(StorageKey::Course, &progress.encode());
     }
 }
 

@@ -15,6 +15,7 @@ use super::Feature;
 use super::advisor::AdvisorMessage;
 use super::example::ExampleMessage;
 use super::lessons::LessonMessage;
+use super::navigation::open_lab;
 use crate::session::Session;
 use crate::state::history::Origin;
 use crate::state::notice::Notice;
@@ -33,17 +34,15 @@ impl Feature for Files {
         match message {
             FileMessage::Open(name, bytes) => open(session, name, bytes),
             FileMessage::Unreadable(name, error) => {
-                session.refuse_file(&name, &error.to_string());
+                refuse_file(session, &name, &error.to_string());
             }
         }
     }
 }
 
-impl Session {
-    /// Tells the user that a file was not opened. The reason ends the sentence.
-    pub(crate) fn refuse_file(&mut self, name: &str, reason: &str) {
-        self.refuse(text!("{name} was not opened: {reason}. The current run is unchanged."));
-    }
+/// Tells the user that a file was not opened. The reason ends the sentence.
+pub(crate) fn refuse_file(session: &mut Session, name: &str, reason: &str) {
+    session.refuse(text!("{name} was not opened: {reason}. The current run is unchanged."));
 }
 
 fn open(session: &mut Session, name: String, bytes: Rc<Vec<u8>>) {
@@ -52,7 +51,7 @@ fn open(session: &mut Session, name: String, bytes: Rc<Vec<u8>>) {
     }
     let text = match decode(&bytes) {
         Ok(text) => text,
-        Err(error) => return session.refuse_file(&name, &error.to_string()),
+        Err(error) => return refuse_file(session, &name, &error.to_string()),
     };
     match FileKind::detect(&text) {
         FileKind::Scenario => open_scenario(session, &name, &text),
@@ -69,7 +68,7 @@ fn open_scenario(session: &mut Session, name: &str, text: &str) {
     match Scenario::parse(text).and_then(Lab::open) {
         Ok(lab) => {
             let was_playing = session.is_playing();
-            session.open_lab(lab, Origin::Own);
+            open_lab(session, lab, Origin::Own);
             session.set_playing(was_playing);
             let warnings = duplicate_field_warnings(text).join("; ");
             session.notify(Notice::undoable(if warnings.is_empty() {
@@ -78,7 +77,7 @@ fn open_scenario(session: &mut Session, name: &str, text: &str) {
                 text!("{name} is open, with a warning: {warnings}.")
             }));
         }
-        Err(error) => session.refuse_file(name, &error.to_string()),
+        Err(error) => refuse_file(session, name, &error.to_string()),
     }
 }
 
@@ -86,7 +85,7 @@ fn open_scenario(session: &mut Session, name: &str, text: &str) {
 fn open_workload(session: &mut Session, name: &str, text: &str) {
     let workload = match workload::read(name, text) {
         Ok(workload) => workload,
-        Err(error) => return session.refuse_file(name, &error.to_string()),
+        Err(error) => return refuse_file(session, name, &error.to_string()),
     };
     session.complete_seek();
     let run_workload = workload.apply_to(session.lab().workload());

@@ -11,6 +11,7 @@ use ringside_lab::story::Trigger;
 use ringside_language::text;
 use ringside_teaching::find::{DEFAULT_SEED_COUNT, Found, suggested_conditions, to_json};
 
+use super::navigation::{open_scenario, show_shortest_run};
 use super::{Feature, Snapshot};
 use crate::effect::Effect;
 use crate::format;
@@ -135,7 +136,7 @@ impl Find {
             // cluster that meets the condition.
             FindAnswer::Shortest(question, run) => {
                 session.layout.dialog = None;
-                session.show_shortest_run(question, &run);
+                show_shortest_run(session, question, &run);
             }
             FindAnswer::Found(found) => {
                 session.layout.dialog = None;
@@ -194,7 +195,7 @@ fn open_found(session: &mut Session, found: &Found) {
     let has_commands = !session.lab().commands().is_empty();
     // Any commands that the user gave are now events of the new scenario, so that scenario counts as the user's own.
     let origin = if has_commands { Origin::Own } else { session.run.origin };
-    if session.open_scenario(scenario, origin) {
+    if open_scenario(session, scenario, origin) {
         let Found { seed, at, caption, .. } = found;
         // When the seek ends, show the operation that was found, if the event has one.
         session.seek(Goal::Moment(*at), found.request.map_or(Arrival::DoNothing, Arrival::Select));

@@ -11,6 +11,7 @@ use ringside_language::{text, translated};
 use super::{Feature, Snapshot};
 use crate::drawing::xml::escaped;
 use crate::effect::Effect;
+use crate::features::navigation::sharing::{copy_fragment, shared_fragment};
 use crate::session::Session;
 use crate::state::embedding::Embedding;
 use crate::state::notice::Notice;
@@ -52,7 +53,7 @@ pub struct Share {
 impl Share {
     fn open(&mut self, session: &mut Session) {
         session.complete_seek();
-        let fragment = session.shared_fragment();
+        let fragment = shared_fragment(session);
         self.frame = None;
         if let Ok(fragment) = &fragment {
             let app_url = &session.environment.app_url;
@@ -63,7 +64,7 @@ impl Share {
             self.embedded_fragment = for_presenting(fragment);
             translated(&session.run.scenario.title).clone_into(&mut self.title);
         }
-        session.copy_fragment(fragment);
+        copy_fragment(session, fragment);
     }
 
     fn embedding_code(&self, session: &Session, embedding: Embedding) -> String {

@@ -29,114 +29,113 @@ impl Feature for UrlWriter {
 
     fn handle(&mut self, session: &mut Session, message: UrlMessage) {
         match message {
-            UrlMessage::Save if session.is_url_outdated() => session.save_url(),
+            UrlMessage::Save if session.is_url_outdated() => save_url(session),
             UrlMessage::Save => {}
-            UrlMessage::LeavePage => session.store_run_in_tab(),
-            UrlMessage::SetLanguage(language) => session.set_language(language),
+            UrlMessage::LeavePage => store_run_in_tab(session),
+            UrlMessage::SetLanguage(language) => set_language(session, language),
         }
     }
 }
 
-impl Session {
-    /// Writes the URL now. If that is not possible yet, the URL stays outdated and the timer tries again.
-    pub(crate) fn save_url(&mut self) {
-        if !self.can_save() || !self.try_reserve_url_write() {
-            return;
-        }
-        match self.fragment() {
-            Ok(fragment) if self.url_state.fragment.is_none() => self.leave_empty_url(fragment),
-            Ok(fragment) => self.replace_url(fragment),
-            Err(error) => {
-                self.mark_url_saved();
-                if !self.url_state.has_warned_of_length {
-                    self.url_state.has_warned_of_length = true;
-                    let text = text!("The address no longer describes this whole run: {error}.");
-                    self.notify(Notice::refused(text));
-                }
+/// Writes the URL now. If that is not possible yet, the URL stays outdated and the timer tries again.
+pub(crate) fn save_url(session: &mut Session) {
+    if !can_save(session) || !try_reserve_url_write(session) {
+        return;
+    }
+    match fragment(session) {
+        Ok(fragment) if session.url_state.fragment.is_none() => leave_empty_url(session, fragment),
+        Ok(fragment) => replace_url(session, fragment),
+        Err(error) => {
+            session.mark_url_saved();
+            if !session.url_state.has_warned_of_length {
+                session.url_state.has_warned_of_length = true;
+                let text = text!("The address no longer describes this whole run: {error}.");
+                session.notify(Notice::refused(text));
             }
         }
     }
+}
 
-    /// Whether the run has reached the moment that is shown, and differs from what an empty URL opens.
-    fn can_save(&self) -> bool {
-        !self.url_state.is_navigation_pending
-            && !self.is_seeking()
-            && !self.is_replaying()
-            && !self.matches_empty_url()
+/// Whether the run has reached the moment that is shown, and differs from what an empty URL opens.
+fn can_save(session: &Session) -> bool {
+    !session.url_state.is_navigation_pending
+        && !session.is_seeking()
+        && !session.is_replaying()
+        && !session.matches_empty_url()
+}
+
+/// Gives the run of a first visit an entry of its own once the user has acted. Back then leads to the untouched
+/// opening, and does not leave the app.
+fn leave_empty_url(session: &mut Session, fragment: String) {
+    session.url_state.entry = session.next_history_entry(session.url_state.entry.origin);
+    session.url_state.fragment = Some(fragment.clone());
+    session.emit(Effect::History(HistoryEffect::Push(session.url_state.entry, fragment)));
+    session.mark_url_saved();
+}
+
+pub(crate) fn replace_url(session: &mut Session, fragment: String) {
+    session.url_state.fragment = Some(fragment.clone());
+    session.emit(Effect::History(HistoryEffect::Replace(session.url_state.entry, fragment)));
+    session.mark_url_saved();
+}
+
+/// Packs the whole run, the position in it, and the view.
+pub(crate) fn fragment(session: &Session) -> Result<String, LinkError> {
+    if let Some(address) = session.guide.puzzle_address() {
+        return puzzle_fragment(session, address);
     }
+    let view_params =
+        ViewParams { position: Some(session.run.position()), ..session.view_params() };
+    Ok(view_params.append_to(&session.run.timeline.whole_link()?))
+}
 
-    /// Gives the run of a first visit an entry of its own once the user has acted. Back then leads to the untouched
-    /// opening, and does not leave the app.
-    fn leave_empty_url(&mut self, fragment: String) {
-        self.url_state.entry = self.next_history_entry(self.url_state.entry.origin);
-        self.url_state.fragment = Some(fragment.clone());
-        self.emit(Effect::History(HistoryEffect::Push(self.url_state.entry, fragment)));
-        self.mark_url_saved();
+/// Returns the fragment that opens the puzzles at an address. Only a user's own puzzle needs the run, for its text.
+pub(crate) fn puzzle_fragment(session: &Session, address: &str) -> Result<String, LinkError> {
+    let run = if address == puzzle_address::OWN {
+        session.run.timeline.whole_link()?
+    } else {
+        String::new()
+    };
+    let language = session.view_params().language;
+    Ok(ViewParams { puzzle: Some(address.to_owned()), language, ..ViewParams::default() }
+        .append_to(&run))
+}
+
+/// Counts a URL that is about to be written. Returns `false` if the browser would refuse it.
+pub(crate) fn try_reserve_url_write(session: &mut Session) -> bool {
+    let now_ms = session.now_ms();
+    let written_ms = &mut session.url_state.write_times_ms;
+    written_ms.retain(|at_ms| now_ms - at_ms < WINDOW_MS);
+    let has_room = written_ms.len() < MAX_WRITES;
+    if has_room {
+        written_ms.push(now_ms);
     }
+    has_room
+}
 
-    pub(crate) fn replace_url(&mut self, fragment: String) {
-        self.url_state.fragment = Some(fragment.clone());
-        self.emit(Effect::History(HistoryEffect::Replace(self.url_state.entry, fragment)));
-        self.mark_url_saved();
-    }
-
-    /// Packs the whole run, the position in it, and the view.
-    pub(crate) fn fragment(&self) -> Result<String, LinkError> {
-        if let Some(address) = self.guide.puzzle_address() {
-            return self.puzzle_fragment(address);
-        }
-        let view_params = ViewParams { position: Some(self.run.position()), ..self.view_params() };
-        Ok(view_params.append_to(&self.run.timeline.whole_link()?))
-    }
-
-    /// Returns the fragment that opens the puzzles at an address. Only a user's own puzzle needs the run, for its text.
-    pub(crate) fn puzzle_fragment(&self, address: &str) -> Result<String, LinkError> {
-        let run = if address == puzzle_address::OWN {
-            self.run.timeline.whole_link()?
-        } else {
-            String::new()
+fn store_run_in_tab(session: &mut Session) {
+    if can_save(session)
+        && let Ok(fragment) = fragment(session)
+    {
+        let fragment = match session.url_state.next_language {
+            Some(language) => language.written_into(&fragment),
+            None => fragment,
         };
-        let language = self.view_params().language;
-        Ok(ViewParams { puzzle: Some(address.to_owned()), language, ..ViewParams::default() }
-            .append_to(&run))
+        session.save_in_browser(
+            StorageKey::Run,
+            &format!("{} {fragment}", session.url_state.entry.run_id),
+        );
     }
+}
 
-    /// Counts a URL that is about to be written. Returns `false` if the browser would refuse it.
-    pub(crate) fn try_reserve_url_write(&mut self) -> bool {
-        let now_ms = self.now_ms();
-        let written_ms = &mut self.url_state.write_times_ms;
-        written_ms.retain(|at_ms| now_ms - at_ms < WINDOW_MS);
-        let has_room = written_ms.len() < MAX_WRITES;
-        if has_room {
-            written_ms.push(now_ms);
-        }
-        has_room
+fn set_language(session: &mut Session, language: Language) {
+    // A run that is on its way to a moment would not be stored.
+    session.complete_seek();
+    session.url_state.next_language = Some(language);
+    session.save_in_browser(StorageKey::Language, language.tag());
+    // The language in a URL takes precedence over the stored one.
+    if let Some(fragment) = &session.url_state.fragment {
+        replace_url(session, language.written_into(fragment));
     }
-
-    fn store_run_in_tab(&mut self) {
-        if self.can_save()
-            && let Ok(fragment) = self.fragment()
-        {
-            let fragment = match self.url_state.next_language {
-                Some(language) => language.written_into(&fragment),
-                None => fragment,
-            };
-            self.save_in_browser(
-                StorageKey::Run,
-                &format!("{} {fragment}", self.url_state.entry.run_id),
-            );
-        }
-    }
-
-    fn set_language(&mut self, language: Language) {
-        // A run that is on its way to a moment would not be stored.
-        self.complete_seek();
-        self.url_state.next_language = Some(language);
-        self.save_in_browser(StorageKey::Language, language.tag());
-        // The language in a URL takes precedence over the stored one.
-        if let Some(fragment) = &self.url_state.fragment {
-            self.replace_url(language.written_into(fragment));
-        }
-        self.emit(Effect::Reload);
-    }
+    session.emit(Effect::Reload);
 }

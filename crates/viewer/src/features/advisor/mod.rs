@@ -20,6 +20,8 @@ use ringside_planning::latencies::Setup;
 use form::Edit;
 pub use form::{AdvisorState, LatencyFile, quorum_of};
 
+use super::files::refuse_file;
+use super::navigation::open_with_undo;
 use super::twins::{CompareWith, TwinsMessage};
 use crate::effect::Effect;
 use crate::features::{Feature, Snapshot};
@@ -118,7 +120,7 @@ impl Advisor {
                         // The advisor is a part of the Compare view.
                         session.show_view(ViewKind::Compare);
                     }
-                    Err(error) => session.refuse_file(&job.name, &error.to_string()),
+                    Err(error) => refuse_file(session, &job.name, &error.to_string()),
                 }
             }
             AdvisorAnswer::Advised(advice) => {
@@ -154,7 +156,7 @@ impl Advisor {
         if let Some((_, scenario)) = self.selected_row_and_scenario(session) {
             Rc::make_mut(self.state_mut(session)).record_opened_run(Rc::new(scenario.clone()));
             // `Origin::Own` marks the scenario as the user's own, and `true` starts playing it.
-            session.open_with_undo(scenario, Origin::Own, true);
+            open_with_undo(session, scenario, Origin::Own, true);
         }
     }
 

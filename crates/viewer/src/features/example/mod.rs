@@ -38,7 +38,10 @@ use ringside_teaching::example::{
 };
 use ringside_teaching::ordering::Consistency;
 
+use super::navigation::open_with_undo;
+use super::url::puzzle_fragment;
 use crate::environment::Deadline;
+use crate::features::navigation::sharing::copy_fragment;
 use crate::features::{Feature, Snapshot};
 use crate::guide::ExamplePosition;
 use crate::session::{Change, Run, Session};
@@ -167,7 +170,7 @@ impl Editor {
         session.layout.dialog = None;
         if session.guide.example().is_none() {
             self.last_valid_text = None;
-            session.open_with_undo(text_only_scenario("", title), Origin::Own, false);
+            open_with_undo(session, text_only_scenario("", title), Origin::Own, false);
         }
         session.guide.set_lesson(None);
         session.show_panel(None);
@@ -426,7 +429,7 @@ impl Feature for Editor {
             ExampleMessage::Next => self.step(session, true),
             ExampleMessage::Previous => self.step(session, false),
             ExampleMessage::CopyPuzzleLink => {
-                session.copy_fragment(session.puzzle_fragment(puzzle_address::OWN));
+                copy_fragment(session, puzzle_fragment(session, puzzle_address::OWN));
             }
             ExampleMessage::Close => {
                 session.set_playing(false);

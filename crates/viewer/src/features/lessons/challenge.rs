@@ -13,37 +13,35 @@ use crate::message::FormMessage;
 use crate::session::{Playback, Session};
 use crate::state::lesson::{LessonPosition, Section};
 
-impl Session {
-    /// Puts a challenge in force in its run, which has just been opened, and goes to its beginning.
-    pub(super) fn begin_challenge(&mut self, challenge: &Challenge) {
-        self.set_story_view(challenge.look.view.unwrap_or(View::Ring));
-        self.reset_form();
-        self.enforce_challenge(challenge);
-        self.go_to_challenge_start();
-        self.select_challenge_key(challenge);
-    }
+/// Puts a challenge in force in its run, which has just been opened, and goes to its beginning.
+pub(super) fn begin_challenge(session: &mut Session, challenge: &Challenge) {
+    session.set_story_view(challenge.look.view.unwrap_or(View::Ring));
+    session.reset_form();
+    enforce_challenge(session, challenge);
+    session.go_to_challenge_start();
+    select_challenge_key(session, challenge);
+}
 
-    /// Applies a challenge's rules to the open run, whose scripted events belong to the task.
-    fn enforce_challenge(&mut self, challenge: &Challenge) {
-        self.guide.begin_challenge(Rc::new(challenge.clone()), self.run.scenario.events.len());
-    }
+/// Applies a challenge's rules to the open run, whose scripted events belong to the task.
+fn enforce_challenge(session: &mut Session, challenge: &Challenge) {
+    session.guide.begin_challenge(Rc::new(challenge.clone()), session.run.scenario.events.len());
+}
 
-    /// Selects the challenge's own key and value, if it has them.
-    pub(super) fn select_challenge_key(&mut self, challenge: &Challenge) {
-        if let Some(key) = &challenge.look.key {
-            self.selection.stop_following();
-            self.selection.set_key(key.clone());
-        }
-        self.restore_challenge_look(challenge);
+/// Selects the challenge's own key and value, if it has them.
+pub(super) fn select_challenge_key(session: &mut Session, challenge: &Challenge) {
+    if let Some(key) = &challenge.look.key {
+        session.selection.stop_following();
+        session.selection.set_key(key.clone());
     }
+    restore_challenge_look(session, challenge);
+}
 
-    /// Sets what a link to the challenge does not carry: its value, its highlighted nodes and what its ring hides.
-    fn restore_challenge_look(&mut self, challenge: &Challenge) {
-        self.selection.hidden.clone_from(&challenge.look.hide);
-        self.selection.highlighted = Rc::new(challenge.look.nodes.clone());
-        if let Some(value) = &challenge.value {
-            self.post(FormMessage::SetValue(value.clone()));
-        }
+/// Sets what a link to the challenge does not carry: its value, its highlighted nodes and what its ring hides.
+fn restore_challenge_look(session: &mut Session, challenge: &Challenge) {
+    session.selection.hidden.clone_from(&challenge.look.hide);
+    session.selection.highlighted = Rc::new(challenge.look.nodes.clone());
+    if let Some(value) = &challenge.value {
+        session.post(FormMessage::SetValue(value.clone()));
     }
 }
 
@@ -53,7 +51,7 @@ impl Lessons {
         let Some(challenge) = &lesson.challenge else { return self.open_free_play(session) };
         let position = LessonPosition::goal(&lesson.name).at(Section::Challenge);
         if self.open_scenario_at(session, challenge.scenario(), Some(position)) {
-            session.begin_challenge(challenge);
+            begin_challenge(session, challenge);
         }
     }
 
@@ -78,8 +76,8 @@ impl Lessons {
         challenge: &Challenge,
     ) {
         if !session.guide.is_in_challenge() {
-            session.enforce_challenge(challenge);
-            session.restore_challenge_look(challenge);
+            enforce_challenge(session, challenge);
+            restore_challenge_look(session, challenge);
         }
         if !session.is_seeking() {
             self.goals.follow(challenge, session.lab());

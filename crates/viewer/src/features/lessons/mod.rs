@@ -32,8 +32,12 @@ use quiz::Quiz;
 pub use quiz::Solution;
 
 use super::course::way_on;
+use super::course::{change_course_progress, course_progress};
+use super::files::refuse_file;
 use super::navigation::RunMessage;
+use super::navigation::{open_scenario, open_with_undo};
 use crate::environment::Deadline;
+use crate::features::navigation::stories::{go_to_story_position, tell_story};
 use crate::features::{Feature, Snapshot};
 use crate::guide::{Phase, StoryPosition, StoryState};
 use crate::message::Message;
@@ -42,6 +46,9 @@ use crate::state::history::Origin;
 use crate::state::lesson::{LessonPosition, Section};
 use crate::state::notice::Notice;
 use crate::state::view::ViewKind;
+use challenge::{begin_challenge, select_challenge_key};
+use quiz::is_before_class;
+use self_paced::{has_animation_ahead, play_to_next_step, preview};
 
 /// The number of journal entries that the grader examines between two deadline checks.
 const ENTRIES_PER_DEADLINE_CHECK: u64 = 4_000;
@@ -105,7 +112,7 @@ impl Lessons {
                     )));
                 }
             }
-            Err(error) => session.refuse_file(file_name, &error.with_line(text)),
+            Err(error) => refuse_file(session, file_name, &error.with_line(text)),
         }
     }
 
@@ -115,18 +122,18 @@ impl Lessons {
         if let Some(Ok(scenario)) =
             lesson.as_ref().map(|lesson| lesson.runs[0].scenario(&lesson.text))
         {
-            session.open_with_undo(scenario, Origin::Own, false);
+            open_with_undo(session, scenario, Origin::Own, false);
         }
         self.go_to(session, Some(LessonPosition::goal(name)));
         if let Some(lesson) = lesson {
-            session.preview(&lesson.runs[0]);
+            preview(session, &lesson.runs[0]);
         }
     }
 
     /// Opens a lesson where the student has left it.
     fn resume(&mut self, session: &mut Session, name: &str) {
         self.questions_to_retry = None;
-        match (self.load_lesson(name), session.course_progress().lesson(name).place) {
+        match (self.load_lesson(name), course_progress(session).lesson(name).place) {
             (Some(lesson), Some(place)) if place != (0, 0) && place.0 < lesson.runs.len() => {
                 self.begin_run(session, &lesson, place);
             }
@@ -149,14 +156,14 @@ impl Lessons {
         session.show_panel(None);
         session.guide.set_lesson(Some(position.clone()));
         if let Some(challenge) = challenge {
-            session.begin_challenge(challenge);
+            begin_challenge(session, challenge);
         } else if position.section == Section::Run(run_index) {
-            let place = session.course_progress().lesson(&lesson.name).place;
+            let place = course_progress(session).lesson(&lesson.name).place;
             let step = place.filter(|(run, _)| *run == run_index).map_or(0, |(_, step)| step);
-            session.tell_story();
+            tell_story(session);
             self.quiz = Some(Quiz::new(position, &lesson.runs[run_index], step));
         } else {
-            session.preview(&lesson.runs[0]);
+            preview(session, &lesson.runs[0]);
         }
     }
 
@@ -196,7 +203,7 @@ impl Lessons {
         };
         let origin =
             BuiltIn::of(&scenario).map_or(Origin::Own, |built_in| Origin::BuiltIn(built_in.name));
-        let was_opened = session.open_scenario(scenario, origin);
+        let was_opened = open_scenario(session, scenario, origin);
         if was_opened {
             self.go_to(session, position);
         }
@@ -208,7 +215,7 @@ impl Lessons {
         let position = LessonPosition::goal(&lesson.name).at(Section::Run(index));
         let Some(run) = lesson.runs.get(index) else { return self.finish(session, lesson) };
         if self.open_scenario_at(session, run.scenario(&lesson.text), Some(position.clone())) {
-            session.tell_story();
+            tell_story(session);
             self.quiz = Some(Quiz::new(position, run, step));
         }
     }
@@ -218,7 +225,7 @@ impl Lessons {
         self.questions_to_retry = None;
         session.set_playing(false);
         self.go_to(session, Some(LessonPosition::goal(&lesson.name).at(Section::Rules)));
-        session.change_course_progress(|progress| {
+        change_course_progress(session, |progress| {
             let record = progress.work_on(&lesson.name);
             record.is_finished = true;
             record.place = None;
@@ -300,7 +307,7 @@ impl Lessons {
         let questions = &run.questions;
         let play = |session: &mut Session| {
             if run.is_self_paced() {
-                session.play_to_next_step();
+                play_to_next_step(session);
             } else {
                 session.set_playing(true);
             }
@@ -312,7 +319,7 @@ impl Lessons {
             Some(QuestionStage::Think) => quiz.progress.apply(Event::ShowChoices),
             Some(QuestionStage::Choose)
                 if quiz.open_question(questions).is_some_and(Question::has_picture)
-                    && (!run.is_self_paced() || session.has_animation_ahead()) =>
+                    && (!run.is_self_paced() || has_animation_ahead(session)) =>
             {
                 quiz.progress.apply(Event::Reveal);
                 play(session);
@@ -328,7 +335,7 @@ impl Lessons {
                 quiz.progress.apply(Event::Reveal);
                 quiz.progress.apply(Event::Answered);
                 session.set_playing(false);
-                session.go_to_story_position(story_position?, false);
+                go_to_story_position(session, story_position?, false);
             }
             Some(QuestionStage::Explain) => {
                 quiz.progress.apply(Event::Continue);
@@ -346,7 +353,7 @@ impl Lessons {
             None if is_story_over => return Some(index + 1),
             None if run.is_self_paced() => play(session),
             // `true` makes the run continue to play from the new position.
-            None => session.go_to_story_position(next_story_position?, true),
+            None => go_to_story_position(session, next_story_position?, true),
         }
         None
     }
@@ -356,14 +363,14 @@ impl Lessons {
         let questions = &lesson.runs[index].questions;
         let Some(quiz) = &mut self.quiz else { return };
         quiz.follow_story(session, questions);
-        let slide = quiz.slide(lesson, questions).filter(|_| session.is_before_class());
+        let slide = quiz.slide(lesson, questions).filter(|_| is_before_class(session));
         session.guide.set_question(quiz.is_asking(), slide);
         let is_led = session.guide.story().is_some_and(|story| story.phase() != Phase::Suspended);
         let caption = quiz.caption(lesson, questions).filter(|_| is_led);
         session.guide.set_lesson_caption(caption.map(|caption| translated(caption).to_owned()));
         let step = quiz.place(session, questions).unwrap_or(0);
         let is_retry = self.questions_to_retry.is_some();
-        session.change_course_progress(|progress| {
+        change_course_progress(session, |progress| {
             let record = progress.work_on(&lesson.name);
             record.place = (!is_retry).then_some((index, step));
             if let (Some(question), Some(true)) =
@@ -428,7 +435,7 @@ impl Feature for Lessons {
             LessonMessage::RetryMissed => {
                 if let Some((lesson, _)) = self.current_lesson(session) {
                     self.questions_to_retry =
-                        Some(session.course_progress().lesson(&lesson.name).missed(&lesson));
+                        Some(course_progress(session).lesson(&lesson.name).missed(&lesson));
                     self.retry_next(session, &lesson);
                 }
             }
@@ -448,7 +455,7 @@ impl Feature for Lessons {
                 if self.open_scenario_at(session, (*scenario).clone(), None) {
                     session.show_view(ViewKind::Versions);
                     if session.run.scenario.story.is_some() {
-                        session.tell_story();
+                        tell_story(session);
                     } else {
                         session.set_playing(true);
                     }
@@ -473,7 +480,7 @@ impl Feature for Lessons {
             && let Some((lesson, _)) = self.current_lesson(session)
             && let Some(challenge) = &lesson.challenge
         {
-            session.select_challenge_key(challenge);
+            select_challenge_key(session, challenge);
         }
     }
 
@@ -488,7 +495,7 @@ impl Feature for Lessons {
         if let Some((grader, after_grading)) = finished_grader {
             let grading = grader.grading();
             if let Some(position) = session.guide.lesson().cloned().filter(|_| grading.passed()) {
-                session.change_course_progress(|progress| {
+                change_course_progress(session, |progress| {
                     progress.work_on(&position.name).is_challenge_solved = true;
                 });
             }
@@ -516,7 +523,7 @@ impl Feature for Lessons {
             (Section::Run(index), _)
                 if *index < lesson.runs.len()
                     && (self.quiz.is_some()
-                        || session.course_progress().last_unit == lesson.name) =>
+                        || course_progress(session).last_unit == lesson.name) =>
             {
                 // A reload or the browser's Back button has led into this run.
                 if self.quiz.is_none() {
@@ -556,7 +563,7 @@ impl Feature for Lessons {
             goals: self.goals.standings.clone(),
             illustration: None,
             earlier_captions: Vec::new(),
-            is_before_class: session.is_before_class(),
+            is_before_class: is_before_class(session),
             solution: self.quiz.as_ref().and_then(|quiz| quiz.solution.clone()),
             missed_count: 0,
             way_on: None,
@@ -574,7 +581,7 @@ impl Feature for Lessons {
             }
             (Some(lesson), Section::Rules | Section::Challenge) => {
                 frame.missed_count =
-                    session.course_progress().lesson(&lesson.name).missed(lesson).len();
+                    course_progress(session).lesson(&lesson.name).missed(lesson).len();
                 self.way_on.take_if(|(name, _)| *name != position.name);
                 let (_, button) =
                     self.way_on.get_or_insert_with(|| (position.name, way_on(&lesson.name)));

@@ -7,7 +7,9 @@ use ringside_teaching::lesson::{Answer, Lesson, LessonRun, Question, Trial};
 
 use super::ENTRIES_PER_DEADLINE_CHECK;
 use super::progress::{Event, Progress, QuestionStage};
+use super::self_paced::follow_script;
 use crate::environment::Deadline;
+use crate::features::navigation::stories::go_to_story_position;
 use crate::guide::{Phase, Slide, StoryPosition, StoryState};
 use crate::session::Session;
 use crate::state::lesson::LessonPosition;
@@ -82,8 +84,11 @@ impl Quiz {
             }
             self.pending_step = None;
             let should_play = !self.is_self_paced && !session.environment.reduced_motion;
-            session
-                .go_to_story_position(StoryPosition::Step(step.min(step_count - 1)), should_play);
+            go_to_story_position(
+                session,
+                StoryPosition::Step(step.min(step_count - 1)),
+                should_play,
+            );
             session.complete_seek();
         }
         let open_before = self.progress.open_question();
@@ -120,9 +125,9 @@ impl Quiz {
             if self.progress.stage.map_or(is_new_step, |stage| stage != QuestionStage::Await) {
                 session.set_playing(false);
             }
-            session.follow_script();
+            follow_script(session);
         }
-        if !session.is_before_class() {
+        if !is_before_class(session) {
             self.progress.apply(Event::ShowChoices);
         }
     }
@@ -224,9 +229,7 @@ impl Quiz {
     }
 }
 
-impl Session {
-    /// Whether a teacher shows the lesson to a class, on Stage or in the second window.
-    pub(super) const fn is_before_class(&self) -> bool {
-        self.layout.is_stage_on || self.has_second_window
-    }
+/// Whether a teacher shows the lesson to a class, on Stage or in the second window.
+pub(super) const fn is_before_class(session: &Session) -> bool {
+    session.layout.is_stage_on || session.has_second_window
 }

@@ -5,6 +5,7 @@ use ringside_lab::{BUILT_IN, BuiltIn, Instant, Lab, LinkError, ScenarioError, cl
 use ringside_language::text;
 use thiserror::Error;
 
+use super::{begin_tour, restore_previous_run, switch_run, tell_story_or_play};
 use crate::effect::Effect;
 use crate::message::LessonMessage;
 use crate::session::{Replay, Run, Session};
@@ -68,81 +69,83 @@ impl Link {
     }
 }
 
-impl Session {
-    /// Opens the first run, in place of the run of a first visit.
-    pub(super) fn start(&mut self, fragment: &str) {
-        let link = match Link::read(fragment) {
-            Ok(link) => link,
-            Err(error) => {
-                let text = text!("Sorry, {error}. The default scenario was opened instead.");
-                return self.notify(Notice::damaged(text));
-            }
-        };
-        let origin = self.environment.entry.map_or(link.origin, |entry| entry.origin);
-        self.url_state.entry.origin = origin;
-        self.tag_history_entry();
-        let replay = link.replay();
-        self.replace_run(Run::new(link.lab, origin), replay);
-        self.show_linked_view(link.view, replay);
-        // After a reload, the run comes from the tab's storage, and the URL may be older.
-        if self.url_state.fragment.as_deref() == Some(fragment) {
-            self.mark_url_saved();
+/// Opens the first run, in place of the run of a first visit.
+pub(super) fn start(session: &mut Session, fragment: &str) {
+    let link = match Link::read(fragment) {
+        Ok(link) => link,
+        Err(error) => {
+            let text = text!("Sorry, {error}. The default scenario was opened instead.");
+            return session.notify(Notice::damaged(text));
         }
-        self.report_startup_problems();
+    };
+    let origin = session.environment.entry.map_or(link.origin, |entry| entry.origin);
+    session.url_state.entry.origin = origin;
+    session.tag_history_entry();
+    let replay = link.replay();
+    session.replace_run(Run::new(link.lab, origin), replay);
+    show_linked_view(session, link.view, replay);
+    // After a reload, the run comes from the tab's storage, and the URL may be older.
+    if session.url_state.fragment.as_deref() == Some(fragment) {
+        session.mark_url_saved();
     }
+    session.report_startup_problems();
+}
 
-    /// Shows the view of a link whose run was just opened. A run stands at its moment, and a scenario begins.
-    fn show_linked_view(&mut self, view: ViewParams, replay: Option<Replay>) {
-        let tour = view.tour_part;
-        let stands_still = view.example_line.is_some() || view.puzzle.is_some();
-        let has_only_lesson = view.lesson.is_some() && view.scenario.is_none() && replay.is_none();
-        self.apply_view_params(view);
-        if let Some(number) = tour {
-            self.begin_tour(number.saturating_sub(1));
-        } else if has_only_lesson && !stands_still {
-            self.post(LessonMessage::ShowOwnRun);
-        } else if replay.is_none() && !stands_still {
-            self.tell_story_or_play();
+/// Shows the view of a link whose run was just opened. A run stands at its moment, and a scenario begins.
+fn show_linked_view(session: &mut Session, view: ViewParams, replay: Option<Replay>) {
+    let tour = view.tour_part;
+    let stands_still = view.example_line.is_some() || view.puzzle.is_some();
+    let has_only_lesson = view.lesson.is_some() && view.scenario.is_none() && replay.is_none();
+    session.apply_view_params(view);
+    if let Some(number) = tour {
+        begin_tour(session, number.saturating_sub(1));
+    } else if has_only_lesson && !stands_still {
+        session.post(LessonMessage::ShowOwnRun);
+    } else if replay.is_none() && !stands_still {
+        tell_story_or_play(session);
+    }
+}
+
+/// Shows what the URL says after the user has entered a link, or has gone back or forward.
+pub(super) fn follow_url(
+    session: &mut Session,
+    fragment: Option<String>,
+    marked: Option<HistoryEntry>,
+) {
+    session.url_state.is_navigation_pending = false;
+    session.url_state.fragment.clone_from(&fragment);
+    if let Some(entry) = marked {
+        if entry.run_id == session.url_state.entry.run_id {
+            return;
         }
-    }
-
-    /// Shows what the URL says after the user has entered a link, or has gone back or forward.
-    pub(super) fn follow_url(&mut self, fragment: Option<String>, marked: Option<HistoryEntry>) {
-        self.url_state.is_navigation_pending = false;
-        self.url_state.fragment.clone_from(&fragment);
-        if let Some(entry) = marked {
-            if entry.run_id == self.url_state.entry.run_id {
-                return;
-            }
-            if let Some(previous) =
-                self.url_state.previous.take_if(|previous| previous.entry.run_id == entry.run_id)
-            {
-                return self.restore_previous_run(*previous, entry);
-            }
-        } else if let Some(language) = fragment.as_deref().and_then(Language::from_url)
-            && language != self.environment.language
+        if let Some(previous) =
+            session.url_state.previous.take_if(|previous| previous.entry.run_id == entry.run_id)
         {
-            return self.emit(Effect::Reload);
+            return restore_previous_run(session, *previous, entry);
         }
-        let Some(fragment) = fragment else {
-            let entry = marked.unwrap_or_else(|| self.next_history_entry(Origin::Own));
-            self.switch_run(Run::for_first_visit(), None, entry);
-            self.tag_history_entry();
-            return self.begin_opening();
-        };
-        match Link::read(&fragment) {
-            Ok(link) => {
-                let entry = marked.unwrap_or_else(|| self.next_history_entry(link.origin));
-                let replay = link.replay();
-                self.switch_run(Run::new(link.lab, entry.origin), replay, entry);
-                self.tag_history_entry();
-                self.show_linked_view(link.view, replay);
-            }
-            Err(error) => {
-                self.tag_history_entry();
-                let text = text!("Sorry, {error}. The current run is unchanged.");
-                self.notify(Notice::damaged(text));
-            }
+    } else if let Some(language) = fragment.as_deref().and_then(Language::from_url)
+        && language != session.environment.language
+    {
+        return session.emit(Effect::Reload);
+    }
+    let Some(fragment) = fragment else {
+        let entry = marked.unwrap_or_else(|| session.next_history_entry(Origin::Own));
+        switch_run(session, Run::for_first_visit(), None, entry);
+        session.tag_history_entry();
+        return session.begin_opening();
+    };
+    match Link::read(&fragment) {
+        Ok(link) => {
+            let entry = marked.unwrap_or_else(|| session.next_history_entry(link.origin));
+            let replay = link.replay();
+            switch_run(session, Run::new(link.lab, entry.origin), replay, entry);
+            session.tag_history_entry();
+            show_linked_view(session, link.view, replay);
+        }
+        Err(error) => {
+            session.tag_history_entry();
+            let text = text!("Sorry, {error}. The current run is unchanged.");
+            session.notify(Notice::damaged(text));
         }
     }
 }

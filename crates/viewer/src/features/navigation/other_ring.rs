@@ -4,46 +4,45 @@ use ringside_lab::scenario::Tokens;
 use ringside_lab::story::opening;
 use ringside_lab::{Duration, Lab, Scenario};
 
+use super::open_with_undo;
 use crate::session::Session;
 use crate::state::history::Origin;
 
 /// The number of tokens that each node gets with virtual nodes.
 const TOKENS_PER_NODE: u16 = 8;
 
-impl Session {
-    pub(super) fn set_virtual_nodes(&mut self, is_on: bool) {
-        self.complete_seek();
-        let scenario = present_scenario(self.lab());
-        self.open_with_tokens(scenario, is_on);
-    }
+pub(super) fn set_virtual_nodes(session: &mut Session, is_on: bool) {
+    session.complete_seek();
+    let scenario = present_scenario(session.lab());
+    open_with_tokens(session, scenario, is_on);
+}
 
-    pub(super) fn set_node_count(&mut self, count: u16) {
-        self.complete_seek();
-        let mut scenario = present_scenario(self.lab());
-        // Later events were written for the old number of nodes.
-        scenario.events.retain(|event| event.at == Duration::ZERO);
-        scenario.names.nodes.clear();
-        let cluster = &mut scenario.cluster;
-        cluster.nodes = count;
-        cluster.n = cluster.n.min(count);
-        cluster.r = cluster.r.min(count);
-        cluster.w = cluster.w.min(count);
-        let has_virtual_nodes =
-            self.lab().tokens().len() > self.lab().cluster().ring().nodes().len();
-        self.open_with_tokens(scenario, has_virtual_nodes);
-    }
+pub(super) fn set_node_count(session: &mut Session, count: u16) {
+    session.complete_seek();
+    let mut scenario = present_scenario(session.lab());
+    // Later events were written for the old number of nodes.
+    scenario.events.retain(|event| event.at == Duration::ZERO);
+    scenario.names.nodes.clear();
+    let cluster = &mut scenario.cluster;
+    cluster.nodes = count;
+    cluster.n = cluster.n.min(count);
+    cluster.r = cluster.r.min(count);
+    cluster.w = cluster.w.min(count);
+    let has_virtual_nodes =
+        session.lab().tokens().len() > session.lab().cluster().ring().nodes().len();
+    open_with_tokens(session, scenario, has_virtual_nodes);
+}
 
-    fn open_with_tokens(&mut self, mut scenario: Scenario, has_virtual_nodes: bool) {
-        replace_tokens(&mut scenario, has_virtual_nodes);
-        let is_opening = opening::is_opening_scenario(&scenario);
-        let layout = self.layout;
-        let key = self.selection.key.clone();
-        if self.open_with_undo(scenario, Origin::Own, self.is_playing() && !is_opening) {
-            self.layout = layout;
-            self.selection.set_key(key);
-            if is_opening {
-                self.advance_past_initial_write();
-            }
+fn open_with_tokens(session: &mut Session, mut scenario: Scenario, has_virtual_nodes: bool) {
+    replace_tokens(&mut scenario, has_virtual_nodes);
+    let is_opening = opening::is_opening_scenario(&scenario);
+    let layout = session.layout;
+    let key = session.selection.key.clone();
+    if open_with_undo(session, scenario, Origin::Own, session.is_playing() && !is_opening) {
+        session.layout = layout;
+        session.selection.set_key(key);
+        if is_opening {
+            session.advance_past_initial_write();
         }
     }
 }

@@ -29,9 +29,13 @@ use ringside_teaching::example::{PuzzleTexts, TypedPuzzle};
 use ringside_teaching::puzzle::{Finding, Level, Progress, SOLVED_PREFIX, Solution, Task};
 
 use super::course::open_unit;
+use super::course::{change_course_progress, course_progress};
+use super::navigation::open_and_tell;
+use super::url::puzzle_fragment;
 use super::{Feature, Snapshot};
 use crate::effect::Timer;
 use crate::environment::Deadline;
+use crate::features::navigation::sharing::copy_fragment;
 use crate::message::{ExampleMessage, LessonMessage, RunMessage};
 use crate::session::{Change, Session};
 use crate::state::notice::Notice;
@@ -154,7 +158,7 @@ impl Puzzles {
                 Some(name) if parked.level().is_some_and(|level| level.name == name) => parked,
                 Some(address) => Screen::open(session, address),
             };
-            let progress = session.course_progress();
+            let progress = course_progress(session);
             if let Screen::Game(game) = &mut self.screen
                 && address.as_ref() == Some(&progress.last_unit)
                 && !game.is_solved()
@@ -256,7 +260,7 @@ impl Puzzles {
             Screen::Closed | Screen::List(_) => None,
         };
         let Some(level) = self.screen.level() else { return };
-        session.change_course_progress(|progress| {
+        change_course_progress(session, |progress| {
             level.name.clone_into(&mut progress.last_unit);
             progress.moves = match &self.screen {
                 Screen::Game(game) if !game.is_solved() => game.moves_so_far().0,
@@ -278,7 +282,7 @@ fn tell(
     conclusion: &str,
 ) {
     match position.clone().into_run(title.to_owned(), None, false) {
-        Ok(run) => session.open_and_tell(run.scenario_ending_in(last_caption, conclusion)),
+        Ok(run) => open_and_tell(session, run.scenario_ending_in(last_caption, conclusion)),
         Err(error) => session.refuse(error.to_string()),
     }
 }
@@ -305,22 +309,22 @@ impl Feature for Puzzles {
                 }
             }
             PuzzleMessage::ContinueCourse => {
-                let name = session.course_progress().unit_to_continue(self.progress(session));
+                let name = course_progress(session).unit_to_continue(self.progress(session));
                 session.post(match name.and_then(Unit::find) {
                     Some(unit) => open_unit(&unit),
                     None => RunMessage::OpenPuzzle(puzzle_address::ALL.to_owned()).into(),
                 });
             }
             PuzzleMessage::CopySolutions => {
-                let link = session.course_progress().to_link(self.progress(session));
+                let link = course_progress(session).to_link(self.progress(session));
                 let address = format!("{SOLVED_PREFIX}{link}");
-                session.copy_fragment(session.puzzle_fragment(&address));
+                copy_fragment(session, puzzle_fragment(session, &address));
             }
             PuzzleMessage::KeepSolutions => {
                 if let Screen::List(Some(linked)) = &self.screen {
                     let linked = Progress::clone(linked);
                     self.change_progress(session, |progress| progress.merge(linked));
-                    session.change_course_progress(|progress| {
+                    change_course_progress(session, |progress| {
                         progress.add_link(self.address.as_deref().unwrap_or_default());
                     });
                     session.post(RunMessage::OpenPuzzle(puzzle_address::ALL.to_owned()));
@@ -328,7 +332,7 @@ impl Feature for Puzzles {
             }
             PuzzleMessage::ResetProgress => {
                 self.change_progress(session, |progress| *progress = Progress::default());
-                session.change_course_progress(|progress| *progress = CourseProgress::default());
+                change_course_progress(session, |progress| *progress = CourseProgress::default());
                 session.notify(Notice::info(text!("Your progress was reset.")));
             }
             message => match &mut self.screen {
@@ -390,7 +394,7 @@ impl Feature for Puzzles {
                 if is_from_link {
                     course.add_link(self.address.as_deref().unwrap_or_default());
                 } else {
-                    course = session.course_progress();
+                    course = course_progress(session);
                 }
                 let solutions = solutions.unwrap_or_else(|| self.progress(session).clone());
                 if self.chapters.is_empty() {
